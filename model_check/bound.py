@@ -19,7 +19,7 @@ from .answers.phrases import count
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
 from .backends.interpret import Interpreter
-from .backends.z3.bounded import BoundedResult, bounded_model_check
+from .backends.z3.bounded_model_check import BoundedResult, bounded_model_check
 from .check import run_stages, software_versions
 from .engine import Engine
 from .explore.breadth_first import breadth_first

@@ -132,12 +132,12 @@ def sample(
     model: AnyModel, walks: SimulationSettings, *, engine: Engine = Engine.AUTO
 ) -> Behaviour | None:
     """Return the first of the walks, unchecked; None if the model has no initial state."""
-    from .explore.random_walk import walk  # noqa: PLC0415  # only on request
+    from .explore.random_walk import generate_walk  # noqa: PLC0415  # only on request
 
     def take_walk() -> Behaviour | None:
         system = system_of(model, engine)
         try:
-            path = walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
+            path = generate_walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
         except RuntimeErrorFound as found:
             raise RuntimeErrorReport(
                 found.error, None if found.path is None else behaviour_of(system, found.path)

@@ -29,7 +29,7 @@ from .inclusion import Inclusion, SubsetNode, TraceInclusion
 from .ir import nodes as n
 from .languages.python_search import search_natively
 from .passes.inline import inline
-from .validation.inclusion import validate_inclusion
+from .validation.inclusion import validate_trace_inclusion
 
 __all__ = ["ProtocolPair", "base_protocol_of", "with_protocol"]
 
@@ -174,7 +174,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
             raise KeyboardInterrupt
         if found.findings and (path := found.findings[0].path) is not None:
             return Inclusion(behaviour_of(system, path))
-        cross_checked = validate_inclusion(system, (one, other), found, symmetry)
+        cross_checked = validate_trace_inclusion(system, (one, other), found, symmetry)
         return Inclusion(None, found.complete, max(0, found.depth - 2), cross_checked)
 
 

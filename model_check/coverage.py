@@ -22,9 +22,9 @@ from ..spec.lang.model import Model, constants_of
 from ..spec.lang.protocol import can_restart
 from ..spec.lang.source import class_ast, text_of
 from ..spec.lang.values import SubsetOf
-from .backends.instrumented import CoveragePoint, InstrumentedInterpreter
+from .backends.coverage_interpreter import CoveragePoint, InstrumentedInterpreter
 from .backends.interpret import Interpreter
-from .backends.prelude import NonePassed
+from .backends.prelude import UnexpectedNoneError
 from .engine import Engine, system_of
 from .explore.reachable import ReachableStates
 from .explore.system import State, System, UnusedCodeWarning
@@ -83,7 +83,7 @@ def _reporting_passed_none() -> Generator[None, None, None]:
     """Report a None that a search in plain Python has overlooked, as the other engines do."""
     try:
         yield
-    except NonePassed as error:
+    except UnexpectedNoneError as error:
         raise none_used(Span(*error.args)) from None
 
 

@@ -150,7 +150,7 @@ class TraceInclusion(ABC, Generic[S]):
             ]
 
         def run_to(node: SubsetNode | None) -> list[State]:
-            path = nodes.path_to(nodes.visit_of(node))
+            path = nodes.path_to(nodes.lookup_discovered_state(node))
             return [cast("SubsetNode", step.target).seen for step in path.steps]
 
         # The search starts from None, which stands before the initial states.

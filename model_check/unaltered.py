@@ -88,6 +88,6 @@ def _is_observer(protocol: type[Protocol], base: type[Protocol]) -> bool:
 
 
 def _has_identical_rules(pair: ProtocolPair) -> bool:
-    theirs, ours = pair.base.inlined, pair.mine.inlined
+    theirs, ours = pair.base.inlined_spec, pair.mine.inlined_spec
     parts = ("init", "actions", "functions")
     return all(getattr(theirs, part) == getattr(ours, part) for part in parts)

@@ -14,7 +14,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, shown_path
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
-from ..explore.system import Notation, Presentation, System
+from ..explore.system import Notation, System, SystemWithCustomNotation
 from .difference import differences, initial_lines
 from .paint import PLAIN, Colouriser
 from .rendering import render, render_call
@@ -230,12 +230,12 @@ class Counterexample:
 
 def notation_of(system: System) -> Notation:
     """Return the syntax in which the values of a system are printed."""
-    return system.notation if isinstance(system, Presentation) else PYTHON_NOTATION
+    return system.notation if isinstance(system, SystemWithCustomNotation) else PYTHON_NOTATION
 
 
 def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behaviour:
     """Convert a path of opaque states to a printable behaviour."""
-    if isinstance(system, Presentation):
+    if isinstance(system, SystemWithCustomNotation):
         return _behaviour_in_own_notation(system, system, path, loop)
     return Behaviour(
         system.show(path.initial),
@@ -248,7 +248,7 @@ def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behavio
 
 
 def _behaviour_in_own_notation(
-    system: System, presentation: Presentation, path: Path, loop: int | None
+    system: System, presentation: SystemWithCustomNotation, path: Path, loop: int | None
 ) -> Behaviour:
     variables = tuple(system.show(state) for state in path.states())
     aliases = presentation.show_aliases(path.states())

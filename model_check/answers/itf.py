@@ -44,7 +44,7 @@ from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
 from ..files import read_text, refuse_large_trace, write_text
-from ..frontend.overrides import format_network, parse_network
+from ..frontend.model_overrides import format_network, parse_network
 from .counterexample import Behaviour, Step, ViolatedProperty
 from .rendering import is_record, record_fields, render, sort_values
 

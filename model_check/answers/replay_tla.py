@@ -12,9 +12,9 @@ from typing import Any, assert_never
 
 from ...spec.lang.errors import SpecError, UsageError
 from ..engine import load_with_properties
+from ..explore.ltl_tableau import Always, Atom, Conjunction, Disjunction, Eventually, Ltl
 from ..explore.property_checks import PropertyKind, ViolatedProperty
 from ..explore.system import State, Transition
-from ..explore.temporal import Always, Atom, Conjunction, Disjunction, Eventually, Ltl
 from ..models import TlaModel
 from ..tla.evaluate.values import ModelValue, Value, values_equal
 from ..tla.system import TlaState, TlaSystem, unwrap

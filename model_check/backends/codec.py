@@ -51,8 +51,8 @@ from ..ir.sorts import (
     SubsetSort,
     TupleSort,
     UnionSort,
-    member_of_string,
-    string_of_member,
+    enum_member_name_for_string,
+    string_for_enum_member,
 )
 
 __all__ = ["Codec", "State", "Value", "all_records", "referenced_classes"]
@@ -157,7 +157,9 @@ class Codec:
             case ElementSort() | SubsetSort():
                 return x.index
             case EnumSort():
-                return sort.members.index(member_of_string(x) if sort.name == STRINGS else x.name)
+                return sort.members.index(
+                    enum_member_name_for_string(x) if sort.name == STRINGS else x.name
+                )
             case RecordSort():
                 parts = (self.encode(s, getattr(x, name)) for name, s in sort.fields)
                 return (self.tags[sort], *parts)
@@ -193,7 +195,7 @@ class Codec:
             case ElementSort() | SubsetSort():
                 return self.python_elements(sort)[v]
             case EnumSort() if sort.name == STRINGS:
-                return string_of_member(sort.members[v])
+                return string_for_enum_member(sort.members[v])
             case EnumSort():
                 return list(self.enum_class(sort))[v]
             case RecordSort() | UnionSort():
@@ -281,18 +283,18 @@ class Codec:
                 queues = zip(self.python_keys(f.sort), x, strict=True)
                 return (frozenset(), frozenset((k, q) for k, q in queues if q))
 
-    def show_state(self, state: State) -> Mapping[str, Any]:
+    def decode_for_display(self, state: State) -> Mapping[str, Any]:
         """Decode a state to the objects that a protocol's fields hold: Map, Set, Bag, Network."""
         with self.universe:
             fields_ = zip(self.spec.fields, state, strict=True)
             return {f.name: self._decode_field_object(f, v) for f, v in fields_}
 
-    def without_repeated_keys(self, state: State) -> State:
+    def drop_duplicate_dict_keys(self, state: State) -> State:
         """Return a state that Python can hold. A dict is a set of pairs here, so a state that is
         not reachable may have two values for one key."""
         if not has_mutable_fields(self.protocol):
             return state
-        shown = self.show_state(state)
+        shown = self.decode_for_display(state)
         with self.universe:
             stored = (freeze(freeze_field(self.protocol, name, x)) for name, x in shown.items())
             return self.encode_state(tuple(stored))

@@ -27,18 +27,18 @@ from ...spec.lang.protocol import Protocol
 from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
 from ..ir import nodes as n
 from ..ir.show import show_stmt
-from ..ir.wellformed import Stage, check_wellformed
+from ..ir.wellformed import LoweringStage, check_wellformed
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from ..passes.memoise import memoise_per_spec
 from ..passes.premise import premise_of
-from ..passes.strict_quantifiers import order_dependent_places
-from .bounds import BoundsChecker
+from ..passes.strict_quantifiers import order_dependent_spans
 from .codec import Codec, all_records
-from .prelude import NonePassed
+from .prelude import UnexpectedNoneError
 from .python import GeneratedFunction, GeneratedModule, emit_module
 from .state_layout import StateLayout
 from .successor_cache import SuccessorCache
+from .value_bounds import BoundsChecker
 
 if TYPE_CHECKING:
     from .symmetry import SymmetryGroup
@@ -144,7 +144,7 @@ class Interpreter:
         return self._emitted.text
 
     @cached_property
-    def inlined(self) -> n.Spec:
+    def inlined_spec(self) -> n.Spec:
         """The specification with all helpers inlined, except those that are too large."""
         return inline(self.spec, sparing=True)
 
@@ -201,7 +201,7 @@ class Interpreter:
         return self.cells.decode(_as_cells(state))
 
     def show(self, state: State) -> Mapping[str, Any]:
-        return self.codec.show_state(self.cells.cells_to_fields(_as_cells(state)))
+        return self.codec.decode_for_display(self.cells.cells_to_fields(_as_cells(state)))
 
     def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
         action = next(a for a in self.spec.actions if a.name == transition.action)
@@ -469,9 +469,9 @@ class Interpreter:
         try:
             run(self._plain_python_execution())
         except SpecError as found:  # for a stored None, plain Python knows only the method
-            if not isinstance(error, NonePassed) or found.code != "BP505":
+            if not isinstance(error, UnexpectedNoneError) or found.code != "BP505":
                 raise
-        if isinstance(error, NonePassed):
+        if isinstance(error, UnexpectedNoneError):
             raise none_used(Span(*error.args)) from None
         self.raise_set_order_error()
         raise InternalError(
@@ -482,7 +482,7 @@ class Interpreter:
     def raise_set_order_error(self) -> None:
         """Explain an error that only one of two engines raises, if they may differ in the order
         in which they take the elements of a set. **Errors** BP519 in that case."""
-        if places := order_dependent_places(self.inlined):
+        if places := order_dependent_spans(self.inlined_spec):
             lines = ", ".join(str(at) for at in places[1:])
             others = f"; or else {lines}" if lines else ""
             raise Diagnostic.ERROR_IN_SOME_ORDER.error(places[0], others=others) from None
@@ -606,7 +606,7 @@ def _compile_cached(text: str, name: str) -> CodeType:
 @memoise_per_spec
 def _inline_effects_checked(spec: n.Spec) -> n.Spec:
     result = inline_effects(spec)
-    check_wellformed(result, Stage.EFFECTS_INLINED)
+    check_wellformed(result, LoweringStage.EFFECTS_INLINED)
     return result
 
 

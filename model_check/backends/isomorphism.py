@@ -28,7 +28,7 @@ def are_isomorphic(
     all_named = {x: i for i, x in enumerate(elements)}
 
     def anonymise(value: Value, names: Names) -> Hashable:
-        return _anonymise(codec, sort, value, names)
+        return _anonymise_sort_elements(codec, sort, value, names)
 
     def element_signatures(value: Value, names: Names) -> dict[Element, Hashable]:
         left = (x for x in elements if x not in names)
@@ -56,7 +56,7 @@ def are_isomorphic(
     return anonymise(a, {}) == anonymise(b, {}) and extend_matching({}, {})
 
 
-def _anonymise(codec: Codec, sort: s.Sort, value: Value, names: Names) -> Hashable:
+def _anonymise_sort_elements(codec: Codec, sort: s.Sort, value: Value, names: Names) -> Hashable:
     def anonymise_value(sort: s.Sort, v: Value) -> Hashable:
         match sort:
             case s.ElementSort() if not sort.ordered:

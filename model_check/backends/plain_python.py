@@ -99,7 +99,7 @@ class PlainPythonSystem:
         return (*found, *["restart"] * (self.model.restarts > 0))
 
     @cached_property
-    def _abstract(self) -> dict[str, Execution]:
+    def _abstract_executions(self) -> dict[str, Execution]:
         return {name: self._abstract_execution(name) for name in self.refinements}
 
     def _abstract_execution(self, name: str) -> Execution:
@@ -172,7 +172,8 @@ class PlainPythonSystem:
         return [
             name
             for name in self.refinements
-            if self._abstract_state(name, state) not in set(self._abstract[name].initial())
+            if self._abstract_state(name, state)
+            not in set(self._abstract_executions[name].initial())
         ]
 
     def broken_refinements(self, state: State, target: State) -> Sequence[str]:
@@ -186,12 +187,12 @@ class PlainPythonSystem:
     def _abstract_state(self, name: str, state: State) -> Snapshot:
         with self.universe:
             image = self.execution.image(name, _as_snapshot(state))
-            return self._abstract[name].freeze(image)
+            return self._abstract_executions[name].freeze(image)
 
     def _abstract_successors(self, name: str, state: Snapshot) -> frozenset[Snapshot]:
         key = (name, state)
         if key not in self._abstract_steps:
-            abstract = self._abstract[name]
+            abstract = self._abstract_executions[name]
             targets = (s.state for s in abstract.successors(state))
             if abstract.counts_restarts:  # an image has no count, so there is no limit
                 targets = ((*x[:-1], 0) for x in targets)

@@ -10,22 +10,22 @@ from typing import Any, NoReturn
 from ..explore.system import Transition
 
 __all__ = [
-    "NonePassed",
-    "Remembered",
+    "MemoTable",
+    "UnexpectedNoneError",
     "add",
     "bag_add",
     "bag_count",
     "bag_of",
     "bag_remove",
     "bag_size",
+    "check_narrowing",
+    "check_nonnegative_index",
     "discard",
-    "narrowed",
-    "natural",
-    "negative",
-    "order",
-    "passed_on",
     "put",
+    "raise_negative_index",
     "reduce",
+    "require_not_none",
+    "sort_elements",
     "transitions",
 ]
 
@@ -41,18 +41,18 @@ def transitions(steps: Iterable[tuple[Any, ...]]) -> list[Transition]:
     return [*map(_new, _TRANSITION, steps)]
 
 
-def negative(index: int) -> NoReturn:
+def raise_negative_index(index: int) -> NoReturn:
     """Raise IndexError for a negative index or slice bound, which Python would count from the
     end."""
     raise IndexError(index)
 
 
-def natural(index: int) -> int:
+def check_nonnegative_index(index: int) -> int:
     """Return the index, or raise IndexError if it is negative."""
-    return index if index >= 0 else negative(index)
+    return index if index >= 0 else raise_negative_index(index)
 
 
-def narrowed(x: Any, tags: tuple[int, ...]) -> Any:
+def check_narrowing(x: Any, tags: tuple[int, ...]) -> Any:
     """Return ``x``. Raise ValueError if it is None or, given ``tags``, a record of another
     class."""
     if x is None or (tags and x[0] not in tags):
@@ -60,21 +60,21 @@ def narrowed(x: Any, tags: tuple[int, ...]) -> Any:
     return x
 
 
-class NonePassed(ValueError):
+class UnexpectedNoneError(ValueError):
     """None was stored or passed where the type is not optional. The arguments are its span."""
 
 
-def passed_on(x: Any, span: tuple[Any, ...]) -> Any:
-    """Return ``x``, or raise NonePassed if it is None."""
+def require_not_none(x: Any, span: tuple[Any, ...]) -> Any:
+    """Return ``x``, or raise UnexpectedNoneError if it is None."""
     if x is None:
-        raise NonePassed(*span)
+        raise UnexpectedNoneError(*span)
     return x
 
 
 LIMIT = 1 << 20
 
 
-class Remembered(dict[Any, Any]):
+class MemoTable(dict[Any, Any]):
     """A memo table for an operation on cells, indexed by its operands: ``adding[sent, m]``.
 
     Most steps have been taken before in a state that differs only in other cells. A lookup is
@@ -166,7 +166,7 @@ def bag_of(elements: Iterable[Any]) -> Bag:
     return frozenset(counts.items())
 
 
-def order(elements: Iterable[Any]) -> tuple[Any, ...]:
+def sort_elements(elements: Iterable[Any]) -> tuple[Any, ...]:
     """Return the elements of a set in an order that is the same in every Python process.
 
     The order of a frozenset depends on hashes, and the hash of None is an address before Python

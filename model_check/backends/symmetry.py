@@ -125,8 +125,8 @@ class SymmetryGroup:
         blocks = {s: self._interchangeable_blocks(s) for s in self._free}
         whole = [s for s in self._free if len(blocks[s]) == 1]
         rest = [s for s in self._free if len(blocks[s]) > 1]
-        result = [_factor_of_blocks(s, blocks[s]) for s in whole]
-        apart = [_factor_of_blocks(s, blocks[s]) for s in rest]
+        result = [_group_factor_from_blocks(s, blocks[s]) for s in whole]
+        apart = [_group_factor_from_blocks(s, blocks[s]) for s in rest]
         listed = math.prod(math.factorial(self._codec.sort_size(s)) for s in rest)
         # Any other permutation maps a block to another block of the same size.
         alike = any(len(set(map(len, blocks[s]))) < len(blocks[s]) for s in rest)
@@ -166,7 +166,7 @@ class SymmetryGroup:
         }
         permutation.update(given)
         if all(self._extend_to_subsets(s, permutation) for s in self._subsets) and all(
-            self._fixes_constant(name, sort, permutation) for name, sort in self._constants
+            self._preserves_constant(name, sort, permutation) for name, sort in self._constants
         ):
             return permutation
         return None
@@ -184,7 +184,7 @@ class SymmetryGroup:
         permutation[sort.name] = [i for i in images if i is not None]
         return True
 
-    def _fixes_constant(self, name: str, sort: Sort, permutation: Permutation) -> bool:
+    def _preserves_constant(self, name: str, sort: Sort, permutation: Permutation) -> bool:
         move = self.value_permuter(sort, permutation)
         value = self._codec.constant_value(name, sort)
         return move is None or move(value) == value
@@ -262,7 +262,7 @@ def _transposition(size: int, x: int, y: int) -> list[int]:
     return to
 
 
-def _factor_of_blocks(sort: ElementSort, blocks: Iterable[tuple[int, ...]]) -> GroupFactor:
+def _group_factor_from_blocks(sort: ElementSort, blocks: Iterable[tuple[int, ...]]) -> GroupFactor:
     """Build the factor of all permutations within the blocks."""
     some = tuple(b for b in blocks if len(b) > 1)
     return GroupFactor((sort,), math.prod(math.factorial(len(b)) for b in some), blocks=some)

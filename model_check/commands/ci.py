@@ -30,10 +30,18 @@ from ..answers.verdict import ExitCode, worst_exit_code
 from ..cache_keys import CacheKeys, is_cacheable, verdict_cache
 from ..explore.resources import count_processors
 from ..files import read_text, write_text
-from ..frontend.contents import describe_unlisted_protocols, line_of, list_models_and_proofs
 from ..frontend.discover import FoundModel, FoundProof
-from ..frontend.specifications import files_without_models, find_specifications, skipped_files
-from ..frontend.unused import warn_of_unused
+from ..frontend.file_listing import (
+    definition_line_of,
+    describe_unlisted_protocols,
+    list_models_and_proofs,
+)
+from ..frontend.specification_files import (
+    explain_skipped_files,
+    files_without_models,
+    find_specifications,
+)
+from ..frontend.unused_code_warnings import warn_of_unused
 from .arguments import Duration
 from .options import Options
 from .repository_paths import find_repository_root, relocate_entry
@@ -155,7 +163,7 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
                 if subject.slow and not options.every_model:
                     slow += 1
                     continue
-                at = SourceLocation(at.file, line_of(found, file))
+                at = SourceLocation(at.file, definition_line_of(found, file))
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 name = keys.key_for(subject, *asked)
                 if options.strict and isinstance(found, FoundModel):  # looks at other files too
@@ -170,7 +178,7 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
             mistakes += make_error_entries(f"{at.file}/read", at, error)
     if slow:
         click.echo(f"{slow} left out as slow; --all checks them too")
-    for reason in skipped_files(options.targets, files):
+    for reason in explain_skipped_files(options.targets, files):
         click.echo(f"warning: {reason}, so it was not checked")
     for file in files_without_models(options.targets, files) if options.strict else ():
         mistakes.append(unchecked_entry(file, f"{file} has a protocol and no MODELS"))

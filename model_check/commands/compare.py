@@ -34,7 +34,7 @@ from ..check import RuntimeErrorReport, check, property_names
 from ..compare import ProtocolPair, base_protocol_of, with_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
-from ..frontend.unused import warn_of_lasting_aliases
+from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
 from ..inclusion import Inclusion
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
@@ -94,7 +94,7 @@ def plan_protocol_comparison(
     *first, last = options.targets
     found = [import_comparable(last, options)] if is_tla(last) else variant_instances(last, options)
     mine = found[0].model.protocol
-    print_warnings(warn_of_lasting_aliases(found[0].model))
+    print_warnings(warn_of_cross_step_aliases(found[0].model))
     if first and is_tla(first[0]):
         base = import_comparable(first[0], options).model.protocol
     else:

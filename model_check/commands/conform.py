@@ -18,8 +18,8 @@ from ..answers.phrases import count
 from ..answers.verdict import ExitCode
 from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import SPEC, find_models
-from ..frontend.overrides import Overrides, apply_overrides
-from ..frontend.unchecked import warn_of_lost_methods, warn_of_unchecked_methods
+from ..frontend.model_overrides import Overrides, apply_overrides
+from ..frontend.unchecked_code_warnings import warn_of_method_errors, warn_of_unchecked_methods
 from ..observed.logs.etcd import is_etcd_trace, read_etcd_trace
 from ..observed.logs.read import LogHeader, read_logs
 from ..observed.logs.trace_validation import TraceRejected, check_unlogged_actions, validate_trace
@@ -51,7 +51,7 @@ def run_conform(
     if invariants:
         print_warnings(
             [
-                *warn_of_lost_methods(model),
+                *warn_of_method_errors(model),
                 *warn_of_unchecked_methods(model.protocol),
                 *_false_assumption_warnings(model),
             ]

@@ -20,7 +20,10 @@ from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import count_processors
 from ..frontend.discover import FoundProof, slug_of
-from ..frontend.unchecked import warn_of_overwritten_list, warn_of_unchecked_methods
+from ..frontend.unchecked_code_warnings import (
+    warn_of_overwritten_model_list,
+    warn_of_unchecked_methods,
+)
 from ..induction.bounded_json import FailedAnswer, encode_trace, failure_answer
 from ..induction.conditions import RefinementPremise
 from ..induction.cores import NOT_INDUCTIVE
@@ -140,7 +143,7 @@ def run_proofs(
         earlier.append(made)
         print_warnings(warn_of_unchecked_methods(one.proof.protocol))
         if one.proof.span is not None:
-            print_warnings(warn_of_overwritten_list(one.proof.span.file, "PROOFS"))
+            print_warnings(warn_of_overwritten_model_list(one.proof.span.file, "PROOFS"))
         if certifier is not None:
             certifier.certify(one.identity, made, settings, report_progress)
         return made

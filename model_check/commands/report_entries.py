@@ -19,7 +19,7 @@ from ..answers.summary import format_full_report
 from ..answers.terminal import chart_characters_for, width
 from ..answers.verdict import ExitCode, headline, holds_vacuously
 from ..frontend.discover import FoundModel, FoundProof
-from ..frontend.specifications import has_configuration
+from ..frontend.specification_files import has_configuration
 from ..models import FoundModule, TlaModel
 from .common import describe_error
 from .options import Options, ProveOptions

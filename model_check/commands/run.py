@@ -166,7 +166,7 @@ def apply_options(found: FoundModel | FoundModule, options: Options) -> FoundMod
             constants=(*found.model.constants, *options.constants),
         )
         return replace(found, model=_with_selected_properties(module, options))
-    from ..frontend.overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
+    from ..frontend.model_overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
 
     overrides = Overrides(
         sizes=options.sizes,

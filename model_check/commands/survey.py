@@ -32,7 +32,7 @@ from ..frontend.discover import (
     is_shipped,
     shipped_proofs,
 )
-from ..frontend.specifications import find_specifications
+from ..frontend.specification_files import find_specifications
 from ..induction.prover import ProverSettings
 from ..prove import ProofResult
 from .common import echo_lines, note_skipped_slow

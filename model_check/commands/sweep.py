@@ -22,8 +22,8 @@ from ..answers.verdict import ExitCode, Unknown, Verdict, Violated, headline
 from ..check import property_names, with_options
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel, find_models
-from ..frontend.overrides import format_network, parse_network
-from ..frontend.unused import warn_of_lasting_aliases
+from ..frontend.model_overrides import format_network, parse_network
+from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
 from ..sweep.grid import Axis, Grid, GridPoint, safety_property_names
 from ..sweep.known_bugs import uncovered_known_bugs
 from ..sweep.portfolio import Portfolio
@@ -70,7 +70,7 @@ def run_sweep(
         missed = uncovered_known_bugs(grid.model.protocol, swept.verified_models())
     else:
         again = repeating_command(failure, options, networks, restarts, seed)
-    print_warnings(warn_of_lasting_aliases(grid.model))
+    print_warnings(warn_of_cross_step_aliases(grid.model))
     if options.json:
         echo_json(json_document(swept, missed, again))
         return code

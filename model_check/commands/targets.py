@@ -16,13 +16,13 @@ from ..frontend.discover import (
     import_file,
     is_shipped,
 )
-from ..frontend.specifications import (
-    files_in,
+from ..frontend.specification_files import (
+    explain_skipped_files,
     files_without_models,
     has_models,
     imports_ballotproof,
     is_specification,
-    skipped_files,
+    list_project_files,
 )
 
 __all__ = [
@@ -64,7 +64,7 @@ def expand_tla_folders(targets: Sequence[str]) -> tuple[str, ...]:
     expanded: list[str] = []
     for target in targets:
         modules = _tla_modules_in(target)
-        if not modules or any(map(has_models, files_in(target))):
+        if not modules or any(map(has_models, list_project_files(target))):
             expanded.append(target)
         else:
             _warn_of_skipped_files([target])
@@ -75,7 +75,7 @@ def expand_tla_folders(targets: Sequence[str]) -> tuple[str, ...]:
 def _tla_modules_in(target: str) -> list[Path]:
     if not Path(target).is_dir() or is_shipped(target):
         return []
-    return list(filter(is_specification, files_in(target, ".tla")))
+    return list(filter(is_specification, list_project_files(target, ".tla")))
 
 
 def has_protocol_without_models(targets: Sequence[str]) -> bool:
@@ -85,14 +85,19 @@ def has_protocol_without_models(targets: Sequence[str]) -> bool:
 
 def _folders_and_checked_files(targets: Sequence[str]) -> tuple[list[str], list[Path]]:
     folders = [target for target in targets if Path(target).is_dir() and not is_shipped(target)]
-    files = [file for name in folders for end in (".py", ".tla") for file in files_in(name, end)]
+    files = [
+        file
+        for name in folders
+        for end in (".py", ".tla")
+        for file in list_project_files(name, end)
+    ]
     checked = list(filter(is_specification, files))
     checked += [Path(target.partition("::")[0]) for target in targets if target not in folders]
     return folders, checked
 
 
 def _warn_of_skipped_files(targets: Sequence[str]) -> None:
-    for reason in skipped_files(*_folders_and_checked_files(targets)):
+    for reason in explain_skipped_files(*_folders_and_checked_files(targets)):
         _warn(f"{reason}, so it was not checked")
 
 
@@ -108,7 +113,11 @@ def _shadowed_user_path(target: str) -> str | None:
         return None
     if imports_ballotproof(Path(f"{name}.py")):
         return target.replace(name, f"{name}.py", 1)
-    files = [*files_in(name), *files_in(name, ".tla")] if Path(name).is_dir() else []
+    files = (
+        [*list_project_files(name), *list_project_files(name, ".tla")]
+        if Path(name).is_dir()
+        else []
+    )
     return f"./{name}" if any(map(is_specification, files)) else None
 
 

@@ -39,7 +39,7 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
     ]
 
     def is_expanded(state: State) -> bool:
-        return system.within(state) and states.visit_of(state).depth != steps
+        return system.within(state) and states.lookup_discovered_state(state).depth != steps
 
     def successors(state: State) -> Sequence[Transition]:
         return filter_by_step_constraint(system, state, system.successors(state))
@@ -69,7 +69,9 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
         calls: dict[tuple[int, State], list[str]] = {}
         for step in states.expand(source):
             call = notation.call(step.action, system.show_arguments(step).values())
-            calls.setdefault((states.visit_of(step.target).number, step.target), []).append(call)
+            calls.setdefault(
+                (states.lookup_discovered_state(step.target).number, step.target), []
+            ).append(call)
         for (number, reached), label in calls.items():
             target = states.visits[number]  # under a VIEW, it may differ from the state reached
             broken = [f"breaks {b.name}" for b in claims.check_step(source.state, reached)]

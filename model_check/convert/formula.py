@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import assert_never, cast
 
 from ..ir import nodes as n
-from ..ir.sorts import BOOL, STRINGS, EnumSort, spell_member
+from ..ir.sorts import BOOL, STRINGS, EnumSort, format_enum_member
 
 __all__ = ["format_member", "format_property", "format_statements"]
 
@@ -365,5 +365,5 @@ def _format_literal(e: n.Literal) -> str:
 
 def format_member(sort: EnumSort, index: int) -> str:
     """Format a member of an enumeration by its name, and a string in quotation marks."""
-    text = spell_member(sort, index)
+    text = format_enum_member(sort, index)
     return f'"{text}"' if sort.name == STRINGS else text

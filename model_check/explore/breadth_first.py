@@ -24,18 +24,18 @@ from .search import (
     Report,
     Search,
     StopReason,
-    path_of,
+    path_through_states,
 )
-from .store import NO_PARENT, Store
 from .system import (
-    FastSuccessors,
     State,
-    StepConstraint,
-    StreamedInitialStates,
     System,
+    SystemWithFastSuccessors,
+    SystemWithStepConstraint,
+    SystemWithStreamedInitialStates,
     Transition,
     key_function,
 )
+from .visited_states import NO_PARENT, Store
 
 __all__ = ["Orbit", "breadth_first"]
 
@@ -72,12 +72,12 @@ def breadth_first(
 
     **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
-    search = BreadthFirst(system, claims, limits, keep_going=keep_going, report=report)
+    search = BreadthFirstSearch(system, claims, limits, keep_going=keep_going, report=report)
     search.orbit = orbit
     return search.run()
 
 
-class BreadthFirst(Search):
+class BreadthFirstSearch(Search):
     orbit: Orbit | None = None
 
     def explore(self) -> None:
@@ -86,10 +86,12 @@ class BreadthFirst(Search):
         self._checked_steps: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
         system = self.system
         self._steps = (
-            system.successor_tuples if isinstance(system, FastSuccessors) else system.successors
+            system.successor_tuples
+            if isinstance(system, SystemWithFastSuccessors)
+            else system.successors
         )
         self._key = key_function(system)
-        self._step_constraint = system if isinstance(system, StepConstraint) else None
+        self._step_constraint = system if isinstance(system, SystemWithStepConstraint) else None
         self._plain = system.key is None and self._step_constraint is None
         self._taken: defaultdict[tuple[str, ...], int] = defaultdict(int)
         self._batches = self._plain and self.orbit is None and self.limits == NO_LIMITS
@@ -97,7 +99,7 @@ class BreadthFirst(Search):
         self._expanding = NO_PARENT
         self._looking_at: State | None = None  # an initial state, or a successor, being checked
         self._expanded = 0
-        if isinstance(system, StreamedInitialStates):
+        if isinstance(system, SystemWithStreamedInitialStates):
             system.for_each_initial(self._visit_streamed_initial)
         else:
             for state in system.initial():
@@ -147,7 +149,7 @@ class BreadthFirst(Search):
         states = self._store.path_to(self._expanding)
         if self._looking_at is not None:
             states.append(self._looking_at)
-        return path_of(self.system, states) if states else None
+        return path_through_states(self.system, states) if states else None
 
     def _try_expand_batch(self, end: int) -> bool:
         """Try to expand the states up to number ``end`` as one batch, and return whether it worked.
@@ -163,7 +165,7 @@ class BreadthFirst(Search):
             new = (
                 self._collect_new_states(steps) if all(steps) or not self.claims.deadlock else None
             )
-            self._batches = new is not None and self.claims.confirm_batch(new)
+            self._batches = new is not None and self.claims.confirm_batch_satisfies_invariants(new)
         except SpecError:
             new, steps, self._batches = None, [], False
         if new is None or not self._batches:
@@ -215,12 +217,12 @@ class BreadthFirst(Search):
             stuck = self.claims.check_deadlock(state, 0)
             self.record_violations(stuck, partial(self._path_to, number))
         if self._plain:
-            self._take_steps_fast_path(number, state, steps)
+            self._visit_successors_fast_path(number, state, steps)
         else:
-            self._take_steps(number, state, steps)
+            self._visit_successors(number, state, steps)
         self._trim_caches()
 
-    def _take_steps(self, number: int, state: State, steps: Steps) -> None:
+    def _visit_successors(self, number: int, state: State, steps: Steps) -> None:
         """Take the steps out of a state, with keys and step constraints, in the order of TLC."""
         constraint, taken = self._step_constraint, set[State]()
         for action, _, target in steps:
@@ -250,7 +252,7 @@ class BreadthFirst(Search):
         if key not in self._store and key not in self._outside:
             self._visit_new_state(state, key, parent, check_state, action)
 
-    def _take_steps_fast_path(self, number: int, state: State, steps: Steps) -> None:
+    def _visit_successors_fast_path(self, number: int, state: State, steps: Steps) -> None:
         """Take the steps out of a state faster, in a system without keys or step constraints."""
         seen, outside = self._store.numbers, self._outside
         of_steps, view = self.claims.of_steps, self.claims.view
@@ -318,7 +320,7 @@ class BreadthFirst(Search):
             self.record_violations(broken, partial(self._path_to, parent, state))
 
     def _path_to(self, number: int, *further: State) -> Path:
-        return path_of(self.system, [*self._store.path_to(number), *further])
+        return path_through_states(self.system, [*self._store.path_to(number), *further])
 
     def _enforce_limits(self) -> None:
         """Enforce the state and depth limits, just before one more state is stored.

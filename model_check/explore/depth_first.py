@@ -20,10 +20,10 @@ from .search import (
     Report,
     Search,
     StopReason,
-    path_of,
+    path_through_states,
 )
-from .store import Store
-from .system import State, StepConstraint, System, Transition, key_function
+from .system import State, System, SystemWithStepConstraint, Transition, key_function
+from .visited_states import Store
 
 __all__ = ["depth_first"]
 
@@ -44,18 +44,20 @@ def depth_first(
 
     **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
-    return DepthFirst(system, claims, limits, keep_going=keep_going, report=report).run()
+    return DepthFirstSearch(system, claims, limits, keep_going=keep_going, report=report).run()
 
 
 NEVER = 2**62
 """Longer than any path."""
 
 
-class DepthFirst(Search):
+class DepthFirstSearch(Search):
     def explore(self) -> None:
         self._store = Store()
         self._key = key_function(self.system)
-        self._step_constraint = self.system if isinstance(self.system, StepConstraint) else None
+        self._step_constraint = (
+            self.system if isinstance(self.system, SystemWithStepConstraint) else None
+        )
         self._shortest = array("q")  # by number: the shortest path on which it was expanded
         self._outside: set[State] = set()
         self._trail: list[State] = []  # from an initial state to the one being expanded
@@ -79,7 +81,7 @@ class DepthFirst(Search):
     def current_path(self) -> Path | None:
         looking_at = [] if self._looking_at is None else [self._looking_at]
         states = [*self._trail, *looking_at]
-        return path_of(self.system, states) if states else None
+        return path_through_states(self.system, states) if states else None
 
     def _explore_from(self, initial: State) -> None:
         self._looking_at = initial
@@ -123,7 +125,7 @@ class DepthFirst(Search):
     def _satisfies_step_constraint(self, state: State, target: State) -> bool:
         return self._step_constraint is None or self._step_constraint.allows(state, target)
 
-    def _is_in_bounds(self, state: State, target: State) -> bool:
+    def _satisfies_constraints(self, state: State, target: State) -> bool:
         """Whether a step and its target satisfy all constraints."""
         return self._satisfies_step_constraint(state, target) and self.system.within(target)
 
@@ -143,14 +145,16 @@ class DepthFirst(Search):
             self._greatest_depth, self.result.deepest = len(self._trail), (state,)
         if self.limits.depth is not None and len(self._trail) >= self.limits.depth:
             self._cut.add(number)
-            return (t for t in steps if not self._is_in_bounds(state, t.target))  # only checked
+            return (
+                t for t in steps if not self._satisfies_constraints(state, t.target)
+            )  # only checked
         self._cut.discard(number)
         return iter(steps)
 
     def _has_unvisited_successor(self, state: State) -> bool:
         """Whether a step of this state leads to a state that the depth limit has hidden."""
         return any(
-            self._is_in_bounds(state, t.target) and self._key(t.target) not in self._store
+            self._satisfies_constraints(state, t.target) and self._key(t.target) not in self._store
             for t in self.system.successors(state)
         )
 
@@ -159,7 +163,8 @@ class DepthFirst(Search):
         self._expanded.append(state)
         self.count_steps(steps)
         self.record_violations(
-            self.claims.check_deadlock(state, len(steps)), lambda: path_of(self.system, self._trail)
+            self.claims.check_deadlock(state, len(steps)),
+            lambda: path_through_states(self.system, self._trail),
         )
         if not self.claims.of_steps:
             return
@@ -174,7 +179,9 @@ class DepthFirst(Search):
     def _report_violations_at_step(
         self, step: Transition, broken: Sequence[ViolatedProperty]
     ) -> None:
-        self.record_violations(broken, lambda: path_of(self.system, self._trail).extended_by(step))
+        self.record_violations(
+            broken, lambda: path_through_states(self.system, self._trail).extended_by(step)
+        )
 
     def _visit_new_state(
         self, state: State, check_state: Callable[[State], list[ViolatedProperty]]
@@ -191,5 +198,7 @@ class DepthFirst(Search):
             self.result.states = len(self._store)
         else:
             self._outside.add(self._key(state))
-        self.record_violations(broken, lambda: path_of(self.system, [*self._trail, state]))
+        self.record_violations(
+            broken, lambda: path_through_states(self.system, [*self._trail, state])
+        )
         return within

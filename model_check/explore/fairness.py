@@ -20,8 +20,8 @@ __all__ = [
     "Concern",
     "FairnessAssumption",
     "FairnessStatus",
-    "conditions_taken_by",
     "fairness_assumptions",
+    "fairness_conditions_taken_by",
     "fairness_of_lasso",
 ]
 
@@ -51,7 +51,7 @@ def fairness_assumptions(model: Model) -> tuple[FairnessAssumption, ...]:
     )
 
 
-def conditions_taken_by(
+def fairness_conditions_taken_by(
     demands: Sequence[FairnessAssumption], step: Transition
 ) -> Iterator[Concern]:
     """Yield the fairness conditions that a step takes, provided that it changes the state."""
@@ -100,7 +100,7 @@ def fairness_of_lasso(
         for step in system.successors(state):
             if step.target == state:
                 continue
-            for concern in conditions_taken_by(demands, step):
+            for concern in fairness_conditions_taken_by(demands, step):
                 here.add(concern)
                 first.setdefault(concern, step)
                 if step.target == goes_to:

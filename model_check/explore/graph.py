@@ -14,8 +14,8 @@ from array import array
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import Any
 
-from .fairness import Concern, FairnessAssumption, conditions_taken_by
-from .system import FastSuccessors, State, System, Transition, key_function
+from .fairness import Concern, FairnessAssumption, fairness_conditions_taken_by
+from .system import State, System, SystemWithFastSuccessors, Transition, key_function
 
 __all__ = ["Graph", "build_state_graph"]
 
@@ -49,7 +49,7 @@ class Graph:
         self.parent = array("i")
         self._set_indices: dict[Concerns, int] = {frozenset(): 0}
 
-    def intern(self, concerns: Concerns) -> int:
+    def intern_fairness_set(self, concerns: Concerns) -> int:
         """Return the index of a set in ``sets``, and add the set if it is new."""
         index = self._set_indices.get(concerns)
         if index is None:
@@ -105,7 +105,7 @@ class _GraphBuilder:
         self.system = system
         self.demands = demands
         self.list_steps: Callable[[State], Sequence[tuple[str, Any, State]]] = system.successors
-        if not demands and isinstance(system, FastSuccessors):
+        if not demands and isinstance(system, SystemWithFastSuccessors):
             self.list_steps = system.successor_tuples
         self.graph = Graph(states)
         self.admits: Callable[[State, State], bool] | None = None
@@ -130,13 +130,13 @@ class _GraphBuilder:
                 step = Transition(action, arguments, target)
                 label = labels[action, arguments] = self._fairness_label(step)
             if label:
-                enabled = self._union(enabled, label)
+                enabled = self._union_of_fairness_labels(enabled, label)
             if admits is not None and not admits(state, target):
                 continue
             number = numbers.get(target if key_of is None else key_of(target))
             if number is not None and number != v:
                 known = found.get(number, 0)
-                found[number] = self._union(known, label) if label else known
+                found[number] = self._union_of_fairness_labels(known, label) if label else known
         graph.targets.extend(found.keys())
         graph.taken.extend(found.values())
         graph.enabled.append(enabled)
@@ -145,18 +145,18 @@ class _GraphBuilder:
     def _fairness_label(self, step: Transition) -> int:
         """Return the index of the set of fairness conditions that a step takes."""
         numbers = set()
-        for concern in conditions_taken_by(self.demands, step):
+        for concern in fairness_conditions_taken_by(self.demands, step):
             number = self._concerns.setdefault(concern, len(self._concerns))
             numbers.add(number)
-        return self.graph.intern(frozenset(numbers))
+        return self.graph.intern_fairness_set(frozenset(numbers))
 
-    def _union(self, a: int, b: int) -> int:
+    def _union_of_fairness_labels(self, a: int, b: int) -> int:
         if a == b or not a or not b:
             return a or b
         place = self._unions.get((a, b))
         if place is None:
             sets = self.graph.sets
-            place = self._unions[a, b] = self.graph.intern(sets[a] | sets[b])
+            place = self._unions[a, b] = self.graph.intern_fairness_set(sets[a] | sets[b])
         return place
 
     def finish(self) -> Graph:

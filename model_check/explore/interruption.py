@@ -8,13 +8,13 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
 
-__all__ = ["defer_interrupt", "deferred_interrupts"]
+__all__ = ["deferred_interrupts", "forward_interrupt_to_thread"]
 
 _DEFERRING: dict[threading.Thread, Callable[[], None]] = {}
 """The threads other than the main one that are within :func:`deferred_interrupts`."""
 
 
-def defer_interrupt(thread: threading.Thread) -> bool:
+def forward_interrupt_to_thread(thread: threading.Thread) -> bool:
     """Tell a search in another thread of Ctrl-C, and return whether that thread is running one."""
     note = _DEFERRING.pop(thread, None)
     if note is not None:

@@ -1,7 +1,8 @@
 """Find a short fair lasso: a path from an initial state, followed by a cycle or by stuttering.
 
-Whether a lasso exists is decided exactly (:mod:`.components`), but its length is a heuristic. A
-behaviour may stop, that is stutter for ever, in a state where no fairness condition is enabled.
+Whether a lasso exists is decided exactly (:mod:`.strongly_connected`), but its length is a
+heuristic. A behaviour may stop, that is stutter for ever, in a state where no fairness condition is
+enabled.
 """
 
 from __future__ import annotations
@@ -11,8 +12,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from operator import itemgetter
 
 from ...spec.lang.classes import dataclass
-from .components import fair_components
 from .graph import Concerns, Graph
+from .strongly_connected import fair_components
 
 __all__ = ["Lasso", "find_lasso"]
 
@@ -126,14 +127,14 @@ class _LassoSearch:
         cycle: list[int] = []
         while True:
             at = cycle[-1] if cycle else start
-            wanted = self.missing_from_cycle(start, cycle)
+            wanted = self.unmet_cycle_goals(start, cycle)
             if not wanted.states and not wanted.concerns:
                 if at == start and cycle:
                     return cycle
                 wanted = _PathGoal(frozenset(), {start})
             cycle += self.shortest_path_to_goal(at, members, wanted)
 
-    def missing_from_cycle(self, start: int, cycle: Sequence[int]) -> _PathGoal:
+    def unmet_cycle_goals(self, start: int, cycle: Sequence[int]) -> _PathGoal:
         """Return what the cycle still lacks: conditions to take, or states to pass."""
         graph = self.graph
         states = [start, *cycle]

@@ -4,8 +4,8 @@ A language turns each property into obligations: LTL formulas that describe a vi
 obligation fails if a fair behaviour satisfies its formulas. As in TLA, a behaviour may stop in any
 state where no fairness condition requires a step, and then stutters there for ever.
 
-In general the search runs on the product with the formula's automaton (:mod:`.product`). For the
-four common shapes below, the product only marks states, so it runs on the state graph itself.
+In general the search runs on the product with the formula's automaton (:mod:`.ltl_product`). For
+the four common shapes below, the product only marks states, so it runs on the state graph itself.
 
 | property | violation | a fair behaviour that |
 |---|---|---|
@@ -24,7 +24,8 @@ from typing import NamedTuple, Protocol
 from ...spec.lang.errors import InternalError, SpecError
 from .graph import Graph
 from .lasso import Lasso, find_lasso
-from .product import find_accepted_lasso
+from .ltl_product import find_accepted_lasso
+from .ltl_tableau import Always, Atom, Conjunction, Eventually, Ltl
 from .property_checks import PropertyKind
 from .search import (
     Exploration,
@@ -36,17 +37,16 @@ from .search import (
     Report,
     RuntimeErrorFound,
     StopReason,
-    path_of,
+    path_through_states,
 )
 from .system import LivenessInstance, State, System, TemporalOperator
-from .temporal import Always, Atom, Conjunction, Eventually, Ltl
 
-__all__ = ["Obligation", "TemporalProperties", "check_liveness"]
+__all__ = ["LivenessObligation", "TemporalProperties", "check_liveness"]
 
 POLL_EVERY_STATES = 1024
 
 
-class Obligation(NamedTuple):
+class LivenessObligation(NamedTuple):
     """One conjunct of a liveness property, as the formulas that a violating behaviour satisfies.
 
     ``subject`` identifies it to its language and to native code. With ``may_be_vacuous``, the
@@ -67,12 +67,12 @@ class TemporalProperties(Protocol):
     """Whether an atom must have a value in every state, as it must in the last three shapes
     above. Otherwise it needs one only where the formula depends on it."""
 
-    def obligations(self, name: str) -> Sequence[Obligation]:
+    def obligations(self, name: str) -> Sequence[LivenessObligation]:
         """Return the obligations of the property with this name."""
         ...
 
     def evaluate(
-        self, obligation: Obligation, atoms: Sequence[int], state: State, target: State
+        self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
         """Evaluate atoms, given by number, in ``state`` or on the step to ``target``."""
         ...
@@ -199,7 +199,7 @@ class _LivenessChecker:
         return None
 
     def candidate_states(
-        self, name: str, obligation: Obligation, sift: NativeLivenessCheck | None
+        self, name: str, obligation: LivenessObligation, sift: NativeLivenessCheck | None
     ) -> Iterator[Sequence[State]]:
         """Yield the sets of states to search for a violation, until the caller finds one."""
         if sift is None:
@@ -215,16 +215,16 @@ class _LivenessChecker:
         if suspects.otherwise is not suspects.states:
             yield suspects.otherwise
 
-    def find_violation(self, obligation: Obligation) -> Lasso | None:
+    def find_violation(self, obligation: LivenessObligation) -> Lasso | None:
         shape = _match_simple_pattern(obligation.violation)
         if shape is not None:
             try:
-                marks = self.mark_states(obligation, shape.atoms)
+                marks = self.mark_states_satisfying_atoms(obligation, shape.atoms)
             except RuntimeErrorFound:
                 if self.properties.atoms_are_total or shape.form is not TemporalOperator.EVENTUALLY:
                     raise
             else:
-                return self.search_state_graph(shape.form, *marks)
+                return self.find_simple_pattern_violation(shape.form, *marks)
         states = self.states
 
         def evaluate(atom: int, v: int, w: int) -> bool:
@@ -235,7 +235,9 @@ class _LivenessChecker:
 
         return find_accepted_lasso(self.graph, obligation.violation, evaluate, self.poll)
 
-    def mark_states(self, obligation: Obligation, atoms: Sequence[Atom]) -> list[bytearray]:
+    def mark_states_satisfying_atoms(
+        self, obligation: LivenessObligation, atoms: Sequence[Atom]
+    ) -> list[bytearray]:
         """Return, for each atom, one byte per state that is 1 where the atom holds.
 
         **Errors** RuntimeErrorFound, LimitReached.
@@ -252,7 +254,7 @@ class _LivenessChecker:
         columns = [values[i :: len(atoms)] for i in range(len(atoms))]
         return [c if a.true else c.translate(_NEGATE) for a, c in zip(atoms, columns, strict=True)]
 
-    def search_state_graph(
+    def find_simple_pattern_violation(
         self, form: TemporalOperator, bad: bytearray, premise: bytearray | None = None
     ) -> Lasso | None:
         """Find a violation of a common shape; ``bad`` marks where the conclusion is false."""
@@ -273,7 +275,7 @@ class _LivenessChecker:
         system = self.properties.system
         first, *rest = (self.states[v] for v in numbers)
         if system.key is None:
-            return path_of(system, [first, *rest])
+            return path_through_states(system, [first, *rest])
         paths = {first: Path(first)}
         for state, wanted in zip(rest, map(system.key, rest), strict=True):
             paths = {

@@ -6,14 +6,14 @@ from collections.abc import Callable, Sequence
 
 from .fairness import FairnessAssumption
 from .graph import Graph, build_state_graph
-from .liveness import Obligation
+from .liveness import LivenessObligation
+from .ltl_tableau import Always, Atom, Conjunction, Eventually, Ltl
 from .search import Path
-from .system import LivenessInstance, PredicateLiveness, State, System, TemporalOperator
-from .temporal import Always, Atom, Conjunction, Eventually, Ltl
+from .system import LivenessInstance, State, System, SystemWithPredicateLiveness, TemporalOperator
 
-__all__ = ["PredicateProperties", "index_of_violating_state", "lasso_violates"]
+__all__ = ["PredicateLivenessProperties", "index_of_violating_state", "lasso_violates"]
 
-# Atoms are numbered by their position in the result of `PredicateLiveness.evaluate_liveness`.
+# Atoms are numbered by their position in the result of `evaluate_liveness`.
 PREMISE, NOT_CONCLUSION = Atom(0, of_step=False), Atom(1, of_step=False, true=False)
 VIOLATIONS: dict[TemporalOperator, Ltl] = {
     TemporalOperator.EVENTUALLY: Always(NOT_CONCLUSION),
@@ -23,24 +23,26 @@ VIOLATIONS: dict[TemporalOperator, Ltl] = {
 }
 
 
-class PredicateProperties:
+class PredicateLivenessProperties:
     """Implements :class:`.liveness.TemporalProperties`, with fairness given by action names."""
 
     atoms_are_total = True
 
-    def __init__(self, system: PredicateLiveness, demands: Sequence[FairnessAssumption]) -> None:
+    def __init__(
+        self, system: SystemWithPredicateLiveness, demands: Sequence[FairnessAssumption]
+    ) -> None:
         self.system: System = system
         self._predicates = system
         self._demands = demands
 
-    def obligations(self, name: str) -> Sequence[Obligation]:
+    def obligations(self, name: str) -> Sequence[LivenessObligation]:
         return [
-            Obligation(frozenset({VIOLATIONS[each.form]}), each, may_be_vacuous=True)
+            LivenessObligation(frozenset({VIOLATIONS[each.form]}), each, may_be_vacuous=True)
             for each in self._predicates.liveness_instances(name)
         ]
 
     def evaluate(
-        self, obligation: Obligation, atoms: Sequence[int], state: State, target: State
+        self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
         assert isinstance(obligation.subject, LivenessInstance)
         values = self._predicates.evaluate_liveness(obligation.subject, state)
@@ -51,7 +53,7 @@ class PredicateProperties:
 
 
 def lasso_violates(
-    system: PredicateLiveness, claim: LivenessInstance, path: Path, loop: int
+    system: SystemWithPredicateLiveness, claim: LivenessInstance, path: Path, loop: int
 ) -> bool:
     """Whether a lasso violates a liveness property, regardless of fairness.
 
@@ -72,7 +74,7 @@ def lasso_violates(
 
 
 def index_of_violating_state(
-    system: PredicateLiveness, claim: LivenessInstance, path: Path, loop: int
+    system: SystemWithPredicateLiveness, claim: LivenessInstance, path: Path, loop: int
 ) -> int | None:
     """Return the number of the first state of a violating lasso that shows the violation.
 

@@ -10,15 +10,15 @@ from enum import Enum
 
 from ...spec.lang.classes import dataclass
 from .system import (
-    BatchInvariants,
-    Liveness,
-    Premises,
-    Reachability,
-    Refinements,
     State,
-    StepProjection,
     System,
-    TerminalStates,
+    SystemWithBatchInvariants,
+    SystemWithLiveness,
+    SystemWithPremises,
+    SystemWithReachability,
+    SystemWithRefinements,
+    SystemWithStepProjection,
+    SystemWithTerminalStates,
 )
 
 __all__ = ["PropertyChecker", "PropertyKind", "ViolatedProperty"]
@@ -64,21 +64,21 @@ class PropertyChecker:
             return tuple(n for n in names if wanted is None or n in wanted)
 
         self._system = system
-        self._reachability = system if isinstance(system, Reachability) else None
-        self._mappings = system if isinstance(system, Refinements) else None
-        self._premises = system if isinstance(system, Premises) else None
-        self._terminal = system if isinstance(system, TerminalStates) else None
-        self._batches = system if isinstance(system, BatchInvariants) else None
+        self._reachability = system if isinstance(system, SystemWithReachability) else None
+        self._mappings = system if isinstance(system, SystemWithRefinements) else None
+        self._premises = system if isinstance(system, SystemWithPremises) else None
+        self._terminal = system if isinstance(system, SystemWithTerminalStates) else None
+        self._batches = system if isinstance(system, SystemWithBatchInvariants) else None
         self.invariants = select(system.invariants)
         self.step_invariants = select(system.step_invariants)
         self.reachables = select(self._reachability.reachables if self._reachability else ())
         self.refinements = select(self._mappings.refinements if self._mappings else ())
-        self.liveness = select(system.liveness if isinstance(system, Liveness) else ())
+        self.liveness = select(system.liveness if isinstance(system, SystemWithLiveness) else ())
         self.deadlock = deadlock
         self.of_steps = bool(self.step_invariants or self.refinements)
         self.view: Callable[[State], Hashable] | None = None
         """The projection onto the part of a state that the step properties read, if known."""
-        if isinstance(system, StepProjection):
+        if isinstance(system, SystemWithStepProjection):
             self.view = system.view((*self.step_invariants, *self.refinements))
         self.reachable_states: list[State] = []
         """The first state that satisfied each ``@reachable`` property."""
@@ -112,7 +112,7 @@ class PropertyChecker:
         if self._skip_violated:
             self._skipped.update(broken)
 
-    def _not_skipped(self, kind: PropertyKind, names: tuple[str, ...]) -> tuple[str, ...]:
+    def _filter_out_skipped(self, kind: PropertyKind, names: tuple[str, ...]) -> tuple[str, ...]:
         return tuple(name for name in names if ViolatedProperty(kind, name) not in self._skipped)
 
     def check_initial_state(self, state: State) -> list[ViolatedProperty]:
@@ -133,7 +133,7 @@ class PropertyChecker:
         broken: list[ViolatedProperty] = []
         if names := self.invariants:
             if self._skipped:
-                names = self._not_skipped(PropertyKind.INVARIANT, names)
+                names = self._filter_out_skipped(PropertyKind.INVARIANT, names)
             if found := self._system.broken_invariants(state, names):
                 broken = [ViolatedProperty(PropertyKind.INVARIANT, n) for n in found]
         if self._unreached or self._vacuous:
@@ -149,7 +149,7 @@ class PropertyChecker:
             for name in self._premises.premise_true(state, tuple(self._vacuous)):
                 self._vacuous.remove(name)
 
-    def confirm_batch(self, states: Collection[State]) -> bool:
+    def confirm_batch_satisfies_invariants(self, states: Collection[State]) -> bool:
         """Whether the system can confirm in one call that all these new states satisfy the
         constraint and the invariants. If so, they count as checked."""
         if self._batches is None or not self._batches.all_hold(states, self.invariants):
@@ -165,7 +165,7 @@ class PropertyChecker:
         broken: list[ViolatedProperty] = []
         if names := self.step_invariants:
             if self._skipped:
-                names = self._not_skipped(PropertyKind.STEP_INVARIANT, names)
+                names = self._filter_out_skipped(PropertyKind.STEP_INVARIANT, names)
             if found := self._system.broken_step_invariants(source, target, names):
                 broken = [ViolatedProperty(PropertyKind.STEP_INVARIANT, n) for n in found]
         if self._mappings and self.refinements:
@@ -177,7 +177,7 @@ class PropertyChecker:
                 ]
         return broken
 
-    def evaluate_around(self, state: State) -> None:
+    def evaluate_for_runtime_errors(self, state: State) -> None:
         """Evaluate all that a search evaluates in a state and on its steps, only to find errors.
 
         The state must satisfy the constraint. ``all`` and ``any`` stop at the first element that

@@ -12,9 +12,9 @@ from collections.abc import Sequence
 
 from .property_checks import PropertyChecker, ViolatedProperty
 from .search import NO_LIMITS, Exploration, LimitReached, Limits, Path, Report, Search, StopReason
-from .system import State, StepConstraint, System, Transition
+from .system import State, System, SystemWithStepConstraint, Transition
 
-__all__ = ["random_walks", "walk"]
+__all__ = ["generate_walk", "random_walks"]
 
 
 def random_walks(
@@ -42,15 +42,15 @@ def random_walks(
 
     **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
-    search = RandomWalks(system, claims, limits, keep_going=keep_going, report=report)
+    search = RandomWalkSearch(system, claims, limits, keep_going=keep_going, report=report)
     search.seed, search.walks, search.length, search.first = seed, walks, steps, first
     search.all_initial, search.whole_actions = all_initial, whole_actions
     return search.run()
 
 
-def walk(system: System, *, seed: int, number: int = 0, steps: int) -> Path | None:
+def generate_walk(system: System, *, seed: int, number: int = 0, steps: int) -> Path | None:
     """Return walk ``number`` of this seed, unchecked; None if there is no initial state."""
-    search = RandomWalks(
+    search = RandomWalkSearch(
         system, PropertyChecker(system, ()), NO_LIMITS, keep_going=True, report=None
     )
     search.seed, search.walks, search.length, search.first = seed, 1, steps, number
@@ -58,7 +58,7 @@ def walk(system: System, *, seed: int, number: int = 0, steps: int) -> Path | No
     return search.current_path()
 
 
-class RandomWalks(Search):
+class RandomWalkSearch(Search):
     seed = 0
     walks = 1
     length = 100
@@ -74,11 +74,13 @@ class RandomWalks(Search):
         self._checked_steps: set[tuple[State, State]] = set()
         self._checked_actions: set[tuple[State, str]] = set()
         self._greatest_depth = 0
-        self._step_constraint = self.system if isinstance(self.system, StepConstraint) else None
+        self._step_constraint = (
+            self.system if isinstance(self.system, SystemWithStepConstraint) else None
+        )
         self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
         initial = self.system.initial()
         if self.all_initial:
-            initial = [state for state in initial if self._begin_at(state)]
+            initial = [state for state in initial if self._start_walk_at(state)]
         self.result.initial = len(initial)
         while initial and self.result.walks < self.walks:
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
@@ -92,7 +94,7 @@ class RandomWalks(Search):
     def current_path(self) -> Path | None:
         return None if self._start is None else Path(self._start, tuple(self._taken))
 
-    def _begin_at(self, state: State) -> bool:
+    def _start_walk_at(self, state: State) -> bool:
         """Check an initial state, and return whether it satisfies the constraint."""
         self._start, self._taken = state, []
         if self._reevaluates or state not in self._seen:
@@ -104,7 +106,7 @@ class RandomWalks(Search):
 
     def _take_walk(self, chance: random.Random, initial: Sequence[State]) -> None:
         state = chance.choice(initial)
-        if not self._begin_at(state):
+        if not self._start_walk_at(state):
             return
         for _ in range(self.length):
             self.report_progress()

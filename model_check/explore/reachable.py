@@ -10,7 +10,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from .search import Path
-from .system import State, StepConstraint, System, Transition
+from .system import State, System, SystemWithStepConstraint, Transition
 
 __all__ = ["DiscoveredState", "ReachableStates", "filter_by_step_constraint"]
 
@@ -19,7 +19,7 @@ def filter_by_step_constraint(
     system: System, state: State, steps: Sequence[Transition]
 ) -> Sequence[Transition]:
     """Drop the steps that the system's step constraint (ACTION_CONSTRAINT) excludes."""
-    if not isinstance(system, StepConstraint):
+    if not isinstance(system, SystemWithStepConstraint):
         return steps
     return [step for step in steps if system.allows(state, step.target)]
 
@@ -71,7 +71,7 @@ class ReachableStates:
         self.visits: list[DiscoveredState] = []
         for state in initial:
             if self._key_of(state) not in self._numbers:
-                self._add(DiscoveredState(state, len(self.visits), 0))
+                self._add_discovered_state(DiscoveredState(state, len(self.visits), 0))
 
     def __len__(self) -> int:
         return len(self.visits)
@@ -90,14 +90,14 @@ class ReachableStates:
         steps = self._successors(visit.state)
         for step in steps:
             if self._key_of(step.target) not in self._numbers:
-                self._add(
+                self._add_discovered_state(
                     DiscoveredState(
                         step.target, len(self.visits), visit.depth + 1, visit.number, step
                     )
                 )
         return steps
 
-    def visit_of(self, state: State) -> DiscoveredState:
+    def lookup_discovered_state(self, state: State) -> DiscoveredState:
         """Look up a discovered state. **Errors** KeyError for any other."""
         return self.visits[self._numbers[self._key_of(state)]]
 
@@ -112,7 +112,7 @@ class ReachableStates:
     def _key_of(self, state: State) -> Hashable:
         return state if self._key is None else self._key(state)
 
-    def _add(self, visit: DiscoveredState) -> None:
+    def _add_discovered_state(self, visit: DiscoveredState) -> None:
         self.visits.append(visit)
         self._numbers[self._key_of(visit.state)] = visit.number
         for alias in () if self._aliases is None else self._aliases(visit.state):

@@ -12,7 +12,7 @@ from typing import Any, ClassVar, NamedTuple
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
 from .fingerprint import Fingerprint
-from .probe import Probe
+from .native_probe import NativeCodeProbe
 from .property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from .system import LivenessInstance, State, System, Transition
 
@@ -30,7 +30,7 @@ __all__ = [
     "Search",
     "SimulationSettings",
     "StopReason",
-    "path_of",
+    "path_through_states",
 ]
 
 
@@ -156,7 +156,7 @@ class Exploration:
     was spent before it was resumed. ``fingerprint`` is set if fingerprints were requested.
 
     **Progress** ``waiting`` says what the search waits for while it explores nothing. ``growing``
-    has lines about variables that seem unbounded (:mod:`.growth`).
+    has lines about variables that seem unbounded (:mod:`.unbounded_growth`).
 
     **Liveness** A native search, whose ``expanded`` may be only a sample, sets ``sifter``. Given
     this result and the names of properties, it returns a native liveness check. ``cut`` is true if
@@ -206,7 +206,7 @@ class Exploration:
     deepest: Sequence[State] = ()
     reachable_states: Sequence[State] = ()
     enabling: dict[str, State] = field(default_factory=dict)
-    probe: Probe | None = None
+    probe: NativeCodeProbe | None = None
     cross_checked: int = 0
     not_cross_checked: Sequence[str] = ()
     cut: bool = False
@@ -234,8 +234,8 @@ class CycleCandidates(NamedTuple):
 
 
 NativeLivenessCheck = Callable[[Any, Callable[[], None]], CycleCandidates]
-"""A liveness check in native code. It takes the ``subject`` of a :class:`.liveness.Obligation`, and
-a function to call periodically, which may raise."""
+"""A liveness check in native code. It takes the ``subject`` of a
+:class:`.liveness.LivenessObligation`, and a function to call periodically, which may raise."""
 
 
 class RuntimeErrorFound(Exception):
@@ -389,7 +389,7 @@ class Search(ABC):
             raise _StopAtViolation
 
 
-def path_of(system: System, states: Iterable[State]) -> Path:
+def path_through_states(system: System, states: Iterable[State]) -> Path:
     """Return the path through these states, using the first step between each pair.
 
     Searches store only states and parents, so the steps are computed again here.

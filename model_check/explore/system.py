@@ -17,25 +17,25 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 
 __all__ = [
-    "BatchInvariants",
-    "FastSuccessors",
     "GuardStatistics",
-    "Liveness",
     "LivenessInstance",
     "Notation",
-    "PredicateLiveness",
-    "Premises",
-    "Presentation",
     "PythonSystem",
-    "Reachability",
-    "Refinements",
     "State",
-    "StepConstraint",
-    "StepProjection",
-    "StreamedInitialStates",
     "System",
+    "SystemWithBatchInvariants",
+    "SystemWithCustomNotation",
+    "SystemWithFastSuccessors",
+    "SystemWithLiveness",
+    "SystemWithPredicateLiveness",
+    "SystemWithPremises",
+    "SystemWithReachability",
+    "SystemWithRefinements",
+    "SystemWithStepConstraint",
+    "SystemWithStepProjection",
+    "SystemWithStreamedInitialStates",
+    "SystemWithTerminalStates",
     "TemporalOperator",
-    "TerminalStates",
     "Transition",
     "UnusedCodeWarning",
     "key_function",
@@ -148,7 +148,7 @@ def key_function(system: System) -> Callable[[State], Hashable]:
 
 # ------------------------------------------------------------------- further kinds of property
 @runtime_checkable
-class TerminalStates(Protocol):
+class SystemWithTerminalStates(Protocol):
     """A system in which some states without successors are not deadlocks."""
 
     def is_terminal(self, state: State) -> bool:
@@ -157,7 +157,7 @@ class TerminalStates(Protocol):
 
 
 @runtime_checkable
-class Reachability(Protocol):
+class SystemWithReachability(Protocol):
     """A system with properties that some reachable state must satisfy."""
 
     reachables: tuple[str, ...]
@@ -168,7 +168,7 @@ class Reachability(Protocol):
 
 
 @runtime_checkable
-class Refinements(Protocol):
+class SystemWithRefinements(Protocol):
     """A system with refinement mappings to abstract systems."""
 
     refinements: tuple[str, ...]
@@ -187,7 +187,7 @@ class Refinements(Protocol):
 
 
 @runtime_checkable
-class Premises(Protocol):
+class SystemWithPremises(Protocol):
     """A system that can detect vacuous invariants."""
 
     def premises(self) -> Sequence[str]:
@@ -200,13 +200,13 @@ class Premises(Protocol):
 
 
 @runtime_checkable
-class Liveness(Protocol):
+class SystemWithLiveness(Protocol):
     """A system with liveness properties; :mod:`.liveness` checks them after the search."""
 
     liveness: tuple[str, ...]
 
 
-class PredicateLiveness(System, Liveness, Protocol):
+class SystemWithPredicateLiveness(System, SystemWithLiveness, Protocol):
     """A system whose liveness properties each apply one :class:`TemporalOperator` to state
     predicates."""
 
@@ -225,7 +225,7 @@ class PredicateLiveness(System, Liveness, Protocol):
 
 # ---------------------------------------------------------------------- how a search proceeds
 @runtime_checkable
-class StepConstraint(Protocol):
+class SystemWithStepConstraint(Protocol):
     """A system that bounds the search by steps as well as by states, like ACTION_CONSTRAINT.
 
     The properties of an excluded step and of its target are checked, but the search does not
@@ -242,7 +242,7 @@ class StepConstraint(Protocol):
 
 
 @runtime_checkable
-class StreamedInitialStates(Protocol):
+class SystemWithStreamedInitialStates(Protocol):
     """A system whose initial states may be too many to list before a limit applies."""
 
     def for_each_initial(self, visit: Callable[[State], None]) -> None:
@@ -251,7 +251,7 @@ class StreamedInitialStates(Protocol):
 
 
 @runtime_checkable
-class FastSuccessors(Protocol):
+class SystemWithFastSuccessors(Protocol):
     """A system that lists steps faster if it need not build :class:`Transition` objects."""
 
     def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
@@ -260,7 +260,7 @@ class FastSuccessors(Protocol):
 
 
 @runtime_checkable
-class BatchInvariants(Protocol):
+class SystemWithBatchInvariants(Protocol):
     """A system that checks many states faster together than one by one."""
 
     def all_hold(self, states: Collection[State], invariants: Iterable[str]) -> bool:
@@ -269,7 +269,7 @@ class BatchInvariants(Protocol):
 
 
 @runtime_checkable
-class StepProjection(Protocol):
+class SystemWithStepProjection(Protocol):
     """A system that knows which part of a state its step properties read."""
 
     def view(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
@@ -299,7 +299,7 @@ class Notation(Protocol):
 
 
 @runtime_checkable
-class Presentation(Protocol):
+class SystemWithCustomNotation(Protocol):
     """A system whose traces are not printed in the notation of Python."""
 
     notation: Notation
@@ -314,7 +314,12 @@ class Presentation(Protocol):
 
 
 class PythonSystem(
-    PredicateLiveness, TerminalStates, Reachability, Refinements, Premises, Protocol
+    SystemWithPredicateLiveness,
+    SystemWithTerminalStates,
+    SystemWithReachability,
+    SystemWithRefinements,
+    SystemWithPremises,
+    Protocol,
 ):
     """The abilities that every engine for a specification in Python has."""
 

@@ -109,7 +109,7 @@ def advise_on_unordered_list(of: ir.Sort) -> str:
 
 
 # ---------------------------------------------------------------------------------- parameters
-def sends_parameter(action: ast.AST, field: str, name: str) -> bool:
+def stores_parameter_in_field(action: ast.AST, field: str, name: str) -> bool:
     """Return whether an action puts a parameter into a field, which is then not its source."""
     sending = (f"{field}.add({name})", f"{field}.send({name})")
     return any(isinstance(x, ast.Call) and ast.unparse(x) in sending for x in ast.walk(action))

@@ -1,10 +1,10 @@
 """Alias analysis for Python's mutable ``set``, which a set display or comprehension creates.
 
-Unless it is declared, such a set has the sort of a frozenset, so :mod:`.sharing` does not see it.
-The invariant is that it is only ever an operand or the value of a local. Each expression is checked
-with :func:`may_hide_set`, and each assignment of a local with :func:`is_tracked_binding`; both
-accept listed forms only. Then ``x |= y`` means ``x = x | y`` unless :func:`find_live_alias` finds
-another local, or a running loop, that refers to the same set.
+Unless it is declared, such a set has the sort of a frozenset, so :mod:`.shared_mutation` does not
+see it. The invariant is that it is only ever an operand or the value of a local. Each expression is
+checked with :func:`may_be_untracked_mutable_set`, and each assignment of a local with
+:func:`is_tracked_binding`; both accept listed forms only. Then ``x |= y`` means ``x = x | y``
+unless :func:`find_live_alias` finds another local, or a running loop, that refers to the same set.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ __all__ = [
     "is_certainly_set",
     "is_mutable_set",
     "is_tracked_binding",
-    "may_hide_set",
+    "may_be_untracked_mutable_set",
     "record_set_locals",
 ]
 
 
-def _sources_of_type(node: ast.expr) -> list[ast.expr]:
+def _operands_deciding_set_type(node: ast.expr) -> list[ast.expr]:
     """Return the operands that make an expression a ``set`` if they are one."""
     match node:
         case (
@@ -49,7 +49,7 @@ def is_mutable_set(node: ast.expr, scope: Scope) -> bool:
         is_declared = local is not None and type(local.expr.sort) is MutableSetSort
         return node.id in scope.names.sets and not is_declared
     is_display = isinstance(node, ast.Set | ast.SetComp)
-    return is_display or any(is_mutable_set(x, scope) for x in _sources_of_type(node))
+    return is_display or any(is_mutable_set(x, scope) for x in _operands_deciding_set_type(node))
 
 
 def is_certainly_set(function: ast.AST, node: ast.expr) -> bool:
@@ -58,7 +58,7 @@ def is_certainly_set(function: ast.AST, node: ast.expr) -> bool:
     for x in pending:  # the list grows during iteration
         if isinstance(x, ast.Set | ast.SetComp) or (isinstance(x, ast.Name) and x.id in seen):
             continue
-        sources = _sources_of_type(x)
+        sources = _operands_deciding_set_type(x)
         if isinstance(x, ast.Name):
             seen.add(x.id)
             sources = [value for name, value in _find_bindings(function) if name == x.id]
@@ -68,11 +68,11 @@ def is_certainly_set(function: ast.AST, node: ast.expr) -> bool:
     return True
 
 
-def may_hide_set(node: ast.expr, scope: Scope) -> bool:
+def may_be_untracked_mutable_set(node: ast.expr, scope: Scope) -> bool:
     """Return whether an expression with the sort of a frozenset has a ``set`` as an operand, and no
     rule says whether its value is one too."""
     match node:
-        case _ if _sources_of_type(node) or isinstance(node, ast.Set | ast.SetComp):
+        case _ if _operands_deciding_set_type(node) or isinstance(node, ast.Set | ast.SetComp):
             return False
         case ast.Call(ast.Attribute(receiver)):
             operands = [receiver]
@@ -85,7 +85,7 @@ def may_hide_set(node: ast.expr, scope: Scope) -> bool:
 
 def is_tracked_binding(function: ast.AST, name: str, value: ast.expr) -> bool:
     """Return whether :func:`find_live_alias` knows each second name that this binding creates."""
-    return not _names_of_object(value) or (name, value) in _find_bindings(function)
+    return not _possibly_aliased_names(value) or (name, value) in _find_bindings(function)
 
 
 def record_set_locals(block: ast.stmt, scope: Scope) -> None:
@@ -107,7 +107,7 @@ def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> s
     ]
     region: ast.stmt = loops[0] if loops else update  # the outermost loop
     copies = [
-        {name, *_names_of_object(value)}
+        {name, *_possibly_aliased_names(value)}
         for name, value in _find_bindings(function)
         if _start_position(value) < _end_position(region)
     ]
@@ -115,8 +115,8 @@ def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> s
     while more := {name for pair in copies if pair & group for name in pair} - group:
         group |= more
     for loop in loops:
-        is_iterated = isinstance(loop, ast.For) and group & _names_of_object(loop.iter)
-        if is_iterated and not _leaves_after(loop, update, is_innermost=loop is loops[-1]):
+        is_iterated = isinstance(loop, ast.For) and group & _possibly_aliased_names(loop.iter)
+        if is_iterated and not _exits_loop_after(loop, update, is_innermost=loop is loops[-1]):
             return "the loop"
     others = (group - {update.target.id}) & scope.names.sets
     read = [x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id in others]
@@ -128,20 +128,20 @@ def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> s
     return None
 
 
-def _names_of_object(value: ast.expr) -> set[str]:
+def _possibly_aliased_names(value: ast.expr) -> set[str]:
     """Return the names whose object an expression may evaluate to."""
     match value:
         case ast.Name(name):
             return {name}
         case ast.NamedExpr(target, inner):
-            return {target.id} | _names_of_object(inner)
+            return {target.id} | _possibly_aliased_names(inner)
         case ast.IfExp(_, body, orelse):
-            return _names_of_object(body) | _names_of_object(orelse)
+            return _possibly_aliased_names(body) | _possibly_aliased_names(orelse)
         case _:
             return set()
 
 
-def _leaves_after(loop: ast.stmt, update: ast.stmt, *, is_innermost: bool) -> bool:
+def _exits_loop_after(loop: ast.stmt, update: ast.stmt, *, is_innermost: bool) -> bool:
     """Return whether the statement after ``update`` ends the loop."""
     jumps = (ast.Return, ast.Break) if is_innermost else (ast.Return,)
     blocks = (x for s in ast.walk(loop) if isinstance(s, ast.stmt) for x in nested_blocks(s))
@@ -155,9 +155,9 @@ def _find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
         match node:
             case ast.Assign(targets, value):
                 for target in targets:
-                    yield from _pair_with_values(target, value)
+                    yield from _pair_targets_with_values(target, value)
             case ast.NamedExpr(target, value) | ast.AnnAssign(target, _, ast.expr() as value):
-                yield from _pair_with_values(target, value)
+                yield from _pair_targets_with_values(target, value)
             case ast.Match(value, cases):
                 patterns = (x for case in cases for x in ast.walk(case.pattern))
                 yield from (
@@ -167,11 +167,11 @@ def _find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
                 pass
 
 
-def _pair_with_values(target: ast.expr, value: ast.expr) -> Iterator[tuple[str, ast.expr]]:
+def _pair_targets_with_values(target: ast.expr, value: ast.expr) -> Iterator[tuple[str, ast.expr]]:
     match target, value:
         case ast.Tuple(targets), ast.Tuple(values) if len(targets) == len(values):
             for x, item in zip(targets, values, strict=True):
-                yield from _pair_with_values(x, item)
+                yield from _pair_targets_with_values(x, item)
         case _:
             names = (x for x in ast.walk(target) if isinstance(x, ast.Name))
             yield from ((x.id, value) for x in names if isinstance(x.ctx, ast.Store))

@@ -77,14 +77,14 @@ class AnnotationTranslator:
         """Whether this translation has inferred more than it started with."""
         return any(self.local_sorts.get(x) != sort for x, sort in self.new_locals.items())
 
-    def use(self, sort: S) -> S:
+    def register_python_sort(self, sort: S) -> S:
         """Note that the specification has a sort of :mod:`.python_sorts`, and return it."""
         self.has_python_sorts = True
         return sort
 
     def string_sort(self) -> ir.EnumSort:
         """Return the enumeration of all strings that the specification writes."""
-        return ir.EnumSort(ir.STRINGS, self.strings or (ir.member_of_string(""),))
+        return ir.EnumSort(ir.STRINGS, self.strings or (ir.enum_member_name_for_string(""),))
 
     def class_of(self, sort: ir.Sort) -> type[Any] | None:
         """Return the class of a record, sort or enumeration; None for any other sort."""
@@ -121,7 +121,7 @@ class AnnotationTranslator:
         if origin in (Bag, Network):
             raise fail(Diagnostic.NESTED_STATE, type=show_type(annotation))
         if (container := self._container_sort(origin, arguments, fail)) is not None:
-            return self.use(container)
+            return self.register_python_sort(container)
         if is_string_type(annotation):
             return self.string_sort()
         if annotation is bool:
@@ -182,7 +182,7 @@ class AnnotationTranslator:
         """Translate the type of a whole field or local, which may also be a ``Counter``."""
         if typing.get_origin(annotation) is Counter:
             key = self.hashable_sort(typing.get_args(annotation)[0], fail)
-            return self.use(CounterSort(key, ir.INT))
+            return self.register_python_sort(CounterSort(key, ir.INT))
         return self.value_sort(annotation, fail)
 
     def key_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
@@ -235,9 +235,9 @@ class AnnotationTranslator:
                 self._open.pop()
             sort = ir.RecordSort(cls.__name__, tuple(parts))
             if is_named_tuple(cls):
-                sort = self.use(NamedTupleSort(sort.name, sort.fields))
+                sort = self.register_python_sort(NamedTupleSort(sort.name, sort.fields))
             elif not cls.__dataclass_params__.frozen:
-                sort = self.use(MutableRecordSort(sort.name, sort.fields))
+                sort = self.register_python_sort(MutableRecordSort(sort.name, sort.fields))
             self.records[cls] = sort
         return self.records[cls]
 

@@ -10,29 +10,41 @@ from ..ir import sorts as ir
 from .python_sorts import NamedTupleSort
 from .scope import Scope
 
-__all__ = ["reverse_sequence",
-    "assertion", "bind", "bool_to_int", "boolean", "box", "fold_left", "fresh_variable",
-    "make_tuple", "number", "over", "tuple_items", "unbox", "widen",
+__all__ = [
+    "bool_to_int",
+    "fold_left",
+    "fresh_variable",
+    "make_assertion",
+    "make_bool_literal",
+    "make_generator",
+    "make_int_literal",
+    "make_let_expression",
+    "make_tuple",
+    "reverse_sequence",
+    "tuple_items",
+    "unwrap_from_option",
+    "widen_to_sort",
+    "wrap_in_option",
 ]  # fmt: skip
 
 
-def number(value: int, span: Span) -> n.Literal:
+def make_int_literal(value: int, span: Span) -> n.Literal:
     return n.Literal(value, ir.INT, span=span)
 
 
-def boolean(value: bool, span: Span) -> n.Literal:
+def make_bool_literal(value: bool, span: Span) -> n.Literal:
     return n.Literal(value, ir.BOOL, span=span)
 
 
 def bool_to_int(e: n.Expr) -> n.Expr:
-    return n.If(e, number(1, e.span), number(0, e.span), ir.INT, span=e.span)
+    return n.If(e, make_int_literal(1, e.span), make_int_literal(0, e.span), ir.INT, span=e.span)
 
 
 def fresh_variable(scope: Scope, name: str, sort: ir.Sort, span: Span) -> n.Var:
     return n.Var(scope.names.fresh(name), sort, span=span)
 
 
-def over(x: n.Var, domain: n.Expr, where: n.Expr | None = None) -> n.Generator:
+def make_generator(x: n.Var, domain: n.Expr, where: n.Expr | None = None) -> n.Generator:
     """Build the generator ``for x in domain if where``."""
     return n.Generator(x.name, x.sort, domain, where, span=x.span)
 
@@ -52,7 +64,7 @@ def tuple_items(e: n.Expr) -> tuple[n.Expr, ...] | None:
     return None
 
 
-def bind(scope: Scope, value: n.Expr, use: Callable[[n.Expr], n.Expr]) -> n.Expr:
+def make_let_expression(scope: Scope, value: n.Expr, use: Callable[[n.Expr], n.Expr]) -> n.Expr:
     """Evaluate ``value`` exactly once, and then the expression that ``use`` builds from it."""
     if isinstance(value, n.Var | n.Literal | n.Field):
         return use(value)
@@ -61,7 +73,7 @@ def bind(scope: Scope, value: n.Expr, use: Callable[[n.Expr], n.Expr]) -> n.Expr
     return n.Bind(x.name, value, body, body.sort, span=body.span)
 
 
-def widen(scope: Scope, e: n.Expr, sort: ir.Sort) -> n.Expr:
+def widen_to_sort(scope: Scope, e: n.Expr, sort: ir.Sort) -> n.Expr:
     """Give an expression exactly this supersort, as the first value of a local needs it."""
     if e.sort == sort:
         return e
@@ -69,14 +81,16 @@ def widen(scope: Scope, e: n.Expr, sort: ir.Sort) -> n.Expr:
     return n.Bind(x.name, e, x, sort, span=e.span)
 
 
-def box(e: n.Expr) -> n.Expr:
+def wrap_in_option(e: n.Expr) -> n.Expr:
     """Wrap a value in an option. Options do not nest, so an optional value goes into a pair."""
-    inner = make_tuple(e, boolean(True, e.span)) if isinstance(e.sort, ir.OptionSort) else e
+    inner = (
+        make_tuple(e, make_bool_literal(True, e.span)) if isinstance(e.sort, ir.OptionSort) else e
+    )
     return n.Some(inner, ir.OptionSort(inner.sort), span=e.span)
 
 
-def unbox(e: n.Expr, sort: ir.Sort) -> n.Expr:
-    """Return the value of this sort that :func:`box` has wrapped; None is a run-time error."""
+def unwrap_from_option(e: n.Expr, sort: ir.Sort) -> n.Expr:
+    """Undo :func:`wrap_in_option` for a value of this sort; None is a run-time error."""
     assert isinstance(e.sort, ir.OptionSort)
     inner = n.Unwrap(e, e.sort.of, passed_on=True, span=e.span)
     return n.Item(inner, 0, sort, span=e.span) if isinstance(sort, ir.OptionSort) else inner
@@ -93,7 +107,7 @@ def fold_left(
     if rounds.where is not None:
         after = n.If(rounds.where, after, before, first.sort, span=at)
     generators = (
-        over(carried, n.Seq((start,), ir.SeqSort(start.sort), span=at)),
+        make_generator(carried, n.Seq((start,), ir.SeqSort(start.sort), span=at)),
         n.Generator(rounds.name, rounds.sort, rounds.domain, None, span=rounds.span),
     )
     loop = n.Fold(
@@ -102,10 +116,10 @@ def fold_left(
     return n.Item(loop, 0, first.sort, span=at)
 
 
-def assertion(scope: Scope, test: n.Expr, span: Span) -> n.Stmt:
+def make_assertion(scope: Scope, test: n.Expr, span: Span) -> n.Stmt:
     """Build a statement that is a run-time error unless the test is true."""
-    index = n.If(test, number(0, span), number(1, span), ir.INT, span=span)
-    only = n.Seq((boolean(True, span),), ir.SeqSort(ir.BOOL), span=span)
+    index = n.If(test, make_int_literal(0, span), make_int_literal(1, span), ir.INT, span=span)
+    only = n.Seq((make_bool_literal(True, span),), ir.SeqSort(ir.BOOL), span=span)
     return n.Let(scope.names.fresh("asserted"), n.At(only, index, ir.BOOL, span=span), span=span)
 
 
@@ -115,7 +129,10 @@ def reverse_sequence(items: n.Expr, scope: Scope) -> n.Expr:
     at, length = items.span, n.Size(items, span=items.span)
     i = fresh_variable(scope, "i", ir.INT, at)
     x = n.At(
-        items, n.Sub(n.Sub(length, number(1, at), span=at), i, span=at), items.sort.of, span=at
+        items,
+        n.Sub(n.Sub(length, make_int_literal(1, at), span=at), i, span=at),
+        items.sort.of,
+        span=at,
     )
-    indices = n.Range(number(0, at), length, ir.SeqSort(ir.INT), span=at)
-    return n.Fold(n.Op.SEQ, x, (over(i, indices),), items.sort, span=at)
+    indices = n.Range(make_int_literal(0, at), length, ir.SeqSort(ir.INT), span=at)
+    return n.Fold(n.Op.SEQ, x, (make_generator(i, indices),), items.sort, span=at)

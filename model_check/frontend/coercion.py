@@ -24,9 +24,9 @@ __all__ = [
     "int_literal",
     "is_ordered_domain",
     "join_sorts",
+    "make_nonempty_test",
     "merge_narrowings",
-    "narrow",
-    "nonempty_test",
+    "narrow_to_sort",
     "show_sort",
     "strip_narrowing",
     "strip_optional",
@@ -109,7 +109,7 @@ def has_unknown_element_sort(sort: ir.Sort) -> bool:
         case ir.TupleSort():
             return any(has_unknown_element_sort(s) for s in sort.items)
         case DictSort():
-            return has_unknown_element_sort(sort.pair)
+            return has_unknown_element_sort(sort.pair_sort)
         case _:
             return False
 
@@ -251,7 +251,7 @@ def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | Non
         return n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span), kept
     elif common := tuple(r for r in ir.records_of(e.sort) if r in ir.records_of(sort)):
         tests = [n.Or(tuple(n.IsRecord(e, r, span=span) for r in common), span=span)]
-        result = narrow(e, union_of_records(common))
+        result = narrow_to_sort(e, union_of_records(common))
     else:
         return None
     asked = tuple(test for test in tests if test is not None)
@@ -295,12 +295,12 @@ def unwrap_operand(e: n.Expr) -> n.Expr:
     return unwrap_optional(e, passed_on=True)
 
 
-def narrow(e: n.Expr, sort: ir.Sort) -> n.Expr:
+def narrow_to_sort(e: n.Expr, sort: ir.Sort) -> n.Expr:
     """Narrow ``e`` to a sort that earlier tests have established."""
     if isinstance(e.sort, ir.OptionSort) and isinstance(sort, ir.OptionSort):
         if sort in (e.sort, NOTHING) or not is_subsort(sort, e.sort):
             return e
-        inner = n.Some(narrow(unwrap_optional(e), sort.of), sort, span=e.span)
+        inner = n.Some(narrow_to_sort(unwrap_optional(e), sort.of), sort, span=e.span)
         nothing = n.Literal(None, sort, span=e.span)
         return n.If(n.IsNone(e, span=e.span), nothing, inner, sort, span=e.span)
     if not isinstance(sort, ir.OptionSort):
@@ -322,7 +322,7 @@ def int_literal(value: int, e: n.Expr | n.Stmt) -> n.Literal:
     return n.Literal(value, ir.INT, span=e.span)
 
 
-def nonempty_test(e: n.Expr) -> n.Expr:
+def make_nonempty_test(e: n.Expr) -> n.Expr:
     return n.Lt(int_literal(0, e), n.Size(e, span=e.span), span=e.span)
 
 

@@ -33,7 +33,7 @@ def make_literal(m: MethodContext, value: bool | int | Enum, span: Span) -> n.Ex
 
 def make_string(m: MethodContext, text: str, span: Span) -> n.Expr:
     """Build the literal for a string. A new one is noted, and the protocol translated again."""
-    annotations, member = m.declared.annotations, ir.member_of_string(text)
+    annotations, member = m.declared.annotations, ir.enum_member_name_for_string(text)
     known = member in annotations.strings
     if not known:
         annotations.new_strings.add(member)

@@ -34,11 +34,11 @@ from ...spec.lang.values import Sort
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import NEVER, is_subsort
-from .advice import advise_on_diagnostic, sends_parameter, suggest_all_values
+from .advice import advise_on_diagnostic, stores_parameter_in_field, suggest_all_values
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
-from .lasting_aliases import SharingFacts
-from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_parts
+from .cross_step_aliases import SharingFacts
+from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_part_sorts
 from .scope import Scope
 
 __all__ = [
@@ -202,20 +202,20 @@ class MethodContext:
         self.skipped_statements = 0  # the number of statements skipped because of an error
 
     @property
-    def outermost(self) -> MethodContext:
+    def outermost_caller(self) -> MethodContext:
         """The method into which this one is expanded, or this one."""
-        return self if self.caller is None else self.caller.outermost
+        return self if self.caller is None else self.caller.outermost_caller
 
     @property
     def is_value_helper(self) -> bool:
         """Whether the statements become part of a helper that has a value."""
-        return self.outermost.pure is None and self.outermost.result is not None
+        return self.outermost_caller.pure is None and self.outermost_caller.result is not None
 
     def assignable_locals(self, scope: Scope) -> set[str]:
         """Return the IR names of the locals whose value may change."""
         return {x.name for x in scope.names.variables.values()} | self.borrowed
 
-    def stand_in(self, e: n.Expr, node: ast.AST) -> ast.expr:
+    def make_placeholder_node(self, e: n.Expr, node: ast.AST) -> ast.expr:
         """Return a syntax node, at the place of ``node``, that is translated to ``e``."""
         result = ast.copy_location(ast.Constant(...), node)
         self.evaluated[result] = e
@@ -249,9 +249,9 @@ class MethodContext:
             raise self.make_error(Diagnostic.UNHASHABLE, node, type=sort)
         return sort
 
-    def refuse_repeated_object(self, e: n.Expr, node: ast.AST, instead: str) -> None:
+    def refuse_repeated_mutable_object(self, e: n.Expr, node: ast.AST, instead: str) -> None:
         """Refuse to put one mutable object into many places."""
-        if mutable_parts(e.sort):
+        if mutable_part_sorts(e.sort):
             advice = f"write {instead}, which creates one for each place"
             raise self.unsupported_error(node, "repeating one mutable object", advice)
 
@@ -271,7 +271,7 @@ class MethodContext:
         if not ir.records_of(sort):
             return error(domain=domain)
         anything = suggest_all_values(sort)
-        if domain == "..." or sends_parameter(self.node, domain, name):
+        if domain == "..." or stores_parameter_in_field(self.node, domain, name):
             return error(domain=anything)
         usual = error(domain=domain)
         return usual.advised(
@@ -290,7 +290,7 @@ class MethodContext:
         )
         return next((f"self.{f}" for f in found), "...")
 
-    def unordered_error(self, node: ast.AST, *sorts: str) -> SpecError:
+    def no_ordering_error(self, node: ast.AST, *sorts: str) -> SpecError:
         return self.make_error(Diagnostic.NO_ORDER, node, types=" and ".join(dict.fromkeys(sorts)))
 
     def unknown_operation_error(self, shown: str, method: str, node: ast.AST) -> SpecError:
@@ -413,10 +413,10 @@ class MethodContext:
 
     # ------------------------------------------------------------------------------ state
     def is_self(self, node: ast.expr, scope: Scope) -> bool:
-        return _is_named(node, self.self_name, scope)
+        return _is_unshadowed_name(node, self.self_name, scope)
 
     def is_next_state(self, node: ast.expr, scope: Scope) -> bool:
-        return _is_named(node, self.after_name, scope)
+        return _is_unshadowed_name(node, self.after_name, scope)
 
     def read_field(self, name: str, node: ast.AST, *, after: bool = False) -> n.Expr:
         sort = self.declared.fields.get(name)
@@ -434,7 +434,7 @@ class MethodContext:
     def check_may_write(self, node: ast.AST) -> None:
         """Raise an error if this method may not change the state."""
         if self.pure is not None:
-            name = self.outermost.name
+            name = self.outermost_caller.name
             raise self.make_error(Diagnostic.PROPERTY_WRITES, node, name=name, kind=self.pure)
         if self.is_value_helper:
             raise HelperHasEffects
@@ -503,7 +503,7 @@ class MethodContext:
 
 
 # ------------------------------------------------------------------------------------- helpers
-def _is_named(node: ast.expr, name: str | None, scope: Scope) -> bool:
+def _is_unshadowed_name(node: ast.expr, name: str | None, scope: Scope) -> bool:
     return isinstance(node, ast.Name) and node.id == name and name not in scope.locals
 
 

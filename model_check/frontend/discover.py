@@ -44,12 +44,12 @@ from ...spec.lang.source import class_span
 from .importing import (
     PROOFS,
     SPEC,
-    dotted_name,
+    dotted_module_name,
     import_by_path,
     import_with_diagnostics,
-    refuse_name_clash,
+    refuse_module_name_clash,
 )
-from .specifications import find_specifications, local_imports
+from .specification_files import find_specifications, local_imports
 
 __all__ = [
     "EXAMPLES",
@@ -146,7 +146,7 @@ def shipped_models(modules: Iterable[str] | None = None) -> list[FoundModel]:
 def _models_of(module: ModuleType, name: str) -> list[FoundModel]:
     models = getattr(module, "MODELS", ())
     if not isinstance(models, list | tuple) or not all(isinstance(m, Model) for m in models):
-        raise Diagnostic.NO_MODELS.error(_file_span(module), name=name)
+        raise Diagnostic.NO_MODELS.error(_span_of_model_list(module), name=name)
     mistakes, seen = ErrorCollector(), set()
     for model in models:
         if (model.name, model.protocol) in seen:
@@ -195,7 +195,7 @@ def shipped_proofs(modules: Iterable[str] | None = None) -> list[FoundProof]:
 def _proofs_of(module: ModuleType, name: str) -> list[FoundProof]:
     proofs = getattr(module, "PROOFS", ())
     if not isinstance(proofs, list | tuple) or not all(isinstance(p, Proof) for p in proofs):
-        raise Diagnostic.NO_PROOFS.error(_file_span(module, "PROOFS"), name=name)
+        raise Diagnostic.NO_PROOFS.error(_span_of_model_list(module, "PROOFS"), name=name)
     for proof in proofs:
         proof.check_arguments("name", "protocol", "of")
     found = [FoundProof(name, proof) for proof in proofs]
@@ -219,7 +219,7 @@ class NoProofsError(UsageError):
 def find_proofs(target: str) -> list[FoundProof]:
     """All proofs that a target names: a module of ``proofs`` or a folder there, a protocol or the
     class of a proof, or a file. **Errors** UsageError when there is none, SpecError."""
-    _refuse_tla(target)
+    _refuse_tla_target(target)
     left, separator, name = target.partition("::")
     name, _, slug = name.partition("/")
     if not separator and ".py/" in left and not Path(left).is_file():
@@ -265,7 +265,7 @@ def find_proofs(target: str) -> list[FoundProof]:
     )
 
 
-def _refuse_tla(target: str) -> None:
+def _refuse_tla_target(target: str) -> None:
     if target.endswith(".cfg"):
         raise UsageError(
             f"{target} is a configuration; name its module: "
@@ -284,13 +284,13 @@ def _class_names_of(found: FoundProof) -> tuple[str, str]:
 
 def find_models(target: str) -> list[FoundModel]:
     """Return all models that a target names. **Errors** UsageError if there is none; SpecError."""
-    _refuse_tla(target)
+    _refuse_tla_target(target)
     left, separator, name = target.partition("::")
     name, _, slug = name.partition("/")
     if not separator and ".py/" in left and not Path(left).is_file():
         left, _, slug = left.rpartition("/")
     if separator or left.lower().endswith(".py"):
-        return _filter_by_slug(_find_in_module(left, name or None), slug, target)
+        return _filter_by_slug(_find_models_in_module(left, name or None), slug, target)
     if left.partition("/")[0] == ON_REQUEST:
         return _filter_by_slug(shipped_models([ON_REQUEST]), left.partition("/")[2], target)
     modules = shipped_modules()
@@ -303,7 +303,7 @@ def find_models(target: str) -> list[FoundModel]:
             )
         for file in files:
             import_file(file)
-        return [f for file in files for f in _find_in_module(str(file), None)]
+        return [f for file in files for f in _find_models_in_module(str(file), None)]
     named = [m for m in modules if _matches_module(pattern, m)]
     if named:
         return shipped_models(named)
@@ -318,7 +318,7 @@ def find_models(target: str) -> list[FoundModel]:
     of_examples = [m for m in example_modules() if _matches_module(example, m)]
     if of_examples:
         return _filter_by_slug(
-            [f for m in of_examples for f in _find_in_module(m, None)], model, target
+            [f for m in of_examples for f in _find_models_in_module(m, None)], model, target
         )
     everything = shipped_models()
     matching = [f for f in everything if _matches_model(pattern, f)]
@@ -328,7 +328,9 @@ def find_models(target: str) -> list[FoundModel]:
     modules += example_modules()
     raise UsageError(
         f"nothing is called {target!r}"
-        + _did_you_mean(target, [own] if Path(own).is_file() else _all_names(modules, everything))
+        + _did_you_mean(
+            target, [own] if Path(own).is_file() else _all_target_names(modules, everything)
+        )
         + "\n`ballotproof list` shows what there is"
     )
 
@@ -379,7 +381,7 @@ def _matches_model(pattern: str, found: FoundModel) -> bool:
     return pattern in lowered or any(fnmatch.fnmatchcase(n, pattern) for n in lowered)
 
 
-def _all_names(modules: Sequence[str], models: Sequence[FoundModel]) -> Iterator[str]:
+def _all_target_names(modules: Sequence[str], models: Sequence[FoundModel]) -> Iterator[str]:
     for module in modules:
         yield module
         yield from module.split(".")
@@ -394,20 +396,24 @@ def _did_you_mean(word: str, known: Iterable[str]) -> str:
 
 
 # ------------------------------------------------------------------------------ in one module
-def _find_in_module(place: str, name: str | None) -> list[FoundModel]:
+def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     shown, module = _import_target(place)
     models = _models_of(module, shown)
     protocols = protocols_in(module)
     if name is not None:
         protocol = _find_protocol_class(module, name, place)
         named = models_for(protocol, shown, models)
-        if protocol in _extended_without_models(module):  # the file alone stands for its subclass
+        if protocol in _base_protocols_without_models(
+            module
+        ):  # the file alone stands for its subclass
             return [replace(f, module=f.source) for f in named]
         return named
     if _has_imported_models(module):
-        models = [f for f in models if f.model.protocol in protocols or _is_defined_in(module, f)]
+        models = [
+            f for f in models if f.model.protocol in protocols or _is_model_defined_in(module, f)
+        ]
     if not protocols and not models:
-        error = Diagnostic.NOT_A_PROTOCOL.error(_file_span(module), name=place)
+        error = Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=place)
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
     with_models = {f.model.protocol for f in models}
     extended = {base for p in protocols for base in p.__mro__[1:]}
@@ -420,7 +426,7 @@ def _find_in_module(place: str, name: str | None) -> list[FoundModel]:
     return found
 
 
-def _extended_without_models(module: ModuleType) -> list[type[Protocol]]:
+def _base_protocols_without_models(module: ModuleType) -> list[type[Protocol]]:
     """Return the protocols of a module that have no model, and that another of them extends."""
     protocols = protocols_in(module)
     extended = {base for p in protocols for base in p.__mro__[1:]}
@@ -439,7 +445,7 @@ def find_unchecked_bases(found: Iterable[FoundModel | FoundProof]) -> list[str]:
     for file in dict.fromkeys(x for x in files.values() if x.lower().endswith(".py")):
         _, module = _import_target(file)
         if not any(getattr(module, x, ()) for x in ("MODELS", "PROOFS")):
-            bases = [p for p in _extended_without_models(module) if p not in files]
+            bases = [p for p in _base_protocols_without_models(module) if p not in files]
             left_out += [f"{file}::{p.__name__}" for p in bases if _has_properties(p)]
     return left_out
 
@@ -456,7 +462,7 @@ def _has_imported_models(module: ModuleType) -> bool:
     return any(home not in (None, module) and vars(home).get("MODELS") is models for home in homes)
 
 
-def _is_defined_in(module: ModuleType, found: FoundModel) -> bool:
+def _is_model_defined_in(module: ModuleType, found: FoundModel) -> bool:
     """Whether a module has itself added this model to the list that it imported."""
     span, file = found.model.span, getattr(module, "__file__", None)
     return (
@@ -500,7 +506,7 @@ def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Prot
     if isinstance(value, type) and issubclass(value, Protocol) and value is not Protocol:
         return value
     if value is not None:
-        raise Diagnostic.NOT_A_PROTOCOL.error(_file_span(module), name=name)
+        raise Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=name)
     known = [p.__name__ for p in protocols_in(module)]
     there = f"its protocols are {', '.join(known)}" if known else "it has no protocols"
     raise UsageError(f"{place} has no protocol {name}{_did_you_mean(name, known)}; {there}")
@@ -511,10 +517,12 @@ def import_file(file: Path) -> ModuleType:
     """Import one of several files. **Errors** SpecError; UsageError, also if Python confuses it, or
     a file that it imports, with another of the same name."""
     for name, neighbour in local_imports(file):
-        refuse_name_clash(name, neighbour)  # or the import may fail, for a reason that is none
+        refuse_module_name_clash(
+            name, neighbour
+        )  # or the import may fail, for a reason that is none
     module = _import_target(str(file))[1]
     for name, path in [(module.__name__, file), *local_imports(file)]:
-        refuse_name_clash(name, path)
+        refuse_module_name_clash(name, path)
     return module
 
 
@@ -538,16 +546,16 @@ def _import_target(place: str) -> tuple[str, ModuleType]:
     if not path.is_file():
         near = [str(p) for p in path.parent.glob("*.py")] if path.parent.is_dir() else []
         raise UsageError(f"there is no file {place}{_did_you_mean(place, near)}")
-    dotted = dotted_name(path.resolve())
+    dotted = dotted_module_name(path.resolve())
     if dotted is not None:
         shown = dotted.removeprefix(SPEC + ".").removeprefix(PROOFS + ".")
         module = import_with_diagnostics(lambda: importlib.import_module(dotted), path)
-        refuse_name_clash(dotted, path)  # such as an installed copy of the package
+        refuse_module_name_clash(dotted, path)  # such as an installed copy of the package
         return shown, module
     return place, import_with_diagnostics(lambda: import_by_path(path.resolve()), path)
 
 
-def _file_span(module: ModuleType, wanted: str = "MODELS") -> Span | None:
+def _span_of_model_list(module: ModuleType, wanted: str = "MODELS") -> Span | None:
     """The line that assigns MODELS, or the first line of the file."""
     file = getattr(module, "__file__", None)
     if file is None:

@@ -24,19 +24,26 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .aliasing import is_certainly_set, is_mutable_set, may_hide_set
-from .builders import boolean, number
-from .coercion import COLLECTIONS, NOTHING, narrow, nonempty_test, strip_optional, unwrap_optional
+from .aliasing import is_certainly_set, is_mutable_set, may_be_untracked_mutable_set
+from .builders import make_bool_literal, make_int_literal
+from .coercion import (
+    COLLECTIONS,
+    NOTHING,
+    make_nonempty_test,
+    narrow_to_sort,
+    strip_optional,
+    unwrap_optional,
+)
 from .context import MethodContext
 from .dict_encoding import map_to_pairs
-from .empty_locals import note_insertions
 from .error_recovery import (
     depends_on_earlier_error,
     header_nodes,
-    make_placeholder,
+    make_placeholder_statements,
     mark_names_unknown,
     nested_blocks,
 )
+from .local_type_inference import infer_from_insertions
 from .places import detach_references
 from .python_sorts import (
     CounterSort,
@@ -45,10 +52,10 @@ from .python_sorts import (
     NamedTupleSort,
     UnorderedListSort,
     is_mutable,
-    retag,
+    reinterpret_as_sort,
 )
 from .scope import Scope, dotted_path
-from .strictness import force_evaluation
+from .strict_evaluation import force_evaluation
 from .truthiness import result_variables
 
 __all__ = [
@@ -57,17 +64,17 @@ __all__ = [
     "ITERATORS",
     "PRELUDES",
     "STATEMENTS",
-    "Iteration",
     "Keep",
-    "builtin",
+    "TranslatedIterable",
     "builtin_name",
     "conditional_branches",
     "describe_node",
-    "expression",
     "has_length",
-    "iterator",
     "keyword_node",
-    "statement",
+    "register_builtin",
+    "register_expression",
+    "register_iterator",
+    "register_statement",
     "to_bool",
     "translate_block",
     "translate_condition",
@@ -87,7 +94,7 @@ BUILTINS: dict[str, Expression] = {}
 _NAMES: dict[int, str] = {}
 
 
-class Iteration(NamedTuple):
+class TranslatedIterable(NamedTuple):
     """An iterable: for each value of ``sort`` in ``domain`` it yields ``element`` of that value.
     ``keys_of`` is the dict, if these are its keys."""
 
@@ -99,32 +106,32 @@ class Iteration(NamedTuple):
 
 Keep = Callable[[n.Expr], n.Expr]
 """Fixes the present value of an expression, for a loop whose body may change what it reads."""
-Iterate = Callable[[MethodContext, ast.Call, Scope, Keep], Iteration]
+Iterate = Callable[[MethodContext, ast.Call, Scope, Keep], TranslatedIterable]
 
 ITERATORS: dict[int, Iterate] = {}
 PRELUDES: list[Callable[[MethodContext, ast.stmt, Scope], tuple[list[n.Stmt], bool]]] = []
 """These translate what must precede a statement, and say whether that is all of it."""
 
 
-def iterator(function: object) -> Callable[[Iterate], Iterate]:
+def register_iterator(function: object) -> Callable[[Iterate], Iterate]:
     """Register the translator of a function whose result can only be iterated over."""
-    return _register_in(ITERATORS, (id(function),))
+    return _make_registering_decorator(ITERATORS, (id(function),))
 
 
-def expression(*kinds: type[ast.expr]) -> Callable[[E], E]:
+def register_expression(*kinds: type[ast.expr]) -> Callable[[E], E]:
     """Register the translator of these expression nodes. It receives the expected sort, if any."""
-    return _register_in(EXPRESSIONS, kinds)
+    return _make_registering_decorator(EXPRESSIONS, kinds)
 
 
-def statement(*kinds: type[ast.stmt]) -> Callable[[S], S]:
+def register_statement(*kinds: type[ast.stmt]) -> Callable[[S], S]:
     """Register the translator of these statement nodes. It updates the scope."""
-    return _register_in(STATEMENTS, kinds)
+    return _make_registering_decorator(STATEMENTS, kinds)
 
 
-def builtin(*names: str) -> Callable[[E], E]:
+def register_builtin(*names: str) -> Callable[[E], E]:
     """Register the translator of calls of these built-in functions."""
     _NAMES.update({id(getattr(builtins, name)): name for name in names})
-    return _register_in(BUILTINS, names)
+    return _make_registering_decorator(BUILTINS, names)
 
 
 def builtin_name(value: object) -> str | None:
@@ -132,7 +139,9 @@ def builtin_name(value: object) -> str | None:
     return _NAMES.get(id(value))
 
 
-def _register_in(table: dict[Any, Any], keys: tuple[Any, ...]) -> Callable[[Any], Any]:
+def _make_registering_decorator(
+    table: dict[Any, Any], keys: tuple[Any, ...]
+) -> Callable[[Any], Any]:
     def register(f: Any) -> Any:
         table.update(dict.fromkeys(keys, f))
         return f
@@ -165,7 +174,7 @@ def translate_operand(
             e = map_to_pairs(m, e, wanted, scope)
     known = scope.narrowed.get(dotted_path(node) or "")
     if known is not None and e.sort != known:
-        e = narrow(e, known)
+        e = narrow_to_sort(e, known)
     if expect is None:
         return e
     refuse_mutable_set(m, node, scope)
@@ -190,7 +199,9 @@ def _translate_new_set(
         advice = f"write `set({ast.unparse(node)})`"
         raise m.unsupported_error(node, "storing a set that may be a frozenset", advice)
     frozen = ir.SetSort(sort.of)
-    return retag(m.coerce(translate_without_narrowing(m, node, scope, frozen), frozen, node), sort)
+    return reinterpret_as_sort(
+        m.coerce(translate_without_narrowing(m, node, scope, frozen), frozen, node), sort
+    )
 
 
 def translate_without_narrowing(
@@ -204,8 +215,10 @@ def translate_without_narrowing(
         raise m.unsupported_error(node, f"this {describe_node(node)}")
     e = read(m, node, scope, expect)
     if is_mutable(strip_optional(e.sort)):
-        m.declared.annotations.use(e.sort)  # so that :mod:`.sharing` checks this protocol
-    elif type(strip_optional(e.sort)) is ir.SetSort and may_hide_set(node, scope):
+        m.declared.annotations.register_python_sort(
+            e.sort
+        )  # so that :mod:`.shared_mutation` checks this protocol
+    elif type(strip_optional(e.sort)) is ir.SetSort and may_be_untracked_mutable_set(node, scope):
         raise m.unsupported_error(node, "a set in this expression", "write `frozenset(...)`")
     return e
 
@@ -220,14 +233,14 @@ def to_bool(m: MethodContext, e: n.Expr, node: ast.expr) -> n.Expr:
     if e.sort == ir.BOOL:
         return e
     if has_length(e.sort):
-        return nonempty_test(e)
+        return make_nonempty_test(e)
     if e.sort == ir.INT:
-        return n.Not(n.Eq(e, number(0, e.span), span=e.span), span=e.span)
+        return n.Not(n.Eq(e, make_int_literal(0, e.span), span=e.span), span=e.span)
     if e.sort == NOTHING:
-        return force_evaluation(e, boolean(False, e.span))
+        return force_evaluation(e, make_bool_literal(False, e.span))
     if isinstance(e.sort, ir.OptionSort):
         present = n.Not(n.IsNone(e, span=e.span), span=e.span)
-        if all(_is_always_true(m, x) for x in ir.records_of(e.sort.of) or [e.sort.of]):
+        if all(_is_always_truthy(m, x) for x in ir.records_of(e.sort.of) or [e.sort.of]):
             return present
         if e.sort.of in (ir.BOOL, ir.INT) or has_length(e.sort.of):
             return n.And((present, to_bool(m, unwrap_optional(e), node)), span=e.span)
@@ -240,7 +253,7 @@ def has_length(sort: ir.Sort) -> bool:
     return is_dict or isinstance(sort, (*COLLECTIONS, UnorderedListSort))
 
 
-def _is_always_true(m: MethodContext, sort: ir.Sort) -> bool:
+def _is_always_truthy(m: MethodContext, sort: ir.Sort) -> bool:
     if isinstance(sort, NamedTupleSort | ir.TupleSort):
         return True
     cls = m.declared.annotations.class_of(sort)
@@ -300,11 +313,11 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                 except SpecError as error:
                     if not _is_cascading_error(m, node):
                         m.errors.add(error)
-                    note_insertions(m, header_nodes(node), partial(_sort_of, m, scope))
+                    infer_from_insertions(m, header_nodes(node), partial(_sort_of, m, scope))
                     mark_names_unknown(m, header_nodes(node), scope)
                     for inner in nested_blocks(node):
                         translate_block(m, inner, scope.fork())
-                    result += make_placeholder(m, node, scope)
+                    result += make_placeholder_statements(m, node, scope)
     return tuple(result)
 
 

@@ -48,15 +48,15 @@ def check_duplicate_definitions(protocol: type[Protocol], errors: ErrorCollector
     _check_shadowing_by_bases(protocol, errors)
     for file in files:
         classes = [x for x in tree_of(file).body if not isinstance(x, ast.AnnAssign)]
-        _check_block(file, classes, {}, _module_definitions, errors)
+        _check_block_for_duplicates(file, classes, {}, _module_definitions, errors)
 
 
 def check_class_duplicates(file: str, body: Iterable[ast.stmt], errors: ErrorCollector) -> None:
     """Record an error for each name that a class body defines again, by any kind of statement."""
-    _check_block(file, body, {}, _class_definitions, errors)
+    _check_block_for_duplicates(file, body, {}, _class_definitions, errors)
 
 
-def _check_block(
+def _check_block_for_duplicates(
     file: str,
     body: Iterable[ast.stmt],
     first: dict[str, tuple[int, str]],
@@ -75,7 +75,7 @@ def _check_block(
             # Only one branch of a statement runs, so branches do not redefine each other's names.
             branches = [dict(first) for _ in _same_scope_blocks(statement)]
             for block, names in zip(_same_scope_blocks(statement), branches, strict=True):
-                _check_block(file, block, names, defined, errors)
+                _check_block_for_duplicates(file, block, names, defined, errors)
             for names in branches:
                 first.update(names)
 

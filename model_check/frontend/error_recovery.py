@@ -13,7 +13,7 @@ from ..ir import nodes as n
 from .context import MethodContext
 from .scope import LocalBinding, Scope
 
-__all__ = ["depends_on_earlier_error", "make_placeholder", "nested_blocks"]
+__all__ = ["depends_on_earlier_error", "make_placeholder_statements", "nested_blocks"]
 
 
 def nested_blocks(node: ast.stmt) -> list[list[ast.stmt]]:
@@ -75,24 +75,24 @@ def mark_names_unknown(m: MethodContext, parts: Iterable[ast.AST], scope: Scope)
             case ast.Match(subject=ast.Name(id=name)):
                 m.unknown_names.add(name)
             case ast.Name(id=name) if name in scope.locals:
-                _assume_domains([name], scope)
+                _assume_parameters_have_domains([name], scope)
             case ast.Compare(left=ast.Name(id=name), ops=[ast.In()]) if name not in scope.locals:
                 # This gives a parameter its domain, but the name is misspelt.
-                _assume_domains([*scope.locals], scope)
+                _assume_parameters_have_domains([*scope.locals], scope)
             case ast.Name(id="self") if m.self_name != "self":
                 m.unknown_names.add("self")
             case _:
                 pass
 
 
-def _assume_domains(names: Iterable[str], scope: Scope) -> None:
+def _assume_parameters_have_domains(names: Iterable[str], scope: Scope) -> None:
     """Treat these parameters as having a domain."""
     for name in names:
         if scope.locals[name].needs_domain:
             scope.rebind(name, LocalBinding(scope.locals[name].expr))
 
 
-def make_placeholder(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
+def make_placeholder_statements(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
     """Build a placeholder for a statement with an error. It writes the same fields and returns if
     the statement does, which avoids cascading errors."""
     m.skipped_statements += 1
@@ -100,7 +100,9 @@ def make_placeholder(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.S
     result: list[n.Stmt] = []
     for part in ast.walk(node):
         match part:
-            case ast.Attribute(attr=name) if name in m.declared.fields and _is_written(part, node):
+            case ast.Attribute(attr=name) if name in m.declared.fields and _is_field_written(
+                part, node
+            ):
                 sort, span = m.declared.fields[name], m.span(part)
                 result.append(m.write_field(name, n.Field(name, sort, span=span), span))
             case _:
@@ -110,5 +112,5 @@ def make_placeholder(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.S
     return result
 
 
-def _is_written(field: ast.Attribute, node: ast.stmt) -> bool:
+def _is_field_written(field: ast.Attribute, node: ast.stmt) -> bool:
     return isinstance(field.ctx, ast.Store) or isinstance(node, ast.Assign | ast.AugAssign)

@@ -30,18 +30,18 @@ from .dispatch import (
     translate_operand,
 )
 from .scope import LocalBinding, NameAllocator, Scope
-from .signatures import RESULT, inferred_sort, note_sort
-from .strictness import force_evaluation
+from .signature_inference import RESULT, inferred_sort, record_possible_sort
+from .strict_evaluation import force_evaluation
 from .truthiness import is_used_only_as_condition
 
 __all__ = [
-    "EarlyDraw",
-    "check_function",
+    "EarlyParameterChoice",
+    "check_unsupported_function_features",
     "has_effects",
     "is_enumerable",
     "match_arguments",
-    "note_arguments",
     "read_signature",
+    "record_argument_sorts",
     "resolve_super_method",
     "translate_action",
     "translate_effect_call",
@@ -54,7 +54,7 @@ Function = Callable[..., Any]
 ENUMERABLE_SORTS = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
 
 
-class EarlyDraw(ast.stmt):
+class EarlyParameterChoice(ast.stmt):
     """A statement that the source does not have: ``require(name in domain)``."""
 
     def __init__(self, name: str, domain: ast.expr) -> None:
@@ -73,7 +73,7 @@ def translate_value_call(
 ) -> n.Expr:
     """Translate a call of a helper that returns a value, or of a method of ``receiver``."""
     target = callee.function
-    note_arguments(m, callee, node, scope, receiver)
+    record_argument_sorts(m, callee, node, scope, receiver)
     function = _get_or_translate_function(m.declared, callee, after, m.span(node))
     if function.result is None and _only_returns_none(target):
         none: n.Expr = n.Literal(None, NOTHING, span=m.span(node))
@@ -104,7 +104,7 @@ def translate_effect_call(
 ) -> list[n.Stmt]:
     """Translate a call of a helper, or of an overridden action, for its side effects."""
     hints, _ = valid_hints_and_errors(target)
-    note_arguments(m, Callee(target), node, scope, None)
+    record_argument_sorts(m, Callee(target), node, scope, None)
     if hints.get("return") is type(None) or target.__name__ == "init":
         m.check_may_write(node)
     function = _get_or_translate_function(m.declared, Callee(target), False, m.span(node))
@@ -130,7 +130,7 @@ def translate_effect_call(
     return [n.Perform(function.name, args, span=m.span(node))]
 
 
-def note_arguments(
+def record_argument_sorts(
     m: MethodContext, callee: Callee, node: ast.Call, scope: Scope, receiver: ast.expr | None
 ) -> None:
     """Note the sorts that a call gives to the parameters that have no annotation."""
@@ -143,7 +143,7 @@ def note_arguments(
         given = match_arguments(m, callee, list(names), node, receiver)
         for name in untyped:
             sort = translate_expression(m, given[name], scope).sort
-            note_sort(m.declared.annotations, function, name, sort)
+            record_possible_sort(m.declared.annotations, function, name, sort)
 
 
 def has_effects(d: ProtocolContext, callee: Callee, at: Span) -> bool:
@@ -165,7 +165,7 @@ def match_arguments(
         given[keyword.arg] = keyword.value
     for x, default in zip(names[::-1], (callee.function.__defaults__ or ())[::-1], strict=False):
         if x not in given and (value := translate_python_constant(m, default, m.span(node))):
-            given[x] = m.stand_in(value, node)
+            given[x] = m.make_placeholder_node(value, node)
     if len(given) != len(names) or len(arguments) > len(names):
         raise m.argument_count_error(node, name, len(names) - (receiver is not None))
     return given
@@ -304,7 +304,7 @@ def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: boo
         translate_block(probe, m.node.body, scope)  # notes the sorts of the returned values
         m.errors = probe.errors or m.errors  # they are why no sort was inferred
     _raise_signature_errors(m)
-    statements = translate_block(m, [*_early_guards(m, given), *m.node.body], scope)
+    statements = translate_block(m, [*_early_parameter_choices(m, given), *m.node.body], scope)
     if m.result is not None and not m.skipped_statements and not always_returns(statements):
         m.errors.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
     if is_action:
@@ -370,7 +370,7 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     given = translate_parameters(m, scope, draws=True)
     m.choices = []
     scope.names.used.update(x.name for x in tie_choices(d.protocol, method))
-    statements = translate_block(m, [*_early_guards(m, given), *m.node.body], scope)
+    statements = translate_block(m, [*_early_parameter_choices(m, given), *m.node.body], scope)
     d.open.pop()
     _check_parameter_domains(m, given, scope)
     m.errors.merge_into(d.errors)
@@ -378,18 +378,18 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     return n.Action(name, (*given, *m.choices), statements, doc=doc, span=span_of(method))
 
 
-def _early_guards(m: MethodContext, given: list[n.Parameter]) -> Iterator[ast.stmt]:
+def _early_parameter_choices(m: MethodContext, given: list[n.Parameter]) -> Iterator[ast.stmt]:
     """Yield a draw for each parameter that is used before the statement that gives its domain."""
     for p in given:
         if p.drawn and (source := find_early_domain(m.declared.protocol, m.method, p.name)):
-            yield ast.copy_location(EarlyDraw(p.name, source.domain), source.domain)
+            yield ast.copy_location(EarlyParameterChoice(p.name, source.domain), source.domain)
 
 
 def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list[n.Parameter]:
     """Translate a method's parameters and bind them in ``scope``. With ``draws``, a parameter whose
     sort is not enumerable must be drawn from a domain by ``require(x in ...)``."""
     args = m.node.args
-    check_function(m)
+    check_unsupported_function_features(m)
     for error in _starred_parameter_errors(m):
         m.errors.add(error)
     defaults = (translate_python_constant(m, x, n.NOWHERE) for x in m.method.__defaults__ or ())
@@ -442,7 +442,7 @@ def _refuse_private_parameter(m: MethodContext, parameter: ast.arg) -> None:
         m.errors.add(m.unsupported_error(parameter, f"the private name {parameter.arg}", advice))
 
 
-def check_function(m: MethodContext) -> None:
+def check_unsupported_function_features(m: MethodContext) -> None:
     """Record what changes the meaning of a whole function even where it is never executed.
 
     The class body is checked earlier; this also sees a function that is assigned to the class.

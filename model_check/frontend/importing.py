@@ -23,8 +23,8 @@ from ...spec.lang.errors import (
 )
 
 __all__ = [
-    "PROOFS", "SPEC", "dotted_name", "import_by_path", "import_with_diagnostics",
-    "refuse_name_clash",
+    "PROOFS", "SPEC", "dotted_module_name", "import_by_path", "import_with_diagnostics",
+    "refuse_module_name_clash",
 ]  # fmt: skip
 
 SPEC = __name__.rpartition(".model_check.")[0] + ".spec"
@@ -34,7 +34,7 @@ PROOFS = __name__.rpartition(".model_check.")[0] + ".proofs"
 """The package of the shipped proofs, ``ballotproof.proofs``."""
 
 
-def refuse_name_clash(name: str, file: Path) -> None:
+def refuse_module_name_clash(name: str, file: Path) -> None:
     """Python imports one module per name, so a second file would be checked as the first."""
     other = getattr(sys.modules.get(name), "__file__", None)
     if other is not None and Path(other).resolve() != file.resolve():
@@ -44,7 +44,7 @@ def refuse_name_clash(name: str, file: Path) -> None:
         )
 
 
-def dotted_name(path: Path) -> str | None:
+def dotted_module_name(path: Path) -> str | None:
     """Return the name under which a file in a package is imported.
 
     Shipped packages come first, because the repository's folders are reached through links. For any
@@ -73,7 +73,7 @@ def import_by_path(path: Path) -> ModuleType:
     """Import a file by path, under its own name if that is free; it can import its neighbours."""
     _add_to_sys_path(path.parent)
     name = path.stem
-    if name in sys.stdlib_module_names or not _is_name_free(name, path):
+    if name in sys.stdlib_module_names or not _is_module_name_free(name, path):
         name = f"{path.stem}_{zlib.crc32(str(path).encode()):08x}"
     text = path.read_bytes()
     if text.count(b"\n") > MOST_LINES:
@@ -152,7 +152,7 @@ def _add_to_sys_path(folder: Path) -> None:
         sys.meta_path.insert(0, _LocalImportFinder)
 
 
-def _is_name_free(name: str, path: Path) -> bool:
+def _is_module_name_free(name: str, path: Path) -> bool:
     """Whether no other file has been imported under this name."""
     known = sys.modules.get(name)
     return known is None or getattr(known, "__file__", None) == str(path)
@@ -164,7 +164,7 @@ def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = 
         return load()
     except (KeyboardInterrupt, BallotproofError) as error:
         if isinstance(error, SpecError) and error.span is None:
-            error.span = _author_span(error)
+            error.span = _user_code_span(error)
         raise
     except (SyntaxError, ValueError) as error:  # ValueError of null bytes, up to Python 3.11
         file = getattr(error, "filename", None) or str(path)
@@ -178,14 +178,14 @@ def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = 
         span = Span(error.filename or str(path), line, column, line, column + 1)
         raise Diagnostic.NOT_PYTHON.error(span, error=error.msg) from None
     except ImportError as error:
-        raise Diagnostic.IMPORT_FAILS.error(_author_span(error), error=error) from None
+        raise Diagnostic.IMPORT_FAILS.error(_user_code_span(error), error=error) from None
     except BaseException as error:  # SystemExit too: it is what the user's file does when imported
         raise _loading_error(error) from None
 
 
 def _loading_error(error: BaseException) -> SpecError:
     said = f"{type(error).__name__}: {error}"
-    span = _author_span(error)
+    span = _user_code_span(error)
     from .advice import advise_on_import_error  # noqa: PLC0415  # only for an error
 
     return Diagnostic.LOADING_FAILS.error(span, error=said).advised(
@@ -193,7 +193,7 @@ def _loading_error(error: BaseException) -> SpecError:
     )
 
 
-def _author_span(error: BaseException) -> Span | None:
+def _user_code_span(error: BaseException) -> Span | None:
     """The innermost traceback line that is in the user's own code."""
     ours = str(Path(__file__).resolve().parents[1])
     language = str(Path(importlib.import_module(SPEC + ".lang").__path__[0]).resolve())

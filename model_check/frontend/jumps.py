@@ -17,10 +17,22 @@ from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import bound_names, rename_variables, statements_in, variable_names
 from ..ir.wellformed import always_returns
-from .builders import boolean, box, fresh_variable, unbox, widen
+from .builders import (
+    fresh_variable,
+    make_bool_literal,
+    unwrap_from_option,
+    widen_to_sort,
+    wrap_in_option,
+)
 from .scope import Scope
 
-__all__ = ["Break", "Continue", "loop_to_search", "loop_with_flags", "replace_jumps"]
+__all__ = [
+    "Break",
+    "Continue",
+    "lower_loop_with_exit_flags",
+    "lower_search_loop_to_any",
+    "replace_jumps",
+]
 
 Block = tuple[n.Stmt, ...]
 
@@ -39,7 +51,7 @@ def _has_jump(s: n.Stmt) -> bool:
     return any(isinstance(x, n.Return) for x in statements_in((s,)))
 
 
-def _with_rest(branch: Block, rest: Block) -> Block:
+def _append_unless_returns(branch: Block, rest: Block) -> Block:
     return branch if always_returns(branch) else (*branch, *rest)
 
 
@@ -50,43 +62,46 @@ def replace_jumps(body: Block, instead: Callable[[n.Return], Block]) -> Block:
             return *body[:i], *instead(s)
         if isinstance(s, n.Branch) and _has_jump(s):
             then, orelse = (
-                replace_jumps(_with_rest(x, body[i + 1 :]), instead) for x in (s.then, s.orelse)
+                replace_jumps(_append_unless_returns(x, body[i + 1 :]), instead)
+                for x in (s.then, s.orelse)
             )
             return *body[:i], replace(s, then=then, orelse=orelse)
     return body
 
 
-def loop_with_flags(loop: n.Loop, result: ir.Sort | None, scope: Scope) -> tuple[Block, n.Var]:
+def lower_loop_with_exit_flags(
+    loop: n.Loop, result: ir.Sort | None, scope: Scope
+) -> tuple[Block, n.Var]:
     """Lower an ordered loop with jumps, in a function that returns ``result``. Return the
     statements, and the flag that is true after them if no jump has ended the loop."""
     at = loop.span
     running = fresh_variable(scope, "running", ir.BOOL, at)
-    sort = ir.BOOL if result is None else box(n.Var("", result)).sort
+    sort = ir.BOOL if result is None else wrap_in_option(n.Var("", result)).sort
     returned = fresh_variable(scope, "returned", sort, at)
 
     def instead(s: n.Return) -> Block:
-        stop = n.Let(running.name, boolean(False, at), span=s.span)
+        stop = n.Let(running.name, make_bool_literal(False, at), span=s.span)
         if isinstance(s, Break | Continue):
             return (stop,) if isinstance(s, Break) else ()
         value = (
-            boolean(True, at)
+            make_bool_literal(True, at)
             if s.value is None or result is None
-            else box(widen(scope, s.value, result))
+            else wrap_in_option(widen_to_sort(scope, s.value, result))
         )
         return n.Let(returned.name, value, span=s.span), stop
 
     body = (n.Branch(running, replace_jumps(loop.body, instead), (), span=at),)
-    statements = n.Let(running.name, boolean(True, at), span=at), replace(loop, body=body)
+    statements = n.Let(running.name, make_bool_literal(True, at), span=at), replace(loop, body=body)
     if not any(type(x) is n.Return for x in statements_in(loop.body)):
         return statements, running
     first = n.Literal(False if result is None else None, sort, span=at)
     test = returned if result is None else n.Not(n.IsNone(returned, span=at), span=at)
-    leave = n.Return(None if result is None else unbox(returned, result), span=at)
+    leave = n.Return(None if result is None else unwrap_from_option(returned, result), span=at)
     after = n.Branch(test, (leave,), (), span=at)
     return (n.Let(returned.name, first, span=at), *statements, after), running
 
 
-def loop_to_search(loop: n.Loop, kept: set[str], scope: Scope) -> n.Stmt | None:
+def lower_search_loop_to_any(loop: n.Loop, kept: set[str], scope: Scope) -> n.Stmt | None:
     """Lower a loop that does nothing until it leaves, always by the same statements, to
     ``if any(...)``. Return None for any other loop. ``kept`` are the locals from before it."""
     at, exits = loop.span, list[Block]()
@@ -101,11 +116,11 @@ def loop_to_search(loop: n.Loop, kept: set[str], scope: Scope) -> n.Stmt | None:
 
     def reaches_exit(block: Block, names: Mapping[str, str]) -> n.Expr | None:
         if not block or isinstance(block[0], Continue):
-            return boolean(False, at)
+            return make_bool_literal(False, at)
         s, rest = block[0], block[1:]
         if is_exit(block):
             exits.append(block)
-            return boolean(True, at)
+            return make_bool_literal(True, at)
         if isinstance(s, n.Let) and s.name not in kept:
             name = scope.names.fresh(s.name)
             body = reaches_exit(rest, {**names, s.name: name})
@@ -115,8 +130,10 @@ def loop_to_search(loop: n.Loop, kept: set[str], scope: Scope) -> n.Stmt | None:
         if not isinstance(s, n.Branch):
             return None
         test = rename_variables(s.test, names)
-        then, orelse = (reaches_exit(_with_rest(x, rest), names) for x in (s.then, s.orelse))
-        if (then, orelse) == (boolean(True, at), boolean(False, at)):
+        then, orelse = (
+            reaches_exit(_append_unless_returns(x, rest), names) for x in (s.then, s.orelse)
+        )
+        if (then, orelse) == (make_bool_literal(True, at), make_bool_literal(False, at)):
             return test
         return then and orelse and n.If(test, then, orelse, ir.BOOL, span=s.span)
 

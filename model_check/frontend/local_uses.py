@@ -9,7 +9,13 @@ from .context import MethodContext
 from .error_recovery import header_nodes, nested_blocks
 from .python_sorts import DequeSort, DictSort, ListSort, MutableSetSort, NestedSetSort
 
-__all__ = ["METHODS", "MUTATING", "has_independent_bindings", "is_bound_once", "is_changed_through"]
+__all__ = [
+    "METHODS",
+    "MUTATING",
+    "has_independent_bindings",
+    "is_bound_once",
+    "is_mutated_through_name",
+]
 
 METHODS: dict[type, tuple[str, ...]] = {
     ListSort: ("append", "extend", "insert", "pop", "remove", "clear", "sort", "reverse"),
@@ -29,9 +35,9 @@ METHODS: dict[type, tuple[str, ...]] = {
 MUTATING = frozenset().union(*METHODS.values())
 
 
-def is_changed_through(m: MethodContext, code: ast.AST, name: str) -> bool:
+def is_mutated_through_name(m: MethodContext, code: ast.AST, name: str) -> bool:
     """Return whether the code seems to change the object that a local names: by an assignment, a
-    method or a helper. Either answer is safe: :mod:`.sharing` checks the result."""
+    method or a helper. Either answer is safe: :mod:`.shared_mutation` checks the result."""
     members = (x for cls in m.declared.annotations.records for x in vars(cls).items())
     methods = MUTATING | {k for k, x in members if inspect.isfunction(x)}
     for node in ast.walk(code):
@@ -57,7 +63,7 @@ def _root_name(node: ast.expr) -> str | None:
     return node.id if isinstance(node, ast.Name) else None
 
 
-def _bindings(nodes: list[ast.AST], name: str) -> list[ast.AST]:
+def _find_binding_nodes(nodes: list[ast.AST], name: str) -> list[ast.AST]:
     updated = [x.target for x in nodes if isinstance(x, ast.AugAssign)]
     return [
         x
@@ -71,7 +77,7 @@ def _bindings(nodes: list[ast.AST], name: str) -> list[ast.AST]:
 
 def is_bound_once(function: ast.AST, name: str) -> bool:
     """Return whether only one place binds a name."""
-    return len(_bindings(list(ast.walk(function)), name)) == 1
+    return len(_find_binding_nodes(list(ast.walk(function)), name)) == 1
 
 
 def has_independent_bindings(block: list[ast.stmt], name: str, *, outer: bool = False) -> bool:
@@ -80,7 +86,7 @@ def has_independent_bindings(block: list[ast.stmt], name: str, *, outer: bool = 
     is_bound = outer
     for statement in block:
         nodes = header_nodes(statement)
-        if bindings := _bindings(nodes, name):
+        if bindings := _find_binding_nodes(nodes, name):
             match [x for x in nodes if bindings[0] in ast.iter_child_nodes(x)]:
                 case [
                     ast.Assign([_], value)

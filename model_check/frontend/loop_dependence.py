@@ -30,7 +30,7 @@ def find_order_dependence(
     ``kept`` are the locals that existed before the loop.
     """
     carried = {x.name for x in statements_in(body) if isinstance(x, n.Let)} & kept
-    body = _locals_as_fields(body, carried)
+    body = _rewrite_locals_as_fields(body, carried)
     assigns: dict[str, list[n.Assign]] = {}
     for node in statements_in(body):
         match node:
@@ -58,7 +58,7 @@ def find_order_dependence(
     return None
 
 
-def _locals_as_fields(body: tuple[n.Stmt, ...], names: set[str]) -> tuple[n.Stmt, ...]:
+def _rewrite_locals_as_fields(body: tuple[n.Stmt, ...], names: set[str]) -> tuple[n.Stmt, ...]:
     """Rewrite these locals to fields, so that the same rules apply to both."""
 
     def rewrite(e: n.Expr) -> n.Expr:

@@ -3,7 +3,7 @@
 A *place* is an expression that selects a part of a field or local, such as ``self.log[n]``. To
 change the object there, its root is assigned a copy with that part replaced. A *reference* is a
 name for a place, as in ``node = self.nodes[n]``: each use of the name reads the place again.
-:mod:`.sharing` checks that Python could not tell either from the change of one object.
+:mod:`.shared_mutation` checks that Python could not tell either from the change of one object.
 """
 
 from __future__ import annotations
@@ -16,12 +16,18 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import may_fail, statements_in
-from .builders import boolean, box, fresh_variable, number, unbox
+from ..ir.walk import may_raise_error, statements_in
+from .builders import (
+    fresh_variable,
+    make_bool_literal,
+    make_int_literal,
+    unwrap_from_option,
+    wrap_in_option,
+)
 from .coercion import strip_optional
 from .context import HelperHasEffects, InPlaceChange, MethodContext, ProtocolContext, Reference
-from .dict_encoding import looked_up, viewed_map, with_entry
-from .local_uses import is_changed_through
+from .dict_encoding import match_dict_lookup, underlying_map, with_entry
+from .local_uses import is_mutated_through_name
 from .python_sorts import DictSort, is_mutable
 from .scope import LocalBinding, Scope
 
@@ -31,10 +37,10 @@ __all__ = [
     "change_in_place",
     "detach_references",
     "make_reference",
-    "pin_value",
+    "replace_record_field",
+    "replace_sequence_element",
     "root_and_path",
-    "with_element",
-    "with_field",
+    "save_in_temporary",
 ]
 
 ELEMENT = "[]"
@@ -43,7 +49,7 @@ PINNED = "pinned_value"
 """The name of a generated variable that keeps a value while its place changes."""
 
 
-def _split_place(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | None:
+def _split_last_selector(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | None:
     """Return what ``e`` selects a part of, and the step; None if it selects nothing."""
     match e:
         case n.Get() | n.At() | n.Item():
@@ -54,9 +60,9 @@ def _split_place(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | N
             return e.of, None
         case n.If(then=n.Some(of=of), orelse=n.Literal(value=None)) if is_mutable(of.sort):
             return (of, None) if e.sort == ir.OptionSort(of.sort) else None  # as from `.get(key)`
-        case n.Call() if given := looked_up(d, e):
+        case n.Call() if given := match_dict_lookup(d, e):
             return given[0], ELEMENT
-        case n.Fold() if total := viewed_map(d, e):
+        case n.Fold() if total := underlying_map(d, e):
             return total, None
         case _:
             return None
@@ -64,7 +70,7 @@ def _split_place(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | N
 
 def root_and_path(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, tuple[str, ...]]:
     path: tuple[str, ...] = ()
-    while (found := _split_place(d, e)) is not None:
+    while (found := _split_last_selector(d, e)) is not None:
         e, path = found[0], path if found[1] is None else (found[1], *path)
     return e, path
 
@@ -93,11 +99,11 @@ def change_in_place(
     root, path = root_and_path(d, place)
     sort = place.sort
     changed = DictSort(sort.key, sort.value) if isinstance(sort, DictSort | ir.MapSort) else sort
-    if (total := viewed_map(d, place)) is not None and not isinstance(new.sort, ir.MapSort):
+    if (total := underlying_map(d, place)) is not None and not isinstance(new.sort, ir.MapSort):
         advice = f"write it as `self.{m.field_name(total)}` here, so that it may lose keys"
         raise m.make_error(Diagnostic.READ_ONLY, node, target=ast.unparse(node), advice=advice)
-    while (found := _split_place(d, place)) is not None:
-        new, place = _replace_part(d, place, new, scope, at), found[0]
+    while (found := _split_last_selector(d, place)) is not None:
+        new, place = _rebuild_with_replaced_part(d, place, new, scope, at), found[0]
     d.changes[id(at)] = InPlaceChange(at, changed, str(sort), root, path, replaces, stored)
     if isinstance(root, n.Field):
         m.check_may_write(node)
@@ -113,7 +119,9 @@ def change_in_place(
     raise m.make_error(Diagnostic.READ_ONLY, node, target=ast.unparse(node), advice=advice)
 
 
-def _replace_part(d: ProtocolContext, part: n.Expr, new: n.Expr, scope: Scope, at: Span) -> n.Expr:
+def _rebuild_with_replaced_part(
+    d: ProtocolContext, part: n.Expr, new: n.Expr, scope: Scope, at: Span
+) -> n.Expr:
     """Build the value of which ``part`` selects a part, with ``new`` in its stead."""
     match part:
         case n.Get():
@@ -121,9 +129,9 @@ def _replace_part(d: ProtocolContext, part: n.Expr, new: n.Expr, scope: Scope, a
         case n.Call():
             return with_entry(part.args[0], part.args[1], new, scope, at)
         case n.At():
-            return with_element(part.of, part.index, new, at)
+            return replace_sequence_element(part.of, part.index, new, at)
         case n.Attr():
-            return with_field(part.of, part.name, new, at)
+            return replace_record_field(part.of, part.name, new, at)
         case n.Item(of=of) if isinstance(of.sort, ir.TupleSort):
             old = (n.Item(of, i, x, span=at) for i, x in enumerate(of.sort.items))
             return n.Tuple(
@@ -137,17 +145,17 @@ def _replace_part(d: ProtocolContext, part: n.Expr, new: n.Expr, scope: Scope, a
             return new
 
 
-def with_element(items: n.Expr, index: n.Expr, new: n.Expr, at: Span) -> n.Expr:
+def replace_sequence_element(items: n.Expr, index: n.Expr, new: n.Expr, at: Span) -> n.Expr:
     """Build a sequence with one element replaced. The caller checks the index."""
     sort = items.sort
     before = n.Slice(items, None, index, sort, span=at)
-    after = n.Slice(items, n.Add(index, number(1, at), span=at), None, sort, span=at)
+    after = n.Slice(items, n.Add(index, make_int_literal(1, at), span=at), None, sort, span=at)
     return n.Concat(
         n.Concat(before, n.Seq((new,), sort, span=at), sort, span=at), after, sort, span=at
     )
 
 
-def with_field(record: n.Expr, name: str, new: n.Expr, at: Span) -> n.Expr:
+def replace_record_field(record: n.Expr, name: str, new: n.Expr, at: Span) -> n.Expr:
     """Build a record with one field replaced."""
     sort = record.sort
     assert isinstance(sort, ir.RecordSort)
@@ -156,7 +164,9 @@ def with_field(record: n.Expr, name: str, new: n.Expr, at: Span) -> n.Expr:
 
 
 # --------------------------------------------------------------------------------- references
-def pin_value(m: MethodContext, e: n.Expr, scope: Scope, statements: list[n.Stmt]) -> n.Expr:
+def save_in_temporary(
+    m: MethodContext, e: n.Expr, scope: Scope, statements: list[n.Stmt]
+) -> n.Expr:
     """Return an expression that keeps the present value of ``e``; add the statement it needs."""
 
     def is_constant(x: n.Expr) -> bool:
@@ -191,12 +201,12 @@ def make_reference(
     assert isinstance(root, n.Field | n.Var)
 
     def pin(e: n.Expr) -> n.Expr:
-        return pin_value(m, e, scope, statements)
+        return save_in_temporary(m, e, scope, statements)
 
-    pinned = _rebuild_place(place, replace(root, span=at), pin)
+    pinned = _rebuild_place_with_saved_keys(place, replace(root, span=at), pin)
     marker = scope.names.fresh(name)
     d.references[id(at)] = Reference(at, name, marker, root, path)
-    evaluated = pinned if may_fail(pinned) else boolean(True, at)
+    evaluated = pinned if may_raise_error(pinned) else make_bool_literal(True, at)
     statements.append(n.Let(marker, evaluated, span=at))
     return pinned
 
@@ -222,7 +232,7 @@ def detach_references(
         paths = (() if c is None else (*c.path, c.replaces) for c in changes)
         if x.name == name and any(x.path[: len(p)] == p for p in paths):
             if _is_only_read_after(m, node, name):
-                scope.locals[name] = LocalBinding(pin_value(m, local.expr, scope, result))
+                scope.locals[name] = LocalBinding(save_in_temporary(m, local.expr, scope, result))
     return result
 
 
@@ -230,31 +240,39 @@ def _is_only_read_after(m: MethodContext, node: ast.stmt, name: str) -> bool:
     code = (x for x in ast.walk(m.node) if isinstance(x, ast.stmt | ast.Name))
     later = [x for x in code if x.lineno > (node.end_lineno or 0)]
     is_used = any(isinstance(x, ast.Name) and x.id == name for x in later)
-    return is_used and not any(is_changed_through(m, x, name) for x in later)
+    return is_used and not any(is_mutated_through_name(m, x, name) for x in later)
 
 
-def _rebuild_place(e: n.Expr, root: n.Expr, pin: Callable[[n.Expr], n.Expr]) -> n.Expr:
+def _rebuild_place_with_saved_keys(
+    e: n.Expr, root: n.Expr, pin: Callable[[n.Expr], n.Expr]
+) -> n.Expr:
     match e:
         case n.If(then=n.Some() as some):
             is_there = pin(e.test)
 
             def pin_if_there(key: n.Expr) -> n.Expr:
-                if not may_fail(key):
+                if not may_raise_error(key):
                     return pin(key)
-                boxed = box(key)
+                boxed = wrap_in_option(key)
                 nothing = n.Literal(None, boxed.sort, span=e.span)
-                return unbox(pin(n.If(is_there, boxed, nothing, boxed.sort, span=e.span)), key.sort)
+                return unwrap_from_option(
+                    pin(n.If(is_there, boxed, nothing, boxed.sort, span=e.span)), key.sort
+                )
 
-            then = replace(some, of=_rebuild_place(some.of, root, pin_if_there))
+            then = replace(some, of=_rebuild_place_with_saved_keys(some.of, root, pin_if_there))
             return replace(e, test=is_there, then=then)
         case n.Get():
-            return replace(e, of=_rebuild_place(e.of, root, pin), key=pin(e.key))
+            return replace(e, of=_rebuild_place_with_saved_keys(e.of, root, pin), key=pin(e.key))
         case n.At():
-            return replace(e, of=_rebuild_place(e.of, root, pin), index=pin(e.index))
+            return replace(
+                e, of=_rebuild_place_with_saved_keys(e.of, root, pin), index=pin(e.index)
+            )
         case n.Item() | n.Attr() | n.Unwrap() | n.As():
-            return replace(e, of=_rebuild_place(e.of, root, pin))
+            return replace(e, of=_rebuild_place_with_saved_keys(e.of, root, pin))
         case n.Call():
-            return replace(e, args=(_rebuild_place(e.args[0], root, pin), pin(e.args[1])))
+            return replace(
+                e, args=(_rebuild_place_with_saved_keys(e.args[0], root, pin), pin(e.args[1]))
+            )
         case n.Fold(body=n.Tuple(items=[key, n.Get() as entry]) as pair):  # a view
             return replace(e, body=replace(pair, items=(key, replace(entry, of=root))))
         case _:

@@ -22,7 +22,7 @@ from .context import MethodContext, ProtocolContext
 from .dispatch import conditional_branches, translate_block, translate_expression
 from .error_recovery import depends_on_earlier_error
 from .faults import remove_restart_limit
-from .functions import check_function, is_enumerable, translate_parameters
+from .functions import check_unsupported_function_features, is_enumerable, translate_parameters
 from .scope import NameAllocator, Scope
 from .special_methods import check_protocol_class
 
@@ -71,7 +71,7 @@ def translate_property(
 def _positional_parameters(m: MethodContext) -> list[ast.arg]:
     """Return the parameters after ``self``. **Errors** BP111 for one that no engine can pass."""
     args = m.node.args
-    check_function(m)
+    check_unsupported_function_features(m)
     for argument, default in zip(args.kwonlyargs, args.kw_defaults, strict=True):
         if default is None:
             raise m.make_error(Diagnostic.PARAMETER_STAR, argument)

@@ -1,8 +1,8 @@
 """The sorts of Python's mutable and tuple-like values, which exist only inside the front end.
 
 The IR has one kind of sequence and one kind of set, but ``[1] != (1,)`` in Python, and only a list
-has ``append``. These sorts keep such values apart while a method is checked; :func:`erase_sorts`
-then replaces each by the sort that represents it.
+has ``append``. These sorts keep such values apart while a method is checked;
+:func:`erase_python_sorts` then replaces each by the sort that represents it.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ from ..ir import sorts as ir
 
 __all__ = [
     "CONTAINERS", "CounterSort", "DequeSort", "DictSort", "ListSort", "MutableRecordSort",
-    "MutableSetSort", "NamedTupleSort", "NestedSetSort", "UnorderedListSort", "erase_sorts",
-    "inner_sorts", "is_hashable", "is_mutable", "mutable_parts", "retag",
+    "MutableSetSort", "NamedTupleSort", "NestedSetSort", "UnorderedListSort", "erase_python_sorts",
+    "inner_sorts", "is_hashable", "is_mutable", "mutable_part_sorts", "reinterpret_as_sort",
 ]  # fmt: skip
 
 # No operation applies to a dict or an unordered list unless it is written for one, so they extend
@@ -74,7 +74,7 @@ class DictSort(_OtherSort):
     is_map: bool = False
 
     @property
-    def pair(self) -> ir.TupleSort:
+    def pair_sort(self) -> ir.TupleSort:
         return ir.TupleSort((self.key, self.value))
 
     def __str__(self) -> str:
@@ -121,14 +121,16 @@ def is_hashable(sort: ir.Sort) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def mutable_parts(sort: ir.Sort) -> frozenset[ir.Sort]:
+def mutable_part_sorts(sort: ir.Sort) -> frozenset[ir.Sort]:
     """Return the sorts of the mutable objects in a value, the value itself included."""
     if isinstance(sort, ir.MapSort | DictSort):
         return (
-            mutable_parts(sort.value) | mutable_parts(sort.key) | {DictSort(sort.key, sort.value)}
+            mutable_part_sorts(sort.value)
+            | mutable_part_sorts(sort.key)
+            | {DictSort(sort.key, sort.value)}
         )
     own = frozenset({sort} if is_mutable(sort) else ())
-    return own.union(*map(mutable_parts, inner_sorts(sort)))
+    return own.union(*map(mutable_part_sorts, inner_sorts(sort)))
 
 
 def inner_sorts(sort: ir.Sort) -> tuple[ir.Sort, ...]:
@@ -146,16 +148,18 @@ def inner_sorts(sort: ir.Sort) -> tuple[ir.Sort, ...]:
             return ()
 
 
-def retag(e: n.Expr, sort: ir.Sort) -> n.Expr:
+def reinterpret_as_sort(e: n.Expr, sort: ir.Sort) -> n.Expr:
     """Give an expression another sort that has the same representation."""
     node: Any = e
     if isinstance(e, n.If):
-        node = dataclasses.replace(e, then=retag(e.then, sort), orelse=retag(e.orelse, sort))
+        node = dataclasses.replace(
+            e, then=reinterpret_as_sort(e.then, sort), orelse=reinterpret_as_sort(e.orelse, sort)
+        )
     result: n.Expr = dataclasses.replace(node, sort=sort)
     return result
 
 
-def erase_sorts(nodes: T) -> T:
+def erase_python_sorts(nodes: T) -> T:
     """Replace every sort of this module by the sort of the IR that represents it."""
     done: dict[int, Any] = {}
 
@@ -166,7 +170,7 @@ def erase_sorts(nodes: T) -> T:
             return x
         if id(x) not in done:
             old: Any = x
-            done[id(x)] = _represent(
+            done[id(x)] = _build_ir_representation(
                 x, {f.name: erase(getattr(x, f.name)) for f in dataclasses.fields(old)}
             )
         return done[id(x)]
@@ -175,7 +179,7 @@ def erase_sorts(nodes: T) -> T:
     return result
 
 
-def _represent(old: Any, parts: dict[str, Any]) -> Any:
+def _build_ir_representation(old: Any, parts: dict[str, Any]) -> Any:
     if isinstance(old, DictSort):
         pair = ir.TupleSort((parts["key"], parts["value"]))
         return ir.SetSort(ir.NEVER if old.key == ir.NEVER else pair)

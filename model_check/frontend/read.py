@@ -26,18 +26,18 @@ from ..ir import sorts as ir
 from .advice import suggest_initial_value
 from .annotations import AnnotationTranslator, Local
 from .context import ProtocolContext
+from .cross_step_aliases import CrossStepAlias
 from .declarations import check_methods, read_constants, read_fields
 from .faults import make_network_fault_actions, make_restart_action
 from .field_flow import check_field_reads, definitely_assigned_fields
 from .functions import translate_action, translate_helper
-from .lasting_aliases import LastingAlias
 from .properties import translate_property, translate_refinement
-from .python_sorts import erase_sorts
-from .sharing import check_sharing
+from .python_sorts import erase_python_sorts
+from .shared_mutation import check_shared_mutation
 from .special_methods import check_protocol_class
 from .tie_restrictions import refuse_ties_that_decide_enabledness
 
-__all__ = ["abstract_protocols", "find_lasting_aliases", "read", "read_helper"]
+__all__ = ["abstract_protocols", "find_cross_step_aliases", "read", "translate_single_helper"]
 
 T = TypeVar("T")
 
@@ -65,7 +65,7 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     return spec
 
 
-def read_helper(
+def translate_single_helper(
     protocol: type[Protocol], model: Model, method: Callable[..., Any]
 ) -> tuple[n.Function, ...]:
     """Translate one helper of a protocol that :func:`read` accepts. Return it, followed by the
@@ -79,9 +79,9 @@ def read_helper(
         advice = "compare with a string that an action or property has too"
         d.errors.add(Diagnostic.STRING.error(function.span).advised(advice))
     if not d.errors:
-        check_sharing(d, [function.body])
+        check_shared_mutation(d, [function.body])
     d.errors.raise_if_any()
-    return erase_sorts((function, *(f for f in d.functions.values() if f is not function)))
+    return erase_python_sorts((function, *(f for f in d.functions.values() if f is not function)))
 
 
 def abstract_protocols(protocol: type[Protocol]) -> dict[str, type[Protocol]]:
@@ -90,14 +90,16 @@ def abstract_protocols(protocol: type[Protocol]) -> dict[str, type[Protocol]]:
     return {name: x for name, x in found.items() if is_class(x, Protocol)}
 
 
-def find_lasting_aliases(model: Model, abstract: Iterable[type[Protocol]]) -> list[LastingAlias]:
+def find_cross_step_aliases(
+    model: Model, abstract: Iterable[type[Protocol]]
+) -> list[CrossStepAlias]:
     """Return the statements that store one object in two places, if a later step may change it: in
     the model's protocol, and in these that it refines. One that cannot be translated has none."""
-    found: list[LastingAlias] = []
+    found: list[CrossStepAlias] = []
     for m in (model, *(replace(model, protocol=x, restarts=0) for x in abstract)):
         with suppress(SpecError):
             if has_mutable_fields(m.protocol):
-                found += _translate_with_inference(m.protocol, m)[1].sharing.lasting_aliases()
+                found += _translate_with_inference(m.protocol, m)[1].sharing.cross_step_aliases()
     return list(dict.fromkeys(found))
 
 
@@ -109,24 +111,24 @@ def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
     """Translate a protocol, caching shipped ones by network and number of restarts, the only parts
     of a model that affect the IR. A user's protocol is not cached: its globals may have changed."""
     if not protocol.__module__.startswith(_SHIPPED):
-        return _translate_and_erase(protocol, model)
+        return _translate_and_erase_python_sorts(protocol, model)
     key = protocol, repr((model.network, model.restarts))
     members = [x for cls in protocol.__mro__ for x in vars(cls).values()]
     if key not in _read or _read[key][0] != members:
-        _read[key] = members, _translate_and_erase(protocol, model)
+        _read[key] = members, _translate_and_erase_python_sorts(protocol, model)
     return _read[key][1]
 
 
-def _translate_and_erase(protocol: type[Protocol], model: Model) -> n.Spec:
+def _translate_and_erase_python_sorts(protocol: type[Protocol], model: Model) -> n.Spec:
     spec, d = _translate_with_inference(protocol, model)
-    return erase_sorts(spec) if d.annotations.has_python_sorts else spec
+    return erase_python_sorts(spec) if d.annotations.has_python_sorts else spec
 
 
 def _translate_with_inference(
     protocol: type[Protocol], model: Model
 ) -> tuple[n.Spec, ProtocolContext]:
     """Translate a protocol; again, if that finds strings, which then form one sort, or the sorts of
-    locals (:mod:`.empty_locals`) or of :mod:`.signatures`."""
+    locals (:mod:`.local_type_inference`) or of :mod:`.signature_inference`."""
     strings: tuple[str, ...] = ()
     local_sorts: dict[Local, ir.Sort] = {}
     while True:
@@ -164,7 +166,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     if not actions and not d.errors:
         raise Diagnostic.NO_ACTIONS.error(at, protocol=protocol.__name__)
     if d.errors:  # report its errors in the same run
-        check_sharing(d, [*(x.body for x in actions), *(x.body for x in properties)])
+        check_shared_mutation(d, [*(x.body for x in actions), *(x.body for x in properties)])
     d.errors.raise_if_any()
     assert init is not None
     steps = [x.body for x in (init, *actions)]
@@ -177,7 +179,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         mappings = [
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements
         ]
-        check_sharing(d, [*steps, *(x.body for x in properties), *mappings])
+        check_shared_mutation(d, [*steps, *(x.body for x in properties), *mappings])
     d.errors.raise_if_any()
     return n.Spec(
         protocol.__name__,

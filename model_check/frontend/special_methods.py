@@ -125,7 +125,7 @@ def _find_record_problems(cls: type[Any], others: Iterable[type[Any]]) -> Iterat
         yield f"no generated {name}"
     attributes = _resolve_attributes(cls)
     intact = {name for name, value in generated.items() if vars(cls).get(name) is value}
-    if _is_empty_method(attributes.get("__post_init__", (cls, None))[1]):
+    if _is_constant_method(attributes.get("__post_init__", (cls, None))[1]):
         intact.add("__post_init__")
     yield from _find_disallowed_special_methods(
         cls, NEVER_APPLIED | intact | {"__generated__", "__record__"}
@@ -171,7 +171,7 @@ def has_generated_order(cls: type[Any] | None) -> bool:
     return all(x in generated and generated[x] is members.get(x) for x in names)
 
 
-def _is_empty_method(value: object) -> bool:
+def _is_constant_method(value: object) -> bool:
     """Return whether this is a plain method that takes only ``self`` and returns a constant."""
     if not inspect.isfunction(value):
         return False
@@ -181,7 +181,7 @@ def _is_empty_method(value: object) -> bool:
 
 
 def _find_sort_problems(cls: type[Sort]) -> Iterator[str]:
-    defined = {name for base in cls.__mro__[:-1] if _is_trusted(base) for name in vars(base)}
+    defined = {name for base in cls.__mro__[:-1] if _is_trusted_class(base) for name in vars(base)}
     yield from _find_disallowed_special_methods(cls, NEVER_APPLIED - defined)
     ours = defined | (vars(object).keys() - NEVER_APPLIED)
     ours -= SORT_OPTIONS | HARMLESS
@@ -189,12 +189,14 @@ def _find_sort_problems(cls: type[Sort]) -> Iterator[str]:
     per_element = {"index", "members"} if issubclass(cls, SubsetOf) else {"index"}
     for name, (owner, value) in _resolve_attributes(cls).items():
         intercepted = name in per_element and inspect.isdatadescriptor(value)
-        if (name in ours or intercepted) and not _is_trusted(owner):
+        if (name in ours or intercepted) and not _is_trusted_class(owner):
             yield _describe_attribute(cls, owner, name)
 
 
 def _find_enum_problems(cls: type[Enum]) -> Iterator[str]:
-    generated = {name for name, found in _resolve_attributes(cls).items() if _is_generated(*found)}
+    generated = {
+        name for name, found in _resolve_attributes(cls).items() if _is_dataclass_generated(*found)
+    }
     yield from _find_disallowed_special_methods(cls, NEVER_APPLIED | ON_ENUMS | generated)
     members = list(cls)
     for name, member in cls.__members__.items():
@@ -204,7 +206,7 @@ def _find_enum_problems(cls: type[Enum]) -> Iterator[str]:
             yield f"a member {name} that is not distinct from the others"
 
 
-def _is_generated(owner: type[Any], value: object) -> bool:
+def _is_dataclass_generated(owner: type[Any], value: object) -> bool:
     """Return whether ``@dataclass`` generated this method of a mixin."""
     written = inspect.isfunction(value) and value.__code__.co_filename == "<string>"
     return written and "__dataclass_fields__" in vars(owner)
@@ -218,7 +220,7 @@ def _find_metaclass_problems(cls: type[Any]) -> Iterator[str]:
 def _find_disallowed_special_methods(cls: type[Any], allowed: Iterable[str]) -> Iterator[str]:
     """Describe the special methods of a class that neither Python nor the language provides."""
     accepted = HARMLESS.union(allowed)
-    trusted = [base for base in cls.__mro__ if _is_trusted(base)]
+    trusted = [base for base in cls.__mro__ if _is_trusted_class(base)]
     for name, (owner, value) in _resolve_attributes(cls).items():
         if name[:2] == name[-2:] == "__" and name not in accepted and owner not in trusted:
             if _is_harmless_attribute(name, value, trusted):
@@ -242,7 +244,7 @@ def _resolve_attributes(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:
     return {name: (base, x) for base in reversed(cls.__mro__) for name, x in vars(base).items()}
 
 
-def _is_trusted(cls: type[Any]) -> bool:
+def _is_trusted_class(cls: type[Any]) -> bool:
     return cls is Protocol or cls.__module__ in _TRUSTED_MODULES
 
 

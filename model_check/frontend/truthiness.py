@@ -37,13 +37,13 @@ def is_used_only_as_condition(
     tested = {
         y
         for x in nodes
-        for c in _condition_children(method, x, returns_bool)
+        for c in _children_used_as_conditions(method, x, returns_bool)
         for y in _possible_results(c)
     }
     return all(x in tested for x in nodes if isinstance(x, ast.Name) and x.id == parameter)
 
 
-def _condition_children(
+def _children_used_as_conditions(
     method: Callable[..., Any], node: ast.AST, returns_bool: bool
 ) -> list[ast.expr]:
     """Return the direct children of a node that are used only as conditions."""

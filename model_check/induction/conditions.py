@@ -33,15 +33,15 @@ from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
-from ..backends.fol.majorities import Majorities, match_majority_test
-from ..backends.fol.thresholds import ThresholdQuorums
+from ..backends.fol.majorities import MajorityEncoding, match_majority_test
+from ..backends.fol.thresholds import ThresholdToQuorumRewriter
 from ..frontend.faults import remove_restart_limit
 from ..frontend.read import read
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import SeqSort, SubsetSort
-from ..ir.wellformed import Stage, check_wellformed
-from ..passes.abstract_records import RecordAbstraction, find_sealable_records
+from ..ir.wellformed import LoweringStage, check_wellformed
+from ..passes.abstract_records import RecordAbstraction, find_abstractable_records
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from ..passes.substitute_sort import substitute_sort
@@ -327,13 +327,15 @@ class VerificationConditions:
         """The pass that replaces records by opaque elements if no obligation reads their fields."""
         spec, claims = self.spec, (*self.invariants, *self.steps, *self.assumptions)
         return RecordAbstraction(
-            find_sealable_records(spec.records, (*spec.fields, spec.init, *spec.actions, *claims))
+            find_abstractable_records(
+                spec.records, (*spec.fields, spec.init, *spec.actions, *claims)
+            )
         )
 
     @cached_property
-    def thresholds(self) -> ThresholdQuorums:
+    def thresholds(self) -> ThresholdToQuorumRewriter:
         """The pass that replaces counted majorities by quorums. It has seen all obligations."""
-        made = ThresholdQuorums()
+        made = ThresholdToQuorumRewriter()
         for action in (self.spec.init, *self.spec.actions):
             made(action)
         for p in (*self.invariants, *self.steps, *self.assumptions):
@@ -341,7 +343,7 @@ class VerificationConditions:
         return made
 
     @cached_property
-    def majorities(self) -> tuple[Majorities, ...]:
+    def majorities(self) -> tuple[MajorityEncoding, ...]:
         """The sorts of majorities of sets that the obligations speak of."""
         bodies = [self.thresholds(a).body for a in (self.spec.init, *self.spec.actions)]
         claims = (*self.invariants, *self.steps, *self.assumptions)
@@ -521,5 +523,5 @@ def read_specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
     for sort in () if proof.quorums_intersect else spec.sorts:
         if isinstance(sort, SubsetSort) and sort.intersecting:
             spec = substitute_sort(spec, sort, replace(sort, intersecting=False))
-    check_wellformed(spec, Stage.INLINED)
+    check_wellformed(spec, LoweringStage.INLINED)
     return spec

@@ -246,7 +246,7 @@ class _CtiReplayer:
         cell = found.cell
         if found.before is None:
             return self._replay_initiation(found)
-        if self.finite.codec.without_repeated_keys(found.before) != found.before:
+        if self.finite.codec.drop_duplicate_dict_keys(found.before) != found.before:
             raise Unsupported(
                 f"{cell.name} fails from a state in which a dict has two values for one key: "
                 "`prove` does not assume that keys are distinct\n    = make the field a dict or "

@@ -1,10 +1,10 @@
 """Check inductiveness on a finite instance with an incremental SAT solver.
 
 Each proof obligation is a query about one unconstrained pre-state and one step. The pre-state is
-any state that the types allow (:mod:`..backends.z3.free_states`), reachable or not. Each action is
-encoded once. Each hypothesis is an assumption literal, and so is the negation of each property
-after each action, so one solver serves all obligations. Its unsat core names the lemmas that an
-obligation depends on.
+any state that the types allow (:mod:`..backends.z3.unconstrained_states`), reachable or not. Each
+action is encoded once. Each hypothesis is an assumption literal, and so is the negation of each
+property after each action, so one solver serves all obligations. Its unsat core names the lemmas
+that an obligation depends on.
 
 The post-state may exceed the limits of the instance; for example, a sequence may have grown by one
 element. It is not cut off.
@@ -24,12 +24,12 @@ from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.proof import Proof
 from ..backends.codec import Codec, State, Value
+from ..backends.z3.action_encoder import ActionEncoder
+from ..backends.z3.action_encoder import State as Guarded
 from ..backends.z3.circuit import FALSE, TRUE, Circuit, Literal, at_most_one
-from ..backends.z3.evaluate import ActionEncoder
-from ..backends.z3.evaluate import State as Guarded
-from ..backends.z3.free_states import FreeStateFactory, ValueEnumerator
-from ..backends.z3.orbits import NO_SYMMETRY, instance_symmetries
+from ..backends.z3.parameter_orbits import NO_SYMMETRY, instance_symmetries
 from ..backends.z3.solver import SatAnswer, SolverName, create_solver
+from ..backends.z3.unconstrained_states import UnconstrainedStateFactory, ValueEnumerator
 from ..ir import nodes as n
 from ..passes.strict_quantifiers import has_order_dependent_loop
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
@@ -132,7 +132,7 @@ class FiniteInstance:
         self.codec = Codec(self.spec, self.model)
         self.circuit = Circuit()
         self.evaluator = ActionEncoder(self.spec, self.codec, self.circuit)
-        self.free = FreeStateFactory(
+        self.free = UnconstrainedStateFactory(
             self.spec, self.codec, self.circuit, ValueEnumerator(self.codec, self.model)
         )
         self.solver = create_solver(self.circuit, solver, resources)

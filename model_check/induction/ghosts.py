@@ -120,7 +120,7 @@ def _unused_fallible_expressions(body: Block) -> tuple[n.Expr, ...]:
     lost = Counter(map(id, every)) - Counter(
         map(id, evaluated_expressions(erase_ghosts(body, frozenset())))
     )
-    return tuple(e for e in every if id(e) in lost and walk.may_fail(e))
+    return tuple(e for e in every if id(e) in lost and walk.may_raise_error(e))
 
 
 def _first_assignment(body: Block, fields: Iterable[str]) -> Span | None:

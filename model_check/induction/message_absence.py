@@ -159,7 +159,7 @@ class _MonotonicityAnalysis:
                 return -direction(e.of)
             case n.And() | n.Or():
                 return self.short_circuit_direction(e.parts, scope, until=isinstance(e, n.Or))
-            case n.Implies() if direction(e.left).falls and walk.may_fail(e.right):
+            case n.Implies() if direction(e.left).falls and walk.may_raise_error(e.right):
                 return BOTH
             case n.Implies() | n.Lt() | n.Le() | n.Within():
                 return -direction(e.left) | direction(e.right)
@@ -199,7 +199,7 @@ class _MonotonicityAnalysis:
         """
         found = NONE
         for part in parts:
-            if (found.rises if until else found.falls) and walk.may_fail(part):
+            if (found.rises if until else found.falls) and walk.may_raise_error(part):
                 return BOTH
             found |= self.direction_of(part, scope)
         return found
@@ -217,16 +217,16 @@ class _MonotonicityAnalysis:
             return BOTH
         bindings, inner = NONE, dict(scope)
         for g in e.generators:
-            if bindings.falls and walk.may_fail(g.domain):
+            if bindings.falls and walk.may_raise_error(g.domain):
                 return BOTH
             bindings |= self.direction_of(g.domain, inner)
             inner[g.name] = NONE  # an element does not change when others are added
             if g.where is not None:
                 where = self.direction_of(g.where, inner)
-                if bindings.falls and walk.may_fail(g.where):
+                if bindings.falls and walk.may_raise_error(g.where):
                     return BOTH
                 bindings |= where
-        if bindings.falls and walk.may_fail(e.body):
+        if bindings.falls and walk.may_raise_error(e.body):
             return BOTH
         body = self.direction_of(e.body, inner)
         match e.op:
@@ -247,4 +247,4 @@ class _MonotonicityAnalysis:
 def _may_fail_without_message(value: n.Expr, change: ChangeDirection) -> bool:
     """Return whether computing a local may raise an error once a message is gone. That matters even
     if nothing reads the local."""
-    return change == BOTH and walk.may_fail(value)
+    return change == BOTH and walk.may_raise_error(value)

@@ -19,7 +19,7 @@ from pathlib import Path
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, Unsupported
-from ..backends.fol.opaque import abstract_shared_subformulas
+from ..backends.fol.opaque_subformulas import abstract_shared_subformulas
 from ..backends.fol.signature import EncodingOptions
 from ..backends.fol.solver import (
     SolverAnswer,

@@ -14,10 +14,10 @@ from typing import Any, TypeVar
 
 from ...spec.lang.classes import dataclass
 from ..backends.fol import terms as t
-from ..backends.fol.definitions import NamedFormulas
 from ..backends.fol.evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from ..backends.fol.execute import ActionCase, execute_symbolically
-from ..backends.fol.signature import EncodingOptions, Signature, display_name
+from ..backends.fol.named_formulas import NamedFormulas
+from ..backends.fol.signature import EncodingOptions, Signature, strip_name_prefixes
 from ..backends.fol.terms import Term
 from ..ir import nodes as n
 from ..ir import walk
@@ -148,7 +148,7 @@ class QueryEncoder:
             goal = self._changed_conjuncts(cell, self.goal_formula(cell, case))
             if goal is t.TRUE:
                 continue
-            name = f"{cell.name} {display_name(case.label)}".strip()
+            name = f"{cell.name} {strip_name_prefixes(case.label)}".strip()
             facts = (*case.facts, case.guard, *self.assumptions)
             after = {x: self.invariant_after(x[:-1], case) for x in primed}
             made.append(Query(name, {**hypotheses, **after}, facts, goal, case.tests, i))

@@ -13,7 +13,7 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.proof import Proof
 from ...spec.lang.ranking import Ranking
 from ..frontend.functions import is_enumerable
-from ..frontend.read import read_helper
+from ..frontend.read import translate_single_helper
 from ..frontend.tie_restrictions import refuse_ties_that_decide_enabledness
 from ..ir import nodes as n
 from ..ir.sorts import BOOL, INT, SetSort, Sort, SubsetSort, TupleSort
@@ -151,7 +151,9 @@ def read_method(proof: Proof, spec: n.Spec, name: str) -> Method | None:
     method = inspect.getattr_static(proof.protocol, name, None)
     if not inspect.isfunction(method):
         return None
-    functions = tuple(read_helper(proof.protocol, model_of(proof, proof.protocol), method))
+    functions = tuple(
+        translate_single_helper(proof.protocol, model_of(proof, proof.protocol), method)
+    )
     for sort in () if proof.quorums_intersect else spec.sorts:
         if isinstance(sort, SubsetSort):
             functions = substitute_sort(functions, replace(sort, intersecting=True), sort)

@@ -29,7 +29,7 @@ from ..answers.explanation import describe_violated_property
 from ..answers.replay import replay
 from ..backends.codec import State
 from ..backends.interpret import Interpreter
-from ..backends.z3.bounded import bounded_model_check
+from ..backends.z3.bounded_model_check import bounded_model_check
 from ..backends.z3.solver import SolverName
 from ..check import RuntimeErrorReport
 from ..explore.breadth_first import breadth_first

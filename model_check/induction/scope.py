@@ -18,7 +18,7 @@ from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
 from ..backends.fol.majorities import AXIOM as MAJORITY_AXIOM
 from ..backends.fol.signature import EncodingOptions
-from ..frontend.read import abstract_protocols, find_lasting_aliases
+from ..frontend.read import abstract_protocols, find_cross_step_aliases
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import subexpressions
@@ -132,7 +132,7 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     refined = abstract_protocols(proof.protocol)
     abstract = [refined[r.name] for r in conditions.refinements]
     fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
-    for x in find_lasting_aliases(model_of(proof, proof.of), abstract):
+    for x in find_cross_step_aliases(model_of(proof, proof.of), abstract):
         restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
     specs = (spec, *(r.abstract for r in conditions.refinements))
     for line in sorted({at.line for x in specs for at in x.float_operands}):

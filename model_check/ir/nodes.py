@@ -534,7 +534,7 @@ class Op(Enum):
     SET = "set"
     SEQ = "seq"
     LOOP = "loop"
-    """Created only by the pass ``inline``: see :func:`~.walk.loop_components`."""
+    """Created only by the pass ``inline``: see :func:`~.walk.split_loop_fold`."""
 
 
 @dataclass(frozen=True, slots=True)

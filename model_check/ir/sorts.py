@@ -31,12 +31,12 @@ __all__ = [
     "TupleSort",
     "UnionSort",
     "common_sort",
+    "enum_member_name_for_string",
+    "format_enum_member",
     "is_ordered",
     "is_subsort",
-    "member_of_string",
     "records_of",
-    "spell_member",
-    "string_of_member",
+    "string_for_enum_member",
 ]
 
 
@@ -185,25 +185,25 @@ STRINGS = "str"
 """The name of the enumeration whose members stand for the strings of a specification."""
 
 
-def member_of_string(text: str) -> str:
+def enum_member_name_for_string(text: str) -> str:
     """Return the name of the member that stands for a string. It is always an identifier."""
     is_plain = text.isascii() and text.isidentifier() and not text.startswith("_")
     return text if is_plain else f"_{text.encode(errors='surrogatepass').hex()}"
 
 
-def string_of_member(name: str) -> str:
+def string_for_enum_member(name: str) -> str:
     """Return the string for which a member stands."""
     return bytes.fromhex(name[1:]).decode(errors="surrogatepass") if name[0] == "_" else name
 
 
-def spell_member(sort: EnumSort, index: int) -> str:
+def format_enum_member(sort: EnumSort, index: int) -> str:
     """Return the text of a member in an export: a string as it is written, if it needs no escapes.
 
-    >>> spell_member(EnumSort(STRINGS, (member_of_string("pre-vote"),)), 0)
+    >>> format_enum_member(EnumSort(STRINGS, (enum_member_name_for_string("pre-vote"),)), 0)
     'pre-vote'
     """
     name = sort.members[index]
-    text = string_of_member(name) if sort.name == STRINGS else name
+    text = string_for_enum_member(name) if sort.name == STRINGS else name
     is_plain = text.isascii() and text.isprintable() and not {*text} & {*'"\\'}
     return text if is_plain and not text.startswith("_") else name
 

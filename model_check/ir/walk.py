@@ -20,13 +20,13 @@ __all__ = [
     "fields_read",
     "fields_written",
     "guards_of",
-    "loop_components",
     "map_children",
-    "map_spec",
+    "map_spec_expressions",
     "map_statement",
-    "may_fail",
+    "may_raise_error",
     "rename_variables",
     "rewrite_statements",
+    "split_loop_fold",
     "statements_in",
     "subexpressions",
     "variable_names",
@@ -103,7 +103,7 @@ def rename_variables(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
             return map_children(lambda x: rename_variables(x, renaming), e)
 
 
-def loop_components(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:
+def split_loop_fold(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:
     """Return the parts of a LOOP fold: the accumulator's name, its initial value, the generator.
 
     The body computes the next value of the accumulator, and the last value is the result. The name
@@ -169,7 +169,7 @@ def rewrite_statements(
     return tuple(result for s in body if (result := f(rewrite_nested_blocks(s))) is not None)
 
 
-def map_spec(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:
+def map_spec_expressions(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:
     """Apply ``f`` to every expression of a specification, but not of those that it refines."""
 
     def map_block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
@@ -217,7 +217,7 @@ def subexpressions(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
             work += children(e)[::-1]
 
 
-def may_fail(e: n.Expr) -> bool:
+def may_raise_error(e: n.Expr) -> bool:
     """Return whether an expression has a part that is an error for some values, or a call."""
     partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod, n.Call)
     return any(

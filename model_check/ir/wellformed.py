@@ -36,10 +36,10 @@ from .sorts import (
 )
 from .walk import children, subexpressions
 
-__all__ = ["Stage", "always_returns", "check_wellformed"]
+__all__ = ["LoweringStage", "always_returns", "check_wellformed"]
 
 
-class Stage(Enum):
+class LoweringStage(Enum):
     """How far a specification has been lowered by the passes."""
 
     READ = "read"  # the output of the front end
@@ -55,7 +55,7 @@ def _is_same_container(a: Sort, b: Sort, related: Callable[[Sort, Sort], bool]) 
     return False
 
 
-def check_wellformed(spec: n.Spec, stage: Stage) -> None:
+def check_wellformed(spec: n.Spec, stage: LoweringStage) -> None:
     """Check that ``spec`` satisfies the invariants of this stage.
 
     **Errors** InternalError, which names the node and its source location.
@@ -69,7 +69,7 @@ Scope = dict[str, Sort]
 @dataclass
 class _Verifier:
     spec: n.Spec
-    stage: Stage
+    stage: LoweringStage
     declared: dict[str, Sort] = field(default_factory=dict)
     after_allowed: bool = False
     reads_after: dict[str, bool] = field(default_factory=dict)
@@ -101,10 +101,10 @@ class _Verifier:
         ):
             twice = {x for x in names if names.count(x) > 1}
             self.require(not twice, spec, f"{kind} {', '.join(sorted(twice))} declared twice")
-        if self.stage is Stage.EFFECTS_INLINED:
+        if self.stage is LoweringStage.EFFECTS_INLINED:
             effects = [f for f in spec.functions if f.result is None]
             self.require(not effects, spec, "helpers called for their effect were not inlined")
-        elif self.stage is Stage.INLINED:
+        elif self.stage is LoweringStage.INLINED:
             self.require(not spec.functions, spec, "helpers were not inlined")
         for action in (spec.init, *spec.actions):
             self.check_action(action)
@@ -118,7 +118,7 @@ class _Verifier:
     def check_action(self, a: n.Action) -> None:
         drawn = {p.name for p in a.parameters if p.drawn}
         chosen = [s.name for s in a.body if isinstance(s, n.Choose)]
-        if self.stage is not Stage.READ:
+        if self.stage is not LoweringStage.READ:
             self.require(
                 sorted(chosen) == sorted(drawn), a, "not one Choose for each drawn parameter"
             )
@@ -143,7 +143,7 @@ class _Verifier:
 
     def check_property(self, p: n.Property) -> None:
         self.after_allowed = p.kind is n.PropertyKind.STEP_INVARIANT
-        if self.stage is Stage.INLINED:
+        if self.stage is LoweringStage.INLINED:
             one = len(p.body) == 1 and isinstance(p.body[0], n.Return)
             self.require(one, p, "not one Return")
         self.require(
@@ -173,8 +173,8 @@ class _Verifier:
         for name, value in r.mapping:
             self.check_expression(value, scope)
             self.require_sort(value, r.abstract.field(name).sort, r)
-        if self.stage is Stage.READ:
-            check_wellformed(r.abstract, Stage.READ)
+        if self.stage is LoweringStage.READ:
+            check_wellformed(r.abstract, LoweringStage.READ)
 
     # -------------------------------------------------------------------------- statements
     def check_block(self, body: Iterable[n.Stmt], b: _BlockContext) -> None:
@@ -238,7 +238,7 @@ class _Verifier:
         b.scope[s.name] = s.sort
 
     def check_perform(self, s: n.Perform, b: _BlockContext) -> None:
-        self.require(self.stage is Stage.READ, s, "a helper call was not inlined")
+        self.require(self.stage is LoweringStage.READ, s, "a helper call was not inlined")
         self.require(b.effects, s, "a property or helper with a value performs a helper")
         f = self.function_named(s.function, s)
         self.require(f.result is None, s, f"{f.name} has a value")
@@ -266,7 +266,7 @@ class _Verifier:
     def check_return(self, s: n.Return, b: _BlockContext) -> None:
         if b.result is None:
             self.require(s.value is None, s, "a value is returned")
-            self.require(self.stage is Stage.READ, s, "a return in an action")
+            self.require(self.stage is LoweringStage.READ, s, "a return in an action")
             return
         if s.value is None:
             self.fail(s, "no value is returned")
@@ -409,7 +409,7 @@ class _Verifier:
             self.require(is_subsort(implied, e.sort), e, f"sort {e.sort}, implied {implied}")
 
     def check_call(self, e: n.Call) -> None:
-        self.require(self.stage is not Stage.INLINED, e, "a helper call was not inlined")
+        self.require(self.stage is not LoweringStage.INLINED, e, "a helper call was not inlined")
         f = self.function_named(e.function, e)
         if f.result is None:
             self.fail(e, f"{f.name} has no value")

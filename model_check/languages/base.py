@@ -123,7 +123,7 @@ class LoadedModel(ABC, Generic[S]):
     # ---------------------------------------------------------------------------------- report
     def shorten(self, finding: Finding) -> Finding:
         """Shorten a counterexample that was not found breadth first."""
-        from ..explore.shorten import shorten  # noqa: PLC0415  # seldom needed
+        from ..explore.shorten_counterexample import shorten  # noqa: PLC0415  # seldom needed
 
         return shorten(self.system, finding, deadlock=self.claims.deadlock)
 

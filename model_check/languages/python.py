@@ -23,7 +23,7 @@ from ..engine import Engine, system_of, universe_of
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import Exploration, Finding, StopReason
 from ..explore.system import PythonSystem, State, UnusedCodeWarning
-from ..frontend.unused import warn_of_unused
+from ..frontend.unused_code_warnings import warn_of_unused
 from ..plan import Plan, refuse_fingerprints_for_liveness
 from .base import ABORTED
 from .python_search import SearchableProtocol
@@ -108,7 +108,7 @@ class LoadedProtocol(SearchableProtocol):
         """Report progress, and after some seconds also what seems to grow without bound."""
         assert self.plan.report is not None
         if self._growing is None and so_far.seconds >= LOOK_S:
-            from ..explore.growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
+            from ..explore.unbounded_growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
 
             self._growing = describe_unbounded_growth(self.system)
         so_far.growing = self._growing or ()
@@ -218,7 +218,7 @@ class LoadedProtocol(SearchableProtocol):
         """Say what seems to grow without bound, if a limit has ended a deep search."""
         if found.stopped in (None, StopReason.SAMPLED) or 0 < found.depth < LOOK_DEPTH:
             return ()
-        from ..explore.growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
+        from ..explore.unbounded_growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
 
         return describe_unbounded_growth(self.system) if self._growing is None else self._growing
 

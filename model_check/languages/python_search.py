@@ -14,11 +14,11 @@ from ...spec.lang.model import Violated as ExpectViolated
 from ..answers.bounds import liveness_property_names
 from ..engine import Engine
 from ..explore.breadth_first import breadth_first
+from ..explore.engine_takeover import search_with_takeover
 from ..explore.property_checks import PropertyChecker
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Limits, Report
 from ..explore.system import PythonSystem, State, System
-from ..explore.takeover import search_with_takeover
 from ..plan import Order
 from .base import LoadedModel
 
@@ -141,14 +141,14 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
     """Check the liveness properties after a complete search. **Errors** RuntimeErrorFound."""
     from ..explore.fairness import fairness_assumptions  # noqa: PLC0415  # only for liveness
     from ..explore.liveness import check_liveness  # noqa: PLC0415  # likewise
-    from ..explore.predicate_liveness import PredicateProperties  # noqa: PLC0415  # likewise
+    from ..explore.predicate_liveness import PredicateLivenessProperties  # noqa: PLC0415  # likewise
 
     plan, names, report = loaded.plan, loaded.claims.liveness, loaded.report
     if found.sifter:
         from ..native.search.memory import enforce_liveness_memory_limit  # noqa: PLC0415  # loaded by now
 
         report = enforce_liveness_memory_limit(plan.resources.memory_bytes, report)
-    properties = PredicateProperties(loaded.system, fairness_assumptions(loaded.model))
+    properties = PredicateLivenessProperties(loaded.system, fairness_assumptions(loaded.model))
     check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
     find_order_errors = _prepare_order_check(loaded)
     is_worth_sifting = found.transitions >= WORTH_SIFTING and find_order_errors is None
@@ -178,10 +178,10 @@ def _prepare_order_check(loaded: SearchableProtocol) -> Callable[[Iterable[State
     if loaded.plan.engine is Engine.PYTHON:
         return None
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # not for the engine python
-    from ..validation.orders import prepare_liveness_check  # noqa: PLC0415  # likewise
+    from ..validation.iteration_orders import make_liveness_order_check  # noqa: PLC0415  # likewise
 
     assert isinstance(loaded.system, Interpreter)
-    return prepare_liveness_check(loaded.system, loaded.claims.liveness)
+    return make_liveness_order_check(loaded.system, loaded.claims.liveness)
 
 
 def _interpret_all_states(

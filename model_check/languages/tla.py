@@ -13,11 +13,11 @@ from ..answers.counterexample import Counterexample, ViolatedProperty, behaviour
 from ..answers.evidence import DeadAction, Evidence, Property, ReportOnlyDetails, software_versions
 from ..answers.verdict import Holds, Unknown, Verdict, Violation
 from ..engine import Engine
+from ..explore.engine_takeover import search_if_small
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Finding, LimitReached, Limits, Path, StopReason
 from ..explore.system import State, UnusedCodeWarning
-from ..explore.takeover import search_if_small
 from ..models import TlaModel
 from ..plan import Order, Plan, refuse_fingerprints_for_liveness
 from ..tla.assumptions import (

@@ -45,7 +45,7 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
     """
     system = Interpreter(spec, model)
     programs = ProgramCache(system)
-    bounds = Bounds(find_int_flow_groups(system.inlined))
+    bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     estimate_bounds(system, bounds)
     bounds.equalise_related_ints()
     selected = None if model.properties is None else set(model.properties)

@@ -21,12 +21,12 @@ from typing import Any, TypeVar
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, MapSort, OptionSort, RecordSort, Sort, TupleSort, UnionSort
 
-__all__ = ["RecordAbstraction", "find_sealable_records"]
+__all__ = ["RecordAbstraction", "find_abstractable_records"]
 
 N = TypeVar("N", bound=n.Node)
 
 
-def find_sealable_records(
+def find_abstractable_records(
     records: Iterable[RecordSort], texts: Iterable[n.Node]
 ) -> frozenset[RecordSort]:
     """Return the records that can be sealed: their fields are elements, at least one is optional,
@@ -69,7 +69,7 @@ def _attribute_names(x: Any) -> tuple[str, ...]:
 
 
 class RecordAbstraction:
-    """Seals ``records`` (see :func:`find_sealable_records`) in IR nodes, rewriting each node
+    """Seals ``records`` (see :func:`find_abstractable_records`) in IR nodes, rewriting each node
     once."""
 
     def __init__(self, records: frozenset[RecordSort]) -> None:

@@ -59,7 +59,7 @@ class _HelperTable:
         self.spared: list[str] = []  # the list grows during iteration
         self._sizes: dict[str, tuple[int, int]] = {}
 
-    def measure_block(self, body: Block) -> tuple[int, int]:
+    def inlined_size_of_block(self, body: Block) -> tuple[int, int]:
         """Return a block's size with all helpers inlined, and its weight with only the small
         ones."""
         whole, weight = (
@@ -67,7 +67,9 @@ class _HelperTable:
             SMALL_HELPER_NODES * any(isinstance(s, n.Loop) for s in walk.statements_in(body)),
         )
         for e in walk.subexpressions(body):
-            nodes, its = self.measure_helper(e.function) if isinstance(e, n.Call) else (1, 1)
+            nodes, its = (
+                self.inlined_size_of_helper(e.function) if isinstance(e, n.Call) else (1, 1)
+            )
             whole += nodes
             weight += (
                 2 * SMALL_HELPER_NODES // 3
@@ -76,13 +78,15 @@ class _HelperTable:
             )
         return whole, weight
 
-    def measure_helper(self, name: str) -> tuple[int, int]:
+    def inlined_size_of_helper(self, name: str) -> tuple[int, int]:
         if name not in self._sizes:
-            self._sizes[name] = self.measure_block(self.functions[name].body)
+            self._sizes[name] = self.inlined_size_of_block(self.functions[name].body)
         return self._sizes[name]
 
     def make_inliner(self, body: Block, used: Iterable[str]) -> _Inliner:
-        return _Inliner(self, used, self.sparing and self.measure_block(body)[0] > LARGE_BODY_NODES)
+        return _Inliner(
+            self, used, self.sparing and self.inlined_size_of_block(body)[0] > LARGE_BODY_NODES
+        )
 
 
 def _inline_in_action(a: n.Action, helpers: _HelperTable) -> n.Action:
@@ -106,7 +110,7 @@ def _inline_in_property(p: n.Property, helpers: _HelperTable) -> n.Property:
     expander = helpers.make_inliner(p.body, parameters)
     value = expander.block_to_expression(p.body, parameters, p.result)
     if expander.sparing and p.kind is n.PropertyKind.INVARIANT:
-        value = expander.expose_premise(value)
+        value = expander.inline_calls_in_premise(value)
     return replace(p, body=(n.Return(value, span=value.span),))
 
 
@@ -142,20 +146,22 @@ class _Inliner:
         self.names = FreshNames(used)
         self.sparing = sparing
 
-    def expose_premise(self, e: n.Expr) -> n.Expr:
+    def inline_calls_in_premise(self, e: n.Expr) -> n.Expr:
         """Inline the calls at the positions where :func:`~.premise.premise_of` looks."""
         match e:
             case n.Call():
-                return self.expose_premise(self.inline_call(e, e.args))
+                return self.inline_calls_in_premise(self.inline_call(e, e.args))
             case n.Fold(op=n.Op.ALL) | n.Bind():
-                return replace(e, body=self.expose_premise(e.body))
+                return replace(e, body=self.inline_calls_in_premise(e.body))
             case n.Implies():
-                return replace(e, right=self.expose_premise(e.right))
+                return replace(e, right=self.inline_calls_in_premise(e.right))
             case n.And():
-                return walk.map_children(self.expose_premise, e)
+                return walk.map_children(self.inline_calls_in_premise, e)
             case n.If():
                 return replace(
-                    e, then=self.expose_premise(e.then), orelse=self.expose_premise(e.orelse)
+                    e,
+                    then=self.inline_calls_in_premise(e.then),
+                    orelse=self.inline_calls_in_premise(e.orelse),
                 )
             case _:
                 return e
@@ -173,7 +179,7 @@ class _Inliner:
                 args = tuple(self.inline_expression(a, meaning) for a in e.args)
                 if (
                     not self.sparing
-                    or self.helpers.measure_helper(e.function)[1] < SMALL_HELPER_NODES
+                    or self.helpers.inlined_size_of_helper(e.function)[1] < SMALL_HELPER_NODES
                 ):
                     return self.inline_call(e, args)
                 if e.function not in self.helpers.spared:

@@ -23,9 +23,9 @@ __all__ = [
     "fallible_quantifiers",
     "has_fixed_order",
     "has_order_dependent_loop",
-    "order_dependent_places",
-    "strict_liveness",
-    "strict_loops",
+    "make_liveness_quantifiers_strict",
+    "make_loop_guards_strict",
+    "order_dependent_spans",
     "strict_quantifiers",
 ]
 
@@ -50,7 +50,7 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
     every value and every error; it adds the errors of the elements that Python would skip.
     """
     unordered = _is_over_set_or_permutable if symmetric else _is_over_set
-    rewrite = partial(_rewrite, unordered)
+    rewrite = partial(_make_quantifiers_strict, unordered)
 
     def rewrite_property(p: n.Property) -> n.Property:
         if p.kind in (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT):
@@ -63,7 +63,7 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
     actions = tuple(
         replace(a, body=_make_loops_strict(a.body, flags, unordered)) for a in spec.actions
     )
-    made = walk.map_spec(rewrite, replace(spec, actions=actions, properties=()))
+    made = walk.map_spec_expressions(rewrite, replace(spec, actions=actions, properties=()))
     made = replace(made, init=spec.init, properties=tuple(map(rewrite_property, spec.properties)))
     if made == spec:
         return None
@@ -75,7 +75,7 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
     return replace(made, refinements=tuple(refinements))
 
 
-def strict_loops(body: Block) -> Block:
+def make_loop_guards_strict(body: Block) -> Block:
     """Postpone the guards of each loop over a set that can raise an error to the loop's end."""
     return _make_loops_strict(body, _fresh_flags(), _is_over_set)
 
@@ -84,11 +84,15 @@ def _fresh_flags() -> Iterator[n.Var]:
     return (n.Var(f"enabled!{i}", s.BOOL) for i in count())
 
 
-def strict_liveness(spec: n.Spec) -> tuple[n.Property, ...]:
+def make_liveness_quantifiers_strict(spec: n.Spec) -> tuple[n.Property, ...]:
     """Return the liveness properties with a quantifier over a set that can raise, made strict."""
     strict = (
         replace(
-            p, body=tuple(walk.map_statement(partial(_rewrite, _is_over_set), x) for x in p.body)
+            p,
+            body=tuple(
+                walk.map_statement(partial(_make_quantifiers_strict, _is_over_set), x)
+                for x in p.body
+            ),
         )
         for p in spec.properties
         if p.kind in n.LIVENESS
@@ -105,7 +109,11 @@ def has_fixed_order(g: n.Generator, *, symmetric: bool) -> bool:
 def fallible_quantifiers(body: Block) -> Iterator[n.Fold]:
     """Yield each ``all`` and ``any``, not only over sequences, that may raise for some elements."""
     for e in walk.subexpressions(body):
-        if isinstance(e, n.Fold) and e.op in (n.Op.ALL, n.Op.ANY) and _may_raise_for_some(e):
+        if (
+            isinstance(e, n.Fold)
+            and e.op in (n.Op.ALL, n.Op.ANY)
+            and _may_raise_for_some_elements(e)
+        ):
             if not all(isinstance(g.domain.sort, s.SeqSort) for g in e.generators):
                 yield e
 
@@ -116,7 +124,7 @@ def has_order_dependent_loop(action: n.Action) -> bool:
     return any(_is_order_dependent_loop(x, _is_over_set_or_permutable) for x in statements)
 
 
-def order_dependent_places(spec: n.Spec) -> list[Span]:
+def order_dependent_spans(spec: n.Spec) -> list[Span]:
     """Return the quantifiers and loops over sets that may raise an error in only some orders."""
     bodies = [a.body for a in (spec.init, *spec.actions)]
     bodies += [f.body for f in spec.functions] + [p.body for p in spec.properties]
@@ -124,8 +132,8 @@ def order_dependent_places(spec: n.Spec) -> list[Span]:
     folds = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
     quantifiers = (e for e in folds if e.op in (n.Op.ALL, n.Op.ANY))
     found = [x.span for x in loops if _is_order_dependent_loop(x, _is_over_set)]
-    found += [e.span for e in quantifiers if _count_witnesses(e, _is_over_set) is not e]
-    found += [at for r in spec.refinements for at in order_dependent_places(r.abstract)]
+    found += [e.span for e in quantifiers if _rewrite_quantifier_as_count(e, _is_over_set) is not e]
+    found += [at for r in spec.refinements for at in order_dependent_spans(r.abstract)]
     return list(dict.fromkeys(found))
 
 
@@ -133,17 +141,19 @@ def _is_order_dependent_loop(x: n.Stmt, unordered: Unordered) -> bool:
     return isinstance(x, n.Loop) and unordered(x) and _has_guard(x) and _loop_may_raise(x)
 
 
-def _rewrite(unordered: Unordered, e: n.Expr, required: bool | None = None) -> n.Expr:
+def _make_quantifiers_strict(
+    unordered: Unordered, e: n.Expr, required: bool | None = None
+) -> n.Expr:
     """Rewrite an expression. If it is ``required`` to have some value for an invariant to hold, a
     quantifier that stops early has found a violation, and may stay as it is."""
-    rewrite = partial(_rewrite, unordered)
+    rewrite = partial(_make_quantifiers_strict, unordered)
     match e:
         case n.Fold(op=n.Op.ALL | n.Op.ANY):
             exhaustive = required is (e.op is n.Op.ALL)
             rewritten = walk.map_children(lambda x: x if x is e.body else rewrite(x), e)
             assert isinstance(rewritten, n.Fold)
             rewritten = replace(rewritten, body=rewrite(e.body, required if exhaustive else None))
-            return rewritten if exhaustive else _count_witnesses(rewritten, unordered)
+            return rewritten if exhaustive else _rewrite_quantifier_as_count(rewritten, unordered)
         case n.Not() if required is not None:
             return replace(e, of=rewrite(e.of, not required))
         case n.And() | n.Or() if required is not None:
@@ -161,12 +171,16 @@ def _rewrite(unordered: Unordered, e: n.Expr, required: bool | None = None) -> n
             return walk.map_children(rewrite, e)
 
 
-def _count_witnesses(e: n.Fold, unordered: Unordered) -> n.Expr:
+def _rewrite_quantifier_as_count(e: n.Fold, unordered: Unordered) -> n.Expr:
     """Make a quantifier strict in those of its generators whose order may change."""
-    if not any(map(unordered, e.generators)) or not _may_raise_for_some(e):
+    if not any(map(unordered, e.generators)) or not _may_raise_for_some_elements(e):
         return e
     first, *rest = e.generators
-    body = _count_witnesses(replace(e, generators=tuple(rest)), unordered) if rest else e.body
+    body = (
+        _rewrite_quantifier_as_count(replace(e, generators=tuple(rest)), unordered)
+        if rest
+        else e.body
+    )
     if not unordered(first):
         return replace(e, generators=(first,), body=body)
     exists = e.op is n.Op.ANY
@@ -273,7 +287,7 @@ def _is_permutable(g: n.Generator | n.Loop) -> bool:
     return in_order and isinstance(element, s.ElementSort) and not element.ordered
 
 
-def _may_raise_for_some(e: n.Fold) -> bool:
+def _may_raise_for_some_elements(e: n.Fold) -> bool:
     """Return whether a quantifier may raise an error for some elements and not for others."""
     (first, *rest), compared = e.generators, e.body
     if not rest and first.where is None and isinstance(compared, n.Eq | n.Lt | n.Le):

@@ -23,7 +23,7 @@ from ..engine import Engine, system_of
 from ..explore.reachable import ReachableStates
 from ..explore.search import Limits, StopReason
 from ..frontend.discover import FoundModel
-from ..frontend.overrides import Overrides
+from ..frontend.model_overrides import Overrides
 from .grid import Grid, GridPoint, explain_invalid
 from .strategy import FIRST_TURN_S, TURN_GROWTH, Announce, Attempt, Strategy, is_violation
 

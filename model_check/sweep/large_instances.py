@@ -17,7 +17,7 @@ from ...spec.lang.model import Model, constants_of, is_class
 from ...spec.lang.values import Sort, TotalOrder
 from ..compare import base_protocol_of
 from ..frontend.discover import FoundModel
-from ..frontend.overrides import Overrides, apply_overrides
+from ..frontend.model_overrides import Overrides, apply_overrides
 from ..frontend.read import read
 from ..native.search.projection import find_node_sort
 from .grid import Axis, Grid, GridPoint, explain_invalid, safety_template

@@ -17,7 +17,7 @@ from ...spec.lang.model import Model, constants_of, sorts_of
 from ..answers.bounds import liveness_property_names
 from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, worst_exit_code
 from ..frontend.discover import FoundModel
-from ..frontend.overrides import Overrides, apply_overrides, format_network
+from ..frontend.model_overrides import Overrides, apply_overrides, format_network
 from .exhaustive import GridSearch, WrittenModels, is_instructive_failure
 from .grid import Axis, Grid, build_grid, build_liveness_grid, safety_property_names
 from .large_instances import large_instances

@@ -14,7 +14,7 @@ from itertools import chain
 from ...spec.lang.errors import BallotproofError
 from ...spec.lang.model import Model
 from ..frontend.discover import FoundModel
-from ..frontend.overrides import format_network
+from ..frontend.model_overrides import format_network
 from .grid import build_grid
 from .large_instances import large_instances
 from .sampling import SampledProtocol

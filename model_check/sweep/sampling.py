@@ -13,7 +13,7 @@ from ..check import property_names, run_stages, simulate
 from ..compare import base_protocol_of, with_protocol
 from ..engine import Engine
 from ..explore.search import Exploration, Finding, Limits, SimulationSettings, StopReason
-from ..explore.shorten import shorten
+from ..explore.shorten_counterexample import shorten
 from ..languages.python import LoadedProtocol
 from ..models import run_on_suitable_stack
 from ..native.search.swarm import SwarmSearch

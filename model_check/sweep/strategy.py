@@ -11,7 +11,7 @@ from ..answers.expectation import Outcome, outcome_of
 from ..answers.verdict import Deadlocked, Unknown, Verdict, Violated
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel
-from ..frontend.overrides import Overrides
+from ..frontend.model_overrides import Overrides
 
 __all__ = ["FIRST_TURN_S", "TURN_GROWTH", "Announce", "Attempt", "Strategy", "is_violation"]
 

@@ -7,10 +7,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ..explore.graph import Graph, build_state_graph
-from ..explore.liveness import Obligation, check_liveness
-from ..explore.search import NO_LIMITS, Exploration, Finding, LimitReached, Limits
-from ..explore.system import State, System, key_function
-from ..explore.temporal import (
+from ..explore.liveness import LivenessObligation, check_liveness
+from ..explore.ltl_tableau import (
     Always,
     Atom,
     Conjunction,
@@ -18,8 +16,10 @@ from ..explore.temporal import (
     Eventually,
     Ltl,
     flatten_conjunction,
-    negated,
+    negate_formula,
 )
+from ..explore.search import NO_LIMITS, Exploration, Finding, LimitReached, Limits
+from ..explore.system import State, System, key_function
 from .evaluate.registers import REGISTERS, unsupported_error
 from .evaluate.values import Value, values_equal
 from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
@@ -61,10 +61,12 @@ class TlaProperties:
                 machine, *atoms, *map(machine.compile_fair_action, self.fairness)
             )
 
-    def obligations(self, name: str) -> Sequence[Obligation]:
+    def obligations(self, name: str) -> Sequence[LivenessObligation]:
         conjuncts = self._tla.parts[name].long_run
-        violations = [flatten_conjunction((negated(each), *self._assumed)) for each in conjuncts]
-        return [Obligation(violation, violation) for violation in violations]
+        violations = [
+            flatten_conjunction((negate_formula(each), *self._assumed)) for each in conjuncts
+        ]
+        return [LivenessObligation(violation, violation) for violation in violations]
 
     def _compile_atom(self, number: int) -> Callable[..., Any]:
         if number not in self._atoms:
@@ -73,7 +75,7 @@ class TlaProperties:
         return self._atoms[number]
 
     def evaluate(
-        self, obligation: Obligation, atoms: Sequence[int], state: State, target: State
+        self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
         system, source = self._tla, unwrap(state)
         results = []
@@ -125,8 +127,10 @@ class TlaProperties:
                         reached = [numbers.get(key(TlaState(target, state.level + 1)), v)]
                     for w in taken.keys() & reached:
                         taken[w].add(i)
-            graph.enabled.append(graph.intern(frozenset(enabled)))
-            graph.taken.extend(graph.intern(frozenset(each)) for each in taken.values())
+            graph.enabled.append(graph.intern_fairness_set(frozenset(enabled)))
+            graph.taken.extend(
+                graph.intern_fairness_set(frozenset(each)) for each in taken.values()
+            )
 
 
 def find_violations_among(
@@ -163,7 +167,7 @@ def holds_without_ordered_search(
         return False
     properties = TlaProperties(system, search, {last: (0, 1)})
 
-    def may_be_true(obligation: Obligation, formula: Ltl) -> bool:
+    def may_be_true(obligation: LivenessObligation, formula: Ltl) -> bool:
         match formula:
             case Atom(number, False, wanted):
                 for i in reversed(range(len(states))):

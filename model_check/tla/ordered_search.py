@@ -21,10 +21,10 @@ from ..explore.search import (
     Report,
     Search,
     StopReason,
-    path_of,
+    path_through_states,
 )
-from ..explore.store import NO_PARENT, Store
 from ..explore.system import State, Transition, key_function
+from ..explore.visited_states import NO_PARENT, Store
 from .evaluate.levels import NEXT
 from .evaluate.registers import REGISTERS, count_if_true
 from .evaluate.symmetry import make_permuter
@@ -92,11 +92,13 @@ class OrderedSearch(Search):
         result.frontier = len(store) - self._expanded
         result.expanded = store.states[: self._expanded]
         if result.states:
-            result.last_path = lambda: path_of(self.system, store.path_to(len(store) - 1))
+            result.last_path = lambda: path_through_states(
+                self.system, store.path_to(len(store) - 1)
+            )
 
     def current_path(self) -> Path | None:
         states = self._trail()
-        return path_of(self.system, states) if states else None
+        return path_through_states(self.system, states) if states else None
 
     def _trail(self) -> list[State]:
         return [*self._store.path_to(self._expanding), *filter(None, [self._looking_at])]
@@ -105,7 +107,7 @@ class OrderedSearch(Search):
         return self.system.as_records(self._trail())
 
     def _path(self) -> Path:
-        return path_of(self.system, self._trail())
+        return path_through_states(self.system, self._trail())
 
     def _visit_initial(self, state: State) -> None:
         REGISTERS["initial"] += 1

@@ -8,9 +8,9 @@ from itertools import pairwise
 from typing import Any
 
 from ...spec.lang.errors import Span, SpecError
+from ..explore.ltl_tableau import Ltl
 from ..explore.search import LimitReached, Path, StopReason
 from ..explore.system import Notation, State, Transition
-from ..explore.temporal import Ltl
 from . import syntax as s
 from .evaluate.actions import ActionLabel
 from .evaluate.evaluator import Evaluator, Step

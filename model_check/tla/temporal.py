@@ -1,6 +1,6 @@
 """Split a TLA+ PROPERTY into initial predicates, invariants, step invariants and liveness.
 
-The liveness parts become formulas of :mod:`..explore.temporal`, whose atoms are TLA+ state
+The liveness parts become formulas of :mod:`..explore.ltl_tableau`, whose atoms are TLA+ state
 predicates and actions.
 """
 
@@ -11,7 +11,15 @@ from dataclasses import field
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
-from ..explore.temporal import Always, Atom, Conjunction, Disjunction, Eventually, Ltl, negated
+from ..explore.ltl_tableau import (
+    Always,
+    Atom,
+    Conjunction,
+    Disjunction,
+    Eventually,
+    Ltl,
+    negate_formula,
+)
 from . import syntax as s
 from .errors import EvaluationError, TlaError, unsupported_construct
 from .evaluate.evaluator import Evaluator
@@ -144,19 +152,23 @@ class TemporalDecomposer:
             case s.Apply("\\/", args):
                 return Disjunction(tuple(self.to_ltl(a, scope) for a in args))
             case s.Apply("~", (inner,)):
-                return negated(self.to_ltl(inner, scope))
+                return negate_formula(self.to_ltl(inner, scope))
             case s.Apply("=>", (left, right)):
-                return Disjunction((negated(self.to_ltl(left, scope)), self.to_ltl(right, scope)))
+                return Disjunction(
+                    (negate_formula(self.to_ltl(left, scope)), self.to_ltl(right, scope))
+                )
             case s.Apply("<=>", (left, right)):
                 a, b = self.to_ltl(left, scope), self.to_ltl(right, scope)
-                return Disjunction((Conjunction((a, b)), Conjunction((negated(a), negated(b)))))
+                return Disjunction(
+                    (Conjunction((a, b)), Conjunction((negate_formula(a), negate_formula(b))))
+                )
             case s.Apply("[]", (inner,)):
                 return Always(self.to_ltl(inner, scope))
             case s.Apply("<>", (inner,)):
                 return Eventually(self.to_ltl(inner, scope))
             case s.Apply("~>", (left, right)):
                 promise = Eventually(self.to_ltl(right, scope))
-                return Always(Disjunction((negated(self.to_ltl(left, scope)), promise)))
+                return Always(Disjunction((negate_formula(self.to_ltl(left, scope)), promise)))
             case s.Fairness(strong, subscript, action):
                 return self.fairness_to_ltl(Fairness(strong, action, subscript, scope))
             case s.Quantified("\\A"):
@@ -166,7 +178,7 @@ class TemporalDecomposer:
             case s.If(test, then, orelse):
                 a = self.to_ltl(test, scope)
                 yes, no = self.to_ltl(then, scope), self.to_ltl(orelse, scope)
-                return Disjunction((Conjunction((a, yes)), Conjunction((negated(a), no))))
+                return Disjunction((Conjunction((a, yes)), Conjunction((negate_formula(a), no))))
             case _:
                 pass
         opened = self.unfold_definition(e, scope)
@@ -182,7 +194,7 @@ class TemporalDecomposer:
         step = s.SubscriptedAction(action, fairness.subscript, True, at=action.at)
         enabled = self.add_atom(s.Apply("ENABLED", (step,), at=action.at), scope, of_step=False)
         taken = Always(Eventually(self.add_atom(step, scope, of_step=True)))
-        disabled = negated(enabled)
+        disabled = negate_formula(enabled)
         if fairness.strong:
             return Disjunction((Eventually(Always(disabled)), taken))
         return Disjunction((Always(Eventually(disabled)), taken))

@@ -15,13 +15,13 @@ from functools import partial
 from ...spec.lang.errors import SpecError
 from ..backends.interpret import Interpreter
 from ..backends.z3.circuit import Literal
-from ..backends.z3.free_states import decode_value
+from ..backends.z3.unconstrained_states import decode_value
 from ..backends.z3.unroll import StepChoice, UnrolledStep, Unrolling
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
 from ..explore.system import State
+from .bit_parallel_simulation import BitParallelSimulation
 from .interpreter import InterpreterValidator
-from .simulation import BitParallelSimulation
 
 __all__ = ["simulate_circuit"]
 
@@ -42,7 +42,7 @@ def simulate_circuit(
 
     **Errors** Disagreement.
     """
-    walks = _CircuitWalks(InterpreterValidator(system, claims), unrolling)
+    walks = _CircuitRandomWalks(InterpreterValidator(system, claims), unrolling)
     for depth, (layer, literals) in enumerate(zip(unrolling.layers, violated, strict=False)):
         try:
             walks.advance(layer, literals, first=not depth)
@@ -51,7 +51,7 @@ def simulate_circuit(
     return Exploration(expanded=list(walks.expanded), transitions=walks.transitions)
 
 
-class _CircuitWalks:
+class _CircuitRandomWalks:
     """Random walks through the circuit, which prefer the least frequently taken actions."""
 
     def __init__(self, validator: InterpreterValidator, unrolling: Unrolling) -> None:

@@ -13,10 +13,10 @@ from ..explore.search import Exploration
 from .reference import PROPERTY_CALLS, PythonReference
 from .search import validate_search
 
-__all__ = ["validate_inclusion"]
+__all__ = ["validate_trace_inclusion"]
 
 
-def validate_inclusion(
+def validate_trace_inclusion(
     system: Interpreter,
     models: tuple[Model, Model],
     found: Exploration,
@@ -55,13 +55,13 @@ class _InclusionReference(PythonReference):
 
     def broken_refinements(self, state: State, target: State | None) -> Sequence[str] | None:
         self._meter.calls += PROPERTY_CALLS
-        other, source = self._other, self._project(state)
+        other, source = self._other, self._project_to_shared_fields(state)
         if target is None:
             initial, complete = other.initial_states()
             if source in initial:
                 return ()
         else:
-            after, complete = self._project(target), True
+            after, complete = self._project_to_shared_fields(target), True
             if after == source:
                 return ()
             for action in other.spec.actions:
@@ -71,5 +71,5 @@ class _InclusionReference(PythonReference):
                 complete &= tried is None
         return [self._refinement.name] if complete else None
 
-    def _project(self, state: State) -> State:
+    def _project_to_shared_fields(self, state: State) -> State:
         return tuple(state[i] for i in self._shared_fields)

@@ -66,7 +66,7 @@ class InterpreterValidator:
         self._terminals = tuple(methods_of(system.protocol, "terminal"))
         self._liveness = [system.liveness_instances(name) for name in claims.liveness]
         self._fields: dict[State, Fields] = {}
-        self._compare_names(only_actions=reference is not None)
+        self._compare_action_and_property_names(only_actions=reference is not None)
 
     def field_values(self, state: State) -> Fields:
         """Convert a state of the interpreter to the values of its fields."""
@@ -74,7 +74,7 @@ class InterpreterValidator:
             self._fields[state] = self.system.cells.cells_to_fields(cast("Fields", state))
         return self._fields[state]
 
-    def _compare_names(self, *, only_actions: bool) -> None:
+    def _compare_action_and_property_names(self, *, only_actions: bool) -> None:
         """Check that plain Python and the translation have the same actions and properties."""
         system, python, spec = self.system, self.reference.python, self.system.spec
         kinds = (
@@ -184,7 +184,7 @@ class InterpreterValidator:
                 found = evaluate_or_error(partial(system.evaluate_liveness, choice, state))
                 self._require_agreement(choice.name, expected, found, state)
 
-    def compare_unreachable(self, state: State, target: State) -> None:
+    def compare_on_arbitrary_states(self, state: State, target: State) -> None:
         """Compare the invariants and constraints in any state, and the step invariants on the way
         to any other. They may be false there, and where one raises an error it is not compared."""
         fields, after = self.field_values(state), self.field_values(target)

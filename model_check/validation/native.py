@@ -10,7 +10,7 @@ from typing import cast
 from ...spec.lang.errors import SpecError
 from ..backends.codec import State as Cells
 from ..backends.symmetry import SymmetryGroup
-from ..explore.probe import Probe
+from ..explore.native_probe import NativeCodeProbe
 from ..explore.system import State
 from ..ir.read_write_sets import components_written
 from .interpreter import InterpreterValidator
@@ -20,7 +20,7 @@ __all__ = ["compare_native"]
 
 def compare_native(
     validator: InterpreterValidator,
-    probe: Probe,
+    probe: NativeCodeProbe,
     states: Sequence[State],
     symmetry: SymmetryGroup | None,
     *,
@@ -68,7 +68,7 @@ def _check_write_sets(validator: InterpreterValidator, states: Sequence[State]) 
 
 def _find_difference(
     validator: InterpreterValidator,
-    probe: Probe,
+    probe: NativeCodeProbe,
     states: Sequence[State],
     symmetry: SymmetryGroup | None,
     complete: bool,

@@ -145,7 +145,7 @@ class _CountingExecution(Execution):
         return list(dict.fromkeys(found))
 
 
-def _has_grown(field: n.FieldDecl, before: Any, after: Any) -> bool:
+def _is_superset_of_old_value(field: n.FieldDecl, before: Any, after: Any) -> bool:
     """Return whether a field is a set that still has all its former elements."""
     is_set = field.network is None and isinstance(field.sort, SetSort)
     return is_set and type(after) is frozenset and before <= after
@@ -221,7 +221,7 @@ class PythonReference:
                 hash(x)
                 # Of a set that has only grown, the old elements have round-tripped already.
                 new, old = x, None
-                if source is not None and _has_grown(field, before[i], x):
+                if source is not None and _is_superset_of_old_value(field, before[i], x):
                     new, old = x - before[i], source[i]
                 encoded = self.codec.encode_field(field, new)
                 fits = self.codec.decode_field(field, encoded) == new
@@ -357,7 +357,7 @@ class PythonReference:
     # ---------------------------------------------------------------------------- reporting
     def show_state(self, state: State) -> Mapping[str, Any]:
         """Return the fields of a state as Python objects."""
-        return self.codec.show_state(state)
+        return self.codec.decode_for_display(state)
 
     def member_span(self, member: str) -> Span | None:
         """Return the span of a method or field of the protocol."""

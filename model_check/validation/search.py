@@ -10,10 +10,13 @@ from ..backends.symmetry import SymmetryGroup
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
 from ..explore.system import State
-from .crossover import compare_native_on_crossovers, compare_on_crossovers
 from .interpreter import InterpreterValidator
+from .iteration_orders import (
+    raise_errors_of_other_iteration_orders,
+    raise_set_order_errors_in_states,
+)
 from .native import compare_native
-from .orders import find_errors_in_other_orders, find_errors_in_sets
+from .recombined_states import compare_native_on_recombined_states, compare_on_recombined_states
 from .reference import PythonReference
 from .symmetry import compare_permuted_state
 
@@ -54,9 +57,9 @@ def validate_search(
     **Errors** Disagreement; SpecError for an error of the specification that the search may miss.
     """
     if found.complete:
-        find_errors_in_other_orders(system, claims, found, symmetry)
+        raise_errors_of_other_iteration_orders(system, claims, found, symmetry)
     elif found.walks:
-        find_errors_in_sets(system, claims, found.expanded)
+        raise_set_order_errors_in_states(system, claims, found.expanded)
     holding = _properties_reported_holding(claims, found)
     validator = InterpreterValidator(
         system, claims, holding, symmetric=symmetry is not None, reference=reference
@@ -94,7 +97,7 @@ def validate_search(
 
     per_call = STEPS_PER_CALL if found.probe is None else NATIVE_STEPS_PER_CALL
     budget = min(MAX_CALLS, BASE_CALLS + found.transitions // per_call)
-    for state in _in_random_order(found.expanded, validator):
+    for state in _shuffle_lazily(found.expanded, validator):
         if reference.calls >= budget:
             break
         if state not in whole:
@@ -104,9 +107,9 @@ def validate_search(
     if found.probe is not None and probed:
         compare_native(validator, found.probe, list(probed), symmetry, complete=found.complete)
     if not found.findings and not (every_step and len(validator.states) >= found.states > 0):
-        compare_on_crossovers(validator, list(validator.states), budget // CROSSOVER_SHARE)
+        compare_on_recombined_states(validator, list(validator.states), budget // CROSSOVER_SHARE)
     if found.probe is not None and holding:
-        compare_native_on_crossovers(validator, found.probe, list(probed))
+        compare_native_on_recombined_states(validator, found.probe, list(probed))
     return len(validator.states)
 
 
@@ -127,7 +130,7 @@ def _states_enabling(system: Interpreter, found: Exploration, action: str) -> It
             yield state
 
 
-def _in_random_order(states: Sequence[State], validator: InterpreterValidator) -> Iterator[State]:
+def _shuffle_lazily(states: Sequence[State], validator: InterpreterValidator) -> Iterator[State]:
     """Yield the states in random order, without copying the sequence."""
     for i in validator.random.sample(range(len(states)), min(len(states), MAX_CALLS // 50)):
         yield states[i]

@@ -41,23 +41,25 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
     if file_path.suffix not in (".py", ".tla", ".cfg") or not parent.config.getini("ballotproof"):
         return None
-    from .model_check.frontend import specifications  # noqa: PLC0415  # see above
+    from .model_check.frontend import specification_files  # noqa: PLC0415  # see above
 
     stash, named = parent.config.stash, parent.session.isinitpath(file_path)
     # On its way down to a folder, pytest shows us the files beside it too.
     requested = named or any(map(parent.session.isinitpath, file_path.parents))
     if file_path.suffix == ".py":
-        if specifications.is_specification(file_path):
+        if specification_files.is_specification(file_path):
             return Specification.from_parent(parent, path=file_path)
-        if requested and specifications.lacks_models(file_path):
+        if requested and specification_files.is_protocol_file_without_models(file_path):
             stash.setdefault(WARNINGS, []).append(
                 f"{file_path.name} has a protocol and no models, so it was not checked; add "
                 "MODELS = [Model(name=..., protocol=..., sizes=...)]"
             )
-    elif named or not specifications.is_toolbox_copy(file_path):
+    elif named or not specification_files.is_toolbox_copy(file_path):
         if requested:
             stash.setdefault(TLA_FILES, []).append(file_path)
-        if specifications.is_specification(file_path) or (named and file_path.suffix == ".tla"):
+        if specification_files.is_specification(file_path) or (
+            named and file_path.suffix == ".tla"
+        ):
             return TlaModule.from_parent(parent, path=file_path)
     return None
 
@@ -73,10 +75,10 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     warnings = session.config.stash.setdefault(WARNINGS, [])
     seen = session.config.stash.get(TLA_FILES, [])
     if files := list(dict.fromkeys(seen)):
-        from .model_check.frontend import specifications  # noqa: PLC0415  # see above
+        from .model_check.frontend import specification_files  # noqa: PLC0415  # see above
 
-        checked = list(filter(specifications.is_specification, files))
-        reasons = specifications.unpaired_tla_files(files, checked)
+        checked = list(filter(specification_files.is_specification, files))
+        reasons = specification_files.explain_unpaired_tla_files(files, checked)
         warnings += [f"{reason}, so it was not checked" for reason in reasons]
     getattr(session.config, "workeroutput", {})["ballotproof"] = warnings
 
@@ -91,11 +93,11 @@ class Specification(pytest.File):
     """A file with models, proofs or both."""
 
     def collect(self) -> Iterator[pytest.Item]:
-        from .model_check.frontend.contents import (  # noqa: PLC0415  # see above
+        from .model_check.frontend.discover import FoundModel  # noqa: PLC0415  # likewise
+        from .model_check.frontend.file_listing import (  # noqa: PLC0415  # see above
             describe_unlisted_protocols,
             list_models_and_proofs,
         )
-        from .model_check.frontend.discover import FoundModel  # noqa: PLC0415  # likewise
         from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # likewise
 
         taken: Counter[str] = Counter()
@@ -145,9 +147,9 @@ class _SpecificationItem(pytest.Item):
         return super().repr_failure(excinfo, style)
 
     def reportinfo(self) -> tuple[Path, int | None, str]:
-        from .model_check.frontend.contents import line_of  # noqa: PLC0415  # see above
+        from .model_check.frontend.file_listing import definition_line_of  # noqa: PLC0415  # see above
 
-        return self.path, line_of(self.found, self.path) - 1, self.name
+        return self.path, definition_line_of(self.found, self.path) - 1, self.name
 
 
 class ModelItem(_SpecificationItem):

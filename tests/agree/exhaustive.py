@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from ballotproof.model_check.backends.codec import Codec
-from ballotproof.model_check.backends.z3.free_states import ValueEnumerator
+from ballotproof.model_check.backends.z3.unconstrained_states import ValueEnumerator
 from ballotproof.model_check.induction.conditions import VerificationConditions
 from ballotproof.model_check.induction.finite_instance import proof_instance
 from ballotproof.spec.lang.errors import SpecError

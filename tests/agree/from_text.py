@@ -25,7 +25,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction import witnesses
 from ballotproof.model_check.induction.prover import ProverSettings
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.prove import prove
 from ballotproof.spec import lang
@@ -111,7 +111,7 @@ def outcomes(seed: int) -> Iterator[str]:
             yield "refused"
             return
         yield "accepted"
-        check_wellformed(spec, Stage.READ)
+        check_wellformed(spec, LoweringStage.READ)
         try:
             explored = compare(model, spec=spec, states=STATES, steps=5 * STATES)
         except Stricter:

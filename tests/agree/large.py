@@ -17,7 +17,7 @@ from unittest.mock import patch
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.explore.search import Limits, StopReason, path_of
+from ballotproof.model_check.explore.search import Limits, StopReason, path_through_states
 from ballotproof.model_check.native.machine.object_code import Tier
 from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.search import search, store
@@ -52,7 +52,9 @@ class Audited(ProgramSearch):
             for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
                 for i in range(0, end - start, (end - start) // 3 + 1):
                     place = i * len(self.shards) + shard.number
-                    path_of(self.system, self.stored.behaviour_to(len(self.starts) - 2, place))
+                    path_through_states(
+                        self.system, self.stored.behaviour_to(len(self.starts) - 2, place)
+                    )
         super().finish()
 
 

@@ -12,8 +12,8 @@ from functools import partial
 from ballotproof.model_check.backends.codec import Codec
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.backends.interpret import Interpreter
+from ballotproof.model_check.backends.z3.action_encoder import ActionEncoder
 from ballotproof.model_check.backends.z3.circuit import TRUE, Circuit
-from ballotproof.model_check.backends.z3.evaluate import ActionEncoder
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.induction.conditions import conditions_of
@@ -26,10 +26,10 @@ from ballotproof.model_check.native.program.programs import NO_CACHE, ProgramCac
 from ballotproof.model_check.native.search.search import search_with_widening
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
+from ballotproof.model_check.validation.bit_parallel_simulation import BitParallelSimulation
 from ballotproof.model_check.validation.proofs.finite_structure import UndeterminedFormula
 from ballotproof.model_check.validation.proofs.formulas import FormulaValidator
 from ballotproof.model_check.validation.reference import PythonReference
-from ballotproof.model_check.validation.simulation import BitParallelSimulation
 from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import InternalError, SpecError, Unsupported
 from ballotproof.spec.lang.execute import Execution, Snapshot
@@ -157,7 +157,9 @@ def _first_order(spec: n.Spec, model: Model, count: int) -> Results:
         try:
             if not validator._is_defined(action, None):
                 return RAISES
-            return any(target[OUT] for *_, target in validator._solve_steps(action).values())
+            return any(
+                target[OUT] for *_, target in validator._solve_for_action_steps(action).values()
+            )
         except UndeterminedFormula:
             return UNSUPPORTED
 

@@ -21,9 +21,12 @@ import pytest
 from ballotproof.model_check.answers.verdict import AssumptionFalse
 from ballotproof.model_check.backends.codec import Codec
 from ballotproof.model_check.backends.interpret import Interpreter
-from ballotproof.model_check.backends.z3.bounded import BoundedResult, bounded_model_check
+from ballotproof.model_check.backends.z3.action_encoder import ActionEncoder
+from ballotproof.model_check.backends.z3.bounded_model_check import (
+    BoundedResult,
+    bounded_model_check,
+)
 from ballotproof.model_check.backends.z3.circuit import FALSE, TRUE, Circuit, Literal
-from ballotproof.model_check.backends.z3.evaluate import ActionEncoder
 from ballotproof.model_check.backends.z3.solver import (
     SatAnswer,
     SolverName,

@@ -16,11 +16,11 @@ from ballotproof.model_check.ir import walk
 from .from_text import FORMS, outcomes
 from .two_engines import Disagreement
 
-as_threshold, encode = thresholds._as_threshold, extrema.Extrema.encode
+as_threshold, encode = thresholds._recognise_threshold, extrema.ExtremumEncoder.encode
 WITHOUT_WRITES = SimpleNamespace(**{**vars(walk), "fields_written": lambda _: set()})
 
 
-def with_intersection(*given: Any) -> thresholds.Threshold | None:
+def with_intersection(*given: Any) -> thresholds.QuorumThreshold | None:
     found = as_threshold(*given)
     return found and replace(found, sort=replace(found.sort, intersecting=True))
 
@@ -36,10 +36,10 @@ def first_part(g: Any) -> Any:
 
 
 FAULTS: dict[str, tuple[object, str, object, int]] = {
-    "half is a majority": (thresholds, "_as_threshold", with_intersection, 133_561),
+    "half is a majority": (thresholds, "_recognise_threshold", with_intersection, 133_561),
     "a stale count": (thresholds, "walk", WITHOUT_WRITES, 13_601),
-    "votes for any value": (cardinality, "_varying_part", first_part, 3_341),
-    "max is min": (extrema.Extrema, "encode", least_element, 20_701),
+    "votes for any value": (cardinality, "_find_unconstrained_component", first_part, 3_341),
+    "max is min": (extrema.ExtremumEncoder, "encode", least_element, 20_701),
 }
 """Wrong encodings, each with a seed that shows it. The seeds change with the generator."""
 

@@ -8,7 +8,7 @@ import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.lang.errors import InternalError
 
@@ -80,5 +80,5 @@ def test_keyword_only_fields_and_a_helper_that_returns_one_class_of_its_union() 
     with loaded(FOUND) as (model,):
         assert compare(model).states == 2
         check_wellformed(
-            inline(Interpreter(read(model.protocol, model), model).spec), Stage.INLINED
+            inline(Interpreter(read(model.protocol, model), model).spec), LoweringStage.INLINED
         )

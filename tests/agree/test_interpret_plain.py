@@ -61,7 +61,7 @@ class Pair:
         self.plain = PlainPythonSystem(model)
         # Quorums are compared by members; one universe for both makes elements identical too.
         self.plain.execution.universe = self.plain.universe = self.fast.codec.universe
-        for abstract in self.plain._abstract.values():
+        for abstract in self.plain._abstract_executions.values():
             abstract.universe = self.plain.universe
 
     def agree_on_names(self) -> None:

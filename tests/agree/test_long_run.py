@@ -20,7 +20,7 @@ from ballotproof.model_check import coverage
 from ballotproof.model_check.answers.verdict import Holds, Unknown, Verdict, Violated
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.explore import growth
+from ballotproof.model_check.explore import unbounded_growth
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError
@@ -85,7 +85,7 @@ def test_the_engines_agree_on_the_long_run(monkeypatch: pytest.MonkeyPatch) -> N
     monkeypatch.setattr(
         coverage, "find_smallest_covering_instance", lambda *_, until_s: None
     )  # advice, and dear
-    monkeypatch.setattr(growth, "describe_unbounded_growth", lambda _: ())  # the same
+    monkeypatch.setattr(unbounded_growth, "describe_unbounded_growth", lambda _: ())  # the same
     counts: Counter[str] = Counter()
     for seed in range(SPECIFICATIONS):
         chance = random.Random(seed)

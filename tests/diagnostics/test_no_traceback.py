@@ -16,7 +16,7 @@ from types import ModuleType
 import pytest
 
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.spec.lang.errors import SpecError
 
 from .mutants import mutant, specifications
@@ -54,7 +54,7 @@ def _outcome(text: str, file: Path) -> str:
     try:
         model = module.MODELS[0]
         model.universe()
-        check_wellformed(read(model.protocol, model), Stage.READ)
+        check_wellformed(read(model.protocol, model), LoweringStage.READ)
     except SpecError as error:
         _is_shown(error, file)
         return "refused"

@@ -8,7 +8,7 @@ import pytest
 
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.spec.lang.errors import SpecError
@@ -110,8 +110,8 @@ def explore_in_every_engine(text: str) -> tuple[int, set[str]]:
     with loaded(HEAD + text) as (model,):
         formulas = InGivenStates(model)
         system = formulas.system
-        check_wellformed(system.read, Stage.READ)
-        check_wellformed(system.inlined, Stage.INLINED)
+        check_wellformed(system.read, LoweringStage.READ)
+        check_wellformed(system.inlined_spec, LoweringStage.INLINED)
         found = compare(model, lambda *_: system, spec=system.read)
         assert not found.codes
         formulas.compare(explored(system, 3))

@@ -13,7 +13,7 @@ import pytest
 from ballotproof import check
 from ballotproof.model_check.answers.verdict import verdict_word
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
 
@@ -42,8 +42,8 @@ def test_an_idiom_holds_in_every_engine(name: str, monkeypatch: pytest.MonkeyPat
     with loaded(IDIOMS[name].text) as (model,):
         formulas = InGivenStates(model)
         system = formulas.system
-        check_wellformed(system.read, Stage.READ)
-        check_wellformed(system.inlined, Stage.INLINED)
+        check_wellformed(system.read, LoweringStage.READ)
+        check_wellformed(system.inlined_spec, LoweringStage.INLINED)
         found = compare(model, lambda *_: system, spec=system.read)
         assert (found.states, found.broken, found.codes) == (3, set(), set())
         formulas.compare(explored(system, 3))

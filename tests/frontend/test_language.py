@@ -14,7 +14,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.show import show
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.model import Model
 
@@ -59,7 +59,7 @@ def test_the_text_becomes_this_ir(module: ModuleType) -> None:
     texts = []
     for model in module.MODELS:
         spec = read(model.protocol, model)
-        check_wellformed(spec, Stage.READ)
+        check_wellformed(spec, LoweringStage.READ)
         texts.append(f"{model.name}\n\n{show(spec)}")
     check("\n\n".join(texts), f"frontend/{name_of(module)}.txt")
 

@@ -23,7 +23,7 @@ from ballotproof.model_check.engine import Engine, system_of
 from ballotproof.model_check.explore.search import StopReason
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.show import show
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang import Model, constraint
@@ -58,9 +58,9 @@ def test_the_ir_has_the_parameters() -> None:
     assert "leads_to served(c: Client)\n  return (waits[c], holder == some(c))\n" in text
     assert "eventually asked(c: Client, twice: bool)\n" in text
     for stage, made in (
-        (Stage.READ, spec),
-        (Stage.EFFECTS_INLINED, inline_effects(spec)),
-        (Stage.INLINED, inline(inline_effects(spec))),
+        (LoweringStage.READ, spec),
+        (LoweringStage.EFFECTS_INLINED, inline_effects(spec)),
+        (LoweringStage.INLINED, inline(inline_effects(spec))),
     ):
         check_wellformed(made, stage)
 

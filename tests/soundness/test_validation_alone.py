@@ -13,7 +13,7 @@ import pytest
 
 from ballotproof.model_check import prove as proving
 from ballotproof.model_check.backends.fol import cardinality, evaluate, execute, terms, values
-from ballotproof.model_check.backends.fol.extrema import Extrema
+from ballotproof.model_check.backends.fol.extrema import ExtremumEncoder
 from ballotproof.model_check.backends.fol.signature import Signature
 from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
@@ -277,7 +277,7 @@ ENCODING = {
         earlier.Beyond,
         lambda: rewritten(
             values,
-            "concatenation_lookup",
+            "make_concatenation_lookup",
             "right.at(t.add(i, left.length, -1))",
             "right.at(t.int_literal(0) if right.length is t.int_literal(1) "
             "else t.add(i, left.length, -1))",
@@ -366,7 +366,9 @@ def test_an_axiom_that_is_false_outside_an_integer_order_is_stopped():
     small = Model(name="small", protocol=Lowest, sizes={Round: 2})
     proof = Proof(name="p", protocol=Lowest, of=Lowest, instances=[small], order="int")
     assert not closes(proof)
-    with rewritten(Extrema, "_declare", "signature.is_integer_order(sort)", "False"):
+    with rewritten(
+        ExtremumEncoder, "_declare_extremum_function", "signature.is_integer_order(sort)", "False"
+    ):
         with unvalidated():
             assert closes(proof)
         with pytest.raises(Disagreement, match="the axiom of min"):

@@ -14,7 +14,7 @@ from . import terms as t
 from .terms import Term
 from .values import ElementFamily, nest_families, values_equal
 
-__all__ = ["counted_elements", "counted_set", "encode_cardinality_comparison"]
+__all__ = ["encode_cardinality_comparison", "match_set_size", "match_size_of_element_set"]
 
 MAX_COUNT = 3
 """The largest number that a count may be compared with; each element needs its own variables."""
@@ -26,14 +26,14 @@ def encode_cardinality_comparison(
     """Encode a comparison of a count with a small literal, or return None for any other.
     ``elements`` returns the families of a set, with fresh variables on each call."""
     count, number = (e.right, e.left) if isinstance(e.left, n.Literal) else (e.left, e.right)
-    k, of = number.value if isinstance(number, n.Literal) else None, counted_set(count)
+    k, of = number.value if isinstance(number, n.Literal) else None, match_set_size(count)
     if of is None or k is None or not 0 <= k <= MAX_COUNT:
         return None
     first = elements(of)  # even for 0, to collect definedness obligations
 
     def at_least(many: int) -> Term:
         return (
-            _distinct_elements_exist([first, *(elements(of) for _ in range(many - 1))])
+            _encode_distinct_elements_exist([first, *(elements(of) for _ in range(many - 1))])
             if many
             else t.TRUE
         )
@@ -45,17 +45,17 @@ def encode_cardinality_comparison(
     return t.negate(at_least(k + isinstance(e, n.Le)))
 
 
-def counted_set(e: n.Expr) -> n.Expr | None:
+def match_set_size(e: n.Expr) -> n.Expr | None:
     """Return the set whose size ``e`` is, or None. A sequence may have duplicates, so it is not
     one."""
     match e:
         case n.Size() if not isinstance(e.of.sort, SeqSort):
             return e.of
-        case n.Bind() if (inner := counted_set(e.body)) is not None:
+        case n.Bind() if (inner := match_set_size(e.body)) is not None:
             return replace(e, body=inner, sort=inner.sort)
         case n.Fold(n.Op.SUM, n.If(test, n.Literal(1) as one, n.Literal(0)), (*outer, last)):
             last = replace(last, where=test if last.where is None else n.And((last.where, test)))
-            return counted_set(replace(e, body=one, generators=(*outer, last)))
+            return match_set_size(replace(e, body=one, generators=(*outer, last)))
         case n.Fold(n.Op.SUM, n.Literal(1), over) if all(
             isinstance(g.domain, n.Range) or not isinstance(g.domain.sort, SeqSort) for g in over
         ):
@@ -66,36 +66,36 @@ def counted_set(e: n.Expr) -> n.Expr | None:
             return None
 
 
-def counted_elements(e: n.Expr) -> n.Expr | None:
+def match_size_of_element_set(e: n.Expr) -> n.Expr | None:
     """Return a set of elements of one sort whose size ``e`` is, or None.
 
     To count the votes for one value is to count the voters: records or tuples that agree in all
     parts but one are as many as the values of that part.
     """
-    counted = counted_set(e)
-    return None if counted is None else _as_elements(counted)
+    counted = match_set_size(e)
+    return None if counted is None else _reduce_to_element_set(counted)
 
 
-def _as_elements(counted: n.Expr) -> n.Expr | None:
+def _reduce_to_element_set(counted: n.Expr) -> n.Expr | None:
     match counted:
         case n.Expr(sort=SetSort(ElementSort())):
             return counted
         case n.Bind():
-            inner = _as_elements(counted.body)
+            inner = _reduce_to_element_set(counted.body)
             return None if inner is None else replace(counted, body=inner, sort=inner.sort)
         case n.Fold(n.Op.SET, n.Tuple((only,))):
-            return _as_elements(replace(counted, body=only, sort=SetSort(only.sort)))
+            return _reduce_to_element_set(replace(counted, body=only, sort=SetSort(only.sort)))
         case n.Fold(n.Op.SET, n.Var(name), (g,)) if name == g.name:
-            part = _varying_part(g)
+            part = _find_unconstrained_component(g)
             return None if part is None else replace(counted, body=part, sort=SetSort(part.sort))
         case n.Expr(sort=SetSort(of)) if not isinstance(counted, n.Fold):
             g = n.Generator("counted record", of, counted, None)
-            return _as_elements(n.Fold(n.Op.SET, n.Var(g.name, of), (g,), counted.sort))
+            return _reduce_to_element_set(n.Fold(n.Op.SET, n.Var(g.name, of), (g,), counted.sort))
         case _:
             return None
 
 
-def _varying_part(g: n.Generator) -> n.Expr | None:
+def _find_unconstrained_component(g: n.Generator) -> n.Expr | None:
     """Return the only part of a generator's variable that its filter does not fix, if there is one
     and it is an element."""
     tests = [] if g.where is None else list(_conjuncts(g.where))
@@ -127,7 +127,7 @@ def _conjuncts(e: n.Expr) -> Iterator[n.Expr]:
         yield e
 
 
-def _distinct_elements_exist(copies: list[list[ElementFamily]]) -> Term:
+def _encode_distinct_elements_exist(copies: list[list[ElementFamily]]) -> Term:
     """Build the formula that the copies of a set have pairwise distinct elements."""
     ways = []
     for places in combinations_with_replacement(range(len(copies[0])), len(copies)):

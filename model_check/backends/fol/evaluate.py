@@ -34,9 +34,9 @@ from ...ir.sorts import (
 )
 from . import terms as t
 from .cardinality import encode_cardinality_comparison
-from .definitions import NamedFormulas
-from .extrema import Extrema
+from .extrema import ExtremumEncoder
 from .majorities import match_majority_test
+from .named_formulas import NamedFormulas
 from .signature import Signature, UnsupportedEncoding
 from .terms import Term
 from .values import (
@@ -51,11 +51,11 @@ from .values import (
     TupleValue,
     Value,
     as_term,
-    concatenation_lookup,
     element_families,
     filter_by_class,
     filter_set,
     ite_value,
+    make_concatenation_lookup,
     merge_record_cases,
     nest_families,
     record_cases,
@@ -178,7 +178,7 @@ class SymbolicEvaluator:
                 return self._evaluate_short_circuit(e, env)
             case n.Implies():
                 left = self.evaluate_formula(e.left, env)
-                with self.path_condition(left):
+                with self.extend_path_condition(left):
                     return t.implies(left, self.evaluate_formula(e.right, env))
             case n.If():
                 return self._evaluate_conditional(e, env)
@@ -244,7 +244,7 @@ class SymbolicEvaluator:
             i = names.index(e.name)
             part = rec.parts[i]
             if str(e.sort) != str(rec.sort.fields[i][1]) and not isinstance(part, OptionValue):
-                part = _as_option(part, e.sort)
+                part = _wrap_if_optional(part, e.sort)
             result = part if result is None else ite_value(when, part, result)
         assert result is not None
         return result
@@ -253,7 +253,7 @@ class SymbolicEvaluator:
         """Narrow a union value that is known to be one of these records."""
         cases = [(when, r) for when, r in record_cases(v) if r.sort in records_of(sort)]
         if not cases:
-            return self._undefined_value(sort)
+            return self._unspecified_value(sort)
         return merge_record_cases(cases)
 
     def _evaluate_option(self, e: n.Expr, env: SymbolicEnvironment) -> OptionValue:
@@ -265,20 +265,20 @@ class SymbolicEvaluator:
         given = self._evaluate_option(e.of, env)
         self.add_definedness_obligation(given.some, e)
         if given.value is None:
-            return self._undefined_value(e.sort)
+            return self._unspecified_value(e.sort)
         known = {t.TRUE, *(part for _, f, _ in self.context for part in (f, *t.conjuncts(f)))}
         if known.issuperset(t.conjuncts(given.some)):
             return given.value
-        return ite_value(given.some, given.value, self._undefined_value(e.sort))
+        return ite_value(given.some, given.value, self._unspecified_value(e.sort))
 
-    def _undefined_value(self, sort: Sort) -> Value:
+    def _unspecified_value(self, sort: Sort) -> Value:
         """Return the fixed unspecified value of a read that is an error in Python."""
         name = f"undefined.{sort}".replace(" ", "").replace("|", "/or/")  # SMT-LIB quotes with bars
         return self.signature.uninterpreted_value(name, sort)
 
     def _evaluate_short_circuit(self, e: n.And | n.Or, env: SymbolicEnvironment) -> Term:
         result: list[Term] = []
-        with self.path_condition(t.TRUE):
+        with self.extend_path_condition(t.TRUE):
             for p in e.parts:
                 part = self.evaluate_formula(p, env)
                 result.append(part)
@@ -291,9 +291,9 @@ class SymbolicEvaluator:
             return self.evaluate(e.then, env)
         if test is t.FALSE:
             return self.evaluate(e.orelse, env)
-        with self.path_condition(test):
+        with self.extend_path_condition(test):
             then = self.evaluate(e.then, env)
-        with self.path_condition(t.negate(test)):
+        with self.extend_path_condition(t.negate(test)):
             orelse = self.evaluate(e.orelse, env)
         return ite_value(test, then, orelse)
 
@@ -303,17 +303,17 @@ class SymbolicEvaluator:
             return counted
         if (test := match_majority_test(e)) is not None:
             sets = self.evaluate_set(test.electorate, env), self.evaluate_set(test.voters, env)
-            reached = test.majorities.some_within(self.signature, *sets)
+            reached = test.majorities.encode_some_majority_within(self.signature, *sets)
             return t.negate(reached) if test.is_negated else reached
         left, right = self.evaluate(e.left, env), self.evaluate(e.right, env)
         if isinstance(e, n.Eq):
             if isinstance(e.left.sort, MapSort):
-                return self._maps_equal(e.left.sort, left, right)
+                return self._encode_map_equality(e.left.sort, left, right)
             return values_equal(left, right)
         compare = self.signature.less_than if isinstance(e, n.Lt) else self.signature.less_or_equal
         return compare(e.left.sort, as_term(left), as_term(right))
 
-    def _maps_equal(self, sort: MapSort, left: Value, right: Value) -> Term:
+    def _encode_map_equality(self, sort: MapSort, left: Value, right: Value) -> Term:
         assert isinstance(left, MapValue)
         assert isinstance(right, MapValue)
         return t.conjunction(
@@ -396,7 +396,7 @@ class SymbolicEvaluator:
         assert isinstance(e.sort, MapSort)
         if self.collecting:
             for key in self._key_families(e.sort):
-                with self.path_condition(key.guard, key.binders, key.patterns):
+                with self.extend_path_condition(key.guard, key.binders, key.patterns):
                     entry_at(key.value)
         return MapValue(self.without_obligations(entry_at))
 
@@ -551,7 +551,9 @@ class SymbolicEvaluator:
                 )
                 if isinstance(e.left, n.Seq) and not e.left.items:
                     return right
-                return SeqValue(t.add(left.length, right.length), concatenation_lookup(left, right))
+                return SeqValue(
+                    t.add(left.length, right.length), make_concatenation_lookup(left, right)
+                )
             case n.Seq():
                 items = tuple(self.evaluate(x, env) for x in e.items)
                 assert isinstance(e.sort, SeqSort)
@@ -572,7 +574,7 @@ class SymbolicEvaluator:
     ) -> Callable[[Term], Value]:
         def element_at(i: Term) -> Value:
             if not items:
-                return self._undefined_value(sort)
+                return self._unspecified_value(sort)
             result = items[-1]
             for k in range(len(items) - 2, -1, -1):
                 result = ite_value(t.equal(i, t.int_literal(k)), items[k], result)
@@ -617,9 +619,9 @@ class SymbolicEvaluator:
                 assert_never(e.op)
 
     @cached_property
-    def extrema(self) -> Extrema:
+    def extrema(self) -> ExtremumEncoder:
         """The functions that stand for ``max`` and ``min``."""
-        return Extrema(self.signature)
+        return ExtremumEncoder(self.signature)
 
     def _evaluate_extremum(self, e: n.Fold, env: SymbolicEnvironment) -> Value:
         """Encode ``max`` or ``min``. Python evaluates the default even if it is not used."""
@@ -636,8 +638,8 @@ class SymbolicEvaluator:
         some, found = encode(unfold)
         if e.default is None:
             self.add_definedness_obligation(some, e)
-            return ite_value(some, found, self._undefined_value(e.sort))
-        return ite_value(some, _as_option(found, e.sort), self.evaluate(e.default, env))
+            return ite_value(some, found, self._unspecified_value(e.sort))
+        return ite_value(some, _wrap_if_optional(found, e.sort), self.evaluate(e.default, env))
 
     def encode_quantifier(
         self, e: n.Fold, generators: Sequence[n.Generator], env: SymbolicEnvironment
@@ -650,9 +652,9 @@ class SymbolicEvaluator:
         quantifier = t.forall if e.op is n.Op.ALL else t.exists
         for f in self.element_families(g.domain, env, g.sort):
             inner = env.with_binding(g.name, f.value)
-            with self.path_condition(f.guard, f.binders, f.patterns):
+            with self.extend_path_condition(f.guard, f.binders, f.patterns):
                 where = t.TRUE if g.where is None else self.evaluate_formula(g.where, inner)
-                with self.path_condition(where):
+                with self.extend_path_condition(where):
                     body = self.encode_quantifier(e, rest, inner)
             result.append(quantifier(f.binders, t.conjunction((f.guard, where)), body, f.patterns))
         return t.conjunction(result) if e.op is n.Op.ALL else t.disjunction(result)
@@ -676,9 +678,9 @@ class SymbolicEvaluator:
                 for f, inner in self.symbolic_iterations(e.generators, env)
             ]
 
-        return self.lazy_set(elements)
+        return self.make_lazy_set(elements)
 
-    def lazy_set(self, elements: Callable[[], list[ElementFamily]]) -> SetValue:
+    def make_lazy_set(self, elements: Callable[[], list[ElementFamily]]) -> SetValue:
         """Build a set whose elements are evaluated lazily, and once now to collect obligations."""
         if self.collecting:
             elements()
@@ -695,9 +697,9 @@ class SymbolicEvaluator:
         g, rest = generators[0], generators[1:]
         for f in self.element_families(g.domain, env, g.sort):
             inner = env.with_binding(g.name, f.value)
-            with self.path_condition(f.guard, f.binders, f.patterns):
+            with self.extend_path_condition(f.guard, f.binders, f.patterns):
                 where = t.TRUE if g.where is None else self.evaluate_formula(g.where, inner)
-                with self.path_condition(where):
+                with self.extend_path_condition(where):
                     for h, innermost in self.symbolic_iterations(rest, inner):
                         yield (
                             nest_families(replace(f, guard=t.conjunction((f.guard, where))), h),
@@ -706,7 +708,7 @@ class SymbolicEvaluator:
 
     # --------------------------------------------------------------------------- obligations
     @contextmanager
-    def path_condition(
+    def extend_path_condition(
         self,
         condition: Term,
         binders: tuple[Term, ...] = (),
@@ -761,6 +763,6 @@ def _append_key_component(parts: Value, f: ElementFamily) -> TupleValue:
     return TupleValue((*parts.parts, f.value))
 
 
-def _as_option(v: Value, sort: Sort) -> Value:
+def _wrap_if_optional(v: Value, sort: Sort) -> Value:
     """Wrap a field that is optional only in other records of its union."""
     return OptionValue(t.TRUE, v) if isinstance(sort, OptionSort) else v

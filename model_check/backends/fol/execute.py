@@ -120,7 +120,7 @@ class _ExecutionState:
 
 
 @dataclass(frozen=True, slots=True)
-class _BranchTest:
+class _BranchCondition:
     """A branch inside a loop is taken where ``condition`` has this value."""
 
     condition: n.Expr
@@ -142,7 +142,7 @@ class _BranchAssignments:
     orelse: tuple[_LocalAssignment | _BranchAssignments, ...]
 
 
-_Step = n.Loop | _BranchTest | _LocalAssignment | _BranchAssignments
+_Step = n.Loop | _BranchCondition | _LocalAssignment | _BranchAssignments
 """One step of the path to a statement inside a loop: a loop, a branch test or a local."""
 
 
@@ -153,18 +153,20 @@ class _SymbolicExecutor:
     def execute_body(
         self, body: Sequence[n.Stmt], run: _ExecutionState
     ) -> Iterator[_ExecutionState]:
-        with self.ev.path_condition(t.TRUE):  # restores the path condition, also after Unsupported
+        with self.ev.extend_path_condition(
+            t.TRUE
+        ):  # restores the path condition, also after Unsupported
             for i, s in enumerate(body):
                 if isinstance(s, n.Choose):
-                    for drawn in self.draw_parameter(s, run):
-                        with self.ev.path_condition(drawn.guard[-1]):
+                    for drawn in self.choose_parameter(s, run):
+                        with self.ev.extend_path_condition(drawn.guard[-1]):
                             yield from self.execute_body(body[i + 1 :], drawn)
                     return
                 run = self.execute_statement(s, run, t.TRUE)
         yield run
 
     # ------------------------------------------------------------------------------ drawing
-    def draw_parameter(self, s: n.Choose, run: _ExecutionState) -> Iterator[_ExecutionState]:
+    def choose_parameter(self, s: n.Choose, run: _ExecutionState) -> Iterator[_ExecutionState]:
         """Draw a parameter from each family of the domain, Skolemising the family's variables."""
         for family in self.ev.element_families(s.domain, run.env, s.sort):
             name = s.name
@@ -214,7 +216,7 @@ class _SymbolicExecutor:
         ends: list[SymbolicEnvironment] = []
         for block, when in ((s.then, test), (s.orelse, t.negate(test))):
             run = replace(run, env=before)
-            with self.ev.path_condition(when):
+            with self.ev.extend_path_condition(when):
                 for x in block:
                     run = self.execute_statement(x, run, t.conjunction((path, when)))
             ends.append(run.env)
@@ -277,7 +279,7 @@ class _SymbolicExecutor:
             else:
                 reads = list(walk.expressions_of(x))
             for e in reads:
-                self.check_reads(e, changed, written, own)
+                self.check_reads_of_written_fields(e, changed, written, own)
             if isinstance(x, n.Assign):
                 written.add(x.field)
 
@@ -288,7 +290,7 @@ class _SymbolicExecutor:
         if len({isinstance(x, n.Without | n.Minus) for x in updates}) > 1:
             self.ev.raise_unsupported(s, "a loop that both adds to a set and removes from it")
 
-    def check_reads(
+    def check_reads_of_written_fields(
         self, e: n.Expr, changed: set[str], written: set[str], own: tuple[str, n.Expr] | None
     ) -> None:
         work = [e]
@@ -315,7 +317,7 @@ class _SymbolicExecutor:
                 for block, holds in ((s.then, True), (s.orelse, False)):
                     if block or holds:
                         yield from self.effects_of_block(
-                            block, (*steps, _BranchTest(s.test, holds)), env
+                            block, (*steps, _BranchCondition(s.test, holds)), env
                         )
             case n.Loop():
                 yield from self.effects_of_block(s.body, (*steps, s), env)
@@ -329,15 +331,15 @@ class _SymbolicExecutor:
     ) -> Iterator[tuple[tuple[_Step, ...], n.Require | n.Assign]]:
         for s in body:
             if isinstance(s, n.Let):
-                steps = (*steps, self.local_assignment(s, steps, env))
+                steps = (*steps, self.check_iteration_local(s, steps, env))
             else:
                 yield from self.effects_of_statement(s, steps, env)
             if isinstance(s, n.Branch):
-                steps = (*steps, self.branch_assignments(s, steps, env))
+                steps = (*steps, self.collect_branch_assignments(s, steps, env))
         if self.ev.collecting and (not body or isinstance(body[-1], n.Let)):
             list(self.symbolic_iterations(steps, env))  # statements without effect can still raise
 
-    def local_assignment(
+    def check_iteration_local(
         self, s: n.Let, steps: Sequence[_Step], env: SymbolicEnvironment
     ) -> _LocalAssignment:
         """Accept a local that belongs to one iteration, and refuse a loop-carried one."""
@@ -349,7 +351,7 @@ class _SymbolicExecutor:
             self.ev.raise_unsupported(s, "a local that is carried from one iteration to the next")
         return _LocalAssignment(s.name, s.value)
 
-    def branch_assignments(
+    def collect_branch_assignments(
         self, s: n.Branch, steps: tuple[_Step, ...], env: SymbolicEnvironment
     ) -> _BranchAssignments:
         """Collect the assignments to locals in a branch."""
@@ -358,9 +360,9 @@ class _SymbolicExecutor:
             result: list[_LocalAssignment | _BranchAssignments] = []
             for x in block:
                 if isinstance(x, n.Let):
-                    result.append(self.local_assignment(x, steps, env))
+                    result.append(self.check_iteration_local(x, steps, env))
                 elif isinstance(x, n.Branch):
-                    result.append(self.branch_assignments(x, steps, env))
+                    result.append(self.collect_branch_assignments(x, steps, env))
             return tuple(result)
 
         return _BranchAssignments(s.test, locals_of(s.then), locals_of(s.orelse))
@@ -375,7 +377,7 @@ class _SymbolicExecutor:
         ends = []
         for block, when in ((step.then, test), (step.orelse, t.negate(test))):
             end = env
-            with self.ev.path_condition(when):
+            with self.ev.extend_path_condition(when):
                 for x in block:
                     end = self.apply_assignments(x, end)
             ends.append(end)
@@ -400,15 +402,15 @@ class _SymbolicExecutor:
         match first:
             case _LocalAssignment() | _BranchAssignments():
                 yield from self.symbolic_iterations(rest, self.apply_assignments(first, env))
-            case _BranchTest():
+            case _BranchCondition():
                 test = self.ev.evaluate_formula(first.condition, env)
                 when = test if first.holds else t.negate(test)
-                with self.ev.path_condition(when):
+                with self.ev.extend_path_condition(when):
                     for f, inner in self.symbolic_iterations(rest, env):
                         yield replace(f, guard=t.conjunction((when, f.guard))), inner
             case n.Loop():
                 for f in self.ev.element_families(first.domain, env, first.sort):
-                    with self.ev.path_condition(f.guard, f.binders, f.patterns):
+                    with self.ev.extend_path_condition(f.guard, f.binders, f.patterns):
                         for g, inner in self.symbolic_iterations(
                             rest, env.with_binding(first.name, f.value)
                         ):
@@ -442,7 +444,7 @@ class _SymbolicExecutor:
                         for f, inner in self.symbolic_iterations(steps, env)
                     ]
 
-                return self.update_set(old, single_elements, s.value)
+                return self.set_after_loop(old, single_elements, s.value)
             case n.UnionOf() | n.Minus():
                 right = s.value.right
 
@@ -453,16 +455,16 @@ class _SymbolicExecutor:
                         for g in self.ev.element_families(right, inner)
                     ]
 
-                return self.update_set(old, united_elements, s.value)
+                return self.set_after_loop(old, united_elements, s.value)
             case _:
                 raise InternalError(f"{s.span}: not here")
 
-    def update_set(
+    def set_after_loop(
         self, old: Value, elements: Callable[[], list[ElementFamily]], update: n.Expr
     ) -> Value:
         """Return a set with the elements of all iterations, or without them."""
         assert isinstance(old, SetValue)
-        changed = self.ev.lazy_set(elements)
+        changed = self.ev.make_lazy_set(elements)
         if isinstance(update, n.Without | n.Minus):
             return filter_set(old, lambda v: t.negate(set_contains(changed, v)))
         return set_union(old, changed)
@@ -496,7 +498,7 @@ class _SymbolicExecutor:
                         loop_positions.add(place[s.name])
                         conditions.append(self.in_domain_formula(s, value, inner))
                         inner = inner.with_binding(s.name, value)
-                    case _BranchTest():
+                    case _BranchCondition():
                         test = self.ev.evaluate_formula(s.condition, inner)
                         conditions.append(test if s.holds else t.negate(test))
                     case _LocalAssignment() | _BranchAssignments():
@@ -535,7 +537,7 @@ def _bound_names(step: _Step) -> frozenset[str]:
             return frozenset({step.name})
         case _BranchAssignments():
             return frozenset[str]().union(*map(_bound_names, (*step.then, *step.orelse)))
-        case _BranchTest():
+        case _BranchCondition():
             return frozenset()
         case _:
             assert_never(step)

@@ -24,13 +24,13 @@ from .smtlib import format_term
 from .terms import Function, Term
 from .values import ElementFamily, as_term
 
-__all__ = ["Extrema", "Extremum"]
+__all__ = ["ExtremumDefinition", "ExtremumEncoder"]
 
 RESULT = "extremum!"
 
 
 @dataclass(frozen=True, slots=True)
-class Extremum:
+class ExtremumDefinition:
     """The meaning of a function of ``variables``: that value ``result`` of the ``families`` which
     satisfies ``law``. If the families are empty it is ``default``, or arbitrary without one."""
 
@@ -42,11 +42,11 @@ class Extremum:
 
 
 @dataclass
-class Extrema:
+class ExtremumEncoder:
     """The functions for ``max`` and ``min`` of one signature, with their ``meanings``."""
 
     signature: Signature
-    meanings: dict[Function, Extremum] = field(default_factory=dict)
+    meanings: dict[Function, ExtremumDefinition] = field(default_factory=dict)
     _known: dict[Term, Function] = field(default_factory=dict)
 
     def encode(
@@ -89,12 +89,12 @@ class Extrema:
             )
             for f, (guard, value) in zip(families, pairs, strict=True)
         )
-        function = self._declare(
+        function = self._declare_extremum_function(
             tuple(variables.values()), lifted, sort, default, greatest=greatest
         )
-        return _is_inhabited(families), t.apply_function(function, tuple(variables))
+        return _encode_nonempty(families), t.apply_function(function, tuple(variables))
 
-    def _declare(
+    def _declare_extremum_function(
         self,
         variables: tuple[Term, ...],
         families: tuple[ElementFamily, ...],
@@ -112,7 +112,7 @@ class Extrema:
             members.append(t.exists(f.binders, f.guard, t.equal(result, value), f.patterns))
             within = signature.less_or_equal(sort, low, high)
             bounds.append(t.forall(f.binders, f.guard, within, f.patterns))
-        has_value = _is_inhabited(families)
+        has_value = _encode_nonempty(families)
         if default is not None:
             members.append(t.conjunction((t.equal(result, default), t.negate(has_value))))
             has_value = t.TRUE
@@ -130,7 +130,7 @@ class Extrema:
                 name += "+"
             function = Function(name, tuple(x.sort for x in variables), result.sort)
             self._known[key] = function
-            self.meanings[function] = Extremum(variables, families, result, law, default)
+            self.meanings[function] = ExtremumDefinition(variables, families, result, law, default)
             value = t.apply_function(function, variables)
             axiom = t.implies(has_value, t.substitute(law, {result: value}))
             signature.axioms[function] = [t.forall(variables, t.TRUE, axiom, [(value,)])]
@@ -142,7 +142,7 @@ def _variable_marker_atom(x: Term) -> Term:
     return t.apply_function(Function("uses", (x.sort,), t.BOOL), (x,))
 
 
-def _is_inhabited(families: Sequence[ElementFamily]) -> Term:
+def _encode_nonempty(families: Sequence[ElementFamily]) -> Term:
     return t.disjunction(t.exists(f.binders, f.guard, t.TRUE, f.patterns) for f in families)
 
 

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping
 
 from ....spec.lang.classes import dataclass
 from . import terms as t
-from .signature import display_name
+from .signature import strip_name_prefixes
 from .terms import Term
 
 __all__ = ["LogicFragment", "fragment_of"]
@@ -33,8 +33,8 @@ class LogicFragment:
         """Describe the fragment in words."""
         beside = ", with integer arithmetic" if self.integers else ""
         if self.circle:
-            return f"not stratified{beside}: {' -> '.join(map(display_name, self.circle))}"
-        order = list(map(display_name, _topological_order(self.edges)))
+            return f"not stratified{beside}: {' -> '.join(map(strip_name_prefixes, self.circle))}"
+        order = list(map(strip_name_prefixes, _topological_order(self.edges)))
         return f"stratified{beside}: {' -> '.join(order)}" if order else f"no alternation{beside}"
 
 

@@ -28,14 +28,14 @@ from .terms import Function, Term
 from .thresholds import is_majority_test
 from .values import SetValue, as_term, set_contains
 
-__all__ = ["AXIOM", "Majorities", "MajorityTest", "match_majority_test"]
+__all__ = ["AXIOM", "MajorityEncoding", "MajorityTest", "match_majority_test"]
 
 AXIOM = "majorities of adjacent sets intersect"
 """The name of the axiom in verdicts and certificates."""
 
 
 @dataclass(frozen=True, slots=True)
-class Majorities:
+class MajorityEncoding:
     """The sort of the majorities of all sets of elements of the sort ``of``."""
 
     of: ElementSort
@@ -51,27 +51,27 @@ class Majorities:
                 for members in combinations(electorate, count // 2 + 1):
                     yield electorate, members
 
-    def is_member(self, signature: Signature, x: Term, majority: Term) -> Term:
+    def encode_membership(self, signature: Signature, x: Term, majority: Term) -> Term:
         """Encode that an element is in a majority."""
         return signature.quorum_membership(self.sort, x, majority)
 
-    def is_in_electorate(self, signature: Signature, x: Term, majority: Term) -> Term:
+    def encode_in_electorate(self, signature: Signature, x: Term, majority: Term) -> Term:
         """Encode that an element is in the electorate of a majority. This supplies the axiom."""
         f = Function(f"{majority.sort}.electorate", (x.sort, majority.sort), t.BOOL)
         if f not in signature.laws and f not in signature.unsaid:
             if signature.style.laws:
-                signature.laws[f] = [self._axiom(signature, f)]
+                signature.laws[f] = [self._intersection_axiom(signature, f)]
             else:
                 signature.unsaid.add(f)
         return t.apply_function(f, (x, majority))
 
-    def _axiom(self, signature: Signature, electorate: Function) -> Term:
+    def _intersection_axiom(self, signature: Signature, electorate: Function) -> Term:
         """Build: two majorities share a member, or their electorates differ in two elements."""
         a, b = (signature.make_family(name, self.sort, lambda _: t.TRUE) for name in "qr")
         q, r = as_term(a.value), as_term(b.value)
 
         def is_in_both(x: Term) -> Term:
-            return t.conjunction(self.is_member(signature, x, m) for m in (q, r))
+            return t.conjunction(self.encode_membership(signature, x, m) for m in (q, r))
 
         def is_in_one_electorate(x: Term) -> Term:
             return t.negate(t.equal(*(t.apply_function(electorate, (x, m)) for m in (q, r))))
@@ -88,13 +88,15 @@ class Majorities:
         guard = t.conjunction((a.guard, b.guard))
         return t.forall((q, r), guard, t.disjunction(either), [pattern] if pattern else ())
 
-    def some_within(self, signature: Signature, electorate: SetValue, voters: SetValue) -> Term:
+    def encode_some_majority_within(
+        self, signature: Signature, electorate: SetValue, voters: SetValue
+    ) -> Term:
         """Encode that some majority of ``electorate`` lies within ``voters``."""
         some = signature.make_family("q", self.sort, lambda _: t.TRUE)
         every = signature.make_family("a", self.of, lambda _: t.TRUE)
         q, x = as_term(some.value), as_term(every.value)
-        same = t.equal(self.is_in_electorate(signature, x, q), set_contains(electorate, x))
-        within = t.implies(self.is_member(signature, x, q), set_contains(voters, x))
+        same = t.equal(self.encode_in_electorate(signature, x, q), set_contains(electorate, x))
+        within = t.implies(self.encode_membership(signature, x, q), set_contains(voters, x))
         body = t.forall(every.binders, every.guard, t.conjunction((same, within)), every.patterns)
         return t.exists(some.binders, some.guard, body, some.patterns)
 
@@ -104,7 +106,7 @@ class MajorityTest:
     """A comparison that says that more than half of ``electorate`` is in ``voters``, or, if it
     ``is_negated``, the opposite."""
 
-    majorities: Majorities
+    majorities: MajorityEncoding
     electorate: n.Expr
     voters: n.Expr
     is_negated: bool
@@ -114,25 +116,27 @@ def match_majority_test(e: n.Expr) -> MajorityTest | None:
     """Recognise a comparison of ``len(a & b)`` with ``len(a)`` that tests for a majority."""
     if not isinstance(e, n.Lt | n.Le) or e.left.sort != INT:
         return None
-    for count in _sizes_in(e):
+    for count in _size_operands(e):
         match count.of:
             case n.Intersect(left, right, sort=SetSort(ElementSort() as of)):
                 for electorate, voters in ((left, right), (right, left)):
                     for is_negated in (False, True):
                         test = n.Not(e) if is_negated else e
                         if is_majority_test(test, count, n.Size(electorate)):
-                            return MajorityTest(Majorities(of), electorate, voters, is_negated)
+                            return MajorityTest(
+                                MajorityEncoding(of), electorate, voters, is_negated
+                            )
             case _:
                 continue
     return None
 
 
-def _sizes_in(e: n.Expr) -> Iterator[n.Size]:
+def _size_operands(e: n.Expr) -> Iterator[n.Size]:
     match e:
         case n.Size():
             yield e
         case n.Lt() | n.Le() | n.Add() | n.Sub() | n.Mul() | n.Div():
-            yield from _sizes_in(e.left)
-            yield from _sizes_in(e.right)
+            yield from _size_operands(e.left)
+            yield from _size_operands(e.right)
         case _:
             return

@@ -50,9 +50,9 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
-from .shapes import (
+from .flat_shapes import (
     FlatShape,
-    field_suffix,
+    add_field_to_suffix,
     make_present_option_builder,
     make_present_option_matcher,
     match_none,
@@ -82,7 +82,7 @@ from .values import (
     set_from_families,
 )
 
-__all__ = ["EncodingOptions", "Signature", "UnsupportedEncoding", "display_name"]
+__all__ = ["EncodingOptions", "Signature", "UnsupportedEncoding", "strip_name_prefixes"]
 
 
 class UnsupportedEncoding(Exception):
@@ -97,12 +97,13 @@ class EncodingOptions:
     selects the terms that instantiate an integer quantifier: indices at which the same sequence is
     read (``looked up``, see :mod:`.triggers`), indices of any sequence (``places``), all integer
     terms (``all``), or those that the solver's own heuristics pick (``untagged``). ``named`` names
-    formulas about quorums (:mod:`.definitions`). ``closed`` selects the subformulas to abstract
-    (:mod:`.opaque`): none, ``all``, or those about ``quorums``. ``laws`` includes quorum
-    intersection and the protocol's assumptions. A step that does not need them is proved much
-    faster without, because every pair of quorum terms gives the solver another node. ``sealed``
-    abstracts records whose fields are never read to elements (:mod:`...passes.abstract_records`).
-    With ``by_premises`` and ``named``, the relations that a hypothesis assumes are its triggers.
+    formulas about quorums (:mod:`.named_formulas`). ``closed`` selects the subformulas to abstract
+    (:mod:`.opaque_subformulas`): none, ``all``, or those about ``quorums``. ``laws`` includes
+    quorum intersection and the protocol's assumptions. A step that does not need them is proved
+    much faster without, because every pair of quorum terms gives the solver another node.
+    ``sealed`` abstracts records whose fields are never read to elements
+    (:mod:`...passes.abstract_records`). With ``by_premises`` and ``named``, the relations that a
+    hypothesis assumes are its triggers.
     """
 
     order: str = "axioms"
@@ -400,7 +401,7 @@ class Signature:
                 names = [name for name, _ in sort.fields]
                 for combination in itertools.product(*parts):
                     suffix = "".join(
-                        field_suffix(name, s.suffix)
+                        add_field_to_suffix(name, s.suffix)
                         for name, s in zip(names, combination, strict=True)
                     )
                     yield product_shape(suffix, combination, sort)
@@ -535,7 +536,7 @@ class Signature:
         for record in records:
             own = f"{name}.{record}" if named else name
             flat = self._can_flatten(record)
-            make = self._set_as_relations if flat else self._set_of_objects
+            make = self._set_as_relations if flat else self._set_as_opaque_objects
             roots.append((record, make(own, record, keys)))
 
         def membership_formula(v: Value) -> Term:
@@ -581,7 +582,7 @@ class Signature:
 
         return BaseSet(membership_formula, all_families)
 
-    def _set_of_objects(
+    def _set_as_opaque_objects(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
     ) -> BaseSet:
         """Encode a set whose elements cannot be flattened: each is an object of a new sort."""
@@ -658,6 +659,6 @@ def _prefixed_sort_name(sort: Sort) -> str:
     return str(sort)
 
 
-def display_name(name: str) -> str:
+def strip_name_prefixes(name: str) -> str:
     """Remove the prefixes from a name, for display."""
     return name.replace("%", "").replace("$", "").removesuffix("/whole")

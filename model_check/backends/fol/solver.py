@@ -16,7 +16,7 @@ from typing import Any, cast
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
 
 from ....spec.lang.classes import dataclass
-from .signature import Signature, display_name
+from .signature import Signature, strip_name_prefixes
 from .terms import Term
 
 __all__ = [
@@ -122,7 +122,7 @@ def _run_z3(text: str, problem: Problem, resources: int, seed: int, models: bool
         return SolverResult(SolverAnswer.UNSATISFIABLE, used=used, work=work)
     if answer == "sat" and models:
         model: Any = solver.model()
-        sizes = ((display_name(x.name()), len(model.get_universe(x))) for x in model.sorts())
+        sizes = ((strip_name_prefixes(x.name()), len(model.get_universe(x))) for x in model.sorts())
         return SolverResult(SolverAnswer.SATISFIABLE, work=work, sizes=tuple(sorted(sizes)))
     reason = str(solver.reason_unknown()) if answer == "unknown" else "incomplete quantifiers"
     if "keyboard" in reason:  # Z3 handles Ctrl-C itself

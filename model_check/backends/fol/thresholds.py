@@ -27,9 +27,9 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.show import show_expr
 from ...ir.sorts import BOOL, INT, ElementSort, SetSort, SubsetSort
-from .cardinality import counted_elements
+from .cardinality import match_size_of_element_set
 
-__all__ = ["Threshold", "ThresholdQuorums", "is_majority_test"]
+__all__ = ["QuorumThreshold", "ThresholdToQuorumRewriter", "is_majority_test"]
 
 Body = TypeVar("Body", n.Action, n.Property)
 
@@ -41,7 +41,7 @@ OPERATORS: Mapping[type[n.Expr], Callable[[Any, Any], Any]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Threshold:
+class QuorumThreshold:
     """A condition on ``count`` and ``total``, and the sort of the sets that meet it."""
 
     condition: n.Expr
@@ -53,35 +53,35 @@ class Threshold:
         return list(combinations(range(total), size))
 
 
-class ThresholdQuorums:
+class ThresholdToQuorumRewriter:
     """Rewrites the thresholds of actions and properties. ``found`` has those seen so far."""
 
     def __init__(self) -> None:
-        self.found: dict[SubsetSort, Threshold] = {}
+        self.found: dict[SubsetSort, QuorumThreshold] = {}
         self._done: dict[int, tuple[object, Any]] = {}
 
     def __call__(self, x: Body) -> Body:
         """Return an action or a property with quorums for its thresholds."""
         if id(x) not in self._done:
             made = x
-            if any(map(_is_size, walk.subexpressions(x.body))):
-                body = _substitute_counts(x.body)
+            if any(map(_is_set_size, walk.subexpressions(x.body))):
+                body = _inline_count_locals(x.body)
                 made = replace(x, body=tuple(walk.map_statement(self._rewrite, s) for s in body))
             self._done[id(x)] = x, made
         result: Body = self._done[id(x)][1]
         return result
 
     def _rewrite(self, e: n.Expr) -> n.Expr:
-        if isinstance(e, n.Bind) and _is_total_count(e.value):
+        if isinstance(e, n.Bind) and _is_error_free_count(e.value):
             if {e.name, *_free_names(e.value)}.isdisjoint(walk.bound_names(e.body)):
                 return self._rewrite(_substitute(e.name, e.value, e.body))
         e = walk.map_children(self._rewrite, e)
         if not isinstance(e, n.Lt | n.Le | n.Eq) or e.left.sort != INT:
             return e
-        sets = {x: counted_elements(x) for x in _sizes_in(e)}
+        sets = {x: match_size_of_element_set(x) for x in _set_size_operands(e)}
         totals = [x for x, of in sets.items() if _is_whole_sort(of)]
         counts = [x for x in sets if x not in totals]
-        is_one_count = len(set(map(_with_numbered_variables, counts))) == 1
+        is_one_count = len(set(map(_number_bound_variables, counts))) == 1
         if not totals or not is_one_count or (counted := sets[counts[0]]) is None:
             return e
         sorts = {x.sort for x in sets.values() if x is not None}
@@ -92,14 +92,14 @@ class ThresholdQuorums:
         if not isinstance(of := counted.sort.of, ElementSort) or not _is_linear(condition):
             return e
         for is_negated in (False, True):
-            if threshold := _as_threshold(n.Not(condition) if is_negated else condition, of):
+            if threshold := _recognise_threshold(n.Not(condition) if is_negated else condition, of):
                 self.found.setdefault(threshold.sort, threshold)
-                reached = _some_quorum_within(threshold.sort, counted)
+                reached = _make_quorum_subset_test(threshold.sort, counted)
                 return n.Not(reached, span=e.span) if is_negated else reached
         return e
 
 
-def _some_quorum_within(sort: SubsetSort, counted: n.Expr) -> n.Expr:
+def _make_quorum_subset_test(sort: SubsetSort, counted: n.Expr) -> n.Expr:
     """Build ``any(all(x in counted for x in q) for q in sort)``. The set is evaluated outside the
     quantifiers, so that it must be defined for all its elements."""
     whole, quorum = n.Var("counted set", counted.sort), n.Var("counted quorum", sort)
@@ -112,26 +112,26 @@ def _some_quorum_within(sort: SubsetSort, counted: n.Expr) -> n.Expr:
 
 
 # --------------------------------------------------------------------------------------- counts
-def _is_size(e: n.Expr) -> bool:
+def _is_set_size(e: n.Expr) -> bool:
     if isinstance(e, n.Bind):  # a helper with an argument
-        return _is_size(e.body)
+        return _is_set_size(e.body)
     return (isinstance(e, n.Size) and isinstance(e.of.sort, SetSort)) or (
         isinstance(e, n.Fold) and e.op is n.Op.SUM
     )
 
 
-def _with_numbered_variables(e: n.Expr) -> n.Expr:
+def _number_bound_variables(e: n.Expr) -> n.Expr:
     """Rename the bound variables, so that a count that is written twice is equal to itself."""
     return walk.rename_variables(e, {x: f"bound {i}" for i, x in enumerate(walk.bound_names(e))})
 
 
-def _sizes_in(e: n.Expr) -> Iterator[n.Expr]:
+def _set_size_operands(e: n.Expr) -> Iterator[n.Expr]:
     """Yield the sizes of sets that are operands of an arithmetic expression."""
-    if _is_size(e):
+    if _is_set_size(e):
         yield e
     elif type(e) in OPERATORS or isinstance(e, n.Div):
         for part in walk.children(e):
-            yield from _sizes_in(part)
+            yield from _set_size_operands(part)
 
 
 def _is_whole_sort(counted: n.Expr | None) -> bool:
@@ -142,12 +142,12 @@ def _is_whole_sort(counted: n.Expr | None) -> bool:
             return isinstance(counted, n.All)
 
 
-def _is_total_count(e: n.Expr) -> bool:
+def _is_error_free_count(e: n.Expr) -> bool:
     """Return whether an int is computed from the size of a set, and raises no error."""
-    if e.sort != INT or not any(_sizes_in(e)):
+    if e.sort != INT or not any(_set_size_operands(e)):
         return False
-    return not any(map(walk.may_fail, _sizes_in(e))) and _is_linear(
-        _replace_operands(dict.fromkeys(_sizes_in(e), COUNT), e)
+    return not any(map(walk.may_raise_error, _set_size_operands(e))) and _is_linear(
+        _replace_operands(dict.fromkeys(_set_size_operands(e), COUNT), e)
     )
 
 
@@ -171,13 +171,13 @@ def _substitute(name: str, value: n.Expr, e: n.Expr) -> n.Expr:
     return walk.map_children(partial(_substitute, name, value), e)
 
 
-def _substitute_counts(body: Sequence[n.Stmt]) -> list[n.Stmt]:
+def _inline_count_locals(body: Sequence[n.Stmt]) -> list[n.Stmt]:
     """Replace each local that holds a count by its definition, if that has the same value at every
     use: before the last one, nothing that it reads is assigned or bound again."""
     made = list(body)
     for i in reversed(range(len(made))):
         let = made[i]
-        if not isinstance(let, n.Let) or not _is_total_count(let.value):
+        if not isinstance(let, n.Let) or not _is_error_free_count(let.value):
             continue
         uses = [j for j in range(i + 1, len(made)) if let.name in walk.variable_names([made[j]])]
         reach = made[i + 1 : max(uses, default=i) + 1]
@@ -224,7 +224,7 @@ def _evaluate_linear(e: n.Expr, count: Any, total: Any) -> Any:
 
 
 @cache
-def _as_threshold(condition: n.Expr, of: ElementSort) -> Threshold | None:
+def _recognise_threshold(condition: n.Expr, of: ElementSort) -> QuorumThreshold | None:
     context = z3.Context()
     count, total = z3.Int("count", context), z3.Int("total", context)
 
@@ -241,7 +241,7 @@ def _as_threshold(condition: n.Expr, of: ElementSort) -> Threshold | None:
         return None
     name = "majority" if is_valid(reached == is_majority) else show_expr(condition).replace(" ", "")
     sort = SubsetSort(f"{of.name}/{name}", of, is_valid(z3.Implies(reached, is_majority)))
-    return Threshold(condition, sort)
+    return QuorumThreshold(condition, sort)
 
 
 def is_majority_test(e: n.Expr, count: n.Expr, total: n.Expr) -> bool:
@@ -250,6 +250,6 @@ def is_majority_test(e: n.Expr, count: n.Expr, total: n.Expr) -> bool:
     condition = _replace_operands({count: COUNT, total: TOTAL}, e)
     if not _is_linear(condition.of if isinstance(condition, n.Not) else condition):
         return False
-    threshold = _as_threshold(condition, ElementSort(""))
+    threshold = _recognise_threshold(condition, ElementSort(""))
     is_majority = threshold is not None and threshold.sort.name == "/majority"
     return is_majority and not _evaluate_linear(condition, 0, 0)

@@ -38,11 +38,11 @@ __all__ = [
     "UnionValue",
     "Value",
     "as_term",
-    "concatenation_lookup",
     "element_families",
     "filter_by_class",
     "filter_set",
     "ite_value",
+    "make_concatenation_lookup",
     "merge_record_cases",
     "nest_families",
     "record_cases",
@@ -293,7 +293,7 @@ def nest_families(outer: ElementFamily, inner: ElementFamily) -> ElementFamily:
     return ElementFamily((*outer.binders, *inner.binders), guard, inner.value, patterns)
 
 
-def concatenation_lookup(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
+def make_concatenation_lookup(left: SeqValue, right: SeqValue) -> Callable[[Term], Value]:
     def element_at(i: Term) -> Value:
         second = right.at(t.add(i, left.length, -1))
         return ite_value(t.compare("<", i, left.length), left.at(i), second)

@@ -13,12 +13,12 @@ meaning:
 **Order of evaluation** is that of the IR, from left to right and lazily: what a guard protects is
 evaluated only if the guard holds, so generated code fails in the states in which Python does.
 
-:mod:`.tables` has what the functions share, :mod:`.module` emits the functions, and
-:mod:`.function` holds the state of emitting one. :mod:`.statements` emits statements, and
+:mod:`.tables` has what the functions share, :mod:`.module_builder` emits the functions, and
+:mod:`.function_builder` holds the state of emitting one. :mod:`.statements` emits statements, and
 :mod:`.conditions` guards and property results. Each IR expression becomes one Python expression, in
-:mod:`.values` or :mod:`.collections`.
+:mod:`.value_expressions` or :mod:`.collections`.
 """
 
-from .module import GeneratedFunction, GeneratedModule, emit_module
+from .module_builder import GeneratedFunction, GeneratedModule, emit_module
 
 __all__ = ["GeneratedFunction", "GeneratedModule", "emit_module"]

@@ -19,8 +19,8 @@ from ...ir.sorts import (
     TupleSort,
     records_of,
 )
-from .function import EmittedIterable, FunctionBuilder, emit_expression
-from .text import format_connective, format_known_test, format_tuple
+from .function_builder import EmittedIterable, FunctionBuilder, emit_expression
+from .source_text import format_connective, format_constant_test, format_tuple
 
 __all__ = [
     "conjuncts",
@@ -37,10 +37,10 @@ LITERAL_UP_TO = 64
 
 # ---------------------------------------------------------------------- membership and size
 @emit_expression.register
-def _(e: n.In, f: FunctionBuilder) -> str:
+def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
     c, x = e.collection, emit_expression(e.of, f)
     bag = isinstance(c.sort, BagSort)
-    split = f.split_field(c)
+    split = f.cells_of_split_field(c)
     if split is not None:
         names = split.cell_variables(records_of(e.of.sort))
         if len(names) == 1:
@@ -54,7 +54,7 @@ def _(e: n.In, f: FunctionBuilder) -> str:
         case n.Range():
             return f"({x} in range({emit_expression(c.low, f)}, {emit_expression(c.high, f)}))"
         case n.All() if not isinstance(e.of.sort, OptionSort):
-            return format_known_test(x, True)
+            return format_constant_test(x, True)
         case n.SetOf() if c.items and not bag:
             return f"({x} in {format_tuple([emit_expression(i, f) for i in c.items])})"
         case n.Members() | n.Fold(op=n.Op.SET):
@@ -70,8 +70,8 @@ def _emit_membership(x: str, collection: str, bag: bool) -> str:
 
 
 @emit_expression.register
-def _(e: n.Count, f: FunctionBuilder) -> str:
-    split, x = f.split_field(e.bag), emit_expression(e.element, f)
+def _emit_bag_count(e: n.Count, f: FunctionBuilder) -> str:
+    split, x = f.cells_of_split_field(e.bag), emit_expression(e.element, f)
     names = (
         [emit_expression(e.bag, f)]
         if split is None
@@ -83,8 +83,8 @@ def _(e: n.Count, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _(e: n.Size, f: FunctionBuilder) -> str:
-    split = f.split_field(e.of)
+def _emit_size(e: n.Size, f: FunctionBuilder) -> str:
+    split = f.cells_of_split_field(e.of)
     if isinstance(e.of.sort, BagSort):
         names = [emit_expression(e.of, f)] if split is None else split.cell_variables()
         return f"{f.module.memo_table('bag_size')}[{', '.join(names)},]"
@@ -99,7 +99,7 @@ def _(e: n.Size, f: FunctionBuilder) -> str:
 
 # --------------------------------------------------------------------------- sets and bags
 @emit_expression.register
-def _(e: n.With | n.Without, f: FunctionBuilder) -> str:
+def _emit_with_or_without_element(e: n.With | n.Without, f: FunctionBuilder) -> str:
     text = emit_expression(e.collection, f)
     return emit_add_or_remove(e, text, emit_expression(e.element, f), f)
 
@@ -114,7 +114,7 @@ def emit_add_or_remove(e: n.With | n.Without, text: str, x: str, f: FunctionBuil
 
 
 @emit_expression.register
-def _(e: n.SetOf, f: FunctionBuilder) -> str:
+def _emit_set_literal(e: n.SetOf, f: FunctionBuilder) -> str:
     if not e.items:
         return "frozenset()"
     result = "bag_of" if isinstance(e.sort, BagSort) else "frozenset"
@@ -122,33 +122,33 @@ def _(e: n.SetOf, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _(e: n.All, f: FunctionBuilder) -> str:
+def _emit_whole_sort(e: n.All, f: FunctionBuilder) -> str:
     values = f"frozenset({f.codec.all_values(e.of)!r})"
     return f.module.define_table(("all", e.of), f"ALL_{e.of}".upper(), values)
 
 
 @emit_expression.register
-def _(e: n.Members, f: FunctionBuilder) -> str:
+def _emit_subset_members(e: n.Members, f: FunctionBuilder) -> str:
     assert isinstance(e.of.sort, SubsetSort)
     return f"{f.module.member_sets_table(e.of.sort)}[{emit_expression(e.of, f)}]"
 
 
 @emit_expression.register
-def _(e: n.Of, f: FunctionBuilder) -> str:
+def _emit_elements_of_class(e: n.Of, f: FunctionBuilder) -> str:
     domain = emit_iterable(e, f)
-    if f.split_field(e.collection) is not None and not domain.pairs:
+    if f.cells_of_split_field(e.collection) is not None and not domain.pairs:
         return domain.text
     return f"frozenset([x for {domain.loop_target('x')} in {domain.text}])"
 
 
 # -------------------------------------------------------------------------------- sequences
 @emit_expression.register
-def _(e: n.At, f: FunctionBuilder) -> str:
+def _emit_sequence_lookup(e: n.At, f: FunctionBuilder) -> str:
     return f"{emit_expression(e.of, f)}[{_emit_checked_index(e.index, f)}]"
 
 
 @emit_expression.register
-def _(e: n.Slice, f: FunctionBuilder) -> str:
+def _emit_slice(e: n.Slice, f: FunctionBuilder) -> str:
     low, high = ("" if x is None else _emit_checked_index(x, f) for x in (e.low, e.high))
     return f"{emit_expression(e.of, f)}[{low}:{high}]"
 
@@ -159,14 +159,14 @@ def _emit_checked_index(e: n.Expr, f: FunctionBuilder) -> str:
     if text.isdigit():
         return text
     return (
-        f"{text} if {text} >= 0 else negative({text})"
+        f"{text} if {text} >= 0 else raise_negative_index({text})"
         if text.isidentifier()
-        else f"natural({text})"
+        else f"check_nonnegative_index({text})"
     )
 
 
 @emit_expression.register
-def _(e: n.Range, f: FunctionBuilder) -> str:
+def _emit_range(e: n.Range, f: FunctionBuilder) -> str:
     return f"tuple({emit_iterable(e, f).text})"
 
 
@@ -184,7 +184,7 @@ def emit_all_values(sort: Sort, f: FunctionBuilder) -> str:
 def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
     """Emit the iterable for a loop over a finite domain; each element of a set or bag comes
     once."""
-    split = f.split_field(e)
+    split = f.cells_of_split_field(e)
     bag = isinstance(e.sort, BagSort)
     if split is not None:
         return EmittedIterable(f"({', '.join(f'*{x}' for x in split.cell_variables())},)", bag)
@@ -204,7 +204,9 @@ def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
         case n.Fold(op=n.Op.SEQ):
             return EmittedIterable(f"[{emit_comprehension(e, f)}]")
         case _ if isinstance(e.sort, SubsetSort):
-            return EmittedIterable(f"{f.module.members_table(e.sort)}[{emit_expression(e, f)}]")
+            return EmittedIterable(
+                f"{f.module.subset_members_table(e.sort)}[{emit_expression(e, f)}]"
+            )
         case _:
             return EmittedIterable(emit_expression(e, f), bag)
 
@@ -212,7 +214,7 @@ def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
 def _emit_class_filter(e: n.Of, f: FunctionBuilder) -> EmittedIterable:
     """Emit the iterable of the elements of one record class."""
     bag = isinstance(e.collection.sort, BagSort)
-    split = f.split_field(e.collection)
+    split = f.cells_of_split_field(e.collection)
     if split is not None:
         (name,) = split.cell_variables((e.record,))
         return EmittedIterable(name, bag)
@@ -226,7 +228,7 @@ def _emit_class_filter(e: n.Of, f: FunctionBuilder) -> EmittedIterable:
 
 # ---------------------------------------------------------------------------- comprehensions
 @emit_expression.register
-def _(e: n.Fold, f: FunctionBuilder) -> str:
+def _emit_fold(e: n.Fold, f: FunctionBuilder) -> str:
     match e.op:
         case n.Op.ALL | n.Op.ANY if is_emptiness_test(e):
             domain = emit_iterable(e.generators[0].domain, f).text
@@ -234,7 +236,7 @@ def _(e: n.Fold, f: FunctionBuilder) -> str:
         case n.Op.ALL | n.Op.ANY:
             return f"{e.op.value}({emit_comprehension(e, f)})"
         case n.Op.LOOP:
-            name, first, rounds = walk.loop_components(e)
+            name, first, rounds = walk.split_loop_fold(e)
             start, over = emit_expression(first, f), emit_iterable(rounds.domain, f)
             elements = f"[x for {over.loop_target('x')} in {over.text}]"
             with f.scope():
@@ -253,7 +255,7 @@ def _(e: n.Fold, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _(e: n.MapOf, f: FunctionBuilder) -> str:
+def _emit_map_comprehension(e: n.MapOf, f: FunctionBuilder) -> str:
     assert isinstance(e.sort, MapSort)
     keys = e.sort.key.items if isinstance(e.sort.key, TupleSort) else (e.sort.key,)
     generators = tuple(

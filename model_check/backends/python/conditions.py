@@ -10,9 +10,9 @@ from __future__ import annotations
 from ...ir import nodes as n
 from ...ir.sorts import BOOL
 from .collections import conjuncts, emit_iterable, hoist_filters, is_emptiness_test
-from .function import CONTINUE, FunctionBuilder, GuardFailure, emit_expression
-from .text import format_connective
-from .values import push_negation
+from .function_builder import CONTINUE, FunctionBuilder, GuardFailure, emit_expression
+from .source_text import format_connective
+from .value_expressions import push_negation
 
 __all__ = ["emit_guard", "emit_return"]
 
@@ -135,10 +135,10 @@ def _emit_exists_guard(e: n.Fold, f: FunctionBuilder, fail: GuardFailure) -> Non
     with f.scope():
         _emit_loop_headers(e, f)
         f.write_line(f"if {emit_expression(e.body, f)}:")
-        f.emit_failure(GuardFailure(("break",)))
+        f.emit_guard_failure(GuardFailure(("break",)))
     f.depth = depth
     f.write_line("else:")
-    f.emit_failure(fail)
+    f.emit_guard_failure(fail)
 
 
 def _emit_loop_headers(e: n.Fold, f: FunctionBuilder) -> None:

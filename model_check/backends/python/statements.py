@@ -25,7 +25,7 @@ from ...ir.sorts import (
 )
 from .collections import conjuncts, emit_add_or_remove, emit_all_values, emit_iterable
 from .conditions import emit_guard, emit_return
-from .function import (
+from .function_builder import (
     CONTINUE,
     UNSET,
     EmittedIterable,
@@ -80,7 +80,7 @@ def _open_loop(target: str, domain: str, f: FunctionBuilder) -> None:
 
 def emit_statement(s: n.Stmt, f: FunctionBuilder) -> None:
     """Emit one statement, after a comment with its source line."""
-    f.comment_statement(s)
+    f.emit_statement_comment(s)
     match s:
         case n.Require():
             if f.counting:
@@ -148,7 +148,7 @@ def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
     """Emit the distinct values of a drawn parameter, in an order that is the same in every run."""
     assert isinstance(s.domain.sort, SetSort | BagSort | SeqSort | SubsetSort)
     wanted = records_of(s.sort)
-    split = f.split_field(s.domain)
+    split = f.cells_of_split_field(s.domain)
     if split is not None:
         names = split.cell_variables(wanted)
         text = names[0] if len(names) == 1 else f"({', '.join(f'*{x}' for x in names)})"
@@ -164,9 +164,9 @@ def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
             domain = replace(domain, text=f"[x for x in {domain.text} if {test}]")
     if _may_contain_none(s.sort) and not isinstance(s.domain.sort, SeqSort):
         if domain.text.isidentifier():  # a set, not a list built from several
-            ordered = f"{f.module.memo_table('order')}[{domain.text},]"
+            ordered = f"{f.module.memo_table('sort_elements')}[{domain.text},]"
         else:
-            ordered = f"order({domain.text})"
+            ordered = f"sort_elements({domain.text})"
         domain = replace(domain, text=ordered)
     return domain
 
@@ -207,7 +207,7 @@ def _emit_loop(s: n.Loop, f: FunctionBuilder) -> None:
     f.fail = outer
     if failed:
         f.write_line(f"if {failed}:")
-        f.emit_failure(outer)
+        f.emit_guard_failure(outer)
 
 
 # ------------------------------------------------------------------------------ assignments
@@ -227,7 +227,7 @@ def _emit_per_cell(e: n.Expr, field_name: str, f: FunctionBuilder) -> list[str]:
     """Emit a set or bag of records as one expression for each cell of the assigned field."""
     cells = f.module.cells.of_field[field_name]
     bag = isinstance(e.sort, BagSort)
-    split = f.split_field(e)
+    split = f.cells_of_split_field(e)
     if split is not None and split.records == [c.record for c in cells]:
         return split.cell_variables()
     match e:

@@ -13,7 +13,7 @@ from ...ir.sorts import Sort, SubsetSort
 from .. import prelude
 from ..codec import Codec
 from ..state_layout import StateLayout
-from .text import tidy_line, to_identifier, unique_name
+from .source_text import tidy_line, to_identifier, unique_name
 
 __all__ = ["GeneratedFunction", "ModuleTables"]
 
@@ -35,7 +35,7 @@ OPERATIONS = {
     "bag_remove": "bag_removing",
     "bag_size": "bag_sizing",
     "discard": "discarding",
-    "order": "ordering",
+    "sort_elements": "ordering",
     "put": "putting",
 }
 """The operations of the prelude, and the names of their memo tables."""
@@ -99,9 +99,9 @@ class ModuleTables(ABC):
     def memo_table(self, name: str) -> str:
         """Return the name of the memo table for an operation on cells."""
         self.define_table("same", "SAME", "{}")
-        return self.define_table(("operation", name), OPERATIONS[name], f"Remembered({name}, SAME)")
+        return self.define_table(("operation", name), OPERATIONS[name], f"MemoTable({name}, SAME)")
 
-    def members_table(self, sort: SubsetSort) -> str:
+    def subset_members_table(self, sort: SubsetSort) -> str:
         """Return the name of the table of each subset's members."""
         return self.define_table(
             ("members", sort), sort.name.upper(), repr(self.codec.subset_members(sort))

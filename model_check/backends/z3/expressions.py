@@ -26,11 +26,11 @@ from ...ir.sorts import (
     SubsetSort,
     records_of,
 )
-from ...ir.walk import loop_components
+from ...ir.walk import split_loop_fold
 from ...passes.strict_quantifiers import has_fixed_order
 from ..codec import Codec, Value
 from .circuit import FALSE, TRUE, Circuit, Literal
-from .dependencies import InputAnalysis
+from .expression_inputs import InputAnalysis
 from .guarded_values import Cases, Guarded, GuardedValueAlgebra
 
 __all__ = ["ExpressionEncoder", "Names", "State"]
@@ -91,7 +91,7 @@ class ExpressionEncoder:
         if bad != FALSE:
             self.mistakes.append(bad)
 
-    def evaluate_under(
+    def evaluate_under_condition(
         self, condition: Literal, run: Callable[[], Guarded], default: Guarded
     ) -> Guarded:
         """Evaluate with ``condition`` added to the path condition."""
@@ -192,7 +192,9 @@ class ExpressionEncoder:
                 return self._encode_or(e.parts, names, state)
             case n.Implies():
                 left = self.encode(e.left, names, state)
-                right = self.evaluate_under(left, lambda: self.encode(e.right, names, state), FALSE)
+                right = self.evaluate_under_condition(
+                    left, lambda: self.encode(e.right, names, state), FALSE
+                )
                 return circuit.or_(circuit.negate(left), right)
             case n.If():
                 return self._encode_conditional(e, names, state)
@@ -270,7 +272,7 @@ class ExpressionEncoder:
             case n.Size():
                 return self._encode_size(e, names, state)
             case n.At():
-                return self._encode_index(e, names, state)
+                return self._encode_sequence_lookup(e, names, state)
             case n.Slice():
                 return self._encode_slice(e, names, state)
             case n.Seq():
@@ -355,10 +357,10 @@ class ExpressionEncoder:
             return self._encode_as_sort(e.then, e.sort, names, state)
         if self.circuit.and_(self.path, test) == FALSE:
             return self._encode_as_sort(e.orelse, e.sort, names, state)
-        then = self.evaluate_under(
+        then = self.evaluate_under_condition(
             test, lambda: self._encode_as_sort(e.then, e.sort, names, state), {}
         )
-        orelse = self.evaluate_under(
+        orelse = self.evaluate_under_condition(
             no, lambda: self._encode_as_sort(e.orelse, e.sort, names, state), {}
         )
         return self.values.ite(test, then, orelse, e.sort)
@@ -471,7 +473,7 @@ class ExpressionEncoder:
             case _:
                 return self.values.map_cases(held, len)
 
-    def _encode_index(self, e: n.At, names: Names, state: State) -> Guarded:
+    def _encode_sequence_lookup(self, e: n.At, names: Names, state: State) -> Guarded:
         s, i = self.encode_as_cases(e.of, names, state), self.encode_as_cases(e.index, names, state)
         parts: dict[Value, list[Literal]] = {}
         for v, k, lit in self.values.case_pairs(s, i):
@@ -550,7 +552,7 @@ class ExpressionEncoder:
             case n.Op.SET:
                 return self._encode_body_values(e, names, state)
             case n.Op.LOOP:
-                name, first, rounds = loop_components(e)
+                name, first, rounds = split_loop_fold(e)
                 carried = self.encode(first, names, state)
                 for bound, c in self.guarded_bindings((rounds,), names, state):
                     after = self.encode(e.body, {**bound, name: carried}, state)

@@ -240,12 +240,12 @@ class GuardedValueAlgebra:
                 zero: Cases = {0: TRUE}
                 elements = dict.fromkeys([*x, *y])
                 return circuit.and_all(
-                    self._cases_equal(x.get(e, zero), y.get(e, zero)) for e in elements
+                    self._encode_cases_equal(x.get(e, zero), y.get(e, zero)) for e in elements
                 )
             case _:
-                return self._cases_equal(x, y)
+                return self._encode_cases_equal(x, y)
 
-    def _cases_equal(self, x: Cases, y: Cases) -> Literal:
+    def _encode_cases_equal(self, x: Cases, y: Cases) -> Literal:
         both = self.circuit.and_
         return self.circuit.or_all(both(c, y[v]) for v, c in x.items() if v in y)
 

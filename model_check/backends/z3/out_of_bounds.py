@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...ir.sorts import BagSort, MapSort, SetSort, Sort
-from ..bounds import BoundsChecker
+from ..value_bounds import BoundsChecker
 from .circuit import Circuit, Literal
 from .guarded_values import Guarded
 
-__all__ = ["exceeds_bounds"]
+__all__ = ["encode_exceeds_bounds"]
 
 
-def exceeds_bounds(circuit: Circuit, bounds: BoundsChecker, sort: Sort, x: Guarded) -> Literal:
+def encode_exceeds_bounds(
+    circuit: Circuit, bounds: BoundsChecker, sort: Sort, x: Guarded
+) -> Literal:
     """Return the literal that some sequence in the value is too long, or some int out of range."""
     return circuit.or_all(_out_of_bounds_literals(bounds, sort, x))
 

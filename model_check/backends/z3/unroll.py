@@ -13,8 +13,8 @@ from ...ir import nodes as n
 from ...ir.sorts import BagSort, BoolSort, MapSort, SetSort
 from ...ir.walk import fields_read
 from ..codec import Codec, Value
+from .action_encoder import ActionEncoder, ActionOutcome, State
 from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one
-from .evaluate import ActionEncoder, ActionOutcome, State
 from .guarded_values import Cases, Guarded
 from .solver import SatSolver
 

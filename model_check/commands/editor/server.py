@@ -22,7 +22,7 @@ from pygls.uris import to_fs_path
 from .... import __version__
 from ....spec.lang.classes import dataclass
 from ...answers.reports import ERRORS, ReportEntry, SourceLocation
-from ...frontend.specifications import has_models, lacks_models
+from ...frontend.specification_files import has_models, is_protocol_file_without_models
 
 __all__ = ["serve"]
 
@@ -194,7 +194,7 @@ class Server(LanguageServer):
 
 def should_analyse(file: Path) -> bool:
     """Whether to analyse a file. That runs it, so a script that only imports ballotproof is not."""
-    return has_models(file) or lacks_models(file)
+    return has_models(file) or is_protocol_file_without_models(file)
 
 
 def serve(seconds: float) -> None:

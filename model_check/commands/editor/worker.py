@@ -16,10 +16,10 @@ import msgspec
 from ....spec.lang.errors import BallotproofError, shown_path
 from ...answers.reports import ReportEntry, SourceLocation
 from ...engine import universe_of
-from ...frontend.contents import line_of, list_models_and_proofs
 from ...frontend.discover import FoundModel, FoundProof
+from ...frontend.file_listing import definition_line_of, list_models_and_proofs
 from ...frontend.read import read
-from ...frontend.specifications import has_models
+from ...frontend.specification_files import has_models
 from ..options import Options
 from ..report_entries import check_for_report, make_error_entries
 
@@ -30,7 +30,7 @@ def handle_request(file: Path, number: str | None = None, seconds: str = "60") -
     top = SourceLocation(Path(shown_path(str(file))).as_posix())
     try:
         placed = [
-            (found, SourceLocation(top.file, line_of(found, file)))
+            (found, SourceLocation(top.file, definition_line_of(found, file)))
             for found in list_models_and_proofs(file)
         ]
     except BallotproofError as error:

@@ -23,8 +23,8 @@ from ...ir.sorts import (
     SubsetSort,
     TupleSort,
     UnionSort,
+    format_enum_member,
     records_of,
-    spell_member,
 )
 from .names import NameTable
 
@@ -118,7 +118,7 @@ class ExpressionWriter:
             case ElementSort() | SubsetSort():
                 return self.names.sorts[sort.name]
             case EnumSort():
-                members = (spell_member(sort, i) for i in range(len(sort.members)))
+                members = (format_enum_member(sort, i) for i in range(len(sort.members)))
                 return "{" + ", ".join(f'"{m}"' for m in members) + "}"
             case OptionSort():
                 return f"({self.write_sort(sort.of)} \\cup {{{NOTHING}}})"
@@ -302,7 +302,7 @@ class ExpressionWriter:
         if isinstance(sort, OptionSort):
             sort = sort.of
         if isinstance(sort, EnumSort):
-            return f'"{spell_member(sort, value)}"'
+            return f'"{format_enum_member(sort, value)}"'
         if isinstance(value, bool):
             return "TRUE" if value else "FALSE"
         return str(value) if value >= 0 else f"({value})"

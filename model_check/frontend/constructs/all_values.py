@@ -14,13 +14,13 @@ from ....spec.lang.source import written_hints_of
 from ....spec.lang.stored_types import adopt_record_class
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..builders import number
+from ..builders import make_int_literal
 from ..context import MethodContext
 from ..dispatch import translate_expression
 from ..scope import Scope
-from ..strictness import force_evaluation
+from ..strict_evaluation import force_evaluation
 from .builtins import translate_as_set
-from .choices import build_sequences, build_subsets
+from .set_functions import build_sequences, build_subsets
 
 __all__ = ["translate_all_values"]
 
@@ -38,7 +38,7 @@ def translate_all_values(m: MethodContext, node: ast.Call, scope: Scope) -> n.Ex
         else:
             bound = translate_expression(m, written, scope, ir.INT)
         bounds[name] = bound
-    builder = _ValueSets(m, node, scope, bounds.get("ints"), bounds.get("max_length"))
+    builder = _AllValuesBuilder(m, node, scope, bounds.get("ints"), bounds.get("max_length"))
     m.require_hashable(builder.sort_of(kind), node)
     result = builder.values_of(kind)
     for bound in reversed(bounds.values()):  # Python evaluates one that the type does not need too
@@ -56,7 +56,7 @@ def _resolve_type(m: MethodContext, node: ast.expr, scope: Scope) -> Any:
     return found if all(map(adopt_record_class, classes)) else None
 
 
-class _ValueSets:
+class _AllValuesBuilder:
     """Builds the set of all values of each type, within the bounds of one call."""
 
     def __init__(
@@ -82,7 +82,7 @@ class _ValueSets:
         if kind is int and self.ints is not None:
             return self.ints
         if origin in (Union, UnionType):
-            sets = (self.alternative(part, sort) for part in parts)
+            sets = (self.values_of_union_member(part, sort) for part in parts)
             return reduce(lambda a, b: n.UnionOf(a, b, ir.SetSort(sort), span=at), sets)
         if kind is not str and isinstance(sort, ir.ElementSort | ir.SubsetSort | ir.EnumSort):
             return n.All(sort, ir.SetSort(sort), span=at)
@@ -99,7 +99,7 @@ class _ValueSets:
             return self.product(hints, sort, lambda items: n.Record(sort, items, span=at))
         raise unbounded_type_error(kind, at)
 
-    def alternative(self, part: Any, sort: ir.Sort) -> n.Expr:
+    def values_of_union_member(self, part: Any, sort: ir.Sort) -> n.Expr:
         """Build the values of one member of a union, as values of the union's sort."""
         if part is NoneType:
             return n.SetOf((n.Literal(None, sort, span=self.at),), ir.SetSort(sort), span=self.at)
@@ -109,7 +109,7 @@ class _ValueSets:
         self, kinds: tuple[Any, ...], sort: ir.Sort, make: Callable[[tuple[n.Expr, ...]], n.Expr]
     ) -> n.Expr:
         """Build the set of what ``make`` returns for one value of each of these types."""
-        loops = [self.loop(self.sort_of(kind), self.values_of(kind)) for kind in kinds]
+        loops = [self.fresh_generator(self.sort_of(kind), self.values_of(kind)) for kind in kinds]
         item = make(tuple(x for x, _ in loops))
         if not loops:
             return n.SetOf((item,), ir.SetSort(sort), span=self.at)
@@ -117,15 +117,15 @@ class _ValueSets:
 
     def sequences(self, of: Any, sort: ir.SeqSort, max_length: n.Expr) -> n.Expr:
         at = self.at
-        end = n.Add(max_length, number(1, at), span=at)
-        length, lengths = self.loop(
-            ir.INT, n.Range(number(0, at), end, ir.SeqSort(ir.INT), span=at)
+        end = n.Add(max_length, make_int_literal(1, at), span=at)
+        length, lengths = self.fresh_generator(
+            ir.INT, n.Range(make_int_literal(0, at), end, ir.SeqSort(ir.INT), span=at)
         )
-        row, rows = self.loop(
+        row, rows = self.fresh_generator(
             sort, build_sequences(self.m, self.node, self.values_of(of), sort, length)
         )
         return n.Fold(n.Op.SET, row, (lengths, rows), ir.SetSort(sort), span=at)
 
-    def loop(self, sort: ir.Sort, domain: n.Expr) -> tuple[n.Var, n.Generator]:
+    def fresh_generator(self, sort: ir.Sort, domain: n.Expr) -> tuple[n.Var, n.Generator]:
         name = self.scope.names.fresh("part")
         return n.Var(name, sort, span=self.at), n.Generator(name, sort, domain, None, span=self.at)

@@ -12,39 +12,41 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
 from ..aliasing import find_live_alias, is_mutable_set, is_tracked_binding
-from ..builders import assertion, fresh_variable, number, tuple_items
+from ..builders import fresh_variable, make_assertion, make_int_literal, tuple_items
 from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
 from ..context import InPlaceChange, MethodContext, Missing, getattr_static
 from ..dispatch import (
     conditional_branches,
-    statement,
+    register_statement,
     translate_expression,
     translate_operand,
 )
-from ..empty_locals import note_assignment
-from ..local_uses import MUTATING, has_independent_bindings, is_bound_once, is_changed_through
+from ..local_type_inference import infer_from_assignment
+from ..local_uses import MUTATING, has_independent_bindings, is_bound_once, is_mutated_through_name
 from ..places import ELEMENT, make_reference
-from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_parts
+from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_part_sorts
 from ..scope import LocalBinding, Scope
 from ..truthiness import result_variables
 from . import networks
 from .calls import translate_map_comprehension
 from .collections import translate_map_key
 from .dicts import translate_from_keys
-from .mutation import assign_to_part, translate_in_place_operator
+from .mutation import translate_in_place_operator, translate_item_or_attribute_assignment
 from .operators import SIGNS
 
 __all__ = ["assign_local", "declare_local"]
 
 
-@statement(ast.Assign)
+@register_statement(ast.Assign)
 def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
     if len(node.targets) == 1:
         return _assign_to_target(m, node.targets[0], node.value, scope, node)
     value, result = node.value, list[n.Stmt]()
     if not isinstance(value, ast.Constant):
         e = translate_expression(m, value, scope)
-        is_object = mutable_parts(e.sort) or m.mutable_field_kind(e) or is_mutable_set(value, scope)
+        is_object = (
+            mutable_part_sorts(e.sort) or m.mutable_field_kind(e) or is_mutable_set(value, scope)
+        )
         if is_object or has_unknown_element_sort(e.sort):
             each = " and ".join(f"`{ast.unparse(x)} = {ast.unparse(value)}`" for x in node.targets)
             error = m.make_error(Diagnostic.STATEMENT, node.targets[0], statement="x = y = ...")
@@ -54,11 +56,11 @@ def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> li
                 each = f"`{places[0]} = {ast.unparse(value)}` and `{names[0]} = {places[0]}`"
             raise error.advised(f"write {each}, on separate lines")
         kept = fresh_variable(scope, "value", e.sort, m.span(value))
-        value, result = m.stand_in(kept, value), [n.Let(kept.name, e, span=kept.span)]
+        value, result = m.make_placeholder_node(kept, value), [n.Let(kept.name, e, span=kept.span)]
     return result + [s for x in node.targets for s in _assign_to_target(m, x, value, scope, node)]
 
 
-@statement(ast.AnnAssign)
+@register_statement(ast.AnnAssign)
 def translate_annotated_assignment(
     m: MethodContext, node: ast.AnnAssign, scope: Scope
 ) -> list[n.Stmt]:
@@ -72,7 +74,7 @@ def translate_annotated_assignment(
     return []
 
 
-@statement(ast.AugAssign)
+@register_statement(ast.AugAssign)
 def translate_augmented_assignment(
     m: MethodContext, node: ast.AugAssign, scope: Scope
 ) -> list[n.Stmt]:
@@ -114,7 +116,7 @@ def _assign_to_target(
             return [write]
         case ast.Subscript(
             value=ast.Attribute(value=of, attr=name) as field_node, slice=key_node
-        ) if m.is_self(of, scope) and not _is_python_container(m, name):
+        ) if m.is_self(of, scope) and not _is_python_container_field(m, name):
             _check_writable(m, name, field_node)
             field = m.read_field(name, field_node)
             if isinstance(field.sort, ir.SeqSort):
@@ -133,7 +135,7 @@ def _assign_to_target(
         ):
             raise m.make_error(Diagnostic.ASSIGN_TO_OTHER_STATE, target)
         case ast.Attribute() | ast.Subscript() if (
-            changes := assign_to_part(m, target, value, scope)
+            changes := translate_item_or_attribute_assignment(m, target, value, scope)
         ) is not None:
             return changes
         case ast.Attribute(value=of, attr=name):
@@ -166,7 +168,7 @@ def _record_mutation_error(
 
 
 # ------------------------------------------------------------------------------------ fields
-def _is_python_container(m: MethodContext, name: str) -> bool:
+def _is_python_container_field(m: MethodContext, name: str) -> bool:
     return name in m.declared.total_dicts or is_mutable(m.declared.fields.get(name, ir.BOOL))
 
 
@@ -284,8 +286,8 @@ def assign_local(
     known = scope.names.variables.get(name)
     inferred = None if annotation else m.declared.annotations.local_sorts.get((m.method, name))
     expect = known.sort if known is not None else inferred
-    if inferred is not None and mutable_parts(inferred):
-        m.declared.annotations.use(inferred)
+    if inferred is not None and mutable_part_sorts(inferred):
+        m.declared.annotations.register_python_sort(inferred)
     if annotation is not None:
         declared = m.evaluate_annotation(annotation)
         if expect is not None and declared != expect:
@@ -296,7 +298,7 @@ def assign_local(
     expects_sequence = isinstance(value, ast.IfExp) and isinstance(
         expect, ir.SeqSort
     )  # `(0, 1)` is a sequence
-    is_typed = expect is not None and bool(mutable_parts(expect))
+    is_typed = expect is not None and bool(mutable_part_sorts(expect))
     e = translate_operand(m, value, scope, expect if expects_sequence or is_typed else None)
     if (
         isinstance(e.sort, ir.SetSort)
@@ -304,7 +306,7 @@ def assign_local(
         and _has_mutating_call(m, name)
     ):
         e = translate_operand(
-            m, value, scope, m.declared.annotations.use(MutableSetSort(e.sort.of))
+            m, value, scope, m.declared.annotations.register_python_sort(MutableSetSort(e.sort.of))
         )
     if (statements := _bind_reference(m, name, e, scope)) is not None:
         return statements
@@ -324,7 +326,7 @@ def assign_local(
         m.untyped_locals.setdefault(name, result.sort)
         example = f"{name}: {_example_annotation(result.sort)} = {ast.unparse(value)}"
         raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
-    note_assignment(m, name, result.sort)
+    infer_from_assignment(m, name, result.sort)
     var = declare_local(m, name, result.sort, scope, target)
     _track_alias_and_truthiness(m, target, var, e, first=known is None)
     _narrow_after_assignment(name, result, var.sort, scope)
@@ -336,13 +338,13 @@ def _has_mutating_call(m: MethodContext, name: str) -> bool:
     return any(isinstance(x.value, ast.Name) and x.value.id == name for x in methods)
 
 
-def _is_changed_object(m: MethodContext, name: str, sort: ir.Sort) -> bool:
-    return is_mutable(strip_optional(sort)) and is_changed_through(m, m.node, name)
+def _is_mutated_through_local(m: MethodContext, name: str, sort: ir.Sort) -> bool:
+    return is_mutable(strip_optional(sort)) and is_mutated_through_name(m, m.node, name)
 
 
 def _bind_reference(m: MethodContext, name: str, e: n.Expr, scope: Scope) -> list[n.Stmt] | None:
     """Make a local a name for the place ``e`` if that is possible; return the statements."""
-    is_changed = _is_changed_object(m, name, e.sort)
+    is_changed = _is_mutated_through_local(m, name, e.sort)
     if not (is_changed or is_mutable(e.sort)):
         return None
     if name in scope.locals or not is_bound_once(m.node, name):
@@ -396,7 +398,7 @@ def _unpack_tuple(
     m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope, node: ast.stmt
 ) -> list[n.Stmt]:
     """Translate tuple unpacking, ``a, self.b = pair``."""
-    if isinstance(value, ast.Tuple) and _can_assign_in_turn(m, target.elts, value.elts, scope):
+    if isinstance(value, ast.Tuple) and _can_assign_sequentially(m, target.elts, value.elts, scope):
         pairs = zip(target.elts, value.elts, strict=True)
         return [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
     e = translate_expression(m, value, scope)
@@ -406,8 +408,10 @@ def _unpack_tuple(
     result: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
     stars = [i for i, x in enumerate(target.elts) if isinstance(x, ast.Starred)]
     if isinstance(e.sort, ir.SeqSort):
-        fits, items = _split_sequence(m, whole, len(target.elts), stars[0] if stars else None)
-        result.append(assertion(scope, fits, m.span(target)))
+        fits, items = _split_sequence_for_unpacking(
+            m, whole, len(target.elts), stars[0] if stars else None
+        )
+        result.append(make_assertion(scope, fits, m.span(target)))
     elif stars:
         items = None
     if items is None or len(items) != len(target.elts) or has_unknown_element_sort(e.sort):
@@ -415,7 +419,7 @@ def _unpack_tuple(
     for x, item in zip(target.elts, items, strict=True):
         part = x.value if isinstance(x, ast.Starred) else x
         if not (isinstance(part, ast.Name) and part.id == "_" and not _reads_name(m, "_")):
-            result += _assign_to_target(m, part, m.stand_in(item, part), scope, node)
+            result += _assign_to_target(m, part, m.make_placeholder_node(item, part), scope, node)
     return result
 
 
@@ -425,7 +429,7 @@ def _reads_name(m: MethodContext, name: str) -> bool:
     return any(isinstance(x.ctx, ast.Load) for x in names) or any(x in names for x in updated)
 
 
-def _split_sequence(
+def _split_sequence_for_unpacking(
     m: MethodContext, whole: n.Expr, count: int, star: int | None
 ) -> tuple[n.Expr, tuple[n.Expr, ...]]:
     """Return the test that a sequence fits ``count`` targets, and the value of each. The one at the
@@ -434,21 +438,21 @@ def _split_sequence(
     at, of, size = whole.span, whole.sort.of, n.Size(whole, span=whole.span)
 
     def from_end(back: int) -> n.Expr:
-        return n.Sub(size, number(back, at), span=at)
+        return n.Sub(size, make_int_literal(back, at), span=at)
 
     def item(i: int) -> n.Expr:
         if i == star:
-            rest = m.declared.annotations.use(ListSort(of))
-            return n.Slice(whole, number(i, at), from_end(count - i - 1), rest, span=at)
-        index = number(i, at) if star is None or i < star else from_end(count - i)
+            rest = m.declared.annotations.register_python_sort(ListSort(of))
+            return n.Slice(whole, make_int_literal(i, at), from_end(count - i - 1), rest, span=at)
+        index = make_int_literal(i, at) if star is None or i < star else from_end(count - i)
         return n.At(whole, index, of, span=at)
 
     if star is None:
-        return n.Eq(size, number(count, at), span=at), tuple(map(item, range(count)))
-    return n.Le(number(count - 1, at), size, span=at), tuple(map(item, range(count)))
+        return n.Eq(size, make_int_literal(count, at), span=at), tuple(map(item, range(count)))
+    return n.Le(make_int_literal(count - 1, at), size, span=at), tuple(map(item, range(count)))
 
 
-def _can_assign_in_turn(
+def _can_assign_sequentially(
     m: MethodContext, targets: list[ast.expr], values: list[ast.expr], scope: Scope
 ) -> bool:
     """Return whether ``a, b = x, y`` means ``a = x; b = y``. Only mutable values need that form, in
@@ -457,7 +461,7 @@ def _can_assign_in_turn(
     def ignores_objects(node: ast.expr) -> bool:
         match node:
             case ast.Name(name) if name in scope.locals:
-                return not mutable_parts(scope.locals[name].expr.sort)
+                return not mutable_part_sorts(scope.locals[name].expr.sort)
             case ast.List(items) | ast.Set(items) | ast.Tuple(items):
                 return all(map(ignores_objects, items))
             case ast.Constant() | ast.Dict(keys=[]):

@@ -9,7 +9,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered
-from ..builders import bool_to_int, number
+from ..builders import bool_to_int, make_int_literal
 from ..coercion import (
     element_sort_of,
     is_ordered_domain,
@@ -19,18 +19,24 @@ from ..coercion import (
     unwrap_optional,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
-from ..dispatch import builtin, builtin_name, has_length, translate_condition, translate_expression
+from ..dispatch import (
+    builtin_name,
+    has_length,
+    register_builtin,
+    translate_condition,
+    translate_expression,
+)
 from ..narrowing import split_class_test
-from ..python_sorts import DictSort, ListSort, retag
+from ..python_sorts import DictSort, ListSort, reinterpret_as_sort
 from ..scope import Scope
-from ..strictness import force_evaluation
+from ..strict_evaluation import force_evaluation
 from .collections import (
     fold_elements,
     translate_comprehension,
     translate_iterable,
     translate_set_elements,
 )
-from .names import all_elements
+from .names import make_set_of_whole_sort
 from .ordering import translate_extremum
 from .pair_quantifiers import translate_pair_quantifier
 
@@ -45,7 +51,7 @@ def _called_builtin_name(m: MethodContext, node: ast.Call, scope: Scope) -> str:
     return name
 
 
-@builtin("all", "any", "sum")
+@register_builtin("all", "any", "sum")
 def translate_all_any_sum(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -64,7 +70,7 @@ def translate_all_any_sum(
     return translate_comprehension(m, FOLDS[name], argument, scope, node)
 
 
-@builtin("min", "max")
+@register_builtin("min", "max")
 def translate_min_max(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -108,15 +114,15 @@ def translate_min_max(
     return n.Fold(e.op, body, e.generators, sort, fallback, span=span)
 
 
-@builtin("len")
+@register_builtin("len")
 def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
     (argument,) = m.expect_arguments(node, 1, "len")
     cls = m.resolve_class(argument, scope)
     if is_sort_or_enum(cls):
-        return n.Size(all_elements(m, cls, m.span(argument)), span=m.span(node))
+        return n.Size(make_set_of_whole_sort(m, cls, m.span(argument)), span=m.span(node))
     match argument:
         case ast.Name() if type(numbers := m.resolve_object(argument, scope)) is range:
-            return number(len(numbers), m.span(node))
+            return make_int_literal(len(numbers), m.span(node))
         case ast.Call(ast.Attribute(of, "keys" | "values" | "items"), [], []) if (
             not m.is_self(of, scope)
             and not m.is_next_state(of, scope)
@@ -132,14 +138,14 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
         e = n.Members(e, ir.SetSort(e.sort.of), span=e.span)
     if isinstance(sort := e.sort, ir.TupleSort):
         e = replace(e, passed_on=True) if isinstance(e, n.Unwrap) else e
-        return force_evaluation(e, number(len(sort.items), m.span(node)))
+        return force_evaluation(e, make_int_literal(len(sort.items), m.span(node)))
     if not has_length(e.sort):
         raise m.make_error(Diagnostic.LEN_OF, node, type=m.show_type(e))
     return n.Size(e, span=m.span(node))
 
 
-@builtin("bool", "int")
-def translate_conversion(
+@register_builtin("bool", "int")
+def translate_type_conversion(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     name, at = _called_builtin_name(m, node, scope), m.span(node)
@@ -152,7 +158,7 @@ def translate_conversion(
     return m.coerce(e, ir.INT, argument)
 
 
-@builtin("range")
+@register_builtin("range")
 def refuse_range_as_value(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -160,7 +166,7 @@ def refuse_range_as_value(
     raise m.unsupported_error(node, "a range here", advice)
 
 
-@builtin("isinstance")
+@register_builtin("isinstance")
 def translate_isinstance(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -184,7 +190,7 @@ def translate_isinstance(
     return n.And((n.Not(n.IsNone(e, span=span), span=span), test), span=span)
 
 
-@builtin("frozenset")
+@register_builtin("frozenset")
 def translate_frozenset(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -211,11 +217,11 @@ def translate_as_set(
     if isinstance(e, n.All | n.Members):
         return replace(e, as_set=True)
     if isinstance(e.sort, ir.SetSort) and m.mutable_field_kind(e) is None:
-        return e if type(e.sort) is ir.SetSort else retag(e, ir.SetSort(e.sort.of))
+        return e if type(e.sort) is ir.SetSort else reinterpret_as_sort(e, ir.SetSort(e.sort.of))
     return fold_elements(n.Op.SET, e, ir.SetSort(element_sort_of(e)), scope, e.span)
 
 
-@builtin("tuple")
+@register_builtin("tuple")
 def translate_tuple_call(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:

@@ -35,7 +35,7 @@ from ..dict_encoding import map_to_pairs
 from ..dispatch import (
     BUILTINS,
     builtin_name,
-    expression,
+    register_expression,
     to_bool,
     translate_condition,
     translate_expression,
@@ -52,13 +52,12 @@ from ..python_sorts import (
     MutableSetSort,
     NamedTupleSort,
     NestedSetSort,
-    retag,
+    reinterpret_as_sort,
 )
 from ..scope import Scope
-from ..strictness import make_test_strict
+from ..strict_evaluation import make_test_strict
 from .all_values import translate_all_values
 from .builtins import translate_as_set
-from .choices import READERS, replace_fields
 from .collections import translate_generators
 from .containers import (
     SET_METHODS,
@@ -67,18 +66,19 @@ from .containers import (
     translate_deque,
     translate_set_method,
 )
-from .dicts import copy_entries, expected_dict, translate_from_keys, translate_get
+from .dicts import copy_dict_or_set, expected_dict_sort, translate_dict_get, translate_from_keys
 from .division import translate_rounding
-from .lists import translate_sequence_search
+from .lists import translate_count_or_index
 from .names import resolve_method, resolve_record_member
 from .networks import deliverable_messages, resolve_network_field
+from .set_functions import READERS, replace_fields
 
 __all__ = ["is_super", "translate_map_comprehension"]
 
 LIBRARY_FUNCTIONS = (dataclasses.replace, copy.deepcopy, deque, Counter, math.ceil, math.floor)
 
 
-@expression(ast.Call)
+@register_expression(ast.Call)
 def translate_call(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -126,7 +126,9 @@ def _translate_global_call(
         return map_to_pairs(m, made, wanted, scope)
     if value is Set and isinstance(wanted, NestedSetSort):
         made = _translate_field_constructor(m, "Set", node, scope, ir.SetSort(wanted.of))
-        return retag(made if isinstance(made, n.SetOf) else copy_entries(made), wanted)
+        return reinterpret_as_sort(
+            made if isinstance(made, n.SetOf) else copy_dict_or_set(made), wanted
+        )
     if any(value is x for x in (fill, Map, Set, Bag, Network)):
         result = _translate_field_constructor(m, value.__name__, node, scope, expect)
         _check_assigned_to_field(m, value.__name__, node)
@@ -155,7 +157,7 @@ def _translate_record_constructor(
     sort = m.declared.annotations.record_sort(cls, m.error_factory(node))
     names = [f for f, _ in sort.fields]
     pairs = [*_pair_positional_arguments(m, cls, node), *((k.arg, k.value) for k in node.keywords)]
-    pairs += _default_arguments(m, cls, sort, node, {name for name, _ in pairs})
+    pairs += _default_field_values(m, cls, sort, node, {name for name, _ in pairs})
     given = dict(pairs)
     if set(given) != set(names) or len(given) != len(pairs):
         fields = ", ".join(names) or "no fields"
@@ -164,7 +166,7 @@ def _translate_record_constructor(
     return n.Record(sort, parts, span=m.span(node))
 
 
-def _default_arguments(
+def _default_field_values(
     m: MethodContext, cls: type[Any], sort: ir.RecordSort, node: ast.Call, given: set[str | None]
 ) -> Iterator[tuple[str, ast.expr]]:
     """Yield the default value of each field that is not given, if it is a constant or empty."""
@@ -196,7 +198,7 @@ def _default_arguments(
                 else (n.Seq if made in (list, deque) else n.SetOf)((), empty, span=at)
             )
         if value is not None:
-            yield f.name, m.stand_in(value, node)
+            yield f.name, m.make_placeholder_node(value, node)
         elif default is not inspect.Parameter.empty:
             advice = f"give the value in the call: `{cls.__name__}({f.name}=...)`"
             with suppress(Exception):  # of the user's factory
@@ -256,12 +258,12 @@ def _translate_method_call(
         sort = m.declared.annotations.element_sort(cls)
         if isinstance(sort, ir.ElementSort) and sort.ordered:
             return n.First(sort, span=m.span(node))
-        raise m.unordered_error(node, str(sort))
+        raise m.no_ordering_error(node, str(sort))
     named = m.resolve_class(func, scope)
     if is_record_class(named):
         return _translate_record_constructor(m, named, node, scope)
     if cls is dict and name == "fromkeys":
-        return translate_from_keys(m, node, scope, expected_dict(m, node, expect))
+        return translate_from_keys(m, node, scope, expected_dict_sort(m, node, expect))
     function = m.resolve_object(func, scope)
     if any(function is x for x in LIBRARY_FUNCTIONS) or is_user_function(function):
         return _translate_global_call(m, ast.unparse(func), node, scope, expect)
@@ -269,7 +271,7 @@ def _translate_method_call(
         raise m.make_error(Diagnostic.FOREIGN_CALL, node, name=ast.unparse(func))
     network = resolve_network_field(m, of, scope)
     if network is None:
-        return _translate_query(
+        return _translate_read_only_method(
             m, unwrap_operand(translate_expression(m, of, scope)), func, node, scope
         )
     shown = m.show_network_type(network[0])
@@ -279,7 +281,7 @@ def _translate_method_call(
     return _translate_class_filter(m, messages, shown, node, scope)
 
 
-def _translate_query(
+def _translate_read_only_method(
     m: MethodContext, of: n.Expr, func: ast.Attribute, node: ast.Call, scope: Scope
 ) -> n.Expr:
     """Translate a call of a method that changes nothing, of a record or a collection."""
@@ -296,13 +298,13 @@ def _translate_query(
                 "first with `isinstance` or `match`"
             )
         case DictSort(is_map=False), "get":
-            return translate_get(m, of, node, scope)
+            return translate_dict_get(m, of, node, scope)
         case DictSort(is_map=False) | MutableSetSort(), "copy" if not (node.args or node.keywords):
-            return copy_entries(of)
+            return copy_dict_or_set(of)
         case ListSort(), "copy" if not (node.args or node.keywords):
             return n.Slice(of, None, None, of.sort, span=m.span(node))
         case ir.SeqSort(), "count" | "index":
-            return translate_sequence_search(m, of, name, node, scope)
+            return translate_count_or_index(m, of, name, node, scope)
         case DictSort() | ir.MapSort(), "keys" | "values" | "items":
             advice = f"iterate over it, or write `list({ast.unparse(node)})`"
             raise m.unsupported_error(node, f"`.{name}()` as a value", advice)

@@ -11,7 +11,14 @@ from ....spec.lang.instrumentation import negative_literal
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
-from ..builders import fresh_variable, make_tuple, number, over, reverse_sequence, tuple_items
+from ..builders import (
+    fresh_variable,
+    make_generator,
+    make_int_literal,
+    make_tuple,
+    reverse_sequence,
+    tuple_items,
+)
 from ..coercion import (
     element_sort_of,
     has_unknown_element_sort,
@@ -22,34 +29,40 @@ from ..coercion import (
     unwrap_operand,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
-from ..dict_encoding import has_key, look_up, map_to_pairs, viewed_map
+from ..dict_encoding import has_key, make_dict_lookup, map_to_pairs, underlying_map
 from ..dispatch import (
     ITERATORS,
-    Iteration,
     Keep,
+    TranslatedIterable,
     builtin_name,
-    expression,
+    register_expression,
     translate_condition,
     translate_expression,
     translate_immutable_value,
 )
 from ..narrowing import narrow_if_true
-from ..places import make_reference, pin_value
-from ..python_sorts import CounterSort, DequeSort, DictSort, ListSort, UnorderedListSort, retag
+from ..places import make_reference, save_in_temporary
+from ..python_sorts import (
+    CounterSort,
+    DequeSort,
+    DictSort,
+    ListSort,
+    UnorderedListSort,
+    reinterpret_as_sort,
+)
 from ..scope import LocalBinding, Scope
-from .names import all_elements
+from .names import make_set_of_whole_sort
 from .networks import deliverable_messages, resolve_network_field
 
 __all__ = [
     "bind_loop_target",
-    "bind_pattern",
-    "collect_elements",
+    "bind_target_names",
     "comprehension_scope",
     "fold_elements",
-    "iterate_elements",
+    "iterable_to_generators",
+    "iteration_to_collection",
     "require_element_sort",
     "translate_comprehension",
-    "translate_elements",
     "translate_filters",
     "translate_generators",
     "translate_index",
@@ -58,11 +71,12 @@ __all__ = [
     "translate_map_key",
     "translate_set_elements",
     "translate_slice_bounds",
+    "translate_to_generators_and_element",
 ]
 
 
 # ---------------------------------------------------------------------------------- literals
-@expression(ast.Tuple)
+@register_expression(ast.Tuple)
 def translate_tuple_literal(
     m: MethodContext, node: ast.Tuple, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -107,7 +121,7 @@ def _translate_starred_tuple(
     return result
 
 
-@expression(ast.Set)
+@register_expression(ast.Set)
 def translate_set_literal(
     m: MethodContext, node: ast.Set, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -137,7 +151,7 @@ def translate_set_elements(
 
 
 # ---------------------------------------------------------------------------- entries, slices
-@expression(ast.Subscript)
+@register_expression(ast.Subscript)
 def translate_subscript(
     m: MethodContext, node: ast.Subscript, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -154,13 +168,15 @@ def translate_subscript(
             raise m.make_error(Diagnostic.NOT_INDEXABLE, node, type=sort)
         case CounterSort() as sort, key if not has_unknown_element_sort(sort):
             k = translate_map_key(m, key, sort, scope)
-            found, zero = look_up(m, of, k, scope, span), number(0, span)
+            found, zero = make_dict_lookup(m, of, k, scope, span), make_int_literal(0, span)
             return n.If(has_key(m, of, k, scope, span), found, zero, ir.INT, span=span)
         case ((ir.MapSort() | DictSort() as sort), key) if not has_unknown_element_sort(sort):
-            return look_up(m, of, translate_map_key(m, key, sort, scope), scope, span)
+            return make_dict_lookup(m, of, translate_map_key(m, key, sort, scope), scope, span)
         case ir.SeqSort(of=sort), index if sort != NEVER:
             return n.At(of, translate_index(m, of, index, scope), sort, span=span)
-        case _, index if (i := _literal_position(index, len(tuple_items(of) or ()))) is not None:
+        case _, index if (
+            i := _resolve_literal_index(index, len(tuple_items(of) or ()))
+        ) is not None:
             if isinstance(of.sort, ir.TupleSort):
                 return n.Item(of, i, of.sort.items[i], span=span)
             return (tuple_items(of) or ())[i]
@@ -182,7 +198,7 @@ def translate_map_key(
     return result
 
 
-def _literal_position(index: ast.expr, length: int) -> int | None:
+def _resolve_literal_index(index: ast.expr, length: int) -> int | None:
     """Return the position that a number selects among ``length`` items, or None."""
     if (back := negative_literal(index)) is not None:
         return length - back if back <= length else None
@@ -195,7 +211,7 @@ def translate_index(m: MethodContext, of: n.Expr, node: ast.expr, scope: Scope) 
     """Translate an index into a sequence. Only a negative number counts from the end."""
     if (back := negative_literal(node)) is not None:
         at = m.span(node)
-        return n.Sub(n.Size(of, span=at), number(back, at), span=at)
+        return n.Sub(n.Size(of, span=at), make_int_literal(back, at), span=at)
     return _refuse_negative_index(m, translate_expression(m, node, scope, ir.INT), node)
 
 
@@ -221,7 +237,7 @@ def _translate_slice_bound(
         return None
     if negative_literal(node):
         at = m.span(node)
-        return n.Max(translate_index(m, of, node, scope), number(0, at), ir.INT, span=at)
+        return n.Max(translate_index(m, of, node, scope), make_int_literal(0, at), ir.INT, span=at)
     e = translate_expression(m, node, scope)
     if isinstance(e.sort, ir.OptionSort):  # Python would take None as no bound at all
         raise m.make_error(Diagnostic.EXPECTED, node, expected=ir.INT, found=e.sort)
@@ -237,17 +253,17 @@ def _refuse_negative_index(m: MethodContext, e: n.Expr, node: ast.AST) -> n.Expr
 # ----------------------------------------------------------------------------- comprehensions
 def translate_iterable(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
     """Translate an iterable to a collection of its elements; a set, if it has no order."""
-    return collect_elements(translate_iteration(m, node, scope), scope)
+    return iteration_to_collection(translate_iteration(m, node, scope), scope)
 
 
-def collect_elements(found: Iteration, scope: Scope) -> n.Expr:
+def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
     """Build the sequence of the elements of an iteration, or their set if it has no order."""
     domain, at = found.domain, found.domain.span
     if found.element(x := n.Var("x", found.sort)) is x:
         is_list = isinstance(domain.sort, UnorderedListSort)
-        return retag(domain, ir.SetSort(found.sort)) if is_list else domain
+        return reinterpret_as_sort(domain, ir.SetSort(found.sort)) if is_list else domain
     x = fresh_variable(scope, "x", found.sort, at)
-    value, each = found.element(x), (over(x, domain),)
+    value, each = found.element(x), (make_generator(x, domain),)
     if is_ordered_domain(domain):
         return n.Fold(n.Op.SEQ, value, each, ir.SeqSort(value.sort), span=at)
     return n.Fold(n.Op.SET, value, each, ir.SetSort(value.sort), span=at)
@@ -255,14 +271,16 @@ def collect_elements(found: Iteration, scope: Scope) -> n.Expr:
 
 def translate_iteration(
     m: MethodContext, node: ast.expr, scope: Scope, keep: Keep = lambda e: e
-) -> Iteration:
+) -> TranslatedIterable:
     """Translate the iterable of a generator, a ``for`` loop or an ``in`` test."""
     span = m.span(node)
     match node:
         case ast.Call(func=func, args=[_] | [_, _], keywords=[]) if _is_range(m, func, scope):
             bounds = [translate_expression(m, a, scope, ir.INT) for a in node.args]
             low = bounds[0] if len(bounds) == 2 else n.Literal(0, ir.INT, span=span)
-            return Iteration(n.Range(low, bounds[-1], ir.SeqSort(ir.INT), span=span), ir.INT)
+            return TranslatedIterable(
+                n.Range(low, bounds[-1], ir.SeqSort(ir.INT), span=span), ir.INT
+            )
         case ast.Call(func=func) if translate := ITERATORS.get(id(m.resolve_object(func, scope))):
             return translate(m, node, scope, keep)
         case ast.Call(ast.Attribute(of, "keys" | "values" | "items" as part), [], []) if (
@@ -275,50 +293,56 @@ def translate_iteration(
                 return _iterate_over_entries(m, entries, part, node, scope)
         case ast.Name() if type(numbers := m.resolve_object(node, scope)) is range:
             if numbers.step != 1:
-                return _each_of(
-                    n.Seq(tuple(number(x, span) for x in numbers), ir.SeqSort(ir.INT), span=span)
+                return _iterate_over_collection(
+                    n.Seq(
+                        tuple(make_int_literal(x, span) for x in numbers),
+                        ir.SeqSort(ir.INT),
+                        span=span,
+                    )
                 )
-            low, high = number(numbers.start, span), number(numbers.stop, span)
-            return Iteration(n.Range(low, high, ir.SeqSort(ir.INT), span=span), ir.INT)
+            low, high = make_int_literal(numbers.start, span), make_int_literal(numbers.stop, span)
+            return TranslatedIterable(n.Range(low, high, ir.SeqSort(ir.INT), span=span), ir.INT)
         case ast.Tuple(elts=[_, _, *_]) if not any(isinstance(x, ast.Starred) for x in node.elts):
             items = translate_set_elements(m, node, node.elts, scope)
-            return _each_of(n.Seq(items.items, ir.SeqSort(element_sort_of(items)), span=span))
+            return _iterate_over_collection(
+                n.Seq(items.items, ir.SeqSort(element_sort_of(items)), span=span)
+            )
         case _:
             pass
     network = resolve_network_field(m, node, scope)
     if network is not None:
-        return _each_of(deliverable_messages(m, network[0], node, after=network[1]))
+        return _iterate_over_collection(deliverable_messages(m, network[0], node, after=network[1]))
     cls = m.resolve_class(node, scope)
     if is_sort_or_enum(cls):
-        return _each_of(all_elements(m, cls, span))
+        return _iterate_over_collection(make_set_of_whole_sort(m, cls, span))
     e = unwrap_operand(translate_expression(m, node, scope))
     match e.sort:
         case ir.SubsetSort(of=element):
-            return _each_of(n.Members(e, ir.SetSort(element), span=span))
+            return _iterate_over_collection(n.Members(e, ir.SetSort(element), span=span))
         case ir.SetSort() | ir.BagSort() | ir.SeqSort():
-            return _each_of(e)
+            return _iterate_over_collection(e)
         case ir.TupleSort(items=[first, *rest]) if all(x == first for x in rest):
-            return _each_of(m.coerce(e, ir.SeqSort(first), node))
+            return _iterate_over_collection(m.coerce(e, ir.SeqSort(first), node))
         case DictSort(is_map=False):
             return _iterate_over_entries(m, e, "keys", node, scope)
         case UnorderedListSort(of=element, row=row) if row != element:
-            return Iteration(e, row, lambda x: (tuple_items(x) or (x,))[-1])
+            return TranslatedIterable(e, row, lambda x: (tuple_items(x) or (x,))[-1])
         case UnorderedListSort(row=row):
-            return Iteration(e, row)
+            return TranslatedIterable(e, row)
         case _:
             raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=m.show_type(e))
 
 
-def _each_of(collection: n.Expr) -> Iteration:
-    return Iteration(collection, element_sort_of(collection))
+def _iterate_over_collection(collection: n.Expr) -> TranslatedIterable:
+    return TranslatedIterable(collection, element_sort_of(collection))
 
 
 def _iterate_over_entries(
     m: MethodContext, entries: n.Expr, part: str, node: ast.expr, scope: Scope
-) -> Iteration:
+) -> TranslatedIterable:
     """Iterate over the keys, values or items of a dict or map. A state does not keep the order in
     which the keys were inserted, so they have none."""
-    sort, at, total = entries.sort, m.span(node), viewed_map(m.declared, entries)
+    sort, at, total = entries.sort, m.span(node), underlying_map(m.declared, entries)
     assert isinstance(sort, DictSort | ir.MapSort)
     if has_unknown_element_sort(sort):
         raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=sort)
@@ -330,36 +354,38 @@ def _iterate_over_entries(
 
     if total is not None and not isinstance(sort.key, ir.TupleSort):
         keys = n.All(sort.key, ir.SetSort(sort.key), as_set=True, span=at)
-        return Iteration(
+        return TranslatedIterable(
             keys, sort.key, lambda k: select(k, n.Get(total, k, sort.value, span=at)), keys_of
         )
     pairs = DictSort(sort.key, sort.value)
     if isinstance(sort, ir.MapSort):
         entries = map_to_pairs(m, entries, pairs, scope)
-    return Iteration(entries, pairs.pair, lambda x: select(*tuple_items(x) or ()), keys_of)
+    return TranslatedIterable(
+        entries, pairs.pair_sort, lambda x: select(*tuple_items(x) or ()), keys_of
+    )
 
 
-def iterate_elements(
+def iterable_to_generators(
     m: MethodContext, node: ast.expr, scope: Scope
 ) -> tuple[tuple[n.Generator, ...], n.Expr]:
     """Translate an iterable to a generator, and its element."""
     found = translate_iteration(m, node, scope)
     x = fresh_variable(scope, "x", _require_known_sort(m, found, node), m.span(node))
-    return (over(x, found.domain),), found.element(x)
+    return (make_generator(x, found.domain),), found.element(x)
 
 
-def translate_elements(
+def translate_to_generators_and_element(
     m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None = None
 ) -> tuple[tuple[n.Generator, ...], n.Expr]:
     """Translate a comprehension or an iterable to generators, and the element of sort ``inner``."""
     if isinstance(node, ast.GeneratorExp | ast.ListComp):
         generators, scope = translate_generators(m, node.generators, scope)
         return generators, translate_immutable_value(m, node.elt, scope, inner)
-    generators, value = iterate_elements(m, node, scope)
+    generators, value = iterable_to_generators(m, node, scope)
     return generators, value if inner is None else m.coerce(value, inner, node)
 
 
-def _require_known_sort(m: MethodContext, found: Iteration, node: ast.AST) -> ir.Sort:
+def _require_known_sort(m: MethodContext, found: TranslatedIterable, node: ast.AST) -> ir.Sort:
     if has_unknown_element_sort(found.sort):
         raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=found.domain.sort)
     return found.sort
@@ -384,7 +410,7 @@ def fold_elements(op: n.Op, collection: n.Expr, sort: ir.Sort, scope: Scope, spa
     return n.Fold(op, n.Var(name, element, span=span), (generator,), sort, span=span)
 
 
-@expression(ast.SetComp)
+@register_expression(ast.SetComp)
 def translate_set_comprehension(
     m: MethodContext, node: ast.SetComp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -467,7 +493,7 @@ def comprehension_scope(outer: Scope, written: list[ast.comprehension]) -> Scope
 def bind_loop_target(
     m: MethodContext,
     node: ast.expr,
-    found: Iteration,
+    found: TranslatedIterable,
     scope: Scope,
     diagnostic: Diagnostic,
     statements: list[n.Stmt] | None = None,
@@ -475,10 +501,10 @@ def bind_loop_target(
     """Bind a loop variable to each element. Return the name of the IR variable, and the scope."""
     name = scope.names.fresh("_".join(_target_names(node)) or "x")
     element = found.element(n.Var(name, _require_known_sort(m, found, node), span=m.span(node)))
-    return name, bind_pattern(m, node, element, scope, diagnostic, statements)
+    return name, bind_target_names(m, node, element, scope, diagnostic, statements)
 
 
-def bind_pattern(
+def bind_target_names(
     m: MethodContext,
     node: ast.expr,
     e: n.Expr,
@@ -491,13 +517,13 @@ def bind_pattern(
     if isinstance(node, ast.Name):
         if statements is not None:
             reference = make_reference(m, node.id, e, scope, statements)
-            e = reference or pin_value(m, e, scope, statements)
+            e = reference or save_in_temporary(m, e, scope, statements)
         return scope.bind(node.id, e)
     items = tuple_items(e)
     if not isinstance(node, ast.Tuple) or items is None or len(items) != len(node.elts):
         raise m.make_error(diagnostic, node)
     for target, item in zip(node.elts, items, strict=True):
-        scope = bind_pattern(m, target, item, scope, diagnostic, statements)
+        scope = bind_target_names(m, target, item, scope, diagnostic, statements)
     return scope
 
 

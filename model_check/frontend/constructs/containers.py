@@ -9,16 +9,22 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..builders import bind, fresh_variable, make_tuple, number, over
-from ..coercion import has_unknown_element_sort, nonempty_test, strip_optional
+from ..builders import (
+    fresh_variable,
+    make_generator,
+    make_int_literal,
+    make_let_expression,
+    make_tuple,
+)
+from ..coercion import has_unknown_element_sort, make_nonempty_test, strip_optional
 from ..context import MethodContext
 from ..dispatch import translate_expression, translate_immutable_value
 from ..python_sorts import CounterSort, DequeSort
 from ..scope import Scope
-from ..sharing import DEEP_COPY
+from ..shared_mutation import DEEP_COPY
 from .builtins import translate_as_set
 from .collections import translate_iteration
-from .lists import make_list, translate_sequence
+from .lists import make_list, translate_ordered_iterable
 
 __all__ = [
     "SET_METHODS",
@@ -41,8 +47,10 @@ def translate_deque(
     wanted = expect and strip_optional(expect)
     of, at = wanted.of if isinstance(wanted, DequeSort) else None, m.span(node)
     if not node.args and not node.keywords:
-        return n.Seq((), m.declared.annotations.use(DequeSort(of or ir.NEVER)), span=at)
-    items = translate_sequence(m, m.expect_arguments(node, 1, "deque")[0], scope, of)
+        return n.Seq(
+            (), m.declared.annotations.register_python_sort(DequeSort(of or ir.NEVER)), span=at
+        )
+    items = translate_ordered_iterable(m, m.expect_arguments(node, 1, "deque")[0], scope, of)
     assert isinstance(items.sort, ir.SeqSort)
     if has_unknown_element_sort(items.sort):
         raise m.make_error(Diagnostic.NOT_ITERABLE, node, type=items.sort)
@@ -53,7 +61,7 @@ def translate_counter(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     """Translate ``Counter()`` or ``Counter(iterable)``."""
-    at, use = m.span(node), m.declared.annotations.use
+    at, use = m.span(node), m.declared.annotations.register_python_sort
     if not node.args and not node.keywords:
         sort = expect if isinstance(expect, CounterSort) else CounterSort(ir.NEVER, ir.INT)
         return n.SetOf((), use(sort), span=at)
@@ -65,15 +73,15 @@ def translate_counter(
         raise m.unsupported_error(argument, "a Counter of a mapping, or of None", advice)
 
     def count_each(items: n.Expr) -> n.Expr:
-        found = translate_iteration(m, m.stand_in(items, argument), scope)
+        found = translate_iteration(m, m.make_placeholder_node(items, argument), scope)
         x, y = (fresh_variable(scope, name, found.sort, at) for name in "xy")
         key = found.element(x)
-        same = over(y, found.domain, n.Eq(found.element(y), key, span=at))
-        pair = make_tuple(key, n.Fold(n.Op.SUM, number(1, at), (same,), ir.INT, span=at))
+        same = make_generator(y, found.domain, n.Eq(found.element(y), key, span=at))
+        pair = make_tuple(key, n.Fold(n.Op.SUM, make_int_literal(1, at), (same,), ir.INT, span=at))
         sort = use(CounterSort(m.require_hashable(key.sort, argument), ir.INT))
-        return n.Fold(n.Op.SET, pair, (over(x, found.domain),), sort, span=at)
+        return n.Fold(n.Op.SET, pair, (make_generator(x, found.domain),), sort, span=at)
 
-    return bind(scope, make_list(m, argument, scope, None), count_each)
+    return make_let_expression(scope, make_list(m, argument, scope, None), count_each)
 
 
 def _may_be_none(m: MethodContext, node: ast.expr, scope: Scope) -> bool:
@@ -83,7 +91,7 @@ def _may_be_none(m: MethodContext, node: ast.expr, scope: Scope) -> bool:
 
 
 def translate_deep_copy(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
-    """Translate ``deepcopy(x)``: the same value, in which :mod:`..sharing` sees new objects."""
+    """Translate ``deepcopy(x)``: an equal value, with new objects for :mod:`..shared_mutation`."""
     e = translate_immutable_value(m, m.expect_arguments(node, 1, "deepcopy")[0], scope)
     if has_unknown_element_sort(e.sort):
         return e
@@ -99,7 +107,10 @@ def translate_set_method(
     if isinstance(argument, ast.GeneratorExp) and func.attr not in ("union", "difference"):
         advice = "write a set, `{... for ...}`: Python may stop the generator early"
         raise m.unsupported_error(argument, f"a generator in {func.attr}()", advice)
-    a, b = m.stand_in(of, func.value), m.stand_in(translate_as_set(m, argument, scope, None), node)
+    a, b = (
+        m.make_placeholder_node(of, func.value),
+        m.make_placeholder_node(translate_as_set(m, argument, scope, None), node),
+    )
     written = ast.Compare(a, [op], [b]) if isinstance(op, ast.cmpop) else ast.BinOp(a, op, b)
     e = translate_expression(m, ast.copy_location(written, node), scope)
-    return n.Not(nonempty_test(e), span=e.span) if func.attr == "isdisjoint" else e
+    return n.Not(make_nonempty_test(e), span=e.span) if func.attr == "isdisjoint" else e

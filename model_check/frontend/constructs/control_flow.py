@@ -17,44 +17,50 @@ from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
 from ..advice import advise_on_unordered_loop
 from ..aliasing import is_mutable_set, record_set_locals
-from ..builders import assertion, boolean, fresh_variable, number
+from ..builders import fresh_variable, make_assertion, make_bool_literal, make_int_literal
 from ..coercion import is_ordered_domain, merge_narrowings
 from ..context import MethodContext
-from ..dict_encoding import with_map_operations
+from ..dict_encoding import rewrite_dicts_as_maps
 from ..dispatch import (
-    Iteration,
+    TranslatedIterable,
     keyword_node,
-    statement,
+    register_statement,
     translate_block,
     translate_condition,
     translate_expression,
     translate_operand,
 )
-from ..jumps import Break, Continue, loop_to_search, loop_with_flags, replace_jumps
+from ..jumps import (
+    Break,
+    Continue,
+    lower_loop_with_exit_flags,
+    lower_search_loop_to_any,
+    replace_jumps,
+)
 from ..loop_dependence import find_order_dependence
 from ..narrowing import narrow_by_test
 from ..python_sorts import MutableSetSort
 from ..scope import Scope
-from ..signatures import RESULT, note_sort
-from .changing_loops import refuse_changed_containers, translate_loop_iteration
+from ..signature_inference import RESULT, record_possible_sort
 from .collections import bind_loop_target
 from .lists import pair_order_error
+from .mutating_loops import refuse_changed_containers, translate_loop_iterable
 from .pair_quantifiers import is_symmetric_search, iterate_over_pairs
 
 __all__ = ["merge_branch_scopes"]
 
 
-@statement(ast.Pass)
+@register_statement(ast.Pass)
 def translate_pass(m: MethodContext, node: ast.Pass, scope: Scope) -> list[n.Stmt]:
     return []
 
 
-@statement(ast.Break, ast.Continue)
-def translate_jump(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
+@register_statement(ast.Break, ast.Continue)
+def translate_break_or_continue(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
     return [(Break if isinstance(node, ast.Break) else Continue)(None, span=m.span(node))]
 
 
-@statement(ast.If)
+@register_statement(ast.If)
 def translate_if(m: MethodContext, node: ast.If, scope: Scope) -> list[n.Stmt]:
     test = translate_condition(m, node.test, scope)
     blocks: list[tuple[n.Stmt, ...]] = []
@@ -107,7 +113,7 @@ def merge_branch_scopes(
         scope.narrowed = merge_narrowings([s.narrowed for s in open_])
 
 
-@statement(ast.For)
+@register_statement(ast.For)
 def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]:
     if not node.orelse:
         return _translate_for_without_else(m, node, scope, None)
@@ -119,13 +125,13 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
     inner = scope.with_narrowed({})
     orelse = translate_block(m, node.orelse, inner)
     merge_branch_scopes(m, scope, [(orelse, inner), ((), scope.fork())], node)
-    start = n.Let(completed.name, boolean(True, at), span=at)
+    start = n.Let(completed.name, make_bool_literal(True, at), span=at)
     return [start, *loop, n.Branch(completed, orelse, (), span=at)]
 
 
-def _clear_at_breaks(body: tuple[n.Stmt, ...], flag: n.Var) -> tuple[n.Stmt, ...]:
+def _clear_flag_before_breaks(body: tuple[n.Stmt, ...], flag: n.Var) -> tuple[n.Stmt, ...]:
     """Make a flag false before each ``break`` of a loop's body."""
-    clear = n.Let(flag.name, boolean(False, flag.span), span=flag.span)
+    clear = n.Let(flag.name, make_bool_literal(False, flag.span), span=flag.span)
     return replace_jumps(body, lambda s: (clear, s) if isinstance(s, Break) else (s,))
 
 
@@ -141,13 +147,13 @@ def _translate_for_without_else(
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
     before: list[n.Stmt] = []
     pairs = iterate_over_pairs(m, node.iter, scope)
-    found, containers = (pairs, []) if pairs else translate_loop_iteration(m, node, scope, before)
+    found, containers = (pairs, []) if pairs else translate_loop_iterable(m, node, scope, before)
     m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
     gaps = m.skipped_statements
     kept = _defined_locals(m, scope)
     loop = _translate_loop(m, node, node.target, node.body, found, scope)
     if completed is not None:
-        loop = replace(loop, body=_clear_at_breaks(loop.body, completed))
+        loop = replace(loop, body=_clear_flag_before_breaks(loop.body, completed))
         kept.add(completed.name)
     jumps = [x for x in statements_in(loop.body) if isinstance(x, n.Return)]
     exits = [x for x in jumps if not isinstance(x, Continue)]
@@ -156,7 +162,7 @@ def _translate_for_without_else(
     refuse_changed_containers(m, node, loop, containers)
     changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
     fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
-    search = loop_to_search(loop, fixed, scope) if exits else None
+    search = lower_search_loop_to_any(loop, fixed, scope) if exits else None
     if pairs and not is_symmetric_search(search):
         assert isinstance(node.iter, ast.Call)
         raise pair_order_error(m, node.iter)
@@ -168,10 +174,10 @@ def _translate_for_without_else(
             if isinstance(exits[0], Break):
                 raise Diagnostic.LOOP_JUMP.error(exits[0].span, domain=shown)
             raise Diagnostic.RETURN_IN_LOOP.error(exits[0].span, domain=shown)
-        return [*before, *loop_with_flags(loop, m.result, scope)[0]]
+        return [*before, *lower_loop_with_exit_flags(loop, m.result, scope)[0]]
     loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
     if not is_ordered_domain(found.domain):
-        body = with_map_operations(m.declared, loop)
+        body = rewrite_dicts_as_maps(m.declared, loop)
         reason = find_order_dependence(loop.name, body, kept, m.declared.functions.__getitem__)
         if reason is not None:
             shown = ast.unparse(node.iter)
@@ -187,34 +193,36 @@ def _defined_locals(m: MethodContext, scope: Scope) -> set[str]:
     return {e.name for e in variables if isinstance(e, n.Var)} | m.borrowed
 
 
-@statement(ast.While)
+@register_statement(ast.While)
 def translate_while(m: MethodContext, node: ast.While, scope: Scope) -> list[n.Stmt]:
     """Translate ``while`` to a bounded loop. It is a run-time error if that is not long enough."""
     if node.orelse:
         raise m.make_error(Diagnostic.WHILE, _locate_loop_else(m, node))
     at = m.span(node.test)
-    rounds = n.Range(number(0, at), number(MAX_ITERATIONS, at), ir.SeqSort(ir.INT), span=at)
+    rounds = n.Range(
+        make_int_literal(0, at), make_int_literal(MAX_ITERATIONS, at), ir.SeqSort(ir.INT), span=at
+    )
     endless = isinstance(node.test, ast.Constant) and node.test.value is True
     leave = ast.copy_location(ast.Break(), node.test)
     body = (
         node.body if endless else [ast.copy_location(ast.If(node.test, node.body, [leave]), node)]
     )
     counter = ast.copy_location(ast.Name("the iteration", ast.Store()), node.test)
-    loop = _translate_loop(m, node, counter, [*body], Iteration(rounds, ir.INT), scope)
-    statements, running = loop_with_flags(loop, m.result, scope)
-    result = [*statements, assertion(scope, n.Not(running, span=at), at)]
+    loop = _translate_loop(m, node, counter, [*body], TranslatedIterable(rounds, ir.INT), scope)
+    statements, running = lower_loop_with_exit_flags(loop, m.result, scope)
+    result = [*statements, make_assertion(scope, n.Not(running, span=at), at)]
     if m.result is not None and not any(isinstance(x, Break) for x in statements_in(loop.body)):
-        result.append(_failing_return(m.result, at))  # the assertion has failed before
+        result.append(_make_failing_return(m.result, at))  # the assertion has failed before
     return result
 
 
-def _failing_return(sort: ir.Sort, at: Span) -> n.Stmt:
+def _make_failing_return(sort: ir.Sort, at: Span) -> n.Stmt:
     """Build a ``return`` that is a run-time error."""
     nothing = n.Seq((), ir.SeqSort(sort), span=at)
-    return n.Return(n.At(nothing, number(0, at), sort, span=at), span=at)
+    return n.Return(n.At(nothing, make_int_literal(0, at), sort, span=at), span=at)
 
 
-@statement(ast.Raise)
+@register_statement(ast.Raise)
 def translate_raise(m: MethodContext, node: ast.Raise, scope: Scope) -> list[n.Stmt]:
     """Translate ``raise AssertionError``, which is a run-time error like a failed ``assert``."""
     match node:
@@ -223,8 +231,8 @@ def translate_raise(m: MethodContext, node: ast.Raise, scope: Scope) -> list[n.S
         ) if m.resolve_object(cls, scope) is AssertionError:
             at = m.span(node)
             if m.result is not None:
-                return [_failing_return(m.result, at)]
-            return [assertion(scope, boolean(False, at), at)]
+                return [_make_failing_return(m.result, at)]
+            return [make_assertion(scope, make_bool_literal(False, at), at)]
         case _:
             raise m.make_error(Diagnostic.STATEMENT, keyword_node(node, "raise"), statement="raise")
 
@@ -234,7 +242,7 @@ def _translate_loop(
     node: ast.For | ast.While,
     target: ast.expr,
     body: list[ast.stmt],
-    found: Iteration,
+    found: TranslatedIterable,
     scope: Scope,
 ) -> n.Loop:
     """Translate a loop whose body may still have jumps, and update the scope for what follows."""
@@ -260,7 +268,7 @@ def _translate_loop_body(
     m: MethodContext,
     target: ast.expr,
     body: list[ast.stmt],
-    found: Iteration,
+    found: TranslatedIterable,
     changed: set[str],
     scope: Scope,
 ) -> tuple[str, tuple[n.Stmt, ...], Scope]:
@@ -333,7 +341,7 @@ def _locate_loop_else(m: MethodContext, node: ast.For | ast.While) -> ast.AST:
     return node.orelse[0]
 
 
-@statement(ast.Return)
+@register_statement(ast.Return)
 def translate_return(m: MethodContext, node: ast.Return, scope: Scope) -> list[n.Stmt]:
     span = m.span(node)
     nothing = isinstance(node.value, ast.Constant) and node.value.value is None
@@ -342,7 +350,7 @@ def translate_return(m: MethodContext, node: ast.Return, scope: Scope) -> list[n
             sort = translate_operand(m, node.value, scope).sort
             if isinstance(sort, ir.SetSort) and is_mutable_set(node.value, scope):
                 sort = MutableSetSort(sort.of)
-            note_sort(m.declared.annotations, m.method, RESULT, sort)
+            record_possible_sort(m.declared.annotations, m.method, RESULT, sort)
     if m.is_probe:
         return [n.Return(None, span=span)]
     if node.value is None or (nothing and m.result is None):

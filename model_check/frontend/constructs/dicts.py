@@ -8,7 +8,13 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..advice import suggest_initial_value
-from ..builders import bind, fresh_variable, number, over, tuple_items
+from ..builders import (
+    fresh_variable,
+    make_generator,
+    make_int_literal,
+    make_let_expression,
+    tuple_items,
+)
 from ..coercion import (
     guarded_cast,
     has_unknown_element_sort,
@@ -17,29 +23,29 @@ from ..coercion import (
     strip_optional,
 )
 from ..context import MethodContext
-from ..dict_encoding import has_key, look_up, with_entry
+from ..dict_encoding import has_key, make_dict_lookup, with_entry
 from ..dispatch import (
     ITERATORS,
-    builtin,
-    expression,
+    register_builtin,
+    register_expression,
     translate_expression,
     translate_immutable_value,
 )
-from ..python_sorts import DictSort, retag
+from ..python_sorts import DictSort, reinterpret_as_sort
 from ..scope import Scope
-from ..strictness import force_evaluation
+from ..strict_evaluation import force_evaluation
 from .collections import translate_generators, translate_iteration
 
 __all__ = [
-    "copy_entries",
-    "expected_dict",
+    "copy_dict_or_set",
+    "expected_dict_sort",
+    "translate_dict_get",
     "translate_from_keys",
-    "translate_get",
-    "translate_key_test",
+    "translate_key_membership",
 ]
 
 
-def expected_dict(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> DictSort | None:
+def expected_dict_sort(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> DictSort | None:
     sort = expect and strip_optional(expect)
     if isinstance(sort, ir.MapSort) or (isinstance(sort, DictSort) and sort.is_map):
         error = m.make_error(Diagnostic.DICT_DISPLAY, node)
@@ -49,21 +55,23 @@ def expected_dict(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> D
     return sort if type(sort) is DictSort else None
 
 
-def _infer_dict(m: MethodContext, node: ast.expr, key: n.Expr, value: n.Expr) -> DictSort:
+def _infer_dict_sort(m: MethodContext, node: ast.expr, key: n.Expr, value: n.Expr) -> DictSort:
     sort = DictSort(m.require_hashable(key.sort, node), value.sort)
     if has_unknown_element_sort(sort):
         example = f"name: dict[..., ...] = {ast.unparse(node)}"
         raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, node, example=example)
-    return m.declared.annotations.use(sort)
+    return m.declared.annotations.register_python_sort(sort)
 
 
-@expression(ast.Dict)
+@register_expression(ast.Dict)
 def translate_dict_display(
     m: MethodContext, node: ast.Dict, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    sort, at = expected_dict(m, node, expect), m.span(node)
+    sort, at = expected_dict_sort(m, node, expect), m.span(node)
     result: n.Expr = n.SetOf(
-        (), sort or m.declared.annotations.use(DictSort(ir.NEVER, ir.NEVER)), span=at
+        (),
+        sort or m.declared.annotations.register_python_sort(DictSort(ir.NEVER, ir.NEVER)),
+        span=at,
     )
     for i, (key_node, value_node) in enumerate(zip(node.keys, node.values, strict=True)):
         if key_node is None and i == 0:
@@ -79,56 +87,60 @@ def translate_dict_display(
             raise m.unsupported_error(value_node, "`**` after the start of a dict", advice)
         key = translate_immutable_value(m, key_node, scope, sort and sort.key)
         value = translate_immutable_value(m, value_node, scope, sort and sort.value)
-        sort = sort or _infer_dict(m, node, key, value)
+        sort = sort or _infer_dict_sort(m, node, key, value)
         if i == 0:
-            result = n.SetOf((n.Tuple((key, value), sort.pair, span=at),), sort, span=at)
+            result = n.SetOf((n.Tuple((key, value), sort.pair_sort, span=at),), sort, span=at)
         else:
             result = with_entry(result, key, value, scope, at)
     return result
 
 
-@expression(ast.DictComp)
+@register_expression(ast.DictComp)
 def translate_dict_comprehension(
     m: MethodContext, node: ast.DictComp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     """Translate a dict comprehension. Without an order, its key must determine its variables, so
     that no two iterations give different values to one key."""
-    sort, at = expected_dict(m, node, expect), m.span(node)
+    sort, at = expected_dict_sort(m, node, expect), m.span(node)
     generators, inner = translate_generators(m, node.generators, scope)
     key = translate_immutable_value(m, node.key, inner, sort and sort.key)
     value = translate_immutable_value(m, node.value, inner, sort and sort.value)
-    sort = sort or _infer_dict(m, node, key, value)
+    sort = sort or _infer_dict_sort(m, node, key, value)
     parts = key.items if isinstance(key, n.Tuple) else (key,)
     for g in generators:
         x = n.Var(g.name, g.sort)
         items = (tuple_items(x) or (x,))[: 1 if isinstance(g.domain.sort, DictSort) else None]
         if x not in parts and key != x and not all(item in parts for item in items):
             if all(is_ordered_domain(x.domain) for x in generators):
-                pair = n.Tuple((key, value), sort.pair, span=at)
-                pairs = n.Fold(n.Op.SEQ, pair, generators, ir.SeqSort(sort.pair), span=at)
-                return _insert_in_order(pairs, sort, scope)
+                pair = n.Tuple((key, value), sort.pair_sort, span=at)
+                pairs = n.Fold(n.Op.SEQ, pair, generators, ir.SeqSort(sort.pair_sort), span=at)
+                return _dict_from_ordered_pairs(pairs, sort, scope)
             advice = "use the variables of the comprehension as its key, or fill the dict in a loop"
             raise m.unsupported_error(node.key, "a key that may occur twice", advice)
-    return n.Fold(n.Op.SET, n.Tuple((key, value), sort.pair, span=at), generators, sort, span=at)
+    return n.Fold(
+        n.Op.SET, n.Tuple((key, value), sort.pair_sort, span=at), generators, sort, span=at
+    )
 
 
-def _insert_in_order(pairs: n.Expr, sort: DictSort, scope: Scope) -> n.Expr:
+def _dict_from_ordered_pairs(pairs: n.Expr, sort: DictSort, scope: Scope) -> n.Expr:
     """Build the dict of a sequence of pairs, in which the last value for a key counts."""
     at = pairs.span
     i, j = (fresh_variable(scope, name, ir.INT, at) for name in "ij")
 
     def last_of_each(items: n.Expr) -> n.Expr:
-        indices = n.Range(number(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
-        a, b = (n.At(items, x, sort.pair, span=at) for x in (i, j))
+        indices = n.Range(
+            make_int_literal(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at
+        )
+        a, b = (n.At(items, x, sort.pair_sort, span=at) for x in (i, j))
         same = n.Eq(n.Item(a, 0, sort.key, span=at), n.Item(b, 0, sort.key, span=at), span=at)
-        later = over(j, indices, n.Lt(i, j, span=at))
+        later = make_generator(j, indices, n.Lt(i, j, span=at))
         is_last = n.Not(n.Fold(n.Op.ANY, same, (later,), ir.BOOL, span=at), span=at)
-        return n.Fold(n.Op.SET, a, (over(i, indices, is_last),), sort, span=at)
+        return n.Fold(n.Op.SET, a, (make_generator(i, indices, is_last),), sort, span=at)
 
-    return bind(scope, pairs, last_of_each)
+    return make_let_expression(scope, pairs, last_of_each)
 
 
-@builtin("dict")
+@register_builtin("dict")
 def translate_dict_call(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -148,10 +160,10 @@ def _copy_dict(m: MethodContext, source: ast.expr, node: ast.expr, scope: Scope)
     e = translate_expression(m, source, scope)
     if not isinstance(e.sort, DictSort) or e.sort.is_map:
         raise m.unsupported_error(node, "a dict made from this", "write `{k: v for k, v in ...}`")
-    return retag(copy_entries(e), DictSort(e.sort.key, e.sort.value))
+    return reinterpret_as_sort(copy_dict_or_set(e), DictSort(e.sort.key, e.sort.value))
 
 
-def copy_entries(e: n.Expr) -> n.Expr:
+def copy_dict_or_set(e: n.Expr) -> n.Expr:
     """Build a new dict or set that is equal to this one."""
     return n.UnionOf(e, n.SetOf((), e.sort, span=e.span), e.sort, span=e.span)
 
@@ -163,23 +175,26 @@ def translate_from_keys(
     keys_node, value_node = m.expect_arguments(node, 2, "fromkeys")
     keys, at = translate_iteration(m, keys_node, scope), m.span(node)
     value = translate_immutable_value(m, value_node, scope, wanted and wanted.value)
-    m.refuse_repeated_object(value, value_node, "`{k: ... for k in ...}`")
+    m.refuse_repeated_mutable_object(value, value_node, "`{k: ... for k in ...}`")
     if isinstance(wanted, ir.MapSort) and keys.domain == n.All(wanted.key, ir.SetSort(wanted.key)):
         return n.Fill(value, wanted, span=at)
     x = fresh_variable(scope, "key", keys.sort, at)
-    sort, each = _infer_dict(m, node, keys.element(x), value), (over(x, keys.domain),)
+    sort, each = (
+        _infer_dict_sort(m, node, keys.element(x), value),
+        (make_generator(x, keys.domain),),
+    )
     if isinstance(wanted, DictSort) and wanted.key == sort.key:
         sort = DictSort(wanted.key, wanted.value)
-    return bind(
+    return make_let_expression(
         scope,
         value,
         lambda v: n.Fold(
-            n.Op.SET, n.Tuple((keys.element(x), v), sort.pair, span=at), each, sort, span=at
+            n.Op.SET, n.Tuple((keys.element(x), v), sort.pair_sort, span=at), each, sort, span=at
         ),
     )
 
 
-def translate_key_test(
+def translate_key_membership(
     m: MethodContext, entries: n.Expr, key: n.Expr, scope: Scope, node: ast.AST
 ) -> tuple[n.Expr, n.Expr]:
     """Translate ``key in entries``. Return that test, and the key as it is where the test holds."""
@@ -197,17 +212,17 @@ def translate_key_test(
     return test, inside
 
 
-def translate_get(m: MethodContext, entries: n.Expr, node: ast.Call, scope: Scope) -> n.Expr:
+def translate_dict_get(m: MethodContext, entries: n.Expr, node: ast.Call, scope: Scope) -> n.Expr:
     """Translate ``entries.get(key)`` or ``entries.get(key, default)``."""
     assert isinstance(entries.sort, DictSort)
     at, value = m.span(node), entries.sort.value
     given = m.expect_arguments(node, 2 if len(node.args) > 1 else 1, "get")
     key = translate_immutable_value(m, given[0], scope)
-    test, key = translate_key_test(m, entries, key, scope, node)
+    test, key = translate_key_membership(m, entries, key, scope, node)
     other = given[1] if given[1:] else ast.copy_location(ast.Constant(None), node)
     default = translate_immutable_value(m, other, scope)
     sort = join_sorts(value, default.sort) or value
-    found = m.coerce(look_up(m, entries, key, scope, at), sort, node)
-    return bind(
+    found = m.coerce(make_dict_lookup(m, entries, key, scope, at), sort, node)
+    return make_let_expression(
         scope, m.coerce(default, sort, other), lambda x: n.If(test, found, x, sort, span=at)
     )

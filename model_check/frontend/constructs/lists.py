@@ -12,51 +12,62 @@ from ....spec.lang.errors import SpecError
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..advice import advise_on_unordered_list
-from ..builders import bind, box, fold_left, fresh_variable, make_tuple, number, over, unbox
+from ..builders import (
+    fold_left,
+    fresh_variable,
+    make_generator,
+    make_int_literal,
+    make_let_expression,
+    make_tuple,
+    unwrap_from_option,
+    wrap_in_option,
+)
 from ..coercion import has_unknown_element_sort, is_ordered_domain, join_sorts, strip_optional
 from ..context import MethodContext
 from ..dispatch import (
-    Iteration,
     Keep,
-    builtin,
-    expression,
-    iterator,
+    TranslatedIterable,
+    register_builtin,
+    register_expression,
+    register_iterator,
     translate_expression,
     translate_immutable_value,
 )
-from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort, retag
+from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort, reinterpret_as_sort
 from ..scope import Scope
 from .builtins import translate_as_set
-from .collections import translate_elements, translate_iteration
+from .collections import translate_iteration, translate_to_generators_and_element
 
 __all__ = [
-    "count_up",
+    "iterate_by_index",
     "make_list",
     "pair_order_error",
-    "translate_sequence",
-    "translate_sequence_search",
+    "translate_count_or_index",
+    "translate_ordered_iterable",
 ]
 
 
-def _expected_element(m: MethodContext, node: ast.expr, expect: ir.Sort | None) -> ir.Sort | None:
+def _expected_element_sort(
+    m: MethodContext, node: ast.expr, expect: ir.Sort | None
+) -> ir.Sort | None:
     sort = expect and strip_optional(expect)
     if type(sort) is ir.SeqSort:
         raise m.make_error(Diagnostic.LIST_DISPLAY, node)
     return sort.of if isinstance(sort, ListSort) else None
 
 
-@expression(ast.List)
+@register_expression(ast.List)
 def translate_list_display(
     m: MethodContext, node: ast.List, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    inner, at = _expected_element(m, node, expect), m.span(node)
+    inner, at = _expected_element_sort(m, node, expect), m.span(node)
     parts = [
-        translate_sequence(m, x.value, scope)
+        translate_ordered_iterable(m, x.value, scope)
         if isinstance(x, ast.Starred)
         else n.Seq((e := translate_immutable_value(m, x, scope, inner),), ListSort(e.sort), span=at)
         for x in node.elts
     ]
-    sort: ir.Sort = m.declared.annotations.use(ListSort(inner or ir.NEVER))
+    sort: ir.Sort = m.declared.annotations.register_python_sort(ListSort(inner or ir.NEVER))
     for x, part in zip(node.elts, parts, strict=True):
         if (common := join_sorts(sort, part.sort)) is None:
             raise m.make_error(Diagnostic.EXPECTED, x, expected=sort, found=part.sort)
@@ -71,17 +82,17 @@ def translate_list_display(
     return result
 
 
-@expression(ast.ListComp)
+@register_expression(ast.ListComp)
 def translate_list_comprehension(
     m: MethodContext, node: ast.ListComp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    return make_list(m, node, scope, _expected_element(m, node, expect))
+    return make_list(m, node, scope, _expected_element_sort(m, node, expect))
 
 
 def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None) -> n.Expr:
     """Build a new list of the elements of a comprehension or iterable, ordered or not."""
-    generators, value = translate_elements(m, node, scope, inner)
-    at, use = m.span(node), m.declared.annotations.use
+    generators, value = translate_to_generators_and_element(m, node, scope, inner)
+    at, use = m.span(node), m.declared.annotations.register_python_sort
     variables = [n.Var(g.name, g.sort, span=at) for g in generators]
     if all(is_ordered_domain(g.domain) for g in generators):
         sort = use(ListSort(inner or value.sort))
@@ -104,7 +115,7 @@ def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | N
     return n.Fold(n.Op.SET, row, generators, use(UnorderedListSort(value.sort, row.sort)), span=at)
 
 
-def translate_sequence(
+def translate_ordered_iterable(
     m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None = None
 ) -> n.Expr:
     """Translate an iterable that must be ordered to a new list of its elements."""
@@ -118,7 +129,7 @@ def translate_sequence(
     return result
 
 
-@builtin("list")
+@register_builtin("list")
 def translate_list_call(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -127,10 +138,10 @@ def translate_list_call(
             m, ast.copy_location(ast.List([], ast.Load()), node), scope, expect
         )
     (argument,) = m.expect_arguments(node, 1, "list")
-    return make_list(m, argument, scope, _expected_element(m, node, expect))
+    return make_list(m, argument, scope, _expected_element_sort(m, node, expect))
 
 
-@builtin("set")
+@register_builtin("set")
 def translate_set_call(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -145,11 +156,13 @@ def translate_set_call(
     if not isinstance(e, n.SetOf | n.Fold):  # a copy, and not the same object
         e = n.UnionOf(e, n.SetOf((), e.sort, span=e.span), e.sort, span=e.span)
     assert isinstance(e.sort, ir.SetSort)
-    return retag(e, m.declared.annotations.use(MutableSetSort(e.sort.of)))
+    return reinterpret_as_sort(
+        e, m.declared.annotations.register_python_sort(MutableSetSort(e.sort.of))
+    )
 
 
 # ---------------------------------------------------------------------------------- iterators
-def _indexed(
+def _translate_to_length_and_lookup(
     m: MethodContext, node: ast.expr, scope: Scope, keep: Keep
 ) -> tuple[n.Expr, Callable[[n.Expr], n.Expr]]:
     """Return the length of an ordered iterable, and a function that gives its element at an
@@ -160,61 +173,67 @@ def _indexed(
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(items))
     if isinstance(items, n.All):
         x = fresh_variable(scope, "x", found.sort, at)
-        items = n.Fold(n.Op.SEQ, x, (over(x, items),), ir.SeqSort(x.sort), span=at)
+        items = n.Fold(n.Op.SEQ, x, (make_generator(x, items),), ir.SeqSort(x.sort), span=at)
     kept = keep(items)
     return n.Size(kept, span=at), lambda i: found.element(n.At(kept, i, found.sort, span=at))
 
 
-def count_up(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> Iteration:
+def iterate_by_index(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> TranslatedIterable:
     """Iterate over the elements at the indices below a length."""
-    indices = n.Range(number(0, length.span), length, ir.SeqSort(ir.INT), span=length.span)
-    return Iteration(indices, ir.INT, element)
+    indices = n.Range(
+        make_int_literal(0, length.span), length, ir.SeqSort(ir.INT), span=length.span
+    )
+    return TranslatedIterable(indices, ir.INT, element)
 
 
-@iterator(enumerate)
-def translate_enumerate(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+@register_iterator(enumerate)
+def translate_enumerate(
+    m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
+) -> TranslatedIterable:
     given = [*node.args, *(k.value for k in node.keywords if k.arg == "start")]
     if not node.args or len(given) > 2 or len(given) != len(node.args) + len(node.keywords):
         raise m.argument_count_error(node, "enumerate", 2)
-    length, element = _indexed(m, given[0], scope, keep)
+    length, element = _translate_to_length_and_lookup(m, given[0], scope, keep)
     if len(given) == 1:
-        return count_up(length, lambda i: make_tuple(i, element(i)))
+        return iterate_by_index(length, lambda i: make_tuple(i, element(i)))
     start = keep(translate_expression(m, given[1], scope, ir.INT))
-    length = bind(scope, start, lambda _: length)
-    return count_up(length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i)))
+    length = make_let_expression(scope, start, lambda _: length)
+    return iterate_by_index(length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i)))
 
 
-@iterator(zip)
-def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+@register_iterator(zip)
+def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> TranslatedIterable:
     match node.keywords:
         case [] | [ast.keyword("strict", ast.Constant(False))] if len(node.args) > 1:
-            parts = [_indexed(m, x, scope, keep) for x in node.args]
+            parts = [_translate_to_length_and_lookup(m, x, scope, keep) for x in node.args]
         case _:
             advice = "give it two or more sequences, and compare their lengths separately"
             raise m.unsupported_error(node, "this call of zip()", advice)
     length = parts[0][0]
     for other, _ in parts[1:]:
         length = n.Min(length, other, ir.INT, span=m.span(node))
-    return count_up(length, lambda i: make_tuple(*(element(i) for _, element in parts)))
+    return iterate_by_index(length, lambda i: make_tuple(*(element(i) for _, element in parts)))
 
 
-@iterator(reversed)
-def translate_reversed(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+@register_iterator(reversed)
+def translate_reversed(
+    m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
+) -> TranslatedIterable:
     (argument,) = m.expect_arguments(node, 1, "reversed")
     called = m.resolve_object(argument.func, scope) if isinstance(argument, ast.Call) else None
     is_iterator = any(called is x for x in (enumerate, zip, reversed, itertools.combinations))
     if is_iterator or m.resolve_class(argument, scope) is not None:
         advice = f"write `reversed(list({ast.unparse(argument)}))`"
         raise m.unsupported_error(argument, "reversing what is not a sequence", advice)
-    length, element = _indexed(m, argument, scope, keep)
-    last = n.Sub(length, number(1, length.span), span=length.span)
-    return count_up(length, lambda i: element(n.Sub(last, i, span=i.span)))
+    length, element = _translate_to_length_and_lookup(m, argument, scope, keep)
+    last = n.Sub(length, make_int_literal(1, length.span), span=length.span)
+    return iterate_by_index(length, lambda i: element(n.Sub(last, i, span=i.span)))
 
 
-@iterator(range)
+@register_iterator(range)
 def translate_stepped_range(
     m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
-) -> Iteration:
+) -> TranslatedIterable:
     """Translate ``range(start, stop, step)``, whose step is a number other than 0."""
     given, at = m.expect_arguments(node, 3, "range"), m.span(node)
     start, stop, step = (translate_expression(m, x, scope, ir.INT) for x in given)
@@ -223,24 +242,38 @@ def translate_stepped_range(
     start, size = keep(start), abs(step.value)
     length: n.Expr = n.Sub(stop, start, span=at) if step.value > 0 else n.Sub(start, stop, span=at)
     if size > 1:
-        length = n.Div(n.Add(length, number(size - 1, at), span=at), number(size, at), span=at)
-    return count_up(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
+        length = n.Div(
+            n.Add(length, make_int_literal(size - 1, at), span=at),
+            make_int_literal(size, at),
+            span=at,
+        )
+    return iterate_by_index(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
 
 
-@iterator(itertools.combinations)
-def translate_combinations(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> Iteration:
+@register_iterator(itertools.combinations)
+def translate_combinations(
+    m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
+) -> TranslatedIterable:
     """Translate the pairs of a sequence. For those of a set, see :mod:`.pair_quantifiers`."""
     source, size = m.expect_arguments(node, 2, "combinations")
     if not (isinstance(size, ast.Constant) and size.value == 2 and type(size.value) is int):
         raise m.unsupported_error(size, "a size other than 2", "write one `for` for each element")
     if not is_ordered_domain(translate_iteration(m, source, scope).domain):
         raise pair_order_error(m, node)
-    (length, element), at = _indexed(m, source, scope, lambda e: e), m.span(node)
+    (length, element), at = (
+        _translate_to_length_and_lookup(m, source, scope, lambda e: e),
+        m.span(node),
+    )
     i, j = (fresh_variable(scope, x, ir.INT, at) for x in "ij")
-    first = n.Range(number(0, at), length, ir.SeqSort(ir.INT), span=at)
-    both = over(i, first), over(j, replace(first, low=n.Add(i, number(1, at), span=at)))
+    first = n.Range(make_int_literal(0, at), length, ir.SeqSort(ir.INT), span=at)
+    both = (
+        make_generator(i, first),
+        make_generator(j, replace(first, low=n.Add(i, make_int_literal(1, at), span=at))),
+    )
     pair = make_tuple(element(i), element(j))
-    return Iteration(n.Fold(n.Op.SEQ, pair, both, ir.SeqSort(pair.sort), span=at), pair.sort)
+    return TranslatedIterable(
+        n.Fold(n.Op.SEQ, pair, both, ir.SeqSort(pair.sort), span=at), pair.sort
+    )
 
 
 def pair_order_error(m: MethodContext, node: ast.Call) -> SpecError:
@@ -256,7 +289,7 @@ def pair_order_error(m: MethodContext, node: ast.Call) -> SpecError:
 
 
 # ----------------------------------------------------------------------------------- searches
-@builtin("next")
+@register_builtin("next")
 def translate_next(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -265,7 +298,7 @@ def translate_next(
     if not isinstance(source, ast.GeneratorExp) or len(source.generators) > 1:
         advice = "write `next(x for x in ... if ...)` with one `for`, or choose with a parameter"
         raise m.unsupported_error(source, "this argument of next()", advice)
-    (g,), value = translate_elements(m, source, scope)
+    (g,), value = translate_to_generators_and_element(m, source, scope)
     if not is_ordered_domain(g.domain):
         advice = "write `the(...)` if there is exactly one, or choose one with an action parameter"
         values = ast.unparse(source.generators[0].iter)
@@ -278,7 +311,7 @@ def translate_next(
         sort = join_sorts(sort, default.sort) or sort
     if has_unknown_element_sort(sort):
         raise m.make_error(Diagnostic.NOT_ITERABLE, source, type=sort)
-    boxed = box(value)
+    boxed = wrap_in_option(value)
 
     def keep_first(found: n.Expr) -> n.Expr:
         wanted = n.And((n.IsNone(found, span=at), *([g.where] if g.where else [])), span=at)
@@ -288,17 +321,19 @@ def translate_next(
         scope, n.Literal(None, boxed.sort, span=at), replace(g, where=None), keep_first
     )
     if default is None:
-        return unbox(first, value.sort)
+        return unwrap_from_option(first, value.sort)
 
     def or_else(x: n.Expr, found: n.Expr) -> n.Expr:
-        there = m.coerce(unbox(found, value.sort), sort, node)
+        there = m.coerce(unwrap_from_option(found, value.sort), sort, node)
         return n.If(n.IsNone(found, span=at), x, there, sort, span=at)
 
     fitted = m.coerce(default, sort, other[0])
-    return bind(scope, fitted, lambda x: bind(scope, first, lambda found: or_else(x, found)))
+    return make_let_expression(
+        scope, fitted, lambda x: make_let_expression(scope, first, lambda found: or_else(x, found))
+    )
 
 
-def translate_sequence_search(
+def translate_count_or_index(
     m: MethodContext, items: n.Expr, name: str, node: ast.Call, scope: Scope
 ) -> n.Expr:
     """Translate ``items.count(x)`` or ``items.index(x)``."""
@@ -308,18 +343,20 @@ def translate_sequence_search(
     if join_sorts(given.sort, of) != of or has_unknown_element_sort(of):
         raise m.make_error(Diagnostic.EXPECTED, argument, expected=of, found=given.sort)
     i = fresh_variable(scope, "i", ir.INT, at)
-    indices = n.Range(number(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
-    op, body = (n.Op.SUM, number(1, at)) if name == "count" else (n.Op.MIN, i)
+    indices = n.Range(make_int_literal(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
+    op, body = (n.Op.SUM, make_int_literal(1, at)) if name == "count" else (n.Op.MIN, i)
 
     def search(x: n.Expr) -> n.Expr:
-        found = over(i, indices, n.Eq(n.At(items, i, of, span=at), x, span=at))
+        found = make_generator(i, indices, n.Eq(n.At(items, i, of, span=at), x, span=at))
         return n.Fold(op, body, (found,), ir.INT, span=at)
 
-    return bind(scope, m.coerce(given, of, argument), search)
+    return make_let_expression(scope, m.coerce(given, of, argument), search)
 
 
-@builtin("abs")
+@register_builtin("abs")
 def translate_abs(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None) -> n.Expr:
     (argument,) = m.expect_arguments(node, 1, "abs")
     e, at = translate_expression(m, argument, scope, ir.INT), m.span(node)
-    return bind(scope, e, lambda x: n.Max(x, n.Sub(number(0, at), x, span=at), ir.INT, span=at))
+    return make_let_expression(
+        scope, e, lambda x: n.Max(x, n.Sub(make_int_literal(0, at), x, span=at), ir.INT, span=at)
+    )

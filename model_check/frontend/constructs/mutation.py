@@ -8,13 +8,32 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import subexpressions
-from ..builders import assertion, bind, fresh_variable, number, over, reverse_sequence
+from ..builders import (
+    fresh_variable,
+    make_assertion,
+    make_generator,
+    make_int_literal,
+    make_let_expression,
+    reverse_sequence,
+)
 from ..coercion import filter_by_sort, guarded_cast, unwrap_optional
 from ..context import MethodContext
-from ..dict_encoding import has_key, look_up, viewed_map, with_entry, without_key
-from ..dispatch import ITERATORS, statement, translate_expression, translate_immutable_value
+from ..dict_encoding import has_key, make_dict_lookup, underlying_map, with_entry, without_key
+from ..dispatch import (
+    ITERATORS,
+    register_statement,
+    translate_expression,
+    translate_immutable_value,
+)
 from ..local_uses import METHODS
-from ..places import ELEMENT, change_in_place, pin_value, root_and_path, with_element, with_field
+from ..places import (
+    ELEMENT,
+    change_in_place,
+    replace_record_field,
+    replace_sequence_element,
+    root_and_path,
+    save_in_temporary,
+)
 from ..python_sorts import (
     DequeSort,
     DictSort,
@@ -23,19 +42,19 @@ from ..python_sorts import (
     MutableSetSort,
     UnorderedListSort,
     is_mutable,
-    mutable_parts,
+    mutable_part_sorts,
 )
 from ..scope import Scope
-from ..strictness import make_test_strict
+from ..strict_evaluation import make_test_strict
 from .builtins import translate_as_set
 from .collections import translate_index, translate_map_key, translate_slice_bounds
-from .dicts import translate_get, translate_key_test
-from .lists import translate_sequence, translate_sequence_search
-from .ordering import translate_sort
+from .dicts import translate_dict_get, translate_key_membership
+from .lists import translate_count_or_index, translate_ordered_iterable
+from .ordering import build_insertion_sort
 
 __all__ = [
-    "assign_to_part",
     "translate_in_place_operator",
+    "translate_item_or_attribute_assignment",
     "translate_mutating_call",
 ]
 
@@ -52,43 +71,47 @@ def translate_mutating_call(
         return None
     if isinstance(sort, DictSort) and sort.is_map:
         return None
-    change = _Change(m, of, func.value, scope)
+    change = _MutationBuilder(m, of, func.value, scope)
     if func.attr == "clear":
         m.expect_arguments(node, 0, "clear")
         empty = (n.Seq if isinstance(sort, ListSort) else n.SetOf)((), sort, span=change.at)
-        return change.become(bind(scope, of, lambda _: empty), replaces=ELEMENT), None
+        return change.assign_new_value(
+            make_let_expression(scope, of, lambda _: empty), replaces=ELEMENT
+        ), None
     if isinstance(sort, ListSort):
-        return _change_list(change, sort, func.attr, node)
+        return _translate_list_mutation(change, sort, func.attr, node)
     if isinstance(sort, DictSort):
-        return _change_dict(change, sort, func.attr, node)
+        return _translate_dict_mutation(change, sort, func.attr, node)
     assert isinstance(sort, ir.SetSort)
     (argument,) = m.expect_arguments(node, 1, func.attr)
-    return _change_set(change, sort, func.attr, argument), None
+    return _translate_set_mutation(change, sort, func.attr, argument), None
 
 
-class _Change:
+class _MutationBuilder:
     """The change of the object ``of``, which ``node`` denotes."""
 
     def __init__(self, m: MethodContext, of: n.Expr, node: ast.expr, scope: Scope) -> None:
         self.m, self.of, self.node, self.scope, self.at = m, of, node, scope, m.span(node)
 
-    def become(self, new: n.Expr, *stored: n.Expr, replaces: str | None = None) -> list[n.Stmt]:
+    def assign_new_value(
+        self, new: n.Expr, *stored: n.Expr, replaces: str | None = None
+    ) -> list[n.Stmt]:
         m, scope = self.m, self.scope
         return [
             change_in_place(m, self.of, new, scope, self.node, stored=stored, replaces=replaces)
         ]
 
-    def value(self, node: ast.expr, sort: ir.Sort) -> n.Expr:
+    def translate_stored_value(self, node: ast.expr, sort: ir.Sort) -> n.Expr:
         return translate_immutable_value(self.m, node, self.scope, sort)
 
-    def evaluate(self, e: n.Expr, name: str) -> tuple[n.Stmt, n.Var]:
+    def evaluate_into_local(self, e: n.Expr, name: str) -> tuple[n.Stmt, n.Var]:
         """Return a statement that evaluates ``e`` now, and the local that holds its value."""
         x = fresh_variable(self.scope, name, e.sort, e.span)
         return n.Let(x.name, e, span=e.span), x
 
-    def after_iterator(self, items: n.Expr, node: ast.expr) -> list[n.Stmt]:
+    def check_consumed_iterator(self, items: n.Expr, node: ast.expr) -> list[n.Stmt]:
         """Refuse an iterator that could see the change which consumes it. The statements read its
-        locals again after the change, so that :mod:`..sharing` checks them."""
+        locals again after the change, so that :mod:`..shared_mutation` checks them."""
         m, d, scope = self.m, self.m.declared, self.scope
         called = m.resolve_object(node.func, scope) if isinstance(node, ast.Call) else None
         if not isinstance(node, ast.GeneratorExp) and id(called) not in ITERATORS:
@@ -101,7 +124,11 @@ class _Change:
         bound = {g.name for x in parts if isinstance(x, n.Fold) for g in x.generators}
         bound |= {x.name for x in parts if isinstance(x, n.Bind)}
         free = {x.name: x for x in parts if isinstance(x, n.Var) and x.name not in bound}
-        return [self.evaluate(x, "read")[0] for x in free.values() if mutable_parts(x.sort)]
+        return [
+            self.evaluate_into_local(x, "read")[0]
+            for x in free.values()
+            if mutable_part_sorts(x.sort)
+        ]
 
     def splice(self, low: n.Expr, high: n.Expr, *middle: n.Expr) -> n.Expr:
         """Build the list with the part from ``low`` to ``high`` replaced by these sequences."""
@@ -113,51 +140,61 @@ class _Change:
 
     def remove_at(self, index: n.Expr) -> Effect:
         assert isinstance(self.of.sort, ListSort)
-        first, x = self.evaluate(n.At(self.of, index, self.of.sort.of, span=self.at), "removed")
-        rest = self.splice(index, n.Add(index, number(1, self.at), span=self.at))
-        return [first, *self.become(rest, replaces=ELEMENT)], x
+        first, x = self.evaluate_into_local(
+            n.At(self.of, index, self.of.sort.of, span=self.at), "removed"
+        )
+        rest = self.splice(index, n.Add(index, make_int_literal(1, self.at), span=self.at))
+        return [first, *self.assign_new_value(rest, replaces=ELEMENT)], x
 
-    def from_either_end(self, node: ast.expr) -> n.Expr:
+    def translate_signed_index(self, node: ast.expr) -> n.Expr:
         """Translate an index that counts from the end if it is negative."""
-        i, at = self.value(node, ir.INT), self.at
+        i, at = self.translate_stored_value(node, ir.INT), self.at
         if isinstance(i, n.Literal) and int(i.value or 0) >= 0:
             return i
         from_end = n.Add(n.Size(self.of, span=at), i, span=at)
-        return n.If(n.Lt(i, number(0, at), span=at), from_end, i, ir.INT, span=at)
+        return n.If(n.Lt(i, make_int_literal(0, at), span=at), from_end, i, ir.INT, span=at)
 
 
-def _change_list(c: _Change, sort: ListSort, name: str, node: ast.Call) -> Effect:
+def _translate_list_mutation(
+    c: _MutationBuilder, sort: ListSort, name: str, node: ast.Call
+) -> Effect:
     m, of, at = c.m, c.of, c.at
     match name:
         case "append":
-            x = c.value(m.expect_arguments(node, 1, name)[0], sort.of)
-            return c.become(n.Concat(of, n.Seq((x,), sort, span=at), sort, span=at), x), None
+            x = c.translate_stored_value(m.expect_arguments(node, 1, name)[0], sort.of)
+            return c.assign_new_value(
+                n.Concat(of, n.Seq((x,), sort, span=at), sort, span=at), x
+            ), None
         case "extend":
-            return _extend(c, sort, m.expect_arguments(node, 1, name)[0]), None
+            return _translate_list_extend(c, sort, m.expect_arguments(node, 1, name)[0]), None
         case "insert":
             where, what = m.expect_arguments(node, 2, name)
             i, x = (
-                n.Max(c.from_either_end(where), number(0, at), ir.INT, span=at),
-                c.value(what, sort.of),
+                n.Max(c.translate_signed_index(where), make_int_literal(0, at), ir.INT, span=at),
+                c.translate_stored_value(what, sort.of),
             )
-            return c.become(c.splice(i, i, n.Seq((x,), sort, span=at)), x, replaces=ELEMENT), None
+            return c.assign_new_value(
+                c.splice(i, i, n.Seq((x,), sort, span=at)), x, replaces=ELEMENT
+            ), None
         case "pop" if not node.args and not node.keywords:
-            return c.remove_at(n.Sub(n.Size(of, span=at), number(1, at), span=at))
+            return c.remove_at(n.Sub(n.Size(of, span=at), make_int_literal(1, at), span=at))
         case "appendleft":
-            x = c.value(m.expect_arguments(node, 1, name)[0], sort.of)
+            x = c.translate_stored_value(m.expect_arguments(node, 1, name)[0], sort.of)
             longer = n.Concat(n.Seq((x,), sort, span=at), of, sort, span=at)
-            return c.become(longer, x, replaces=ELEMENT), None
+            return c.assign_new_value(longer, x, replaces=ELEMENT), None
         case "pop" | "popleft" if isinstance(sort, DequeSort):
             m.expect_arguments(node, 0, name)
-            return c.remove_at(number(0, at))
+            return c.remove_at(make_int_literal(0, at))
         case "pop":
-            return c.remove_at(c.from_either_end(m.expect_arguments(node, 1, name)[0]))
+            return c.remove_at(c.translate_signed_index(m.expect_arguments(node, 1, name)[0]))
         case "remove":
-            first, i_ = c.evaluate(translate_sequence_search(m, of, name, node, c.scope), "index")
+            first, i_ = c.evaluate_into_local(
+                translate_count_or_index(m, of, name, node, c.scope), "index"
+            )
             return [first, *c.remove_at(i_)[0]], None
         case "reverse":
             m.expect_arguments(node, 0, name)
-            return c.become(reverse_sequence(of, c.scope), replaces=ELEMENT), None
+            return c.assign_new_value(reverse_sequence(of, c.scope), replaces=ELEMENT), None
         case _:
             if node.args or any(
                 k.arg == "key" for k in node.keywords
@@ -166,81 +203,99 @@ def _change_list(c: _Change, sort: ListSort, name: str, node: ast.Call) -> Effec
                     f"write `{ast.unparse(c.node)}[:] = sorted({ast.unparse(c.node)}, key=...)`"
                 )
                 raise m.unsupported_error(node, "sort() with a key", advice)
-            return c.become(translate_sort(m, c.node, node, c.scope), replaces=ELEMENT), None
+            return c.assign_new_value(
+                build_insertion_sort(m, c.node, node, c.scope), replaces=ELEMENT
+            ), None
 
 
-def _extend(c: _Change, sort: ListSort, node: ast.expr) -> list[n.Stmt]:
-    more = c.m.coerce(translate_sequence(c.m, node, c.scope, sort.of), ListSort(sort.of), node)
-    return c.become(n.Concat(c.of, more, sort, span=c.at), more) + c.after_iterator(more, node)
+def _translate_list_extend(c: _MutationBuilder, sort: ListSort, node: ast.expr) -> list[n.Stmt]:
+    more = c.m.coerce(
+        translate_ordered_iterable(c.m, node, c.scope, sort.of), ListSort(sort.of), node
+    )
+    return c.assign_new_value(
+        n.Concat(c.of, more, sort, span=c.at), more
+    ) + c.check_consumed_iterator(more, node)
 
 
-def _change_set(c: _Change, sort: ir.SetSort, name: str, argument: ast.expr) -> list[n.Stmt]:
+def _translate_set_mutation(
+    c: _MutationBuilder, sort: ir.SetSort, name: str, argument: ast.expr
+) -> list[n.Stmt]:
     m, of, at, frozen = c.m, c.of, c.at, ir.SetSort(sort.of)
     if name == "add":
-        x = c.value(argument, sort.of)
-        return c.become(n.With(of, x, sort, span=at), x)
+        x = c.translate_stored_value(argument, sort.of)
+        return c.assign_new_value(n.With(of, x, sort, span=at), x)
     if name in ("discard", "remove"):
         given = translate_immutable_value(m, argument, c.scope)
         taken = guarded_cast(given, sort.of) if name == "discard" else None
         fits, x = taken or (None, m.coerce(given, sort.of, argument))
-        removal = c.become(n.Without(of, x, sort, span=at))
+        removal = c.assign_new_value(n.Without(of, x, sort, span=at))
         if name == "remove":
-            return [assertion(c.scope, n.In(x, of, span=at), at), *removal]
+            return [make_assertion(c.scope, n.In(x, of, span=at), at), *removal]
         if fits is None:
             return removal
-        test = bind(c.scope, of, lambda _: make_test_strict(given, fits))
+        test = make_let_expression(c.scope, of, lambda _: make_test_strict(given, fits))
         return [n.Branch(test, tuple(removal), (), span=at)]
     others = translate_as_set(m, argument, c.scope, None)
-    after = c.after_iterator(others, argument)
+    after = c.check_consumed_iterator(others, argument)
     if isinstance(argument, ast.GeneratorExp) and name == "intersection_update":
         advice = "write a set, `{... for ...}`: Python may stop the generator early"
         raise m.unsupported_error(argument, f"a generator in {name}()", advice)
     if name == "update":
         others = m.coerce(others, frozen, argument)
-        return c.become(n.UnionOf(of, others, sort, span=at), others) + after
+        return c.assign_new_value(n.UnionOf(of, others, sort, span=at), others) + after
     if not ir.is_subsort(others.sort, frozen):
         others = filter_by_sort(others, frozen) or others
     others = m.coerce(others, frozen, argument)
     return (
-        c.become(
+        c.assign_new_value(
             (n.Minus if name == "difference_update" else n.Intersect)(of, others, sort, span=at)
         )
         + after
     )
 
 
-def _change_dict(c: _Change, sort: DictSort, name: str, node: ast.Call) -> Effect:
+def _translate_dict_mutation(
+    c: _MutationBuilder, sort: DictSort, name: str, node: ast.Call
+) -> Effect:
     m, of, at, scope = c.m, c.of, c.at, c.scope
     if name == "update":
-        more = c.value(m.expect_arguments(node, 1, name)[0], sort)
-        first, new = c.evaluate(more, "more")
-        pair = fresh_variable(scope, "entry", sort.pair, at)
+        more = c.translate_stored_value(m.expect_arguments(node, 1, name)[0], sort)
+        first, new = c.evaluate_into_local(more, "more")
+        pair = fresh_variable(scope, "entry", sort.pair_sort, at)
         replaced = has_key(m, new, n.Item(pair, 0, sort.key, span=at), scope, at)
-        kept = n.Fold(n.Op.SET, pair, (over(pair, of, n.Not(replaced, span=at)),), sort, span=at)
-        return [first, *c.become(n.UnionOf(kept, new, sort, span=at), new, replaces=ELEMENT)], None
+        kept = n.Fold(
+            n.Op.SET, pair, (make_generator(pair, of, n.Not(replaced, span=at)),), sort, span=at
+        )
+        return [
+            first,
+            *c.assign_new_value(n.UnionOf(kept, new, sort, span=at), new, replaces=ELEMENT),
+        ], None
     given = m.expect_arguments(node, 1 if name == "pop" and len(node.args) < 2 else 2, name)
     if name == "pop" and len(given) == 2:
-        first, x = c.evaluate(translate_get(m, of, node, scope), "removed")
-        there, key = translate_key_test(
+        first, x = c.evaluate_into_local(translate_dict_get(m, of, node, scope), "removed")
+        there, key = translate_key_membership(
             m, of, translate_immutable_value(m, given[0], scope), scope, node
         )
-        removal = c.become(without_key(of, key, scope, at), replaces=ELEMENT)
+        removal = c.assign_new_value(without_key(of, key, scope, at), replaces=ELEMENT)
         return [first, n.Branch(there, tuple(removal), (), span=at)], x
     key = translate_map_key(m, given[0], sort, scope)
     if name == "pop":
         return _remove_key(c, key)
     statements: list[n.Stmt] = []
-    key, value = pin_value(m, key, scope, statements), c.value(given[1], sort.value)
-    total = viewed_map(m.declared, of) or of
-    entry = look_up(m, of, key, scope, at)
-    added = c.become(with_entry(total, key, value, scope, at), value)
-    there = bind(scope, value, lambda _: has_key(m, of, key, scope, at))
+    key, value = (
+        save_in_temporary(m, key, scope, statements),
+        c.translate_stored_value(given[1], sort.value),
+    )
+    total = underlying_map(m.declared, of) or of
+    entry = make_dict_lookup(m, of, key, scope, at)
+    added = c.assign_new_value(with_entry(total, key, value, scope, at), value)
+    there = make_let_expression(scope, value, lambda _: has_key(m, of, key, scope, at))
     return [*statements, n.Branch(there, (), tuple(added), span=at)], entry
 
 
-def _remove_key(c: _Change, key: n.Expr) -> Effect:
-    first, x = c.evaluate(look_up(c.m, c.of, key, c.scope, c.at), "removed")
-    return [first, *c.become(without_key(c.of, key, c.scope, c.at), replaces=ELEMENT)], x
+def _remove_key(c: _MutationBuilder, key: n.Expr) -> Effect:
+    first, x = c.evaluate_into_local(make_dict_lookup(c.m, c.of, key, c.scope, c.at), "removed")
+    return [first, *c.assign_new_value(without_key(c.of, key, c.scope, c.at), replaces=ELEMENT)], x
 
 
 # --------------------------------------------------------------------------------- statements
@@ -273,9 +328,9 @@ def translate_in_place_operator(
         of.of if isinstance(of, n.Unwrap) else of, n.Field | n.Attr
     ):
         raise m.make_error(Diagnostic.ASSIGN_TARGET, node.target)  # a property
-    change = _Change(m, of, node.target, scope)
+    change = _MutationBuilder(m, of, node.target, scope)
     if isinstance(of.sort, ListSort) and isinstance(node.op, ast.Add):
-        return _extend(change, of.sort, node.value)
+        return _translate_list_extend(change, of.sort, node.value)
     names: dict[type, str] = {
         ast.BitOr: "update",
         ast.Sub: "difference_update",
@@ -285,61 +340,75 @@ def translate_in_place_operator(
     other = translate_expression(m, node.value, scope)
     is_set = type(other.sort) in (ir.SetSort, MutableSetSort) and not m.mutable_field_kind(other)
     if isinstance(of.sort, MutableSetSort) and name is not None and is_set:
-        return _change_set(change, of.sort, name, node.value)
+        return _translate_set_mutation(change, of.sort, name, node.value)
     raise m.unsupported_error(node, f"this operator on {of.sort} and {m.show_type(other)}", advice)
 
 
-def assign_to_part(
+def translate_item_or_attribute_assignment(
     m: MethodContext, target: ast.Attribute | ast.Subscript, value: ast.expr, scope: Scope
 ) -> list[n.Stmt] | None:
     """Translate an assignment to a part of a mutable object; return None for an immutable one."""
     of = unwrap_optional(translate_expression(m, target.value, scope), passed_on=True)
-    c, sort = _Change(m, of, target.value, scope), of.sort
+    c, sort = _MutationBuilder(m, of, target.value, scope), of.sort
     at = m.span(target)
     if isinstance(target, ast.Attribute):
         if not isinstance(sort, MutableRecordSort) or (wanted := sort.field(target.attr)) is None:
             return None
-        x = c.value(value, wanted)
-        new = with_field(of, target.attr, x, at)
+        x = c.translate_stored_value(value, wanted)
+        new = replace_record_field(of, target.attr, x, at)
         if len(sort.fields) == 1:  # the object is still evaluated
-            new = bind(scope, of, lambda _: new)
-        return c.become(new, x, replaces=target.attr)
+            new = make_let_expression(scope, of, lambda _: new)
+        return c.assign_new_value(new, x, replaces=target.attr)
     if isinstance(sort, DictSort | ir.MapSort) and not isinstance(target.slice, ast.Slice):
-        key, x = translate_map_key(m, target.slice, sort, scope), c.value(value, sort.value)
-        new = with_entry(viewed_map(m.declared, of) or of, key, x, scope, at)
+        key, x = (
+            translate_map_key(m, target.slice, sort, scope),
+            c.translate_stored_value(value, sort.value),
+        )
+        new = with_entry(underlying_map(m.declared, of) or of, key, x, scope, at)
         if isinstance(sort, DictSort) and sort.is_map:  # a Map gains no keys
-            new = bind(scope, look_up(m, of, key, scope, at), lambda _: new)
-        return c.become(new, key, x, replaces=ELEMENT)
+            new = make_let_expression(scope, make_dict_lookup(m, of, key, scope, at), lambda _: new)
+        return c.assign_new_value(new, key, x, replaces=ELEMENT)
     if not isinstance(sort, ListSort):
         return None
     if isinstance(target.slice, ast.Slice):
-        more = m.coerce(translate_sequence(m, value, scope, sort.of), sort, value)
-        return c.become(c.splice(*_slice_range(c, target), more), more, replaces=ELEMENT)
-    index, x = translate_index(m, of, target.slice, scope), c.value(value, sort.of)
-    new = bind(scope, n.At(of, index, sort.of, span=at), lambda _: with_element(of, index, x, at))
-    return c.become(new, x, replaces=ELEMENT)
+        more = m.coerce(translate_ordered_iterable(m, value, scope, sort.of), sort, value)
+        return c.assign_new_value(
+            c.splice(*_translate_slice_range(c, target), more), more, replaces=ELEMENT
+        )
+    index, x = translate_index(m, of, target.slice, scope), c.translate_stored_value(value, sort.of)
+    new = make_let_expression(
+        scope,
+        n.At(of, index, sort.of, span=at),
+        lambda _: replace_sequence_element(of, index, x, at),
+    )
+    return c.assign_new_value(new, x, replaces=ELEMENT)
 
 
-def _slice_range(c: _Change, node: ast.Subscript) -> tuple[n.Expr, n.Expr]:
+def _translate_slice_range(c: _MutationBuilder, node: ast.Subscript) -> tuple[n.Expr, n.Expr]:
     """Return where the part of a list that a slice selects begins and ends."""
     low, high = translate_slice_bounds(c.m, c.of, node, c.scope)
-    low = low or number(0, c.at)
+    low = low or make_int_literal(0, c.at)
     if high is None:
         return low, n.Size(c.of, span=c.at)
     checked = n.Slice(c.of, None, high, c.of.sort, span=c.at)  # an error if it is negative
     return low, n.Max(low, n.Size(checked, span=c.at), ir.INT, span=c.at)
 
 
-@statement(ast.Delete)
+@register_statement(ast.Delete)
 def translate_del(m: MethodContext, node: ast.Delete, scope: Scope) -> list[n.Stmt]:
     result: list[n.Stmt] = []
     for target in node.targets:
         if not isinstance(target, ast.Subscript):
             raise m.make_error(Diagnostic.STATEMENT, target, statement="del")
         of = unwrap_optional(translate_expression(m, target.value, scope), passed_on=True)
-        c, is_slice = _Change(m, of, target.value, scope), isinstance(target.slice, ast.Slice)
+        c, is_slice = (
+            _MutationBuilder(m, of, target.value, scope),
+            isinstance(target.slice, ast.Slice),
+        )
         if isinstance(of.sort, ListSort) and is_slice:
-            result += c.become(c.splice(*_slice_range(c, target)), replaces=ELEMENT)
+            result += c.assign_new_value(
+                c.splice(*_translate_slice_range(c, target)), replaces=ELEMENT
+            )
         elif isinstance(of.sort, ListSort):
             result += c.remove_at(translate_index(m, of, target.slice, scope))[0]
         elif type(of.sort) is DictSort and not of.sort.is_map and not is_slice:

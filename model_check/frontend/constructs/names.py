@@ -28,11 +28,16 @@ from ..context import (
     is_sort_or_enum,
 )
 from ..dict_encoding import map_to_pairs
-from ..dispatch import expression, translate_expression
+from ..dispatch import register_expression, translate_expression
 from ..functions import translate_value_call
 from ..scope import Scope
 
-__all__ = ["access_record_field", "all_elements", "resolve_method", "resolve_record_member"]
+__all__ = [
+    "access_record_field",
+    "make_set_of_whole_sort",
+    "resolve_method",
+    "resolve_record_member",
+]
 
 REFUSED = {
     ast.Lambda: Diagnostic.LAMBDA,
@@ -41,14 +46,14 @@ REFUSED = {
 }
 
 
-@expression(*REFUSED)
-def refuse_expression(
+@register_expression(*REFUSED)
+def refuse_unsupported_expression(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     raise m.make_error(REFUSED[type(node)], node)
 
 
-@expression(ast.Constant)
+@register_expression(ast.Constant)
 def translate_constant(
     m: MethodContext, node: ast.Constant, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -63,7 +68,7 @@ def translate_constant(
             raise m.make_error(Diagnostic.FLOAT, node, value=repr(other))
 
 
-@expression(ast.Name)
+@register_expression(ast.Name)
 def translate_name(
     m: MethodContext, node: ast.Name, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -82,14 +87,14 @@ def translate_name(
     value = m.lookup_global(node.id)
     if value is Missing:
         raise m.undefined_name_error(node)
-    if (constant := _translate_object(m, value, span)) is not None:
+    if (constant := _translate_python_object(m, value, span)) is not None:
         return constant
     if is_sort_or_enum(value):
         raise m.make_error(Diagnostic.SORT_AS_VALUE, node, name=node.id)
     raise m.make_error(Diagnostic.FOREIGN_OBJECT, node, name=node.id, kind=_describe_object(value))
 
 
-def _translate_object(m: MethodContext, value: Any, span: Span) -> n.Expr | None:
+def _translate_python_object(m: MethodContext, value: Any, span: Span) -> n.Expr | None:
     if is_literal(value):
         return make_literal(m, value, span)
     return None if value is None else translate_python_constant(m, value, span)
@@ -106,13 +111,13 @@ def _describe_object(value: Any) -> str:
     return f"a Python object of type {type(value).__name__}"
 
 
-def all_elements(m: MethodContext, cls: type[Any], span: Span) -> n.Expr:
+def make_set_of_whole_sort(m: MethodContext, cls: type[Any], span: Span) -> n.Expr:
     """Build the set of all elements of a sort or enumeration."""
     of = m.declared.annotations.iterable_sort(cls)
     return n.All(of, ir.SetSort(of), span=span)
 
 
-@expression(ast.Attribute)
+@register_expression(ast.Attribute)
 def translate_attribute(
     m: MethodContext, node: ast.Attribute, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -136,17 +141,19 @@ def translate_attribute(
     if cls is not None:
         advice = "the only class attributes that are values are enumeration members and `first()`"
         raise m.unsupported_error(node, f"an attribute of the class {cls.__name__}", advice)
-    if (constant := _translate_object(m, m.resolve_object(node, scope), m.span(node))) is not None:
+    if (
+        constant := _translate_python_object(m, m.resolve_object(node, scope), m.span(node))
+    ) is not None:
         return constant
     of = unwrap_optional(translate_expression(m, node.value, scope))
     member = resolve_record_member(m, of.sort, node.attr)
     if type(member) is property and is_user_function(member.fget):
         callee = Callee(member.fget, False, of.sort)
-        return translate_value_call(m, callee, _as_call(node), scope, False, node.value)
+        return translate_value_call(m, callee, _wrap_in_call_node(node), scope, False, node.value)
     return access_record_field(m, of, node.attr, node)
 
 
-def _as_call(node: ast.Attribute) -> ast.Call:
+def _wrap_in_call_node(node: ast.Attribute) -> ast.Call:
     return ast.copy_location(ast.Call(node, [], []), node)
 
 
@@ -190,11 +197,13 @@ def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scop
     match value:
         case Const() if node.attr in m.declared.constants:
             return n.Constant(node.attr, m.declared.constants[node.attr], span=m.span(node))
-        case _ if (constant := _translate_object(m, value, m.span(node))) is not None:
+        case _ if (constant := _translate_python_object(m, value, m.span(node))) is not None:
             return constant
         case _ if type(value) is property and is_user_function(value.fget):
             after = m.is_next_state(node.value, scope) or m.reads_after
-            return translate_value_call(m, Callee(value.fget), _as_call(node), scope, after)
+            return translate_value_call(
+                m, Callee(value.fget), _wrap_in_call_node(node), scope, after
+            )
         case _ if inspect.isfunction(value):
             raise m.make_error(Diagnostic.METHOD_NOT_CALLED, node, name=node.attr)
         case _:

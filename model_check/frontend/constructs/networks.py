@@ -8,8 +8,8 @@ from ....spec.lang.errors import Span
 from ....spec.lang.network import BagNetwork, FifoNetwork
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ...ir.walk import may_fail
-from ..coercion import int_literal, nonempty_test
+from ...ir.walk import may_raise_error
+from ..coercion import int_literal, make_nonempty_test
 from ..context import MethodContext
 from ..scope import Scope
 from .names import access_record_field
@@ -17,7 +17,7 @@ from .names import access_record_field
 __all__ = [
     "deliverable_messages",
     "empty_network",
-    "receivable_test",
+    "make_receivable_test",
     "remove_message",
     "resolve_network_field",
     "translate_send",
@@ -53,12 +53,14 @@ def deliverable_messages(
     head = _queue_head(queue)
     generators = (
         n.Generator("_source", source, n.All(source, ir.SetSort(source)), None, span=span),
-        n.Generator("_dest", dest, n.All(dest, ir.SetSort(dest)), nonempty_test(queue), span=span),
+        n.Generator(
+            "_dest", dest, n.All(dest, ir.SetSort(dest)), make_nonempty_test(queue), span=span
+        ),
     )
     return n.Fold(n.Op.SET, head, generators, ir.SetSort(head.sort), span=span)
 
 
-def receivable_test(
+def make_receivable_test(
     m: MethodContext,
     network: str,
     message: n.Expr,
@@ -72,7 +74,9 @@ def receivable_test(
     if m.declared.network_of[network] is not n.Network.FIFO:
         return n.In(message, field, span=span)
     queue = _channel_queue(m, field, message, node, span)
-    return n.And((nonempty_test(queue), n.Eq(_queue_head(queue), message, span=span)), span=span)
+    return n.And(
+        (make_nonempty_test(queue), n.Eq(_queue_head(queue), message, span=span)), span=span
+    )
 
 
 def _channel_queue(
@@ -101,7 +105,7 @@ def translate_send(
     result: list[n.Stmt] = []
     value: n.Expr
     # Python evaluates the message first, so its errors occur even if the network is full.
-    first = capacity is not None and may_fail(message)
+    first = capacity is not None and may_raise_error(message)
     if first or (isinstance(field.sort, ir.MapSort) and not isinstance(message, n.Var)):
         name = scope.names.fresh("message")
         result.append(n.Let(name, message, span=span))

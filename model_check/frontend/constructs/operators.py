@@ -14,9 +14,15 @@ from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered, is_subsort
-from ...ir.walk import may_fail
+from ...ir.walk import may_raise_error
 from ..aliasing import is_mutable_set
-from ..builders import bind, bool_to_int, fresh_variable, number, over
+from ..builders import (
+    bool_to_int,
+    fresh_variable,
+    make_generator,
+    make_int_literal,
+    make_let_expression,
+)
 from ..coercion import (
     COLLECTIONS,
     element_sort_of,
@@ -33,8 +39,8 @@ from ..coercion import (
 )
 from ..context import MethodContext
 from ..dispatch import (
-    expression,
     refuse_mutable_set,
+    register_expression,
     to_bool,
     translate_condition,
     translate_expression,
@@ -48,21 +54,21 @@ from ..python_sorts import (
     ListSort,
     MutableSetSort,
     UnorderedListSort,
-    retag,
+    reinterpret_as_sort,
 )
 from ..scope import Scope
-from ..strictness import force_evaluation, make_test_strict
+from ..strict_evaluation import force_evaluation, make_test_strict
 from .collections import (
-    collect_elements,
+    iteration_to_collection,
     translate_iteration,
     translate_set_elements,
 )
-from .dicts import translate_key_test
+from .dicts import translate_key_membership
 from .division import clear_denominator
-from .networks import receivable_test, resolve_network_field
+from .networks import make_receivable_test, resolve_network_field
 from .ordering import compare_lexicographically
 
-__all__ = ["SIGNS", "equality_test", "none_test"]
+__all__ = ["SIGNS", "make_equality_test", "make_is_none_test"]
 
 SIGNS: dict[type[ast.AST], str] = {
     ast.Lt: "<", ast.LtE: "<=", ast.Gt: ">", ast.GtE: ">=",
@@ -87,7 +93,7 @@ BINARY_OPERATORS: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n
 
 
 # ----------------------------------------------------------------------------------- booleans
-@expression(ast.BoolOp)
+@register_expression(ast.BoolOp)
 def translate_and_or(
     m: MethodContext, node: ast.BoolOp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -110,7 +116,7 @@ def translate_and_or(
     return m.mark_truth_only(result, [*first, last])
 
 
-@expression(ast.UnaryOp)
+@register_expression(ast.UnaryOp)
 def translate_unary_operator(
     m: MethodContext, node: ast.UnaryOp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -128,7 +134,7 @@ def translate_unary_operator(
             raise m.unsupported_error(node, f"the operator `{sign}` before a value")
 
 
-@expression(ast.IfExp)
+@register_expression(ast.IfExp)
 def translate_conditional(
     m: MethodContext, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -166,7 +172,7 @@ def _common_sequence_sort(*branches: n.Expr) -> ir.Sort | None:
 
 
 # -------------------------------------------------------------------------------- comparisons
-@expression(ast.Compare)
+@register_expression(ast.Compare)
 def translate_comparison_chain(
     m: MethodContext, node: ast.Compare, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -189,7 +195,7 @@ def _translate_comparison(
             test = _translate_membership(m, m.require_immutable(a, left), right, scope, node)
             _refuse_membership_type_errors(m, (left, a), right, scope)
         case ast.Is() | ast.IsNot() if isinstance(right, ast.Constant) and right.value is None:
-            test = none_test(a)
+            test = make_is_none_test(a)
         case ast.Is() | ast.IsNot():
             b, sort = translate_expression(m, right, scope), strip_optional(a.sort)
             is_unique = sort == ir.BOOL or (
@@ -197,17 +203,17 @@ def _translate_comparison(
             )
             if not is_unique:  # only of these is there one object for each value
                 raise m.make_error(Diagnostic.IS_NOT_NONE, node)
-            test = equality_test(m, a, b, node)
+            test = make_equality_test(m, a, b, node)
         case ast.Eq() | ast.NotEq():
-            test = equality_test(m, a, translate_expression(m, right, scope), node)
+            test = make_equality_test(m, a, translate_expression(m, right, scope), node)
         case _:
-            return _translate_ordering(
+            return _translate_order_comparison(
                 m, op, (left, a), (right, translate_expression(m, right, scope)), scope, node
             )
     return n.Not(test, span=span) if isinstance(op, ast.NotIn | ast.IsNot | ast.NotEq) else test
 
 
-def _translate_ordering(
+def _translate_order_comparison(
     m: MethodContext, op: ast.cmpop, left: tuple[ast.expr, n.Expr], right: tuple[ast.expr, n.Expr],
     scope: Scope, node: ast.AST,
 ) -> n.Expr:  # fmt: skip
@@ -222,10 +228,10 @@ def _translate_ordering(
         )
         sort = join_sorts(a.sort, b.sort)
         if sort is None:
-            raise m.unordered_error(node, show_sort(a.sort), show_sort(b.sort))
+            raise m.no_ordering_error(node, show_sort(a.sort), show_sort(b.sort))
         a, b = m.coerce(a, sort, left_node), m.coerce(b, sort, right_node)
         make: Callable[..., n.Expr] = (
-            n.Within if isinstance(op, ast.LtE | ast.GtE) else _proper_subset_test
+            n.Within if isinstance(op, ast.LtE | ast.GtE) else _make_proper_subset_test
         )
     else:
         a, b = unwrap_optional(a), unwrap_optional(b)
@@ -235,22 +241,24 @@ def _translate_ordering(
             if test := compare_lexicographically(m, low, high, scope, strict=strict):
                 return test
         if a.sort != b.sort or not is_ordered(a.sort):
-            raise m.unordered_error(node, m.show_type(a), m.show_type(b))
+            raise m.no_ordering_error(node, m.show_type(a), m.show_type(b))
         make = n.Lt if isinstance(op, ast.Lt | ast.Gt) else n.Le
     return make(*((b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)), span=m.span(node))
 
 
 def _as_frozenset(e: n.Expr) -> n.Expr:
     """Treat a ``set`` as a frozenset, as comparisons and operators do."""
-    return retag(e, ir.SetSort(e.sort.of)) if isinstance(e.sort, MutableSetSort) else e
+    return (
+        reinterpret_as_sort(e, ir.SetSort(e.sort.of)) if isinstance(e.sort, MutableSetSort) else e
+    )
 
 
-def _proper_subset_test(a: n.Expr, b: n.Expr, span: Span) -> n.Expr:
+def _make_proper_subset_test(a: n.Expr, b: n.Expr, span: Span) -> n.Expr:
     differ = n.Not(n.Eq(a, b, span=span), span=span)
     return n.And((n.Within(a, b, span=span), differ), span=span)
 
 
-def none_test(e: n.Expr) -> n.Expr:
+def make_is_none_test(e: n.Expr) -> n.Expr:
     if isinstance(e, n.Literal) and e.value is None:
         return n.Literal(True, ir.BOOL, span=e.span)
     if not isinstance(e.sort, ir.OptionSort):
@@ -266,10 +274,10 @@ def none_test(e: n.Expr) -> n.Expr:
             return n.IsNone(e, span=e.span)
 
 
-def equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Expr:
+def make_equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) -> n.Expr:
     for x, y in ((a, b), (b, a)):
         if isinstance(x, n.Literal) and x.value is None:
-            return none_test(y)
+            return make_is_none_test(y)
     if any(isinstance(strip_optional(x.sort), UnorderedListSort) for x in (a, b)):
         raise m.unsupported_error(
             node,
@@ -343,9 +351,9 @@ def _translate_membership(
     if written:
         collection = translate_set_elements(m, right, written, scope)
     elif (iteration := translate_iteration(m, right, scope)).keys_of is not None:
-        return translate_key_test(m, iteration.keys_of, e, scope, node)[0]
+        return translate_key_membership(m, iteration.keys_of, e, scope, node)[0]
     else:
-        collection = collect_elements(iteration, scope)
+        collection = iteration_to_collection(iteration, scope)
         if collection is iteration.domain and isinstance(collection.sort, ir.SetSort):
             _refuse_unhashable(m, e, node)
     element = element_sort_of(collection)
@@ -365,16 +373,16 @@ def _translate_membership(
     each = n.Var(f"each {element}", element, span=span)
     among = (n.Generator(each.name, element, collection, None, span=span),)
     if taken is None:  # the sorts have no common value
-        found = n.Fold(n.Op.ANY, equality_test(m, e, each, node), among, ir.BOOL, span=span)
+        found = n.Fold(n.Op.ANY, make_equality_test(m, e, each, node), among, ir.BOOL, span=span)
         return force_evaluation(e, found)
     test, inside = taken
     here: n.Expr = n.In(inside, collection, span=span)
     if network is not None:
-        here = receivable_test(m, network[0], inside, right, span, after=network[1])
+        here = make_receivable_test(m, network[0], inside, right, span, after=network[1])
     if test is None:
         return here
     test = make_test_strict(e, test)
-    if network is None and may_fail(collection):
+    if network is None and may_raise_error(collection):
         evaluated = n.Fold(
             n.Op.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
         )
@@ -407,7 +415,7 @@ def _coerce_right_operand(a: n.Expr, op: ast.operator, b: n.Expr, expect: ir.Sor
     return try_coerce(b, common) or b
 
 
-@expression(ast.BinOp)
+@register_expression(ast.BinOp)
 def translate_binary_operator(
     m: MethodContext, node: ast.BinOp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -422,7 +430,7 @@ def translate_binary_operator(
         return _repeat_sequence(m, a, b, node, scope)
     if isinstance(a.sort, MutableSetSort):  # the result is a new set
         result = _apply_operator(m, node, _as_frozenset(a), b, None)
-        return retag(result, MutableSetSort(element_sort_of(result)))
+        return reinterpret_as_sort(result, MutableSetSort(element_sort_of(result)))
     if isinstance(node.op, ast.Add | ast.Sub) and {a.sort, b.sort} == {ir.INT, ir.BOOL}:
         a, b = (bool_to_int(x) if x.sort == ir.BOOL else x for x in (a, b))
     return _apply_operator(m, node, a, b, expect)
@@ -435,12 +443,14 @@ def _repeat_sequence(
     at = m.span(node)
     if len(items.items) != 1 or has_unknown_element_sort(items.sort):
         raise m.unsupported_error(node, "this repetition", "write `[x for _ in range(n)]`")
-    m.refuse_repeated_object(items.items[0], node.left, "`[... for _ in range(n)]`")
-    times = over(
+    m.refuse_repeated_mutable_object(items.items[0], node.left, "`[... for _ in range(n)]`")
+    times = make_generator(
         fresh_variable(scope, "i", ir.INT, at),
-        n.Range(number(0, at), count, ir.SeqSort(ir.INT), span=at),
+        n.Range(make_int_literal(0, at), count, ir.SeqSort(ir.INT), span=at),
     )
-    return bind(scope, items.items[0], lambda x: n.Fold(n.Op.SEQ, x, (times,), items.sort, span=at))
+    return make_let_expression(
+        scope, items.items[0], lambda x: n.Fold(n.Op.SEQ, x, (times,), items.sort, span=at)
+    )
 
 
 def _apply_operator(

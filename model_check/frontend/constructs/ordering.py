@@ -10,44 +10,49 @@ from ....spec.lang.ties import tie_choices
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..builders import (
-    bind,
-    box,
     fold_left,
     fresh_variable,
+    make_generator,
+    make_int_literal,
+    make_let_expression,
     make_tuple,
-    number,
-    over,
     tuple_items,
-    unbox,
+    unwrap_from_option,
+    wrap_in_option,
 )  # fmt: skip
-from ..coercion import is_ordered_domain, join_sorts, nonempty_test
+from ..coercion import is_ordered_domain, join_sorts, make_nonempty_test
 from ..context import MethodContext
-from ..dispatch import builtin, translate_expression, translate_immutable_value
+from ..dispatch import register_builtin, translate_expression, translate_immutable_value
 from ..python_sorts import ListSort, is_hashable
 from ..scope import Scope
 from ..special_methods import has_generated_order
-from .collections import iterate_elements, translate_elements
+from .collections import iterable_to_generators, translate_to_generators_and_element
 
 __all__ = [
-    "compare_lexicographically", "translate_extremum", "translate_sort", "translate_tie_choice",
+    "build_insertion_sort",
+    "compare_lexicographically",
+    "translate_extremum",
+    "translate_tie_choice",
 ]  # fmt: skip
 
 Key = Callable[[n.Expr], n.Expr]
 
 
-def _ordered_parts(m: MethodContext, e: n.Expr) -> list[n.Expr] | None:
+def _flatten_to_comparable_parts(m: MethodContext, e: n.Expr) -> list[n.Expr] | None:
     """Flatten a value to the ints and ordered elements by which Python compares it, or return None
     if it has no order."""
     if ir.is_ordered(e.sort):
         return [e]
     if e.sort == ir.BOOL:
-        return [n.If(e, number(1, e.span), number(0, e.span), ir.INT, span=e.span)]
+        return [
+            n.If(e, make_int_literal(1, e.span), make_int_literal(0, e.span), ir.INT, span=e.span)
+        ]
     items = tuple_items(e)
     if isinstance(e.sort, ir.RecordSort) and has_generated_order(
         m.declared.annotations.class_of(e.sort)
     ):
         items = tuple(n.Attr(e, name, x, span=e.span) for name, x in e.sort.fields)
-    parts = [_ordered_parts(m, x) for x in items or ()]
+    parts = [_flatten_to_comparable_parts(m, x) for x in items or ()]
     return [x for part in parts for x in part or ()] if parts and None not in parts else None
 
 
@@ -55,13 +60,15 @@ def compare_lexicographically(
     m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, *, strict: bool
 ) -> n.Expr | None:
     """Build ``a < b``, or ``a <= b``. Return None if the two have no common order."""
-    if a.sort != b.sort or _ordered_parts(m, a) is None:
+    if a.sort != b.sort or _flatten_to_comparable_parts(m, a) is None:
         return None
     at = a.span
 
     def compare(left: n.Expr, right: n.Expr) -> n.Expr:
         *first, last = zip(
-            _ordered_parts(m, left) or (), _ordered_parts(m, right) or (), strict=True
+            _flatten_to_comparable_parts(m, left) or (),
+            _flatten_to_comparable_parts(m, right) or (),
+            strict=True,
         )
         result: n.Expr = (n.Lt if strict else n.Le)(*last, span=at)
         for x, y in reversed(first):
@@ -69,24 +76,30 @@ def compare_lexicographically(
             result = n.Or((n.Lt(x, y, span=at), tied), span=at)
         return result
 
-    return bind(scope, a, lambda x: bind(scope, b, lambda y: compare(x, y)))
+    return make_let_expression(
+        scope, a, lambda x: make_let_expression(scope, b, lambda y: compare(x, y))
+    )
 
 
-def _precedes(m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, node: ast.AST) -> n.Expr:
+def _make_less_than_test(
+    m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, node: ast.AST
+) -> n.Expr:
     result = compare_lexicographically(m, a, b, scope, strict=True)
     if result is None:
-        raise m.unordered_error(node, m.show_type(a))
+        raise m.no_ordering_error(node, m.show_type(a))
     return result
 
 
-def _keywords(m: MethodContext, node: ast.Call, name: str, *known: str) -> dict[str, ast.expr]:
+def _parse_keyword_arguments(
+    m: MethodContext, node: ast.Call, name: str, *known: str
+) -> dict[str, ast.expr]:
     for keyword in node.keywords:
         if keyword.arg not in known:
             raise m.make_error(Diagnostic.KEYWORD_ARGUMENTS, keyword.value, name=name)
     return {k.arg or "": k.value for k in node.keywords}
 
 
-def _translate_key(m: MethodContext, node: ast.expr | None, scope: Scope) -> Key:
+def _translate_key_function(m: MethodContext, node: ast.expr | None, scope: Scope) -> Key:
     """Return the function that builds the key of an element: a lambda's body, or a call."""
     match node:
         case None:
@@ -108,12 +121,14 @@ def _translate_key(m: MethodContext, node: ast.expr | None, scope: Scope) -> Key
     return key_of
 
 
-def _translate_source(
+def _iterable_to_single_generator(
     m: MethodContext, node: ast.expr, scope: Scope
 ) -> tuple[n.Generator, n.Expr, bool]:
     """Translate an iterable to one generator, its element, and whether it is ordered."""
     several = isinstance(node, ast.ListComp) and len(node.generators) > 1
-    generators, value = (iterate_elements if several else translate_elements)(m, node, scope)
+    generators, value = (
+        iterable_to_generators if several else translate_to_generators_and_element
+    )(m, node, scope)
     ordered = all(is_ordered_domain(g.domain) for g in generators)
     if len(generators) == 1:
         return generators[0], value, ordered
@@ -121,23 +136,29 @@ def _translate_source(
     if not ordered:
         raise m.unsupported_error(node, "several `for` over a set here", "give it a list: `[...]`")
     x = fresh_variable(scope, "x", value.sort, at)
-    return over(x, n.Fold(n.Op.SEQ, value, generators, ir.SeqSort(x.sort), span=at)), x, ordered
+    return (
+        make_generator(x, n.Fold(n.Op.SEQ, value, generators, ir.SeqSort(x.sort), span=at)),
+        x,
+        ordered,
+    )
 
 
 # ------------------------------------------------------------------------------------- sorted
-@builtin("sorted")
+@register_builtin("sorted")
 def translate_sorted(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     if len(node.args) != 1:
         raise m.argument_count_error(node, "sorted", 1)
-    return translate_sort(m, node.args[0], node, scope)
+    return build_insertion_sort(m, node.args[0], node, scope)
 
 
-def translate_sort(m: MethodContext, values: ast.expr, node: ast.Call, scope: Scope) -> n.Expr:
+def build_insertion_sort(
+    m: MethodContext, values: ast.expr, node: ast.Call, scope: Scope
+) -> n.Expr:
     """Build a stable insertion sort of ``values``, with the keywords of the call ``node``."""
-    given, at = _keywords(m, node, "sorted", "key", "reverse"), m.span(node)
-    rounds, value, ordered = _translate_source(m, values, scope)
+    given, at = _parse_keyword_arguments(m, node, "sorted", "key", "reverse"), m.span(node)
+    rounds, value, ordered = _iterable_to_single_generator(m, values, scope)
     if "key" in given and not ordered:
         advice = (
             "sort the keys themselves, as in `sorted(key(x) for x in ...)`: ties keep that order"
@@ -152,23 +173,25 @@ def translate_sort(m: MethodContext, values: ast.expr, node: ast.Call, scope: Sc
     reverse = given.get("reverse", ast.Constant(False))
     if not isinstance(reverse, ast.Constant) or type(reverse.value) is not bool:
         raise m.unsupported_error(reverse, "this value of `reverse`", "write True or False")
-    key_of, descending = _translate_key(m, given.get("key"), scope), reverse.value
-    sort = m.declared.annotations.use(ListSort(value.sort))
+    key_of, descending = _translate_key_function(m, given.get("key"), scope), reverse.value
+    sort = m.declared.annotations.register_python_sort(ListSort(value.sort))
 
     def insert(done: n.Expr, x: n.Expr, key: n.Expr) -> n.Expr:
         def part(*, after: bool) -> n.Expr:
             y = fresh_variable(scope, "other", sort.of, at)
             pair = (key_of(y), key) if descending else (key, key_of(y))
-            later = _precedes(m, *pair, scope, node)
-            each = over(y, done, later if after else n.Not(later, span=at))
+            later = _make_less_than_test(m, *pair, scope, node)
+            each = make_generator(y, done, later if after else n.Not(later, span=at))
             return n.Fold(n.Op.SEQ, y, (each,), sort, span=at)
 
         start = n.Concat(part(after=False), n.Seq((x,), sort, span=at), sort, span=at)
         return n.Concat(start, part(after=True), sort, span=at)
 
     def step(done: n.Expr) -> n.Expr:
-        return bind(
-            scope, value, lambda x: bind(scope, key_of(x), lambda key: insert(done, x, key))
+        return make_let_expression(
+            scope,
+            value,
+            lambda x: make_let_expression(scope, key_of(x), lambda key: insert(done, x, key)),
         )
 
     return n.Slice(
@@ -179,13 +202,13 @@ def translate_sort(m: MethodContext, values: ast.expr, node: ast.Call, scope: Sc
 # --------------------------------------------------------------------------------- min and max
 def translate_extremum(m: MethodContext, name: str, node: ast.Call, scope: Scope) -> n.Expr:
     """Translate ``min`` or ``max`` of tuples, or by a key. The first of several best ones wins."""
-    given, at = _keywords(m, node, name, "key", "default"), m.span(node)
+    given, at = _parse_keyword_arguments(m, node, name, "key", "default"), m.span(node)
     if not node.args or (len(node.args) > 1 and "default" in given):
         raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
     values = (
         ast.copy_location(ast.Tuple(node.args, ast.Load()), node) if node.args[1:] else node.args[0]
     )
-    rounds, value, ordered = _translate_source(m, values, scope)
+    rounds, value, ordered = _iterable_to_single_generator(m, values, scope)
     if "key" in given and not ordered:
         advice = (
             f"take the best key first, `top = {name}(<key of x> for x in ...)`; then use `top`, or "
@@ -195,20 +218,23 @@ def translate_extremum(m: MethodContext, name: str, node: ast.Call, scope: Scope
         raise m.make_error(
             Diagnostic.ORDER_DEPENDENT, node, name=name, values=ast.unparse(values), advice=advice
         )
-    key_of = _translate_key(m, given.get("key"), scope)
+    key_of = _translate_key_function(m, given.get("key"), scope)
     x = fresh_variable(scope, "x", value.sort, at)
     entry = make_tuple(x, key_of(x))
     new, sort = fresh_variable(scope, "keyed", entry.sort, at), ir.OptionSort(entry.sort)
 
     def step(best: n.Expr) -> n.Expr:
-        keys = [n.Item(e, 1, entry.items[1].sort, span=at) for e in (unbox(best, entry.sort), new)]
+        keys = [
+            n.Item(e, 1, entry.items[1].sort, span=at)
+            for e in (unwrap_from_option(best, entry.sort), new)
+        ]
         a, b = keys if name == "max" else reversed(keys)
-        wins = n.Or((n.IsNone(best, span=at), _precedes(m, a, b, scope, node)), span=at)
-        kept = n.If(wins, box(new), best, sort, span=at)
+        wins = n.Or((n.IsNone(best, span=at), _make_less_than_test(m, a, b, scope, node)), span=at)
+        kept = n.If(wins, wrap_in_option(new), best, sort, span=at)
         return n.Bind(x.name, value, n.Bind(new.name, entry, kept, sort, span=at), sort, span=at)
 
     def element_of(best: n.Expr) -> n.Expr:
-        return n.Item(unbox(best, entry.sort), 0, value.sort, span=at)
+        return n.Item(unwrap_from_option(best, entry.sort), 0, value.sort, span=at)
 
     found = fold_left(scope, n.Literal(None, sort, span=at), rounds, step)
     if "default" not in given:
@@ -221,7 +247,9 @@ def translate_extremum(m: MethodContext, name: str, node: ast.Call, scope: Scope
         return n.If(n.IsNone(best, span=at), other, there, common, span=at)
 
     fitted = m.coerce(default, common, given["default"])
-    return bind(scope, fitted, lambda other: bind(scope, found, lambda x: or_else(other, x)))
+    return make_let_expression(
+        scope, fitted, lambda other: make_let_expression(scope, found, lambda x: or_else(other, x))
+    )
 
 
 def translate_tie_choice(
@@ -237,7 +265,7 @@ def translate_tie_choice(
     for name, local in scope.locals.items():
         if local.needs_domain:
             raise m.missing_domain_error(name, local.expr.sort, at)
-    rounds, value, ordered = _translate_source(m, node.args[0], scope)
+    rounds, value, ordered = _iterable_to_single_generator(m, node.args[0], scope)
     result, sort = (
         m.declared.annotations.value_sort(tie.annotation, m.error_factory(node)),
         value.sort,
@@ -249,25 +277,35 @@ def translate_tie_choice(
         advice = "assign the values, and the result, to names that are not used otherwise"
         raise m.unsupported_error(node, "this choice among ties", advice)
     values = fresh_variable(scope, "candidates", ir.SetSort(sort), at)
-    key_of = _translate_key(m, tie.key, scope)
+    key_of = _translate_key_function(m, tie.key, scope)
     best = n.Var(tie.name, result, span=at)
     other, any_ = (fresh_variable(scope, x, sort, at) for x in ("other", "x"))
-    keys = key_of(unbox(best, sort) if tie.has_default else best), key_of(other)
+    keys = key_of(unwrap_from_option(best, sort) if tie.has_default else best), key_of(other)
     a, b = keys if m.resolve_object(node.func, scope) is max else reversed(keys)
     beaten = n.Fold(
-        n.Op.ANY, _precedes(m, a, b, scope, node), (over(other, values),), ir.BOOL, span=at
+        n.Op.ANY,
+        _make_less_than_test(m, a, b, scope, node),
+        (make_generator(other, values),),
+        ir.BOOL,
+        span=at,
     )
     # Python evaluates every key, and raises an error if there is no element.
-    each = bind(scope, key_of(any_), lambda _: number(0, at))
+    each = make_let_expression(scope, key_of(any_), lambda _: make_int_literal(0, at))
     checked = n.Fold(
-        n.Op.SUM if tie.has_default else n.Op.MAX, each, (over(any_, values),), ir.INT, span=at
+        n.Op.SUM if tie.has_default else n.Op.MAX,
+        each,
+        (make_generator(any_, values),),
+        ir.INT,
+        span=at,
     )
     domain: n.Expr = values
     if tie.has_default:
         optional = ir.SetSort(result)
-        some = n.Fold(n.Op.SET, box(any_), (over(any_, values),), optional, span=at)
+        some = n.Fold(
+            n.Op.SET, wrap_in_option(any_), (make_generator(any_, values),), optional, span=at
+        )
         none = n.SetOf((n.Literal(None, result, span=at),), optional, span=at)
-        domain = n.If(nonempty_test(values), some, none, optional, span=at)
+        domain = n.If(make_nonempty_test(values), some, none, optional, span=at)
     m.choices.append(n.Parameter(tie.name, result, drawn=True, span=at))
     return [
         n.Let(values.name, n.Fold(n.Op.SET, value, (rounds,), values.sort, span=at), span=at),

@@ -15,13 +15,13 @@ from typing import Any
 from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..builders import fresh_variable, make_tuple, over
+from ..builders import fresh_variable, make_generator, make_tuple
 from ..coercion import is_ordered_domain
 from ..context import MethodContext
-from ..dispatch import Iteration, translate_condition
+from ..dispatch import TranslatedIterable, translate_condition
 from ..scope import Scope
 from .collections import (
-    bind_pattern,
+    bind_target_names,
     comprehension_scope,
     translate_comprehension,
     translate_filters,
@@ -33,9 +33,9 @@ __all__ = ["is_symmetric_search", "iterate_over_pairs", "translate_pair_quantifi
 COMMUTATIVE = (n.And, n.Or, n.Eq, n.Add, n.Mul, n.Min, n.Max, n.UnionOf, n.Intersect, n.SetOf)
 
 
-def _unordered_source(
+def _match_unordered_combinations(
     m: MethodContext, node: ast.expr, scope: Scope
-) -> tuple[ast.expr, Iteration] | None:
+) -> tuple[ast.expr, TranslatedIterable] | None:
     """Return ``xs`` and its translation if this is ``combinations(xs, 2)`` and has no order."""
     match node:
         case ast.Call(func, [source, ast.Constant(int(2))], []) if (
@@ -51,20 +51,23 @@ def _unordered_source(
     return source, found._replace(domain=domain)
 
 
-def iterate_over_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> Iteration | None:
+def iterate_over_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> TranslatedIterable | None:
     """Iterate over the pairs of a set, each in both orders; return None for any other iterable.
     The loop must pass :func:`is_symmetric_search`."""
-    if (unordered := _unordered_source(m, node, scope)) is None:
+    if (unordered := _match_unordered_combinations(m, node, scope)) is None:
         return None
     found, at = unordered[1], m.span(node)
     a, b = (fresh_variable(scope, x, found.sort, at) for x in "ab")
-    both = over(a, found.domain), over(b, found.domain, n.Not(n.Eq(a, b, span=at), span=at))
+    both = (
+        make_generator(a, found.domain),
+        make_generator(b, found.domain, n.Not(n.Eq(a, b, span=at), span=at)),
+    )
     pair = make_tuple(a, b)
 
     def element(x: n.Expr) -> n.Expr:
         return make_tuple(*(found.element(n.Item(x, i, found.sort, span=at)) for i in (0, 1)))
 
-    return Iteration(
+    return TranslatedIterable(
         n.Fold(n.Op.SET, pair, both, ir.SetSort(pair.sort), span=at), pair.sort, element
     )
 
@@ -75,7 +78,9 @@ def is_symmetric_search(search: n.Stmt | None) -> bool:
         return False
     pair = test.generators[0].name
     one, other = ({f"{pair}[{i}]": "$0", f"{pair}[{1 - i}]": "$1"} for i in (0, 1))
-    return _normal_form(test.body, one) == _normal_form(test.body, other)
+    return _canonical_expression_text(test.body, one) == _canonical_expression_text(
+        test.body, other
+    )
 
 
 def translate_pair_quantifier(
@@ -83,7 +88,7 @@ def translate_pair_quantifier(
 ) -> n.Expr | None:
     """Translate a quantifier that begins with the pairs of a set; return None for any other."""
     first, *rest = node.generators
-    if first.is_async or (unordered := _unordered_source(m, first.iter, scope)) is None:
+    if first.is_async or (unordered := _match_unordered_combinations(m, first.iter, scope)) is None:
         return None
     source, found = unordered
     domain = found.domain
@@ -91,7 +96,7 @@ def translate_pair_quantifier(
     a, b = (fresh_variable(scope, x, found.sort, at) for x in "ab")
     pair = make_tuple(found.element(a), found.element(b))
     inner = comprehension_scope(scope, node.generators)
-    inner = bind_pattern(m, first.target, pair, inner, Diagnostic.COMPREHENSION_TARGET)
+    inner = bind_target_names(m, first.target, pair, inner, Diagnostic.COMPREHENSION_TARGET)
     tests, inner = translate_filters(m, first.ifs, inner)
     if rest:
         others = ast.copy_location(ast.GeneratorExp(node.elt, rest), node)
@@ -100,37 +105,44 @@ def translate_pair_quantifier(
         body = translate_condition(m, node.elt, inner)
     where = n.And((n.Not(n.Eq(a, b, span=at), span=at), *tests), span=at)
     one, other = ({x.name: "$0", y.name: "$1"} for x, y in ((a, b), (b, a)))
-    if _normal_form((where, body), one) != _normal_form((where, body), other):
+    if _canonical_expression_text((where, body), one) != _canonical_expression_text(
+        (where, body), other
+    ):
         shown = ast.unparse(source)
         advice = f"write `for a in {shown} for b in {shown} if a != b`"
         raise m.make_error(
             Diagnostic.ORDER_DEPENDENT, first.iter, name="combinations", values=shown, advice=advice
         )
-    return n.Fold(op, body, (over(a, domain), over(b, domain, where)), ir.BOOL, span=at)
+    return n.Fold(
+        op, body, (make_generator(a, domain), make_generator(b, domain, where)), ir.BOOL, span=at
+    )
 
 
-def _normal_form(e: Any, names: Mapping[str, str]) -> str:
+def _canonical_expression_text(e: Any, names: Mapping[str, str]) -> str:
     """Print an expression with numbered variables, local definitions expanded, and commutative
     operands in sorted order."""
     match e:
         case tuple():
-            return f"({', '.join(_normal_form(x, names) for x in e)})"
+            return f"({', '.join(_canonical_expression_text(x, names) for x in e)})"
         case n.Var():
             return names.get(e.name, f"${e.name}")
         case n.Item(n.Var(name), index) if f"{name}[{index}]" in names:
             return names[f"{name}[{index}]"]
         case n.Bind():
-            return _normal_form(e.body, {**names, e.name: _normal_form(e.value, names)})
+            return _canonical_expression_text(
+                e.body, {**names, e.name: _canonical_expression_text(e.value, names)}
+            )
         case n.Fold():
             inner = {**names, **{g.name: f"${len(names) + i}" for i, g in enumerate(e.generators)}}
             generators = tuple((g.domain, g.where) for g in e.generators)
-            return f"{e.op}{_normal_form((generators, e.body, e.default), inner)}"
+            return f"{e.op}{_canonical_expression_text((generators, e.body, e.default), inner)}"
         case n.Expr():
             node: Any = e
             values = [getattr(e, f.name) for f in dataclasses.fields(node) if f.compare]
             if not isinstance(e, COMMUTATIVE):
-                return f"{type(e).__name__}{_normal_form(tuple(values), names)}"
+                return f"{type(e).__name__}{_canonical_expression_text(tuple(values), names)}"
             operands = (x for value in values for x in (value if type(value) is tuple else [value]))
-            return f"{type(e).__name__}{sorted(_normal_form(x, names) for x in operands)}"
+            texts = sorted(_canonical_expression_text(x, names) for x in operands)
+            return f"{type(e).__name__}{texts}"
         case _:
             return str(e)

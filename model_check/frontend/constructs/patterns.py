@@ -11,10 +11,10 @@ from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..aliasing import is_mutable_set, record_set_locals
-from ..coercion import join_sorts, narrow, strip_optional, union_of_records, unwrap_optional
+from ..coercion import join_sorts, narrow_to_sort, strip_optional, union_of_records, unwrap_optional
 from ..context import MethodContext, getattr_static, is_record_class
 from ..dispatch import (
-    statement,
+    register_statement,
     translate_block,
     translate_condition,
     translate_expression,
@@ -25,7 +25,7 @@ from ..scope import LocalBinding, NameAllocator, Scope
 from .assignments import declare_local
 from .control_flow import merge_branch_scopes
 from .names import access_record_field
-from .operators import equality_test, none_test
+from .operators import make_equality_test, make_is_none_test
 
 Alternative = ir.RecordSort | str | bool | None
 """One of the finitely many cases of a value: a record class, an enumeration member, a bool or
@@ -35,7 +35,7 @@ Captured = list[tuple[ast.pattern, str, n.Expr]]
 """The names that a pattern captures, each with its part of the subject."""
 
 
-@statement(ast.Match)
+@register_statement(ast.Match)
 def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.Stmt]:
     """Translate ``match`` to a chain of branches. If it is exhaustive, the last needs no test."""
     result: list[n.Stmt] = []
@@ -57,7 +57,7 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
     left = _enumerate_alternatives(subject.sort)
     for case in node.cases:
         ruled_out = set(declared).difference(_record_alternatives(left or declared))
-        chosen = _prune_pattern(m, case.pattern, ruled_out)
+        chosen = _remove_ruled_out_classes(m, case.pattern, ruled_out)
         if chosen is None:
             continue  # unreachable; mypy skips it too
         inner = rest.fork()
@@ -116,7 +116,7 @@ def _check_subject_aliasing(
             record_set_locals(node, scope)
 
 
-def _prune_pattern(
+def _remove_ruled_out_classes(
     m: MethodContext, pattern: ast.pattern, ruled_out: set[ir.RecordSort]
 ) -> ast.pattern | None:
     """Remove from a pattern the classes that earlier tests or cases have ruled out."""
@@ -124,9 +124,9 @@ def _prune_pattern(
         case ast.MatchClass():
             return None if _pattern_record_sort(m, pattern) in ruled_out else pattern
         case ast.MatchAs(pattern=ast.pattern() as inner):
-            return None if _prune_pattern(m, inner, ruled_out) is None else pattern
+            return None if _remove_ruled_out_classes(m, inner, ruled_out) is None else pattern
         case ast.MatchOr(patterns=patterns):
-            result = [_prune_pattern(m, p, ruled_out) for p in patterns]
+            result = [_remove_ruled_out_classes(m, p, ruled_out) for p in patterns]
             kept = [p for p in result if p is not None]
             if len(kept) < 2:
                 return kept[0] if kept else None
@@ -224,15 +224,15 @@ def _translate_pattern(
             if isinstance(inner, ast.MatchClass):
                 e = _cast_to_record(unwrap_optional(e), _pattern_record_sort(m, inner))
             elif inner is None and text is not None and text in scope.narrowed:
-                e = narrow(e, scope.narrowed[text])
+                e = narrow_to_sort(e, scope.narrowed[text])
             captured.append((pattern, name, e))
             return tests
         case ast.MatchSingleton(value=None):
-            return [none_test(e)]
+            return [make_is_none_test(e)]
         case ast.MatchSingleton(value=bool(b)):
-            return [equality_test(m, e, n.Literal(b, ir.BOOL, span=span), pattern)]
+            return [make_equality_test(m, e, n.Literal(b, ir.BOOL, span=span), pattern)]
         case ast.MatchValue(value=value):
-            return [equality_test(m, e, translate_expression(m, value, scope), pattern)]
+            return [make_equality_test(m, e, translate_expression(m, value, scope), pattern)]
         case ast.MatchOr(patterns=patterns) if not any(_has_captures(p) for p in patterns):
             return _translate_or_pattern(m, patterns, e, scope, text, span)
         case ast.MatchClass():

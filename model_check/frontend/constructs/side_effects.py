@@ -17,21 +17,21 @@ from ....spec.lang.source import span_of
 from ...ir import nodes as n
 from ...ir.wellformed import always_returns
 from ..aliasing import is_mutable_set
-from ..builders import fresh_variable, widen
+from ..builders import fresh_variable, widen_to_sort
 from ..coercion import has_unknown_element_sort, unwrap_optional
 from ..context import Callee, MethodContext, getattr_static
-from ..dispatch import PRELUDES, expression, translate_block, translate_expression
+from ..dispatch import PRELUDES, register_expression, translate_block, translate_expression
 from ..functions import (
     has_effects,
     match_arguments,
-    note_arguments,
     read_signature,
+    record_argument_sorts,
     resolve_super_method,
 )
 from ..jumps import replace_jumps
 from ..local_uses import MUTATING
 from ..places import make_reference
-from ..python_sorts import mutable_parts
+from ..python_sorts import mutable_part_sorts
 from ..scope import LocalBinding, NameAllocator, Scope
 from .assignments import assign_local
 from .calls import is_super
@@ -40,7 +40,7 @@ from .names import resolve_record_member
 from .ordering import translate_tie_choice
 
 
-@expression(ast.NamedExpr)
+@register_expression(ast.NamedExpr)
 def translate_walrus(m: MethodContext, node: ast.NamedExpr, scope: Scope, expect: object) -> n.Expr:
     if node not in m.assigned_early:
         raise m.make_error(Diagnostic.WALRUS, node)
@@ -56,13 +56,13 @@ def translate_leading_effects(
     whole = node.value if isinstance(node, ast.Expr) else None
     if isinstance(node, ast.Assign):
         m.evaluated.pop(node.value, None)
-    for part, only_methods in reversed(_evaluated_first(m, node, scope)):
+    for part, only_methods in reversed(_first_evaluated_subexpressions(m, node, scope)):
         if isinstance(part, ast.NamedExpr) and not only_methods:
             result += assign_local(m, part.target, part.value, scope, None)
             m.assigned_early.add(part)
         elif isinstance(part, ast.Call):
             m.evaluated.pop(part, None)
-            if found := _translate_call(
+            if found := _translate_call_with_side_effect(
                 m, part, scope, only_methods=only_methods, unused=part is whole
             ):
                 result += found[0]
@@ -85,13 +85,13 @@ def _translate_setdefault_target(m: MethodContext, node: ast.Assign, scope: Scop
             return []
     value = translate_expression(m, node.value, scope)
     is_object = (
-        mutable_parts(value.sort)
+        mutable_part_sorts(value.sort)
         or m.mutable_field_kind(value)
         or is_mutable_set(node.value, scope)
     )
     if is_object or has_unknown_element_sort(value.sort):
         return []
-    found = _translate_call(m, call, scope, only_methods=True, unused=False)
+    found = _translate_call_with_side_effect(m, call, scope, only_methods=True, unused=False)
     if found is None or found[1] is None:
         return []
     kept = fresh_variable(scope, "value", value.sort, m.span(node.value))
@@ -102,7 +102,9 @@ def _translate_setdefault_target(m: MethodContext, node: ast.Assign, scope: Scop
 PRELUDES.append(translate_leading_effects)
 
 
-def _evaluated_first(m: MethodContext, node: ast.stmt, scope: Scope) -> list[tuple[ast.expr, bool]]:
+def _first_evaluated_subexpressions(
+    m: MethodContext, node: ast.stmt, scope: Scope
+) -> list[tuple[ast.expr, bool]]:
     """Return the chain of subexpressions, outermost first, before which a statement evaluates
     nothing else. The flag marks those that follow the lookup of an object, which a helper could
     replace and a method of a collection cannot."""
@@ -136,7 +138,7 @@ def _evaluated_first(m: MethodContext, node: ast.stmt, scope: Scope) -> list[tup
     return chain
 
 
-def _translate_call(
+def _translate_call_with_side_effect(
     m: MethodContext, node: ast.Call, scope: Scope, *, only_methods: bool, unused: bool
 ) -> Effect | None:
     """Translate a call that has a side effect; return None for any other."""
@@ -158,9 +160,9 @@ def _translate_call(
             return found
         function, receiver = resolve_record_member(m, of.sort, func.attr), func.value
         callee = Callee(function, False, of.sort) if inspect.isfunction(function) else None
-    if callee is None or only_methods or not _needs_expansion(m, callee, node, unused=unused):
+    if callee is None or only_methods or not _must_inline_call(m, callee, node, unused=unused):
         return None
-    return _expand_call(m, callee, receiver, node, scope)
+    return _inline_helper_call(m, callee, receiver, node, scope)
 
 
 def _translate_receiver(m: MethodContext, func: ast.Attribute, scope: Scope) -> n.Expr | None:
@@ -174,7 +176,7 @@ def _translate_receiver(m: MethodContext, func: ast.Attribute, scope: Scope) -> 
         return None
 
 
-def _needs_expansion(m: MethodContext, callee: Callee, node: ast.Call, *, unused: bool) -> bool:
+def _must_inline_call(m: MethodContext, callee: Callee, node: ast.Call, *, unused: bool) -> bool:
     function = callee.function
     if hasattr(function, "__kind__") or function.__name__ == "init":
         return False
@@ -184,14 +186,14 @@ def _needs_expansion(m: MethodContext, callee: Callee, node: ast.Call, *, unused
         return False
     if result is not None:
         return has_effects(m.declared, callee, m.span(node))
-    return unused and (not callee.is_method or any(mutable_parts(x.sort) for x in parameters))
+    return unused and (not callee.is_method or any(mutable_part_sorts(x.sort) for x in parameters))
 
 
-def _expand_call(
+def _inline_helper_call(
     m: MethodContext, callee: Callee, receiver: ast.expr | None, node: ast.Call, scope: Scope
 ) -> Effect:
     d, at = m.declared, m.span(node)
-    note_arguments(m, callee, node, scope, receiver)
+    record_argument_sorts(m, callee, node, scope, receiver)
     inner = MethodContext(d, callee.function, pure=m.pure, after=m.reads_after, callee=callee)
     parameters, result = read_signature(inner)
     inner.result, inner.caller = result, m
@@ -206,7 +208,9 @@ def _expand_call(
         reference = make_reference(inner, p.name, value, scope, statements)
         if reference is None or reference.sort != p.sort:
             reference = fresh_variable(scope, p.name, p.sort, at)
-            statements.append(n.Let(reference.name, widen(scope, value, p.sort), span=m.span(node)))
+            statements.append(
+                n.Let(reference.name, widen_to_sort(scope, value, p.sort), span=m.span(node))
+            )
             inner.borrowed.add(reference.name)
         bindings[p.name] = LocalBinding(reference)
     own = Scope(bindings, NameAllocator(set(scope.names.used)), nested=True)
@@ -230,6 +234,6 @@ def _expand_call(
     def store_result(s: n.Return) -> tuple[n.Stmt, ...]:
         if returned is None or s.value is None:
             return ()
-        return (n.Let(returned.name, widen(scope, s.value, returned.sort), span=s.span),)
+        return (n.Let(returned.name, widen_to_sort(scope, s.value, returned.sort), span=s.span),)
 
     return [*statements, *replace_jumps(body, store_result)], returned

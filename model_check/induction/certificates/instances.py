@@ -17,7 +17,7 @@ import z3  # type: ignore[import-untyped]  # ships no types
 
 from ....spec.lang.classes import dataclass
 from ...backends.fol import terms as t
-from ...backends.fol.opaque import abstract_shared_subformulas
+from ...backends.fol.opaque_subformulas import abstract_shared_subformulas
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.smtlib import format_term, format_with_sharing, quote_symbol
 from ...backends.fol.solver import BY_RELEVANCE, disable_malloc_trimming

@@ -13,7 +13,7 @@ from typing import Any
 
 from ...backends.fol import terms as t
 from ...backends.fol.majorities import AXIOM as MAJORITY_AXIOM
-from ...backends.fol.signature import EncodingOptions, display_name
+from ...backends.fol.signature import EncodingOptions, strip_name_prefixes
 from ...backends.fol.terms import Function
 from ..conditions import (
     ANY_STATE,
@@ -196,7 +196,7 @@ def _checker_obligation(conditions: VerificationConditions, cell: ProofObligatio
 
 def _describe_axioms(f: Function) -> str:
     """Describe the axioms of a function in words."""
-    sort, _, suffix = display_name(f.name).rpartition(".")
+    sort, _, suffix = strip_name_prefixes(f.name).rpartition(".")
     if f.name.startswith("%"):
         return {
             "<=": f"{sort} is totally ordered",

@@ -12,14 +12,14 @@ from ....spec.lang.values import SubsetOf
 from ...answers.counterexample import Behaviour, behaviour_of
 from ...backends.codec import Value
 from ...backends.interpret import Interpreter
-from ...backends.z3.free_states import decode_value
+from ...backends.z3.unconstrained_states import decode_value
 from ...explore.property_checks import PropertyKind
 from ...explore.search import Finding, Path
-from ...explore.shorten import shorten
+from ...explore.shorten_counterexample import shorten
 from ...frontend.read import read
 from ...ir import nodes as n
 from ...ir import sorts as s
-from ...ir.walk import may_fail, subexpressions
+from ...ir.walk import may_raise_error, subexpressions
 from ..finite_instance import proof_instance
 from ..witnesses import InvariantViolation
 from .instance import DEFINED, Counterexample, Instance, Step, members_field
@@ -147,7 +147,7 @@ def explain_failed_replay(found: SampledViolationError) -> str:
     spec = instance.spec
     methods = spec.actions if claim == DEFINED else [p for p in spec.properties if p.name == claim]
     folds = (e for x in methods for e in subexpressions(x.body) if isinstance(e, n.Fold))
-    if any(e.op in (n.Op.ALL, n.Op.ANY) and may_fail(e) for e in folds):
+    if any(e.op in (n.Op.ALL, n.Op.ANY) and may_raise_error(e) for e in folds):
         return (
             f"in {subject}, the condition of `all` or `any` raises an error for an element after "
             "the one that decides it; a proof covers every order, so guard the condition"

@@ -20,11 +20,11 @@ from ....spec.lang.errors import Unsupported
 from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.values import Universe
 from ...backends.codec import Codec, Value
+from ...backends.z3.action_encoder import ActionEncoder, ActionOutcome, State
 from ...backends.z3.circuit import FALSE, TRUE, Circuit, Literal
-from ...backends.z3.evaluate import ActionEncoder, ActionOutcome, State
-from ...backends.z3.free_states import FreeStateFactory, ValueEnumerator
 from ...backends.z3.guarded_values import Guarded
 from ...backends.z3.solver import SatAnswer, SatSolver, create_solver
+from ...backends.z3.unconstrained_states import UnconstrainedStateFactory, ValueEnumerator
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
@@ -137,7 +137,7 @@ class Instance:
         )
         claims = (*conditions.invariants, *conditions.steps, *conditions.assumptions)
         spec = replace(spec, fields=(*spec.fields, *self.parameters), properties=claims)
-        self.spec = walk.map_spec(_read_parameters_from_fields, spec)
+        self.spec = walk.map_spec_expressions(_read_parameters_from_fields, spec)
         self._properties = {p.name: p for p in self.spec.properties}
         protocol = conditions.proof.protocol
         model = Model(name="", protocol=protocol, integers=bounds.integers, lengths=bounds.lengths)
@@ -147,7 +147,7 @@ class Instance:
         if sum(self._count_bits(f.sort) for f in spec.fields) > MAX_STATE_BITS:
             raise Unsupported("a state of the smallest useful instance is too large to encode")
         self.encoder = ActionEncoder(self.spec, self.codec, circuit)
-        self._free = FreeStateFactory(self.spec, self.codec, circuit, self.values)
+        self._free = UnconstrainedStateFactory(self.spec, self.codec, circuit, self.values)
         self.before = self._free.new_state()
         self.admissible = self._encode_assumptions()
         self.initial_steps = self._encode_steps(self.spec.init)
@@ -279,7 +279,7 @@ class Instance:
     @cached_property
     def step_invariants(self) -> tuple[ConeOfInfluence, list[int]]:
         """The step invariants over the state and a second one, and the inputs of the second."""
-        free = FreeStateFactory(self.spec, self.codec, self.circuit, self.values)
+        free = UnconstrainedStateFactory(self.spec, self.codec, self.circuit, self.values)
         second = free.new_state() if self.conditions.steps else {}
         held = [self._encode_property(p.name, self.before, second) for p in self.conditions.steps]
         return ConeOfInfluence(self.circuit, held), _inputs_within(list(second.values()))

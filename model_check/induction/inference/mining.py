@@ -239,7 +239,7 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
     listed = ", ".join(parts)
     match e:
         case n.Literal(int(index), s.EnumSort(s.STRINGS, members)):
-            return repr(s.string_of_member(members[index]))
+            return repr(s.string_for_enum_member(members[index]))
         case n.Literal(int(index), s.EnumSort(name, members)):
             return f"{name}.{members[index]}"
         case n.Literal():

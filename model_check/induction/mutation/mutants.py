@@ -15,7 +15,7 @@ from ....spec.lang.model import sorts_of
 from ....spec.lang.values import QuorumOf, SubsetOf
 from ...ir import nodes as n
 from ...ir.sorts import SubsetSort
-from ...ir.wellformed import Stage, check_wellformed
+from ...ir.wellformed import LoweringStage, check_wellformed
 from ...passes.substitute_sort import substitute_sort
 from ..conditions import VerificationConditions
 from .initial_values import mutate_initial_state
@@ -37,7 +37,7 @@ def generate_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
     plain = replace(conditions, spec=replace(conditions.spec, refinements=()))
     for a in mutate_initial_state(plain.spec.init):
         spec = replace(plain.spec, init=a.made)
-        check_wellformed(spec, Stage.INLINED)
+        check_wellformed(spec, LoweringStage.INLINED)
         actions = frozenset({a.made.name})
         yield Mutant(a.kind, a.made.name, a.what, a.span, replace(plain, spec=spec), actions)
     yield from _action_mutants(plain)
@@ -81,7 +81,7 @@ def _action_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
             if made is None or bodies[action.name] in seen:
                 continue
             seen.add(bodies[action.name])
-            check_wellformed(made.spec, Stage.INLINED)
+            check_wellformed(made.spec, LoweringStage.INLINED)
             span = action.span if a.span == n.NOWHERE else a.span
             yield Mutant(
                 a.kind, action.name, a.what, span, made, frozenset(bodies), frozenset(claims)

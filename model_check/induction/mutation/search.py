@@ -29,7 +29,7 @@ from ...backends.interpret import Interpreter
 from ...explore.breadth_first import breadth_first
 from ...explore.property_checks import PropertyChecker, PropertyKind
 from ...explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFound
-from ...explore.shorten import shorten
+from ...explore.shorten_counterexample import shorten
 from ...ir import nodes as n
 from ..cache import universe_key
 from ..conditions import VerificationConditions, read_specification

@@ -8,7 +8,7 @@ its steps has it. In a product with an automaton (IS_PRODUCT), a step can meet a
 enabled, so only a node's first edge says which are; and an edge may lead from a node to itself.
 
 TRUTH is 1 for the premise of the property being checked, plus 2 for its conclusion. The theory is
-in :mod:`...explore.components`, and the tests compare this module with that one.
+in :mod:`...explore.strongly_connected`, and the tests compare this module with that one.
 """
 
 from __future__ import annotations

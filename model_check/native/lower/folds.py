@@ -8,7 +8,7 @@ from functools import partial
 
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, OptionSort, SeqSort
-from ...ir.walk import loop_components
+from ...ir.walk import split_loop_fold
 from . import terms as t
 from .coercion import coerce, empty_value
 from .domains import (
@@ -399,7 +399,7 @@ def lower_sequence_comprehension(f: StateFunctionWriter, e: n.Fold, shape: SeqSh
 
 def lower_accumulator_loop(f: StateFunctionWriter, e: n.Fold) -> Val:
     """Lower a loop with an accumulator, and return its final value."""
-    name, first, g = loop_components(e)
+    name, first, g = split_loop_fold(e)
     outer = f.env
     made = LoopCarriedValue(f, coerce(f, f.lower_expression(first), loop_variable_shape(f, e.sort)))
 

@@ -9,8 +9,8 @@ from collections.abc import Callable, Mapping
 from functools import cache
 
 from ...backends.codec import Codec, Value
-from ...backends.prelude import order
-from ...backends.python.stateless import StatelessCompiler
+from ...backends.prelude import sort_elements
+from ...backends.python.stateless_compiler import StatelessCompiler
 from ...ir import nodes as n
 from ...ir import walk
 
@@ -148,4 +148,4 @@ class StaticEvaluator:
 
 def sorted_elements(found: frozenset[Value]) -> list[Value]:
     """Return the elements of a set in a fixed order."""
-    return list(order(found))
+    return list(sort_elements(found))

@@ -16,7 +16,7 @@ from ...explore.fairness import FairnessAssumption
 from ...explore.system import LivenessInstance, Transition
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT
-from ...passes.lift_fields import lift_fields
+from ...passes.lift_fields_to_parameters import lift_fields_to_parameters
 from ..kernels import kernel_text
 from ..lower.bounds import Bounds
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
@@ -44,7 +44,7 @@ class LivenessProgram:
         names: Sequence[str],
         demands: Sequence[FairnessAssumption],
     ) -> None:
-        spec = lift_fields(system.inlined)
+        spec = lift_fields_to_parameters(system.inlined_spec)
         properties = [p for p in spec.properties if p.name in names]
         self.names = [p.name for p in properties]
         self._actions = spec.actions

@@ -27,7 +27,7 @@ from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
 from ...explore.property_checks import PropertyChecker
 from ...passes.insert_bounds_checks import insert_bounds_checks
-from ...passes.lift_fields import lift_fields
+from ...passes.lift_fields_to_parameters import lift_fields_to_parameters
 from ...passes.strict_quantifiers import strict_quantifiers
 from ..lower.bounds import Bounds
 from ..lower.layout import Layout
@@ -252,9 +252,11 @@ def build_program(
     Unsupported."""
     from .builder import generate_program  # noqa: PLC0415  # not needed for a cached program
 
-    strict = strict_quantifiers(system.inlined, symmetric=symmetry is not None)
+    strict = strict_quantifiers(system.inlined_spec, symmetric=symmetry is not None)
     return generate_program(
-        lift_fields(insert_bounds_checks(strict or system.inlined, system.model)),
+        lift_fields_to_parameters(
+            insert_bounds_checks(strict or system.inlined_spec, system.model)
+        ),
         system.codec,
         bounds,
         selected_properties(claims),

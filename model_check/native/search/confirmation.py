@@ -16,11 +16,11 @@ from ...explore.search import (
     Path,
     Search,
     StopReason,
-    path_of,
+    path_through_states,
 )
 from ...explore.system import State, Transition
 from ...passes.strict_quantifiers import strict_quantifiers
-from ...validation.orders import find_errors_in_sets
+from ...validation.iteration_orders import raise_set_order_errors_in_states
 from ..lower.bounds import OutOfBounds
 from ..machine import interface
 from ..machine.interface import Meta, Status
@@ -164,10 +164,11 @@ class InterpreterChecks:
         source_at, code = meta[Meta.SOURCE], meta[Meta.CODE]
         before = self.stored.behaviour_to(len(self.stored.starts) - 2, source_at)
         source = before[-1]
-        self.here = partial(path_of, self.system, before)
+        self.here = partial(path_through_states, self.system, before)
         steps = self.system.successors(source)
         self._search.record_violations(
-            self.claims.check_deadlock(source, len(steps)), lambda: path_of(self.system, before)
+            self.claims.check_deadlock(source, len(steps)),
+            lambda: path_through_states(self.system, before),
         )
         if meta[Meta.TARGET]:
             target = self.stored.decode_words(shard.saved_state())
@@ -185,7 +186,7 @@ class InterpreterChecks:
         words = self.stored.representative(
             self.source.layout.state_to_words(self.stored.field_values(source))
         )
-        self.claims.evaluate_around(self.stored.decode_words(words))
+        self.claims.evaluate_for_runtime_errors(self.stored.decode_words(words))
         if meta[Meta.TARGET]:
             target = self.stored.decode_words(shard.saved_state())
             self.system.within(target)
@@ -207,13 +208,13 @@ class InterpreterChecks:
         **Errors** SpecError; Unsupported if neither explains it.
         """
         symmetry = self.stored.symmetry
-        if strict_quantifiers(self.system.inlined, symmetric=symmetry is not None) is None:
+        if strict_quantifiers(self.system.inlined_spec, symmetric=symmetry is not None) is None:
             return
         small = symmetry is not None and symmetry.order <= LARGEST_ORBIT
         images = [state, *(symmetry.orbit(state) if symmetry is not None and small else ())]
         for image in images:
-            self.claims.evaluate_around(image)
-        find_errors_in_sets(self.system, self.claims, images)
+            self.claims.evaluate_for_runtime_errors(image)
+        raise_set_order_errors_in_states(self.system, self.claims, images)
         if symmetry is None:
             return
         raise Unsupported(
@@ -228,12 +229,12 @@ class InterpreterChecks:
         if self.claims.of_steps:
             broken += self.claims.check_step(before[-1], target)
         self._search.record_violations(
-            broken, lambda: path_of(self.system, before).extended_by(step)
+            broken, lambda: path_through_states(self.system, before).extended_by(step)
         )
 
     def _extend_path(self, before: Sequence[State], step: Transition) -> Path:
         """Return the path through these states, extended by one step."""
-        return path_of(self.system, before).extended_by(step)
+        return path_through_states(self.system, before).extended_by(step)
 
     def widen_for_last_states(self) -> None:
         """Widen the bounds for the successors of the last states, which show what is coming."""

@@ -69,7 +69,7 @@ def estimate_intermediate_bounds(
     system: Interpreter, bounds: Bounds, states: Iterable[State]
 ) -> None:
     """Widen the bounds for the values that actions and properties compute in these states."""
-    if not has_bounded_intermediates(system.inlined):
+    if not has_bounded_intermediates(system.inlined_spec):
         return
     names: dict[tuple[str, Sort], str] = {}
 
@@ -104,7 +104,9 @@ def estimate_intermediate_bounds(
         widen_for_value(sort, value, place, bounds, system.codec)
         return value
 
-    spec = replace(walk.map_spec(instrument, system.inlined), init=system.inlined.init)
+    spec = replace(
+        walk.map_spec_expressions(instrument, system.inlined_spec), init=system.inlined_spec.init
+    )
     spec = replace(
         spec,
         refinements=tuple(

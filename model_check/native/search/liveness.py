@@ -16,8 +16,8 @@ from ...backends.interpret import Interpreter
 from ...explore.fairness import (
     Concern,
     FairnessAssumption,
-    conditions_taken_by,
     fairness_assumptions,
+    fairness_conditions_taken_by,
 )
 from ...explore.search import CycleCandidates, Exploration
 from ...explore.system import LivenessInstance, State, TemporalOperator
@@ -142,7 +142,7 @@ class _StateGraph:
         self.met = [frozenset[Concern]()]
         for label in range(1, self.meta[GraphCounter.LABELS]):
             met = list(
-                conditions_taken_by(
+                fairness_conditions_taken_by(
                     demands, self.program.transition_of(self.read_state_words(labels, label))
                 )
             )
@@ -216,7 +216,7 @@ class _StateGraph:
         return {
             (
                 t.target if within(t.target) else None,
-                frozenset(conditions_taken_by(self.demands, t)),
+                frozenset(fairness_conditions_taken_by(self.demands, t)),
             )
             for t in self.system.successors(state)
             if t.target != state

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ...backends.interpret import Interpreter
-from ...explore.probe import Expansion
+from ...explore.native_probe import NativeExpansion
 from ...explore.system import State
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
@@ -21,15 +21,15 @@ __all__ = ["ActionWitnesses", "SearchProbe", "WalkProbe"]
 
 
 class SearchProbe:
-    """A :class:`...explore.probe.Probe`. It runs one level of a search in an empty store, so the
-    very functions that made the verdict are tested: packing and symmetry included."""
+    """A :class:`...explore.native_probe.NativeCodeProbe`. It runs one level of a search in an empty
+    store, so the very functions that made the verdict are tested: packing and symmetry included."""
 
     def __init__(
         self, stored: DecodedStates, marks: Fingerprinter | None, actions: Sequence[str]
     ) -> None:
         self._stored, self._marks, self._actions = stored, marks, actions
 
-    def expand(self, states: Sequence[State]) -> Expansion | None:
+    def expand(self, states: Sequence[State]) -> NativeExpansion | None:
         stored = self._stored
         keys = {}
         for state in states:
@@ -49,12 +49,12 @@ class SearchProbe:
             if shard.expand() not in (Status.EDGE, Status.GROW):
                 return None
         new = range(len(keys), shard.count)
-        return Expansion(
+        return NativeExpansion(
             {action: shard.counts[i] for i, action in enumerate(self._actions)},
             {stored.state(shard, number): not shard.is_outside(number) for number in new},
         )
 
-    def actions_accepting(self, state: State, actions: Sequence[int]) -> Sequence[int]:
+    def actions_reporting_no_violation(self, state: State, actions: Sequence[int]) -> Sequence[int]:
         source, code = self._stored.source, self._stored.code
         if (key := self._stored.key(state)) is None:
             return ()
@@ -73,12 +73,12 @@ class SearchProbe:
 
 
 class WalkProbe:
-    """A :class:`...explore.probe.Probe` for the native code of random walks."""
+    """A :class:`...explore.native_probe.NativeCodeProbe` for the native code of random walks."""
 
     def __init__(self, system: Interpreter, source: Source, code: Code) -> None:
         self._system, self._source, self._code = system, source, code
 
-    def expand(self, states: Sequence[State]) -> Expansion | None:
+    def expand(self, states: Sequence[State]) -> NativeExpansion | None:
         source, memory, cells = self._source, self._code.allocate, self._system.cells
         successors, within = map(self._code.function, ("all_successors", "within_constraint"))
         given, out = memory(source.words), memory(source.successors * source.words)
@@ -98,9 +98,9 @@ class WalkProbe:
                     return None
                 steps[self._system.actions[tags[x]]] += 1
                 targets[cells.fields_to_cells(source.layout.words_to_state(words))] = bool(inside)
-        return Expansion(steps, targets)
+        return NativeExpansion(steps, targets)
 
-    def actions_accepting(self, state: State, actions: Sequence[int]) -> Sequence[int]:
+    def actions_reporting_no_violation(self, state: State, actions: Sequence[int]) -> Sequence[int]:
         return ()  # walks never report that an invariant holds
 
     def representative(self, state: State) -> State | None:

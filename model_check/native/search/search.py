@@ -73,7 +73,7 @@ def native(
     this engine cannot do; BoundsViolation for a wrong program.
     """
     programs = ProgramCache(system, kept)
-    bounds = Bounds(find_int_flow_groups(system.inlined))
+    bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     if not programs.load_sampled_bounds(bounds):
         estimate_bounds(system, bounds)
         bounds.equalise_related_ints()

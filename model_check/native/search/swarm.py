@@ -91,7 +91,7 @@ class SwarmSearch:
         self.taken = [0] * len(system.actions)
         self.walks = 0
         self._compile = code
-        self._bounds = Bounds(find_int_flow_groups(system.inlined))
+        self._bounds = Bounds(find_int_flow_groups(system.inlined_spec))
         self._program: _Program | None = None
         self._too_narrow: list[int] = []
         estimate_bounds(system, self._bounds)
@@ -143,7 +143,9 @@ class SwarmSearch:
             source = build_program(self.system, self.claims, self._bounds, None, walks=True)
             constants = "".join(f"{word.name} = {word.value}\n" for word in Swarm)
             code = self._compile(constants + source.text + kernel_text("swarm"))
-            self._program = _Program(source, code, Projector(self.system.inlined, source.layout))
+            self._program = _Program(
+                source, code, Projector(self.system.inlined_spec, source.layout)
+            )
             self._too_narrow = []
         return self._program
 

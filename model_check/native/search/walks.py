@@ -31,7 +31,7 @@ from ...explore.search import (
     StopReason,
 )
 from ...explore.system import State, Transition
-from ...validation.orders import find_errors_in_sets
+from ...validation.iteration_orders import raise_set_order_errors_in_states
 from ..lower.bounds import Bounds, OutOfBounds, widen_for_value
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
@@ -85,7 +85,7 @@ def native_walks(
     **Errors** RuntimeErrorFound for a run-time error of the specification; Unsupported for what
     this engine cannot do.
     """
-    bounds = Bounds(find_int_flow_groups(system.inlined))
+    bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     estimate_bounds(system, bounds)
     bounds.equalise_related_ints()
     found: list[Finding] = []
@@ -219,7 +219,7 @@ class TrailSearch(Search):
             self.record_violations(broken, lambda: further)
             self.system.within(step.target)
             self.record_violations(self.claims.check_state(step.target), lambda: further)
-        find_errors_in_sets(self.system, self.claims, [path.last])
+        raise_set_order_errors_in_states(self.system, self.claims, [path.last])
         raise InternalError(
             f"engines disagree: the native engine has stopped ({status.name.lower()}, {code}) "
             f"after {len(path.steps)} steps of a walk, and the interpreter finds no fault"

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from itertools import product
 from math import prod
 
-from ...explore.recurrence import TRUE, split_recurrences
-from ...explore.temporal import Atom, Conjunction, Disjunction, Ltl, automaton_transitions
+from ...explore.infinitely_often import TRUE, split_recurrences
+from ...explore.ltl_tableau import Atom, Conjunction, Disjunction, Ltl, automaton_transitions
 from .heap import NotCompilable
 
 __all__ = ["BITS", "Automaton"]

@@ -8,6 +8,7 @@ from contextlib import contextmanager, suppress
 from typing import TypeVar
 
 from ....spec.lang.errors import Unsupported
+from ...explore.ltl_tableau import Ltl
 from ...explore.property_checks import PropertyChecker
 from ...explore.resources import NO_RESOURCES, Resources
 from ...explore.search import (
@@ -20,7 +21,6 @@ from ...explore.search import (
     Report,
     SimulationSettings,
 )
-from ...explore.temporal import Ltl
 from ...native.search.disk import prepare_directories
 from ...native.search.memory import machine_bytes
 from ..evaluate.evaluator import Evaluator

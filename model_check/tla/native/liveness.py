@@ -18,8 +18,8 @@ from itertools import islice
 from typing import Any
 
 from ....spec.lang.errors import Span
+from ...explore.ltl_tableau import Ltl
 from ...explore.search import CycleCandidates
-from ...explore.temporal import Ltl
 from ...native.machine.interface import ROWS, GraphCounter
 from ...native.machine.runtime import CompiledProgram
 from ...native.search.batch import WORTH_OPTIMISING

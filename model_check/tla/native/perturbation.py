@@ -2,7 +2,7 @@
 
 In a run that holds, every property is true in every sampled state. A translation that makes one too
 weak agrees with the evaluator there, and differs only in the rare state that violates it. Compare
-:mod:`...validation.crossover`.
+:mod:`...validation.recombined_states`.
 """
 
 from __future__ import annotations

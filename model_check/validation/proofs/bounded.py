@@ -22,15 +22,15 @@ from ....spec.lang.errors import SpecError
 from ...backends.codec import State, Value
 from ...backends.symmetry import Permutation
 from ...backends.z3.circuit import Literal
-from ...backends.z3.free_states import MAX_BAG_COPIES, ValueEnumerator
 from ...backends.z3.guarded_values import Guarded
 from ...backends.z3.solver import SatAnswer
+from ...backends.z3.unconstrained_states import MAX_BAG_COPIES, ValueEnumerator
 from ...induction.conditions import ObligationKind, ProofObligation
 from ...induction.finite_instance import EncodedAction, FiniteInstance, ParameterChoice
 from ...ir import nodes as n
 from ...ir import sorts as s
+from ..bit_parallel_simulation import BitParallelSimulation
 from ..reference import Arguments, Outcome, PythonReference
-from ..simulation import BitParallelSimulation
 from .random_states import RandomStateGenerator, random_walks
 
 __all__ = ["validate_finite_instance"]
@@ -56,7 +56,7 @@ SOLVER_QUERIES = 2
 """For this many steps, the solver confirms that its clauses allow them."""
 
 
-class _Sample(NamedTuple):
+class _SampledState(NamedTuple):
     """A state, loaded into one lane of the simulation, with what plain Python computes in it.
 
     ``steps`` has the steps of each action, or its error. ``taken`` has the step that is selected in
@@ -113,8 +113,8 @@ class _CircuitValidator:
         self.states: set[State] = set()
         self._simulation = BitParallelSimulation(finite.circuit)
         self._lanes = itertools.count()
-        self._samples: list[_Sample] = []
-        self._invariants: dict[State, _Sample] = {}
+        self._samples: list[_SampledState] = []
+        self._invariants: dict[State, _SampledState] = {}
         self._orbits: dict[State, list[int]] = {}
         self._tried: dict[tuple[int, str], Mapping[Arguments, ParameterChoice]] = {}
         self._holds = cache(self.reference.holds)
@@ -147,9 +147,9 @@ class _CircuitValidator:
                 self._add_action(sample, action)
                 self._add_symmetric_step(sample, action)
 
-    def _new_sample(self, state: State) -> _Sample:
+    def _new_sample(self, state: State) -> _SampledState:
         self.states.add(state)
-        self._samples.append(_Sample(self._load_state(state), state, {}, {}, []))
+        self._samples.append(_SampledState(self._load_state(state), state, {}, {}, []))
         return self._samples[-1]
 
     def _load_state(self, state: State) -> int:
@@ -167,7 +167,7 @@ class _CircuitValidator:
                 what = f"{ENGINE} lacks a value of {field.name} that is within the limits"
                 raise self.reference.disagreement_error(what, field.span, state) from None
 
-    def _add_action(self, sample: _Sample, action: n.Action) -> None:
+    def _add_action(self, sample: _SampledState, action: n.Action) -> None:
         """Run an action in plain Python, and select one of its steps in the circuit."""
         state, choices = sample.state, self._choices[action.name]
         try:
@@ -199,7 +199,7 @@ class _CircuitValidator:
         if choice.selector != choice.enabled:  # an only choice has no input of its own
             self._simulation.set_input(choice.selector, lane)
 
-    def _add_symmetric_step(self, sample: _Sample, action: n.Action) -> None:
+    def _add_symmetric_step(self, sample: _SampledState, action: n.Action) -> None:
         """Check a step that symmetry reduction has left out. A permutation must map it to a step
         that is encoded, and the permuted state becomes a sample."""
         steps, choices = sample.steps[action.name], self._choices[action.name]
@@ -225,7 +225,7 @@ class _CircuitValidator:
             )
 
     def _compared_choices(
-        self, sample: _Sample, action: n.Action
+        self, sample: _SampledState, action: n.Action
     ) -> Mapping[Arguments, ParameterChoice]:
         """Return the encoded choices, or those of them that plain Python has sampled."""
         return self._tried.get((sample.lane, action.name), self._choices[action.name])
@@ -272,7 +272,7 @@ class _CircuitValidator:
         for lane, choice in lanes.items():
             self._select_action_in_lane(choice, lane)
         found = {
-            self._successor(init, lane): lane
+            self._decode_successor(init, lane): lane
             for lane, choice in lanes.items()
             if self._simulation.is_true(lane, choice.enabled)
         }
@@ -287,10 +287,10 @@ class _CircuitValidator:
             for cell in self._goals[id(self.spec.init)]:
                 self._compare_goal(lane, cell, self._holds(cell.property_name, state), state)
 
-    def _successor(self, encoded: EncodedAction, lane: int) -> State:
+    def _decode_successor(self, encoded: EncodedAction, lane: int) -> State:
         return self.finite.free.decode_state(encoded.after, self._truth_assignment_of_lane(lane))
 
-    def _compare_hypotheses(self, sample: _Sample) -> None:
+    def _compare_hypotheses(self, sample: _SampledState) -> None:
         """Check that a hypothesis is true exactly where the invariant is, unless undefined."""
         is_true = self._truth_assignment_of_lane(sample.lane)
         for p in self.finite.conditions.invariants:
@@ -304,7 +304,7 @@ class _CircuitValidator:
                 what = f"{p.name} is {expected} in plain Python, but {found} in {ENGINE}"
                 raise self.reference.disagreement_error(what, p.span, sample.state)
 
-    def _compare_action(self, sample: _Sample, action: n.Action) -> None:
+    def _compare_action(self, sample: _SampledState, action: n.Action) -> None:
         encoded, steps = self.finite.encoded_action(action), sample.steps[action.name]
         is_true = self._truth_assignment_of_lane(sample.lane)
         if isinstance(steps, SpecError):
@@ -317,7 +317,7 @@ class _CircuitValidator:
             found = {x: expected.get(x, ()) for x in choices if is_true(choices[x].enabled)}
             taken = sample.taken.get(action.name)
             if taken is not None and taken.arguments in found:
-                found[taken.arguments] = self._successor(encoded, sample.lane)
+                found[taken.arguments] = self._decode_successor(encoded, sample.lane)
             self.reference.require_same_steps(action, sample.state, expected, found, ENGINE)
 
     def _compare_goal(

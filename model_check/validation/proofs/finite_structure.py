@@ -17,7 +17,7 @@ from functools import partial
 from typing import Any
 
 from ...backends.fol import terms as t
-from ...backends.fol.extrema import Extremum
+from ...backends.fol.extrema import ExtremumDefinition
 from ...backends.fol.terms import Function, Term
 from ...backends.fol.values import as_term
 
@@ -69,9 +69,9 @@ class FiniteStructure:
         self,
         definitions: Definitions,
         carriers: Mapping[str, int],
-        extrema: Mapping[Function, Extremum] | None = None,
+        extrema: Mapping[Function, ExtremumDefinition] | None = None,
     ) -> None:
-        self._extrema: Mapping[Function, Extremum] = {} if extrema is None else extrema
+        self._extrema: Mapping[Function, ExtremumDefinition] = {} if extrema is None else extrema
         self.universe: dict[str, Sequence[Hashable]] = {t.BOOL: (False, True)}
         self.members: dict[Term, Hashable] = {}
         self.tables: defaultdict[Function, dict[tuple[Any, ...], Any]] = defaultdict(dict)
@@ -128,7 +128,7 @@ class FiniteStructure:
         """Return the free variables and parameter constants of a term."""
         found = self._unknowns.get(term)
         if found is None:
-            found = frozenset({term} if _is_unknown(term) else ())
+            found = frozenset({term} if _is_variable_or_parameter(term) else ())
             found = found.union(*map(self.free_unknowns, term.args)).difference(term.binders)
             if term.function is not None and term.function in self._definitions:
                 variables, meaning = self._definitions[term.function]
@@ -144,11 +144,11 @@ class FiniteStructure:
         return found
 
     def _build_closure(self, term: Term) -> Compiled:
-        if _is_unknown(term):
+        if _is_variable_or_parameter(term):
             return operator.itemgetter(term)
         if term.binders:
             return self._memoise(term, self._compile_quantifier(term))
-        if term.op in ("true", "false") or self._is_hint(term):
+        if term.op in ("true", "false") or self._is_solver_hint(term):
             return _constant_closure(term.op != "false")
         if term.op in ("number", "member"):
             return _constant_closure(term.value if term.op == "number" else self.members[term])
@@ -169,7 +169,7 @@ class FiniteStructure:
                 test, then, orelse = parts
                 return lambda given: then(given) if test(given) else orelse(given)
 
-    def _is_hint(self, term: Term) -> bool:
+    def _is_solver_hint(self, term: Term) -> bool:
         return term.op == "app" and term.name.startswith(HINTS) and term.name not in self._carriers
 
     def _compile_application(self, term: Term, parts: list[Compiled]) -> Compiled:
@@ -239,13 +239,13 @@ class FiniteStructure:
     ) -> Compiled:
         """Compile a function that binds these unknowns in every way that satisfies the conjuncts,
         and calls ``finish`` on each until that returns true. It returns whether that happened."""
-        conjuncts = [x for x in conjuncts if not self._is_hint(x)]
+        conjuncts = [x for x in conjuncts if not self._is_solver_hint(x)]
         ready = [x for x in conjuncts if self.free_unknowns(x).isdisjoint(unbound)]
         waiting = [x for x in conjuncts if x not in ready]
         tests = [self._compile(x) for x in ready]
         if not unbound:
             return _compile_connective([*tests, finish], decisive=False)
-        variables, rows = self._choose_generator(unbound, waiting)
+        variables, rows = self._choose_candidate_generator(unbound, waiting)
         rest = self._compile_query([x for x in unbound if x not in variables], waiting, finish)
 
         def bind(given: Assignment) -> bool:
@@ -260,7 +260,7 @@ class FiniteStructure:
 
         return _compile_connective([*tests, bind], decisive=False)
 
-    def _choose_generator(
+    def _choose_candidate_generator(
         self, unbound: list[Term], conjuncts: list[Term]
     ) -> tuple[list[Term], Compiled]:
         """Choose some of the unknowns to bind next. Return them with a function that yields
@@ -306,7 +306,7 @@ class FiniteStructure:
         low = high = None
         for smaller, larger in (pair for part in conjuncts for pair in _implied_inequalities(part)):
             for side, other in ((smaller, larger), (larger, smaller)):
-                base, offset = _split_offset(side)
+                base, offset = _split_constant_offset(side)
                 if base is x and self.free_unknowns(other).isdisjoint(unbound):
                     bound = self._compile(t.add(other, t.int_literal(-offset)))
                     low, high = (low, high or bound) if side is smaller else (low or bound, high)
@@ -316,7 +316,7 @@ class FiniteStructure:
         return lambda given: zip(range(first(given), last(given) + 1))
 
 
-def _is_unknown(term: Term) -> bool:
+def _is_variable_or_parameter(term: Term) -> bool:
     return term.op == "var" or (term.op == "app" and not term.args and "!" in term.name)
 
 
@@ -365,7 +365,7 @@ def _implied_inequalities(formula: Term) -> list[tuple[Term, Term]]:
     return []
 
 
-def _split_offset(term: Term) -> tuple[Term, int]:
+def _split_constant_offset(term: Term) -> tuple[Term, int]:
     """Split a term into a base term and a constant offset."""
     if term.op in ("+", "-") and term.args[1].op == "number":
         return term.args[0], term.args[1].value * (1 if term.op == "+" else -1)

@@ -28,9 +28,9 @@ from ...induction.queries import Query, QueryEncoder, is_trivially_preserved
 from ...ir import nodes as n
 from ..disagreement import Disagreement
 from ..reference import Arguments, Outcome, PythonReference
-from .encoding import StateEncoding
 from .finite_structure import Assignment, InconsistentEncoding, UndeterminedFormula
 from .rankings import RankingValidator
+from .state_encoding import StateEncoding
 
 __all__ = ["FormulaValidator"]
 
@@ -170,7 +170,7 @@ class FormulaValidator:
                 raise reference.python_only_error(error, ENGINE, None) from None
             if not complete:
                 raise UndeterminedFormula
-            steps = {step[2]: step for step in self._solve_steps(init).values()}
+            steps = {step[2]: step for step in self._solve_for_action_steps(init).values()}
             for state in steps.keys() ^ set(expected):
                 what = f"a state is initial only in {ENGINE if state in steps else 'plain Python'}"
                 raise reference.disagreement_error(what, init.span, state)
@@ -192,7 +192,7 @@ class FormulaValidator:
         compared = None
         with self._handle_evaluation_errors(action.span):
             try:
-                steps = self._solve_steps(action)
+                steps = self._solve_for_action_steps(action)
                 targets = {arguments: step[2] for arguments, step in steps.items()}
                 try:
                     self.reference.compare_steps(action, self._state, targets, ENGINE)
@@ -214,7 +214,7 @@ class FormulaValidator:
             compared = targets
         return compared
 
-    def _solve_steps(self, action: n.Action) -> dict[Arguments, Step]:
+    def _solve_for_action_steps(self, action: n.Action) -> dict[Arguments, Step]:
         steps: dict[Arguments, Step] = {}
         read, sorts = self.encoding.read_value, self.lowering.seal(action).parameters
         for case in self.lowering.action_cases(action):

@@ -71,7 +71,7 @@ def validate_proof(
         if (state := instance.convert_state(system, cells)) is not None:
             instance.compare(state, styles[0], reachable=True, only=name)
             reachable.append((instance, state))
-    larger = _larger_instance(conditions, lowering, chance)
+    larger = _make_larger_instance_validator(conditions, lowering, chance)
     if larger is not None:
         instances[id(larger)] = larger
         walks = larger.walk_randomly()
@@ -82,7 +82,7 @@ def validate_proof(
             larger.compare(max(walks, key=len)[-1], style, reachable=True)
 
     def total_work() -> int:
-        return sum(instance.work for instance in instances.values())
+        return sum(instance.python_call_count for instance in instances.values())
 
     budget = total_work() + BASE_CALLS + solver_work // SOLVER_WORK_PER_CALL
     for turn in itertools.count() if reachable else ():
@@ -102,7 +102,7 @@ def validate_proof(
     )
 
 
-def _larger_instance(
+def _make_larger_instance_validator(
     conditions: VerificationConditions,
     lowering: Callable[[EncodingOptions], QueryEncoder],
     chance: random.Random,
@@ -150,7 +150,7 @@ class _InstanceValidator:
         self._original = self._reference_without_ghosts()
 
     @property
-    def work(self) -> int:
+    def python_call_count(self) -> int:
         """The work done so far, in calls of plain Python."""
         bindings = sum(x.structure.work for x in self.validators.values())
         return self.reference.calls + bindings // BINDINGS_PER_CALL
@@ -180,7 +180,7 @@ class _InstanceValidator:
             if only in (None, action.name):
                 steps = validator.compare_action(action)
                 if reachable and steps is not None:
-                    self._compare_with_original(action, state, steps)
+                    self._compare_with_ghost_free_protocol(action, state, steps)
         if reachable and only is None:
             self.require_invariants(state)
         if first:
@@ -241,7 +241,7 @@ class _InstanceValidator:
         values = dict(zip((f.name for f in self.conditions.spec.fields), state, strict=True))
         return tuple(values[f.name] for f in self._original.spec.fields)
 
-    def _compare_with_original(
+    def _compare_with_ghost_free_protocol(
         self, action: n.Action, state: State, steps: Mapping[Arguments, State]
     ) -> None:
         """Check that the protocol has the same steps without its ghost fields."""

@@ -67,7 +67,7 @@ class RandomStateGenerator:
         self._codec, self._random = codec, chance
 
     @cached_property
-    def _integers(self) -> list[int]:
+    def _candidate_integers(self) -> list[int]:
         spec = self._codec.spec
         bodies = [x.body for x in (spec.init, *spec.actions)] + [p.body for p in spec.properties]
         literals = (e for body in bodies for e in subexpressions(body) if isinstance(e, n.Literal))
@@ -82,7 +82,7 @@ class RandomStateGenerator:
         free = [i for i, field in enumerate(fields) if field.network is not n.Network.FIFO]
         for i in self._random.sample(free, min(changes, len(free))):
             values[i] = self._mutate_value(fields[i].sort, values[i])
-        return self._codec.without_repeated_keys(tuple(values))
+        return self._codec.drop_duplicate_dict_keys(tuple(values))
 
     def _mutate_value(self, sort: s.Sort, value: Value) -> Value:
         """Mutate a value. Half of the time most of a collection is kept, so guards on it stay
@@ -102,7 +102,7 @@ class RandomStateGenerator:
         chance, codec = self._random, self._codec
         match sort:
             case s.IntSort():
-                return chance.choice(self._integers)
+                return chance.choice(self._candidate_integers)
             case s.OptionSort():
                 return None if chance.random() < 0.3 else self._random_value(sort.of)
             case s.RecordSort() | s.UnionSort():

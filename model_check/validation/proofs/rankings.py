@@ -27,8 +27,8 @@ from ...induction.ranking_ir import HelpfulAction, Premise, PremiseKind, Ranking
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, Sort, TupleSort
 from ..reference import PythonReference
-from .encoding import StateEncoding
 from .finite_structure import Assignment
+from .state_encoding import StateEncoding
 
 __all__ = ["RankingValidator"]
 
@@ -47,27 +47,27 @@ class _PythonRanking:
         choices = execution.choices_of_claim(argument.rank.name)
         self.points = [x[len(chosen) :] for x in list(choices) if x[: len(chosen)] == chosen]
 
-    def call(self, name: str, state: Snapshot, each: Values = ()) -> Any:
+    def call_protocol_method(self, name: str, state: Snapshot, each: Values = ()) -> Any:
         return self.execution.evaluate_method(name, (*self.chosen, *each), state)
 
-    def premise(self, state: Snapshot) -> bool:
+    def premise_holds(self, state: Snapshot) -> bool:
         if self.kind is n.PropertyKind.LEADS_TO:
-            return bool(self.call(self.argument.goal.name, state)[0])
+            return bool(self.call_protocol_method(self.argument.goal.name, state)[0])
         if self.kind is n.PropertyKind.EVENTUALLY:
             return state in self.execution.initial()
         return True
 
-    def conclusion(self, state: Snapshot) -> bool:
-        value = self.call(self.argument.goal.name, state)
+    def conclusion_holds(self, state: Snapshot) -> bool:
+        value = self.call_protocol_method(self.argument.goal.name, state)
         return bool(value[1] if self.kind is n.PropertyKind.LEADS_TO else value)
 
     def pending(self, state: Snapshot) -> bool:
         if self.argument.pending is not None:
-            return bool(self.call(self.argument.pending.name, state))
-        return self.kind is not n.PropertyKind.LEADS_TO or self.premise(state)
+            return bool(self.call_protocol_method(self.argument.pending.name, state))
+        return self.kind is not n.PropertyKind.LEADS_TO or self.premise_holds(state)
 
     def is_waiting(self, state: Snapshot) -> bool:
-        return not self.conclusion(state) and self.pending(state)
+        return not self.conclusion_holds(state) and self.pending(state)
 
     def helpful_choices(self, helpful: HelpfulAction, state: Snapshot) -> set[Values]:
         """Return the values of the ``each`` parameters that are enabled and helpful."""
@@ -76,19 +76,22 @@ class _PythonRanking:
             for name, places in helpful.fairness.places(self.execution.protocol).items()
             for step in self.execution.steps_of(name, state)
         }
-        return {x for x in enabled if self.call(helpful.condition.name, state, x)}
+        return {x for x in enabled if self.call_protocol_method(helpful.condition.name, state, x)}
 
     def is_helpful(self, helpful: HelpfulAction, state: Snapshot) -> bool:
         return bool(self.helpful_choices(helpful, state))
 
-    def compare_ranks(self, state: Snapshot, after: Snapshot, *, strictly: bool) -> bool:
+    def has_rank_descent(self, state: Snapshot, after: Snapshot, *, strictly: bool) -> bool:
         changes = [self.change_of_rank(state, after, point) for point in self.points]
         return all(x <= 0 for x in changes) and (not strictly or -1 in changes)
 
     def change_of_rank(self, state: Snapshot, after: Snapshot, point: Values) -> int:
         """Return -1 if the rank at a point falls, 1 if it rises, and 0 otherwise."""
         rank = self.argument.rank
-        old, new = (_flatten(self.call(rank.name, x, point), rank.result) for x in (state, after))
+        old, new = (
+            _flatten_rank_value(self.call_protocol_method(rank.name, x, point), rank.result)
+            for x in (state, after)
+        )
         for a, b in zip(new, old, strict=True):
             if not a <= b:
                 return 1
@@ -100,18 +103,20 @@ class _PythonRanking:
         """Evaluate a premise for the step with these arguments from ``state`` to ``after``."""
         kind, helpful = premise.kind, premise.helpful
         if kind is PremiseKind.BECOMES_PENDING:
-            return not self.premise(state) or self.conclusion(state) or self.pending(state)
+            return (
+                not self.premise_holds(state) or self.conclusion_holds(state) or self.pending(state)
+            )
         if kind is PremiseKind.CAN_PROGRESS:
             every = self.argument.helpful
             return not self.is_waiting(state) or any(self.is_helpful(x, state) for x in every)
         if self.kind is not n.PropertyKind.EVENTUALLY_ALWAYS:
-            if not self.is_waiting(state) or self.conclusion(after):
+            if not self.is_waiting(state) or self.conclusion_holds(after):
                 return True
         if kind is PremiseKind.STAYS_PENDING:
             return self.pending(after)
         if helpful is None:
-            return self.compare_ranks(state, after, strictly=False)
-        if self.compare_ranks(state, after, strictly=True):
+            return self.has_rank_descent(state, after, strictly=False)
+        if self.has_rank_descent(state, after, strictly=True):
             return True
         before = self.helpful_choices(helpful, state)
         if premise.action is None:
@@ -120,10 +125,10 @@ class _PythonRanking:
         return tuple(arguments[i] for i in places) not in before
 
 
-def _flatten(value: Any, sort: Sort) -> Iterator[Any]:
+def _flatten_rank_value(value: Any, sort: Sort) -> Iterator[Any]:
     if isinstance(sort, TupleSort):
         for part, of in zip(value, sort.items, strict=True):
-            yield from _flatten(part, of)
+            yield from _flatten_rank_value(part, of)
     else:
         yield bool(value) if sort == BOOL else value if sort == INT else frozenset(value)
 
@@ -150,19 +155,19 @@ class RankingValidator:
             chance,
         )
         self._execution = Execution(reference.model, reference.codec.universe)
-        self._formula = cache(self._encode_part)
+        self._formula = cache(self._encode_ranking_part)
         self._cases: dict[int, ActionCase] = {}
-        self._parts = {x.goal.name: self._list_parts(x) for x in self.conditions.rankings}
+        self._parts = {x.goal.name: self._list_ranking_parts(x) for x in self.conditions.rankings}
 
-    def _list_parts(self, argument: RankingArgument) -> dict[str, tuple[n.Property, Any]]:
+    def _list_ranking_parts(self, argument: RankingArgument) -> dict[str, tuple[n.Property, Any]]:
         """Return the formula and the Python function of each part, by its description."""
         formulas, python = RankingFormulas(self.conditions.spec, argument), _PythonRanking
         parts: dict[str, tuple[n.Expr, Callable[[_PythonRanking, Snapshot, Snapshot], bool]]] = {
-            "the conclusion": (formulas.conclusion(), lambda x, s, _: x.conclusion(s)),
+            "the conclusion": (formulas.conclusion(), lambda x, s, _: x.conclusion_holds(s)),
             "pending": (formulas.pending(), lambda x, s, _: x.pending(s)),
         }
         for strictly, what in ((True, "that the rank falls"), (False, "that no rank rises")):
-            compare = partial(python.compare_ranks, strictly=strictly)
+            compare = partial(python.has_rank_descent, strictly=strictly)
             parts[what] = formulas.compare_ranks(strictly=strictly), compare
         for helpful in argument.helpful:
             parts[f"that {helpful.name} is enabled and helpful"] = (
@@ -207,7 +212,7 @@ class RankingValidator:
                     defined, formula = self._formula(name, what, chosen, id(case))
                     if self._is_true(defined, given) and self._is_true(formula, given) != expected:
                         said = f"in the ranking of {name}, {what} is {expected} in plain Python"
-                        raise self._error(said, argument.rank.span, action, state)
+                        raise self._disagreement_error(said, argument.rank.span, action, state)
             premises = self.conditions.premises_of(argument)
             for cell in self.conditions.obligations:
                 premise = premises.get(cell.property_name)
@@ -217,17 +222,23 @@ class RankingValidator:
                     if not python.holds(premise, before, decoded, after):
                         if not self._is_true(self._negated_goal(cell, case), given):
                             said = f"{cell.name} is False in plain Python"
-                            raise self._error(said, premise.formula.span, action, state)
+                            raise self._disagreement_error(
+                                said, premise.formula.span, action, state
+                            )
 
     def _is_true(self, formula: Term, given: Assignment) -> bool:
         return bool(self.encoding.structure.evaluate(formula, given))
 
-    def _error(self, said: str, span: Span, action: n.Action, state: State) -> Exception:
+    def _disagreement_error(
+        self, said: str, span: Span, action: n.Action, state: State
+    ) -> Exception:
         step = "" if action is ANY_STATE else f" for a step of {action.name}"
         what = f"{said}{step}, but not in the first-order formula"
         return self.reference.disagreement_error(what, span, state)
 
-    def _encode_part(self, name: str, what: str, chosen: Values, case: int) -> tuple[Term, Term]:
+    def _encode_ranking_part(
+        self, name: str, what: str, chosen: Values, case: int
+    ) -> tuple[Term, Term]:
         """Return the formulas that a part is defined, and that it is true."""
         part, lowering = self._parts[name][what][0], self.lowering
         pairs = zip(part.parameters, chosen, strict=True)

@@ -128,13 +128,13 @@ def test_states_there_and_back(model: Model) -> None:
         state = codec.encode_state(snapshot)
         assert codec.decode_state(state) == snapshot
         assert cells.cells_to_fields(cells.fields_to_cells(state)) == state
-        shown.add(str(dict(codec.show_state(state))["wire"]))
+        shown.add(str(dict(codec.decode_for_display(state))["wire"]))
     assert len(shown) > 2  # the network was used
 
 
 def test_states_are_shown_as_fields_hold_them(codec: Codec) -> None:
     snapshot = snapshots(MODELS[0], 1)[0]
-    shown = codec.show_state(codec.encode_state(snapshot))
+    shown = codec.decode_for_display(codec.encode_state(snapshot))
     types = {name: type(value) for name, value in shown.items()}
     assert types["role"] is Map
     assert types["sent"] is Set

@@ -19,7 +19,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.fairness import FairnessAssumption, fairness_of_lasso
 from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import (
-    PredicateProperties,
+    PredicateLivenessProperties,
     index_of_violating_state,
     lasso_violates,
 )
@@ -67,7 +67,7 @@ def judged(graph: Graph, *demands: FairnessAssumption, limits: Limits = NO_LIMIT
     graph.actions = tuple(sorted({name.partition(":")[0] for name in graph.actions}))
     claims = PropertyChecker(graph)
     found = breadth_first(graph, claims, limits)
-    check_liveness(PredicateProperties(graph, demands), claims.liveness, found, limits)
+    check_liveness(PredicateLivenessProperties(graph, demands), claims.liveness, found, limits)
     return found
 
 
@@ -199,7 +199,10 @@ def test_a_time_limit_leaves_it_open() -> None:
     claims = PropertyChecker(graph)
     found = breadth_first(graph, claims)
     check_liveness(
-        PredicateProperties(graph, [weak("go")]), claims.liveness, found, Limits(seconds=0.0)
+        PredicateLivenessProperties(graph, [weak("go")]),
+        claims.liveness,
+        found,
+        Limits(seconds=0.0),
     )
     assert (found.findings, found.stopped, found.long_run) == ([], StopReason.TIME, False)
 

@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ballotproof.model_check.explore.property_checks import PropertyChecker
-from ballotproof.model_check.explore.random_walk import random_walks, walk
+from ballotproof.model_check.explore.random_walk import generate_walk, random_walks
 from ballotproof.model_check.explore.search import Limits, Path, StopReason
 
 from ..graph import Edges, Graph, line
@@ -19,15 +19,17 @@ GRID = Graph(EDGES)
 
 @given(st.integers(0, 2**32), st.integers(0, 50))
 def test_a_walk_is_decided_by_its_seed_and_number(seed: int, number: int) -> None:
-    first = walk(GRID, seed=seed, number=number, steps=12)
-    assert first == walk(GRID, seed=seed, number=number, steps=12)
+    first = generate_walk(GRID, seed=seed, number=number, steps=12)
+    assert first == generate_walk(GRID, seed=seed, number=number, steps=12)
     assert first is not None
     for source, step in zip(first.states(), first.steps, strict=False):
         assert step in GRID.successors(source)
 
 
 def test_different_seeds_and_numbers_give_different_walks() -> None:
-    walks = {repr(walk(GRID, seed=s, number=n, steps=12)) for s in range(5) for n in range(5)}
+    walks = {
+        repr(generate_walk(GRID, seed=s, number=n, steps=12)) for s in range(5) for n in range(5)
+    }
     assert len(walks) > 20
 
 
@@ -52,7 +54,7 @@ def test_a_state_outside_the_constraint_is_judged_and_avoided() -> None:
     result = random_walks(graph, PropertyChecker(graph), seed=0, walks=20, steps=20)
     assert (result.states, result.outside) == (2, 1)
     # The behaviour never goes on from outside, and steps that left it are not part of it.
-    path = walk(graph, seed=0, number=3, steps=20)
+    path = generate_walk(graph, seed=0, number=3, steps=20)
     assert path is not None
     assert 9 not in path.states()
     judged = Graph({0: [("out", 9), ("in", 1)], 1: [("on", 0)]}, outside={9}, bad={"x": {9}})
@@ -84,5 +86,5 @@ def test_limits_end_the_walks() -> None:
 
 def test_without_initial_states_there_is_no_walk() -> None:
     empty = Graph({}, initial=())
-    assert walk(empty, seed=0, steps=3) is None
+    assert generate_walk(empty, seed=0, steps=3) is None
     assert random_walks(empty, PropertyChecker(empty), seed=0, walks=3, steps=3).walks == 0

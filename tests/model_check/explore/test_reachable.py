@@ -21,7 +21,7 @@ def test_each_state_is_visited_once_at_its_distance() -> None:
 def test_a_path_is_a_shortest_one() -> None:
     states = ReachableStates([0], ring)
     assert len(list(states)) == 10
-    assert states.path_to(states.visit_of(7)).states() == [0, 1, 4, 7]
+    assert states.path_to(states.lookup_discovered_state(7)).states() == [0, 1, 4, 7]
 
 
 def test_a_state_is_expanded_once_and_only_when_the_loop_goes_on() -> None:

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.check import check
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.frontend.unused import warn_of_lasting_aliases
+from ballotproof.model_check.frontend.unused_code_warnings import warn_of_cross_step_aliases
 from ballotproof.model_check.induction import refinement
 from ballotproof.model_check.induction.enabledness import TRUE
 from ballotproof.model_check.induction.prover import ProverSettings
@@ -321,4 +321,4 @@ def test_the_verdict_names_what_the_abstract_protocol_rests_on() -> None:
         f"the list[int] that line {line} stores is copied, not shared",
     )
     assert scope.left_out == {"Lists.large": "assumption"}
-    assert [x.place.line for x in warn_of_lasting_aliases(instance)] == [line]
+    assert [x.place.line for x in warn_of_cross_step_aliases(instance)] == [line]

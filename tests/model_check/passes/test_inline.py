@@ -8,7 +8,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.show import show, show_expr
 from ballotproof.model_check.ir.sorts import BOOL, INT, SetSort, Sort
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang.model import Model
@@ -29,7 +29,7 @@ def helper(name: str, result: Sort, *body: n.Stmt, **parameters: Sort) -> n.Func
 def value_of(*body: n.Stmt, functions: tuple[n.Function, ...] = ()) -> str:
     """What an invariant with this body claims after the pass, which must be well-formed."""
     made = inline(b.spec(functions=functions, properties=(b.invariant("claim", *body),)))
-    check_wellformed(made, Stage.INLINED)
+    check_wellformed(made, LoweringStage.INLINED)
     (only,) = made.properties[0].body
     assert isinstance(only, n.Return)
     assert only.value is not None
@@ -38,7 +38,7 @@ def value_of(*body: n.Stmt, functions: tuple[n.Function, ...] = ()) -> str:
 
 @pytest.mark.parametrize("model", MODELS, ids=lambda m: m.name)
 def test_whole_protocols_become_wellformed(model: Model) -> None:
-    check_wellformed(inline(inline_effects(read(model.protocol, model))), Stage.INLINED)
+    check_wellformed(inline(inline_effects(read(model.protocol, model))), LoweringStage.INLINED)
 
 
 def test_a_whole_protocol() -> None:

@@ -8,7 +8,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.show import show, show_stmt
 from ballotproof.model_check.ir.sorts import BOOL, INT, SetSort, Sort
-from ballotproof.model_check.ir.wellformed import Stage, check_wellformed
+from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang.model import Model
 
@@ -29,13 +29,13 @@ def helper(name: str, *body: n.Stmt, **parameters: Sort) -> n.Function:
 def expanded(action: n.Action, *functions: n.Function) -> str:
     """The text of the only action after the pass, well-formed."""
     made = inline_effects(b.spec(action, functions=functions))
-    check_wellformed(made, Stage.EFFECTS_INLINED)
+    check_wellformed(made, LoweringStage.EFFECTS_INLINED)
     return "\n".join(map(show_stmt, made.actions[0].body))
 
 
 @pytest.mark.parametrize("model", MODELS, ids=lambda m: m.name)
 def test_whole_protocols_become_wellformed(model: Model) -> None:
-    check_wellformed(inline_effects(read(model.protocol, model)), Stage.EFFECTS_INLINED)
+    check_wellformed(inline_effects(read(model.protocol, model)), LoweringStage.EFFECTS_INLINED)
 
 
 def test_a_variant_with_its_overridden_actions() -> None:

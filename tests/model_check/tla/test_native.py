@@ -13,7 +13,7 @@ import pytest
 
 from ballotproof.model_check.answers.document import violations_of
 from ballotproof.model_check.check import RuntimeErrorReport
-from ballotproof.model_check.explore.breadth_first import BreadthFirst
+from ballotproof.model_check.explore.breadth_first import BreadthFirstSearch
 from ballotproof.model_check.explore.liveness import _LivenessChecker
 from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
 from ballotproof.model_check.explore.system import key_function
@@ -55,7 +55,7 @@ def credit_first_actions(system, found):
 
 def outcome(path, engine, *, states=True, **settings):
     """All that does not depend on the order within a level."""
-    searches, systems, search, expand = [], [], LoadedModule.search, BreadthFirst._expand
+    searches, systems, search, expand = [], [], LoadedModule.search, BreadthFirstSearch._expand
 
     def recorded(loaded):
         searches.append(search(loaded))
@@ -78,7 +78,7 @@ def outcome(path, engine, *, states=True, **settings):
         with (
             patch.object(PackingSearch, "_expand_level", expand_levels_above_the_last),
             patch.object(LoadedModule, "search", recorded),
-            patch.object(BreadthFirst, "_expand", expand_above_the_last_level),
+            patch.object(BreadthFirstSearch, "_expand", expand_above_the_last_level),
         ):
             verdict, _ = checked(path, engine, keep_going=True, **settings)
     except RuntimeErrorReport:

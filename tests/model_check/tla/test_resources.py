@@ -20,7 +20,7 @@ import pytest
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import RuntimeErrorReport, check
 from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.explore.interruption import defer_interrupt
+from ballotproof.model_check.explore.interruption import forward_interrupt_to_thread
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.models import TlaModel
@@ -218,7 +218,7 @@ def test_ctrl_c_waits_for_a_checkpoint(tmp_path):
     def interrupted(search):
         begin_level(search)
         if search.result.depth == 5:
-            assert defer_interrupt(threading.current_thread())
+            assert forward_interrupt_to_thread(threading.current_thread())
 
     with patch.object(TlaSearch, "_begin_level", interrupted):
         assert natively(model, checkpoint=tmp_path / "run").why is StopReason.INTERRUPTED

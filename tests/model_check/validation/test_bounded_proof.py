@@ -4,9 +4,9 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.backends.z3 import free_states
-from ballotproof.model_check.backends.z3.evaluate import ActionEncoder
-from ballotproof.model_check.backends.z3.orbits import Stabiliser
+from ballotproof.model_check.backends.z3 import unconstrained_states
+from ballotproof.model_check.backends.z3.action_encoder import ActionEncoder
+from ballotproof.model_check.backends.z3.parameter_orbits import Stabiliser
 from ballotproof.model_check.induction import finite_instance
 from ballotproof.model_check.induction.bounded import InstanceOutcome, check_proof_on_instance
 from ballotproof.model_check.induction.conditions import conditions_of
@@ -159,7 +159,7 @@ FAULTS = {
     "the greatest int is missing": (
         Counts,
         lambda: rewritten(
-            free_states.ValueEnumerator, "_enumerate_values", "low, high + 1", "low, high"
+            unconstrained_states.ValueEnumerator, "_enumerate_values", "low, high + 1", "low, high"
         ),
     ),
     "errors are dropped": (

@@ -48,7 +48,7 @@ def the_base_is_misread():
 
 @pytest.mark.parametrize("fault", [every_step_is_allowed, the_base_is_misread])
 def test_a_wrong_inclusion_is_stopped(fault):
-    with fault(), patch.object(compare, "validate_inclusion", return_value=0):
+    with fault(), patch.object(compare, "validate_trace_inclusion", return_value=0):
         assert gained(Stops).complete
     with fault(), pytest.raises(Disagreement, match="is False in plain Python"):
         gained(Stops)

@@ -215,7 +215,7 @@ def _without_a_sample(monkeypatch):
     monkeypatch.setattr(search, "InterpreterValidator", MagicMock())
     monkeypatch.setattr(search, "compare_permuted_state", MagicMock())
     monkeypatch.setattr(search, "compare_native", MagicMock())
-    monkeypatch.setattr(search, "_in_random_order", MagicMock(return_value=()))
+    monkeypatch.setattr(search, "_shuffle_lazily", MagicMock(return_value=()))
 
 
 @pytest.mark.usefixtures("_without_a_sample")

@@ -287,7 +287,7 @@ def test_native_code_that_ignores_an_invariant_which_is_true_in_the_whole_sample
     model = replace(grid(40), protocol=Summed)
     assert natively(model).steps == 40
     with rewritten(builder._ProgramBuilder, "check_lines", "c.written.constant == 1", "True"):
-        with patch.object(search, "compare_native_on_crossovers"):
+        with patch.object(search, "compare_native_on_recombined_states"):
             assert natively(model)
         with pytest.raises(Disagreement, match="adds_up is False, but native code does not notice"):
             natively(model)
@@ -313,7 +313,7 @@ def test_a_property_that_is_translated_too_weakly_and_is_true_in_the_whole_sampl
         patch.object(read, "translate_property", always_true),
         patch.object(LoadedProtocol, "measure_coverage", return_value=None),
     ):
-        with patch.object(search, "compare_on_crossovers"):
+        with patch.object(search, "compare_on_recombined_states"):
             assert check(model, engine=Engine.INTERPRET)
         with pytest.raises(Disagreement, match="is False in plain Python, but True in the trans"):
             check(model, engine=Engine.INTERPRET)

@@ -10,9 +10,10 @@ eventualities that it postpones. The product is written in the format of the cyc
 both languages share, :mod:`....native.kernels.cycles`. There each eventuality is a weak fairness
 condition that is enabled everywhere, and taken by each edge that does not postpone it.
 
-The RECURRENCES (:mod:`....explore.recurrence`) are further conditions, one bit each, which are
-enabled where their TRIGGERS hold and taken where their GOALS do. Both are lists of conjunctions of
-three words: the atoms that one tests, their required values, and its bit. A bit of 0 ends the list.
+The RECURRENCES (:mod:`....explore.infinitely_often`) are further conditions, one bit each, which
+are enabled where their TRIGGERS hold and taken where their GOALS do. Both are lists of conjunctions
+of three words: the atoms that one tests, their required values, and its bit. A bit of 0 ends the
+list.
 """
 
 from __future__ import annotations

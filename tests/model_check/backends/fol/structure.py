@@ -14,7 +14,7 @@ from itertools import combinations
 from typing import Any
 
 from ballotproof.model_check.backends.codec import Codec
-from ballotproof.model_check.backends.fol.extrema import Extremum
+from ballotproof.model_check.backends.fol.extrema import ExtremumDefinition
 from ballotproof.model_check.backends.fol.terms import BOOL, INT, Function, Term
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import (
@@ -47,7 +47,7 @@ class Structure:
     reach: int = 6
     named: Mapping[Function, tuple[tuple[Term, ...], Term]] = field(default_factory=dict)
     enums: Mapping[str, Sequence[Any]] = field(default_factory=dict)
-    extrema: Mapping[Function, Extremum] = field(default_factory=dict)
+    extrema: Mapping[Function, ExtremumDefinition] = field(default_factory=dict)
     known: dict[Any, Any] = field(default_factory=dict)
     _parameters: dict[Term, set[str]] = field(default_factory=dict)
 

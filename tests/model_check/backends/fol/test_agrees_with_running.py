@@ -21,9 +21,9 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.backends.fol import terms as t
-from ballotproof.model_check.backends.fol.definitions import NamedFormulas
 from ballotproof.model_check.backends.fol.evaluate import SymbolicEnvironment, SymbolicEvaluator
 from ballotproof.model_check.backends.fol.execute import execute_symbolically
+from ballotproof.model_check.backends.fol.named_formulas import NamedFormulas
 from ballotproof.model_check.backends.fol.signature import EncodingOptions, Signature
 from ballotproof.model_check.backends.fol.terms import Term
 from ballotproof.model_check.backends.fol.values import (

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.backends.fol.majorities import Majorities
+from ballotproof.model_check.backends.fol.majorities import MajorityEncoding
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
@@ -33,7 +33,7 @@ def majority(of: str, within: str) -> str:
 @pytest.mark.parametrize("size", range(1, 8))
 def test_majorities_of_adjacent_sets_intersect(size: int) -> None:
     """Exhaustively. Larger majorities contain the smallest ones, so those suffice."""
-    every = [(set(e), set(m)) for e, m in Majorities(ElementSort("Node")).enumerate(size)]
+    every = [(set(e), set(m)) for e, m in MajorityEncoding(ElementSort("Node")).enumerate(size)]
     subsets = [set(x) for k in range(size + 1) for x in combinations(range(size), k)]
     for electorate in subsets:
         smallest = [m for e, m in every if e == electorate]

@@ -10,7 +10,7 @@ import pytest
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.z3.circuit import Circuit
-from ballotproof.model_check.backends.z3.free_states import decode_value
+from ballotproof.model_check.backends.z3.unconstrained_states import decode_value
 from ballotproof.model_check.explore.reachable import ReachableStates
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.induction.conditions import conditions_of

@@ -14,7 +14,7 @@ from click.testing import CliRunner, Result
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.commands.mutate import MutateOptions, run_mutate
-from ballotproof.model_check.explore.random_walk import walk
+from ballotproof.model_check.explore.random_walk import generate_walk
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
 from ballotproof.model_check.induction.mutation.classification import (
@@ -556,7 +556,7 @@ def test_steps_without_ghosts_or_old_messages_are_steps_of_the_protocol() -> Non
     model = replace(c.proof.instances[0], protocol=c.proof.of, network=c.proof.network)
     system, few = Interpreter(spec, model), Interpreter(narrow, model)
     for number in range(20):
-        path = walk(few, seed=1, number=number, steps=30)
+        path = generate_walk(few, seed=1, number=number, steps=30)
         assert path is not None
         whole = replay_in_full_system(system, path)
         assert whole is not None

@@ -7,11 +7,11 @@ import pytest
 
 from ballotproof.model_check import check as checking
 from ballotproof.model_check.answers.bounds import liveness_property_names
-from ballotproof.model_check.explore import takeover
+from ballotproof.model_check.explore import engine_takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.fairness import fairness_assumptions
 from ballotproof.model_check.explore.liveness import check_liveness
-from ballotproof.model_check.explore.predicate_liveness import PredicateProperties
+from ballotproof.model_check.explore.predicate_liveness import PredicateLivenessProperties
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.discover import shipped_models
@@ -62,7 +62,7 @@ def agree(model, code=InterpretedProgram, most=150):
         mine = replace(found, findings=[])
         try:
             check_liveness(
-                PredicateProperties(system, demands),
+                PredicateLivenessProperties(system, demands),
                 claims.liveness,
                 mine,
                 Limits(),
@@ -174,7 +174,7 @@ def test_shipped_models_by_machine_code():
 
 def test_the_default_engine_does_not_list_the_states_again(monkeypatch):
     monkeypatch.setattr(python_search, "WORTH_SIFTING", 0)
-    monkeypatch.setattr(takeover, "WORTH_INITIAL", 0)
+    monkeypatch.setattr(engine_takeover, "WORTH_INITIAL", 0)
     monkeypatch.delattr(python_search, "_interpret_all_states")
     fairness = [weakly_fair("enter", "ask", each="a")]
     model = assorted.model(assorted.Queue, {assorted.Node: 2}, fairness=fairness)

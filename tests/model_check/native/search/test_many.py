@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check import check as checking
-from ballotproof.model_check.explore import adaptive_symmetry, takeover
+from ballotproof.model_check.explore import adaptive_symmetry, engine_takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
@@ -184,7 +184,7 @@ def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(mo
 
 
 def test_a_large_model_goes_by_orbits_unless_a_number_is_expected(monkeypatch):
-    monkeypatch.setattr(takeover, "WORTH_INITIAL", 0)
+    monkeypatch.setattr(engine_takeover, "WORTH_INITIAL", 0)
     three = model(Pointers, {Node: 3}, properties=["few"])
     states = checking.check(three).states
     monkeypatch.setattr(adaptive_symmetry, "COUNTED", states - 1)

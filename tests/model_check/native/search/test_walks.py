@@ -22,7 +22,7 @@ from ballotproof.model_check.check import SimulationSettings, simulate
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.property_checks import PropertyChecker
-from ballotproof.model_check.explore.random_walk import RandomWalks
+from ballotproof.model_check.explore.random_walk import RandomWalkSearch
 from ballotproof.model_check.explore.search import (
     Exploration,
     LimitReached,
@@ -111,7 +111,7 @@ class Order:
         return made
 
 
-class Reference(RandomWalks):
+class Reference(RandomWalkSearch):
     """The interpreter's walks, with the order and the numbers of the native engine."""
 
     def __init__(

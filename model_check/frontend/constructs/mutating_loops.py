@@ -1,0 +1,90 @@
+"""Translate a ``for`` loop that changes the objects in a list or dict of the state.
+
+It iterates over the indices or keys, and its variable is a reference (:mod:`..places`) to the
+element there. That is what Python does as long as the loop leaves the container itself alone.
+"""
+
+from __future__ import annotations
+
+import ast
+
+from ...ir import nodes as n
+from ...ir import sorts as ir
+from ...ir.walk import statements_in
+from ..builders import fresh_variable, make_generator, make_tuple
+from ..context import MethodContext
+from ..dict_encoding import make_dict_lookup, underlying_map
+from ..dispatch import TranslatedIterable
+from ..local_uses import is_mutated_through_name
+from ..places import make_reference, root_and_path, save_in_temporary
+from ..python_sorts import DictSort, ListSort, mutable_part_sorts
+from ..scope import Scope
+from .collections import translate_iteration
+from .lists import iterate_by_index
+
+__all__ = ["refuse_changed_containers", "translate_loop_iterable"]
+
+
+def translate_loop_iterable(
+    m: MethodContext, node: ast.For, scope: Scope, before: list[n.Stmt]
+) -> tuple[TranslatedIterable, list[n.Expr]]:
+    """Translate the iterable of a loop, and add the statements that must precede it. Also return
+    the containers whose elements it reads in place."""
+    names = [x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)]
+    is_changing = any(is_mutated_through_name(m, s, x) for s in node.body for x in names)
+    containers: list[n.Expr] = []
+
+    def refer_to(e: n.Expr) -> n.Expr | None:
+        if not isinstance(e.sort, ListSort | DictSort) or underlying_map(m.declared, e) is not None:
+            return None
+        held = e.sort.of if isinstance(e.sort, ListSort) else e.sort.value
+        if not mutable_part_sorts(held) or not isinstance(root_and_path(m.declared, e)[0], n.Field):
+            return None
+        place = make_reference(m, "container", e, scope, before)
+        containers.extend([place] if place else [])
+        return place
+
+    def keep(e: n.Expr) -> n.Expr:
+        return (refer_to(e) if is_changing else None) or save_in_temporary(m, e, scope, before)
+
+    found, at = translate_iteration(m, node.iter, scope, keep), m.span(node.iter)
+    if found.keys_of is not None:
+        entry = f"{ast.unparse(node.iter).removesuffix('.keys()')}["
+        is_changing = any(entry in ast.unparse(s) for s in node.body)
+    if not is_changing or (place := refer_to(found.domain)) is None:
+        return found, containers
+    if isinstance(sort := place.sort, ListSort):
+        of = sort.of
+        return iterate_by_index(
+            n.Size(place, span=at), lambda i: n.At(place, i, of, span=at)
+        ), containers
+    assert isinstance(sort, DictSort)
+    pair = fresh_variable(scope, "entry", sort.pair_sort, at)
+    key = n.Item(pair, 0, sort.key, span=at)
+    keys = n.Fold(n.Op.SET, key, (make_generator(pair, place),), ir.SetSort(sort.key), span=at)
+
+    def element(k: n.Expr) -> n.Expr:
+        return found.element(make_tuple(k, make_dict_lookup(m, place, k, scope, at)))
+
+    return TranslatedIterable(keys, sort.key, element), containers
+
+
+def refuse_changed_containers(
+    m: MethodContext, node: ast.For, loop: n.Loop, containers: list[n.Expr]
+) -> None:
+    """Refuse a loop that may change or replace a container whose elements it reads in place."""
+    d = m.declared
+    for root, path in (root_and_path(d, x) for x in containers):
+        assert isinstance(root, n.Field)
+        for s in statements_in(loop.body):
+            if isinstance(s, n.Assign) and s.field == root.name:
+                change = d.changes.get(id(s.span))
+                is_safe = change is not None and change.path != path
+            else:
+                is_safe = not isinstance(s, n.Perform) or (
+                    root.name not in d.functions[s.function].writes
+                )
+            if not is_safe:
+                advice = "change the elements in this loop, and add or remove entries after it"
+                what = "a loop that changes both a container and its elements"
+                raise m.unsupported_error(node.iter, what, advice)

@@ -1,0 +1,59 @@
+"""List the models and proofs of one file, for tools that scan a whole project."""
+
+from __future__ import annotations
+
+import ast
+from pathlib import Path
+
+from ...spec.lang.errors import UsageError, shown_path
+from .discover import FoundModel, FoundProof, find_models, find_proofs, import_file, protocols_in
+from .unchecked_code_warnings import is_used_in_sibling_file
+
+__all__ = ["definition_line_of", "describe_unlisted_protocols", "list_models_and_proofs"]
+
+
+def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
+    """Return all models and proofs of a file. **Errors** SpecError, UsageError."""
+    if file.suffix != ".py":
+        raise UsageError(f"{file} is not a Python file")
+    module = import_file(file)
+    proofs = find_proofs(str(file)) if getattr(module, "PROOFS", None) else []
+    return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
+
+
+def describe_unlisted_protocols(file: Path) -> list[str]:
+    """Describe each protocol that is not checked, because its file has PROOFS that do not cover it
+    and no MODELS. A base class or the abstract side of a refinement counts as used.
+
+    **Errors** SpecError, UsageError.
+    """
+    module = import_file(file)
+    if hasattr(module, "MODELS") or not getattr(module, "PROOFS", None):
+        return []
+    protocols = protocols_in(module)
+    proved = [found.proof.protocol for found in find_proofs(str(file))]
+    used: set[object] = {*proved, *(base for p in (*protocols, *proved) for base in p.__mro__[1:])}
+    members = (x for p in (*protocols, *proved) for base in p.__mro__ for x in vars(base).values())
+    used |= {getattr(x, "__abstract__", None) for x in members}
+    return [
+        f"{shown_path(str(file))} has the protocol {p.__name__} in neither MODELS nor PROOFS"
+        for p in protocols
+        if p not in used and not is_used_in_sibling_file(rf"\b{p.__name__}\b", file)
+    ]
+
+
+def definition_line_of(found: FoundModel | FoundProof, file: Path) -> int:
+    """Return the line on which a file defines a model or proof. For an imported one, return the
+    line of its list or of its class."""
+    subject, listed = (
+        (found.model, "MODELS") if isinstance(found, FoundModel) else (found.proof, "PROOFS")
+    )
+    if subject.span is not None and Path(subject.span.file).resolve() == file.resolve():
+        return subject.span.line
+    line = 1
+    for node in ast.walk(ast.parse(file.read_bytes())):
+        if isinstance(node, ast.Name) and node.id == listed:
+            return node.lineno
+        if isinstance(node, ast.ClassDef) and node.name == subject.protocol.__name__:
+            line = node.lineno
+    return line

@@ -1,0 +1,205 @@
+"""Find the specification files of a project, in Python and TLA+, without running them.
+
+Commands, ``ci``, the language server and the pytest plugin all use this module. pytest loads it for
+every project, so it imports nothing else of ballotproof.
+"""
+
+from __future__ import annotations
+
+import ast
+import glob
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
+from pathlib import Path
+
+__all__ = [
+    "explain_skipped_files",
+    "explain_unpaired_tla_files",
+    "files_without_models",
+    "find_specifications",
+    "has_configuration",
+    "has_models",
+    "imports_ballotproof",
+    "is_protocol_file_without_models",
+    "is_specification",
+    "is_toolbox_copy",
+    "list_project_files",
+    "local_imports",
+]
+
+TLA_IMPORT = re.compile(r"\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)")
+OURS = re.compile(r"^\s*(?:from\s+|import\s+(?:.*,\s*)?)ballotproof\b", re.MULTILINE)
+LISTS = re.compile(
+    r"^[ \t]*(?:MODELS|PROOFS)(?:\s*(?::[^=\n]*)?\+?=|\.(?:append|extend|insert)\()", re.MULTILINE
+)
+PROTOCOL = re.compile(
+    r"^class \w+\((?:\w+\.)?Protocol\):|^    @(?:\w+\.)?(?:action|invariant)$", re.MULTILINE
+)
+SHIPPED = re.compile(r"ballotproof\.spec\.(?!lang)")
+BASE = re.compile(r"^class \w+\((\w+)", re.MULTILINE)
+STRINGS = re.compile(r"('{3}|\"{3}).*?\1", re.DOTALL)
+IMPORT = re.compile(
+    r"^[ \t]*(?:from[ \t]+(\.*)([\w.]*)[ \t]+)?import[ \t]+(\([^)]*|[^#;\n]*)", re.MULTILINE
+)
+
+
+def is_specification(file: Path) -> bool:
+    """Whether a file in a project is checked: Python with models, or a configured TLA+ module."""
+    if file.suffix == ".tla":
+        return has_configuration(file)
+    return file.suffix == ".py" and has_models(file)
+
+
+def is_toolbox_copy(file: Path) -> bool:
+    """Whether a file is one of the old copies that the TLA+ Toolbox keeps."""
+    return ".toolbox/" in file.as_posix()
+
+
+def has_models(file: Path) -> bool:
+    """Whether a file uses ballotproof and defines a list ``MODELS`` or ``PROOFS``."""
+    return defines_model_list(file) and imports_ballotproof(file)
+
+
+def has_configuration(module: Path) -> bool:
+    """Whether a TLA+ module has a .cfg file of the same name."""
+    return module.with_suffix(".cfg").is_file()
+
+
+def defines_model_list(file: Path) -> bool:
+    """Whether a file defines ``MODELS`` or ``PROOFS``; unrelated projects use these names too."""
+    return bool(LISTS.search(_source_without_strings(file)))
+
+
+def is_protocol_file_without_models(file: Path) -> bool:
+    """Whether a file defines a protocol but neither list."""
+    text = _source_without_strings(file)
+    shipped = " ".join(names for _, home, names in IMPORT.findall(text) if SHIPPED.match(home))
+    varies = set(BASE.findall(text)) & set(re.findall(r"\w+", shipped))
+    return (
+        bool(varies or PROTOCOL.search(text))
+        and not LISTS.search(text)
+        and imports_ballotproof(file)
+    )
+
+
+def imports_ballotproof(file: Path) -> bool:
+    """Whether a file imports ballotproof, directly or through local modules."""
+    return any(
+        OURS.search(_source_without_strings(f))
+        for f in chain([file], (f for _, f in local_imports(file)))
+    )
+
+
+def local_imports(file: Path) -> Iterator[tuple[str, Path]]:
+    """Yield the files of its folder or package that a file imports transitively, with their
+    names."""
+    waiting = [file.resolve()]
+    root = waiting[0].parent
+    while (root / "__init__.py").is_file() and root != root.parent:
+        root = root.parent
+    for one in waiting:  # grows while it is read
+        package = one.relative_to(root).parts[:-1]
+        for dots, module, names in IMPORT.findall(_source_without_strings(one)):
+            above = package[: len(package) + 1 - len(dots)] if dots else ()
+            for name in ["", *re.findall(r"(?:^|[,(])\s*([\w.]+)", names)]:
+                parts = [*above, *filter(None, f"{module}.{name}".split("."))]
+                path = root.joinpath(*parts)
+                for found in (path / "__init__.py", Path(f"{path}.py")) if parts else ():
+                    if found.is_file() and found not in waiting:
+                        waiting.append(found)
+                        yield ".".join(parts), found
+
+
+def _source_without_strings(file: Path) -> str:
+    """Read a file without its triple-quoted strings. A file in UTF-16 is recognised too, so that
+    its encoding is reported and the file is not skipped."""
+    try:
+        text = file.read_text(encoding="utf-8-sig", errors="ignore").replace("\0", "")
+    except OSError:
+        return ""
+    bare = STRINGS.sub("", text)
+    if LISTS.search(text) and not LISTS.search(bare):  # in a string, or behind an unclosed one
+        try:
+            names = {node.id for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Name)}
+        except SyntaxError:
+            return text
+        return text if names & {"MODELS", "PROOFS"} else bare
+    return bare if OURS.search(bare) else text
+
+
+def list_project_files(name: str, suffix: str = ".py") -> list[Path]:
+    """List the files of a folder or glob pattern, except for hidden folders, installed packages and
+    the old copies that the TLA+ Toolbox keeps."""
+    if Path(name).exists():
+        name = glob.escape(name) + f"/**/*{suffix}" * Path(name).is_dir()
+    found = sorted(map(Path, glob.glob(name, recursive=True)))
+    found = [f for f in found if ".toolbox" in name or not is_toolbox_copy(f)]
+    found = [f for f in found if not f.is_dir()]
+    installed = set() if "site-packages" in name else {"site-packages"}
+    return [f for f in found if f.suffix == suffix and installed.isdisjoint(f.parts)]
+
+
+def find_specifications(named: Iterable[str]) -> Iterator[Path]:
+    """Yield each specification, in either language, that files, folders and patterns name.
+
+    **Errors** UsageError for a name that matches none.
+    """
+    from ...spec.lang.errors import UsageError  # noqa: PLC0415  # see above
+
+    seen: set[Path] = set()
+    for name in named:
+        path = Path(name)
+        candidates = [*list_project_files(name), *list_project_files(name, ".tla")]
+        found = [path] if path.is_file() else list(filter(is_specification, candidates))
+        if not found:
+            raise UsageError(
+                f"{name}: there is no specification, a Python file with a list MODELS or PROOFS "
+                "or a .tla file with a .cfg of its name"
+            )
+        yield from (f for f in found if f not in seen)
+        seen.update(found)
+
+
+def explain_skipped_files(named: Sequence[str], checked: Sequence[Path]) -> Iterator[str]:
+    """Explain each file that looks like a specification, but is neither checked nor imported."""
+    for file in (file for name in named for file in list_project_files(name)):
+        if file not in checked and defines_model_list(file):
+            yield f"{file} has MODELS or PROOFS and does not import ballotproof"
+    for file in files_without_models(named, checked):
+        yield f"{file} has a protocol and no MODELS"
+    tla = [
+        file for name in named for end in (".tla", ".cfg") for file in list_project_files(name, end)
+    ]
+    yield from explain_unpaired_tla_files(tla, checked)
+
+
+def files_without_models(named: Sequence[str], checked: Sequence[Path]) -> list[Path]:
+    """Return the files that define a protocol, but are neither checked nor imported."""
+    others = [file for name in named for file in list_project_files(name) if file not in checked]
+    python = [file for file in checked if file.suffix != ".tla"] if others else []
+    imported = {path for file in python for _, path in local_imports(file)}
+    return [
+        file
+        for file in others
+        if is_protocol_file_without_models(file) and file.resolve() not in imported
+    ]
+
+
+def explain_unpaired_tla_files(files: Sequence[Path], checked: Sequence[Path]) -> Iterator[str]:
+    """Explain each unused TLA+ module without a configuration, and each .cfg without a module."""
+    modules = [file for file in files if file.suffix == ".tla" and file.is_file()]
+    used = {
+        module.with_stem(name)
+        for module in modules
+        for names in TLA_IMPORT.findall(module.read_text(encoding="utf-8", errors="ignore"))
+        for name in re.findall(r"\w+", names)
+    }
+    for module in modules:
+        if module not in checked and module not in used:
+            yield f"{module} has no {module.stem}.cfg"
+    folders = {module.parent for module in modules}
+    for file in files:
+        if file.suffix == ".cfg" and file.parent in folders:
+            if not file.with_suffix(".tla").is_file():
+                yield f"{file} has no {file.stem}.tla"
