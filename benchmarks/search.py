@@ -17,8 +17,8 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram
-from ballotproof.model_check.native.search import carry_over
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search import widening_transfer
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.lang.model import Model
 
 from .process import run
@@ -96,9 +96,9 @@ def measured(
         return made
 
     # The clock runs from the last compiling on, so a widened search has to find all states anew.
-    worth, carry_over.WORTH = carry_over.WORTH, sys.maxsize
+    worth, widening_transfer.WORTH = widening_transfer.WORTH, sys.maxsize
     try:
-        found = native(
+        found = explore_natively(
             system,
             PropertyChecker(system, selected),
             code=code,
@@ -106,7 +106,7 @@ def measured(
             resources=Resources(threads=threads, forget_outside=forget),
         )
     finally:
-        carry_over.WORTH = worth
+        widening_transfer.WORTH = worth
     end_s, end_wall_s = time.process_time(), time.monotonic()
     if found.findings or found.stopped is not None:
         raise AssertionError(f"the search did not end as it should: {found.findings}")

@@ -45,7 +45,7 @@ SEARCH = {"languages.python.LoadedProtocol.cross_check": 1}
 TIMED = {
     "check": SEARCH
     | {
-        "native.search.probe.ActionWitnesses.update": 1,
+        "native.search.validation_probes.ActionWitnesses.update": 1,
         "native.search.liveness._StateGraph.validate": 1,
         # Validation asks for it first, but check needs it anyway, for the lines never reached.
         "languages.python.LoadedProtocol.measure_coverage": -1,

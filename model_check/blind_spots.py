@@ -77,7 +77,7 @@ def _confirm_idle_actions(
 ) -> list[str]:
     """Search again with these actions enabled only where they change the state, and return those
     that are then never enabled."""
-    from .native.search.search import native  # noqa: PLC0415  # loaded by the first search
+    from .native.search.breadth_first_search import explore_natively  # noqa: PLC0415  # loaded by the first search
 
     def require_state_change(action: n.Action) -> n.Action:
         fields = [system.spec.field(name) for name in sorted(walk.fields_written(action.body))]
@@ -92,7 +92,7 @@ def _confirm_idle_actions(
     strict = Interpreter(replace(system.spec, actions=actions), system.model)
     with suppress(Unsupported):
         symmetry = None if system.model.symmetry is False else strict.symmetry()
-        again = native(strict, PropertyChecker(strict, ()), symmetry=symmetry)
+        again = explore_natively(strict, PropertyChecker(strict, ()), symmetry=symmetry)
         return [name for name in names if again.complete and not again.actions[name].enabled_in]
     return []
 

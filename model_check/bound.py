@@ -29,7 +29,7 @@ from .explore.system import PythonSystem, System, TemporalOperator
 from .frontend.read import read
 from .languages.base import LoadedModel
 from .languages.python import LoadedProtocol
-from .native.search.memory import machine_bytes, process_bytes
+from .native.search.memory_budget import resident_memory_bytes, total_memory_bytes
 from .plan import Plan
 from .validation.circuit import simulate_circuit
 
@@ -67,7 +67,7 @@ def check_bounded(
     spec = read(model.protocol, model)
     system = Interpreter(spec, model)
     made: list[BoundedResult] = []
-    most = machine_bytes() * 3 // 4 if memory_bytes is None else memory_bytes
+    most = total_memory_bytes() * 3 // 4 if memory_bytes is None else memory_bytes
 
     def report_progress(result: BoundedResult) -> None:
         made[0] = result
@@ -89,7 +89,7 @@ def check_bounded(
                 using=using,
                 resources=resources,
                 seconds=seconds,
-                spare=lambda: most - process_bytes(),
+                spare=lambda: most - resident_memory_bytes(),
                 report=report_progress,
             )
         except TimeoutError:  # keep the depths that were completed, and validate them below

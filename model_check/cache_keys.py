@@ -21,15 +21,15 @@ from ..spec.lang.values import SubsetOf
 from .answers.rendering import render
 from .engine import universe_of
 from .frontend.read import read
-from .native.machine.cache import Cache, folder, key
-from .native.program.programs import source_digest
+from .native.machine.cache import Cache, find_cache_folder, hash_key_parts
+from .native.program.program_cache import package_source_digest
 
 __all__ = ["CacheKeys", "is_cacheable", "verdict_cache"]
 
 
 def verdict_cache(*, enabled: bool = True) -> Cache:
     """Open the cache of verdicts. It is disabled if ballotproof cannot read its own source."""
-    there = folder() if enabled and source_digest() else None
+    there = find_cache_folder() if enabled and package_source_digest() else None
     return Cache(None if there is None else there / "verdicts")
 
 
@@ -57,7 +57,7 @@ class CacheKeys:
             if isinstance(subject, Model)
             else self._proof_key_parts(subject)
         )
-        return key([source_digest(), *question, *parts])
+        return hash_key_parts([package_source_digest(), *question, *parts])
 
     def _model_key_parts(self, model: Model) -> Iterator[str]:
         universe = universe_of(model)
@@ -76,9 +76,9 @@ class CacheKeys:
         for protocol in (proof.protocol, proof.of):
             model = Model(name=proof.name, protocol=protocol, network=proof.network)
             yield self._protocol_digest(replace(model, restarts=1 if proof.restarts else 0))
-        yield from (key(self._model_key_parts(model)) for model in proof.instances)
+        yield from (hash_key_parts(self._model_key_parts(model)) for model in proof.instances)
         if proof.inherits is not None:
-            yield key(self._proof_key_parts(proof.inherits))
+            yield hash_key_parts(self._proof_key_parts(proof.inherits))
         yield from _remaining_fields(proof, "protocol", "of", "instances", "inherits")
 
     def _protocol_digest(self, model: Model) -> str:
@@ -91,7 +91,7 @@ class CacheKeys:
             files = dict.fromkeys(part.span.file for part in (*parts, *spec.refinements))
             texts = (f"{shown_path(file)}\n{''.join(linecache.getlines(file))}" for file in files)
             declared = restrictions_of(model.protocol), dropped_properties(model.protocol)
-            self._read[variant] = key([repr(spec), repr(declared), *texts])
+            self._read[variant] = hash_key_parts([repr(spec), repr(declared), *texts])
         return self._read[variant]
 
 

@@ -21,7 +21,7 @@ from ...spec.lang.proof import Proof
 from ..backends.fol.signature import EncodingOptions
 from ..backends.fol.solver import z3_version
 from ..ir import nodes as n
-from ..native.machine.cache import Cache, folder, key
+from ..native.machine.cache import Cache, find_cache_folder, hash_key_parts
 from .conditions import ProofObligation, VerificationConditions
 
 __all__ = ["CachedProof", "CachedProofs", "JsonCache", "ProofCache", "query_digest", "universe_key"]
@@ -54,7 +54,7 @@ class JsonCache(Generic[T]):
     """Values of one type, stored by name as JSON in a subfolder of the cache."""
 
     def __init__(self, what: str, kind: type[T], *, enabled: bool) -> None:
-        place = folder() if enabled else None
+        place = find_cache_folder() if enabled else None
         if place is not None and place.name == "native":  # use a sibling of the native code cache
             place = place.parent
         self._cache = Cache(None if place is None else place / what)
@@ -75,7 +75,9 @@ class ProofCache:
     """The cache entry of one proof."""
 
     def __init__(self, proof: Proof, *, enabled: bool = True) -> None:
-        self._name = key([proof.protocol.__module__, proof.protocol.__qualname__, proof.name])
+        self._name = hash_key_parts(
+            [proof.protocol.__module__, proof.protocol.__qualname__, proof.name]
+        )
         self._kept = JsonCache("proofs", CachedProofs, enabled=enabled)
 
     def read(self) -> CachedProofs:
@@ -117,7 +119,7 @@ def query_digest(
             name,
             _serialise_cached(conditions, conditions.invariants_by_name[name.removesuffix("'")]),
         ]
-    return key(made)
+    return hash_key_parts(made)
 
 
 def _serialise_cached(
@@ -148,4 +150,4 @@ def encoder_source_hash() -> str:
     here = Path(__file__).resolve().parents[1]
     folders = [here / "backends" / "fol", here / "induction", here / "passes", here / "ir"]
     files = sorted(f for folder in folders for f in folder.rglob("*.py"))
-    return key(f.read_text(encoding="utf-8") for f in files)
+    return hash_key_parts(f.read_text(encoding="utf-8") for f in files)

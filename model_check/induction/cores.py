@@ -14,7 +14,7 @@ from dataclasses import replace
 
 from ...spec.lang.model import Model
 from ..backends.z3.solver import SolverName, solver_version
-from ..native.machine.cache import key
+from ..native.machine.cache import hash_key_parts
 from .cache import JsonCache, universe_key
 from .conditions import ObligationKind, ProofObligation, VerificationConditions
 from .finite_instance import (
@@ -92,7 +92,7 @@ class OnDemand:
 
     def _cache_key(self, cell: ProofObligation) -> str:
         c = self.conditions
-        return key(
+        return hash_key_parts(
             [
                 "core 1",
                 repr([(f.name, f.sort) for f in c.spec.fields]),
@@ -143,7 +143,7 @@ def _cached_cores(
     cache: bool,
 ) -> Cores:
     store = JsonCache("cores", Cores, enabled=cache)
-    name = key(
+    name = hash_key_parts(
         [
             "cores 1",
             repr(conditions.spec),

@@ -230,9 +230,9 @@ class ReachabilityChecker:
         found = self._search_breadth_first(system, min(self.effort.states, self.effort.more))
         if not (found.findings or found.complete) and self.effort.more > self.effort.states:
             with suppress(Unsupported):  # the interpreter's result then stands
-                from ..native.search.search import native  # noqa: PLC0415  # brings the compiler
+                from ..native.search.breadth_first_search import explore_natively  # noqa: PLC0415  # brings the compiler
 
-                found = native(system, PropertyChecker(system), limits)
+                found = explore_natively(system, PropertyChecker(system), limits)
         if found.findings:
             return self._confirm_path(
                 system, found.findings[0].path, state, found.states, apart=True

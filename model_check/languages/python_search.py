@@ -145,7 +145,7 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
 
     plan, names, report = loaded.plan, loaded.claims.liveness, loaded.report
     if found.sifter:
-        from ..native.search.memory import enforce_liveness_memory_limit  # noqa: PLC0415  # loaded by now
+        from ..native.search.memory_budget import enforce_liveness_memory_limit  # noqa: PLC0415  # loaded by now
 
         report = enforce_liveness_memory_limit(plan.resources.memory_bytes, report)
     properties = PredicateLivenessProperties(loaded.system, fairness_assumptions(loaded.model))
@@ -240,9 +240,9 @@ def search_natively(
 ) -> Exploration:
     """Search breadth first in native code. **Errors** Unsupported if it cannot run the model."""
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
-    from ..native.machine.cache import PROGRAM, Cache, folder  # noqa: PLC0415  # likewise
+    from ..native.machine.cache import PROGRAM, Cache, find_cache_folder  # noqa: PLC0415  # likewise
     from ..native.machine.runtime import CompiledProgram  # noqa: PLC0415  # likewise
-    from ..native.search.search import native  # noqa: PLC0415  # likewise
+    from ..native.search.breadth_first_search import explore_natively  # noqa: PLC0415  # likewise
 
     assert isinstance(system, Interpreter)
     # The optimiser needs memory too: under a limit it runs before the rest is given to states.
@@ -256,7 +256,7 @@ def search_natively(
             resources.workers, resources.cluster, every_s=resources.every_s, cache=cache
         )
         make = partial(DistributedSearch, spread=spread)
-    return native(
+    return explore_natively(
         system,
         claims,
         limits,
@@ -267,7 +267,7 @@ def search_natively(
         resources=resources,
         checked=checked,
         make=make,
-        kept=Cache(folder() if cache else None, kind=PROGRAM),
+        kept=Cache(find_cache_folder() if cache else None, kind=PROGRAM),
     )
 
 

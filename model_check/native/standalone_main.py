@@ -68,7 +68,7 @@ if TYPE_CHECKING:
 OUTSIDE = 1 << 31  # subtracted from the parent of a state outside the constraint
 
 
-def zero_words(number: int) -> array[int]:
+def allocate_zeroed_words(number: int) -> array[int]:
     return array("q", bytes(8 * number))
 
 
@@ -76,9 +76,13 @@ class SearchMemory:
     """The memories that ``run`` works on, which grow on demand."""
 
     def __init__(self) -> None:
-        self.keys, self.parents, self.actions = zero_words(2), array("i"), zero_words(0)
-        self.counts, self.tmp = zero_words(5 * NA), zero_words(SCRATCH)
-        self.meta = meta = zero_words(TRAIL + 3)
+        self.keys, self.parents, self.actions = (
+            allocate_zeroed_words(2),
+            array("i"),
+            allocate_zeroed_words(0),
+        )
+        self.counts, self.tmp = allocate_zeroed_words(5 * NA), allocate_zeroed_words(SCRATCH)
+        self.meta = meta = allocate_zeroed_words(TRAIL + 3)
         meta[SHARDS] = meta[DEEPER] = 1
         meta[BOX] = BATCH_STEPS
         meta[BUDGET] = meta[LIMIT] = meta[SETTLED] = meta[ONWARD] = NEVER
@@ -90,10 +94,10 @@ class SearchMemory:
 
     def extend(self, states: int) -> None:
         """Make room for this many more states, and for as many more levels."""
-        self.keys += zero_words(states * STRIDE // 8 + 1)
+        self.keys += allocate_zeroed_words(states * STRIDE // 8 + 1)
         self.parents.frombytes(bytes(4 * states))
-        self.actions += zero_words(states // 8 + 1)
-        self.meta += zero_words(2 * states)
+        self.actions += allocate_zeroed_words(states // 8 + 1)
+        self.meta += allocate_zeroed_words(2 * states)
         self.meta[ROOM] += states
 
     def grow(self) -> None:
@@ -101,12 +105,12 @@ class SearchMemory:
         meta = self.meta
         self.extend(meta[ROOM] + 2 * BATCH_STEPS + BUCKET)
         meta[SIZE] = 2 * meta[ROOM] // BUCKET
-        self.table = zero_words(8 * meta[SIZE])
+        self.table = allocate_zeroed_words(8 * meta[SIZE])
         rehash(self.keys, self.table, 0, meta[COUNT], 0, meta[SIZE], self.tmp)
 
     def store_initial_states(self) -> None:
         """Store the distinct initial states as the first level."""
-        meta, key, seen = self.meta, zero_words(R), set[bytes]()
+        meta, key, seen = self.meta, allocate_zeroed_words(R), set[bytes]()
         for words in INITIAL:
             state = array("q", words)
             inside = within_constraint(state, 0, self.tmp)
@@ -121,11 +125,12 @@ class SearchMemory:
         self.initial_count = meta[END] = meta[FRESH] = meta[COUNT]
         meta[TRAIL] = meta[INSIDE]
 
-    def resume_search(self) -> int:
+    def run_search_kernel(self) -> int:
         """Search until the end, an error, or memory runs out; return the status."""
         return run(
             self.keys, self.parents, self.keys, self.parents, self.actions, self.table, self.meta,
-            self.counts, zero_words(1), zero_words(1), zero_words(2), self.tmp,
+            self.counts, allocate_zeroed_words(1), allocate_zeroed_words(1),
+            allocate_zeroed_words(2), self.tmp,
         )  # fmt: skip
 
     def action_path(self) -> list[str]:
@@ -141,7 +146,11 @@ class SearchMemory:
 
     def action_between(self, source: int, target: int) -> str:
         """Return the first action that leads from one stored state to the other."""
-        key, state, successors = zero_words(R), zero_words(W), zero_words(BATCH_STEPS * W)
+        key, state, successors = (
+            allocate_zeroed_words(R),
+            allocate_zeroed_words(W),
+            allocate_zeroed_words(BATCH_STEPS * W),
+        )
         fetch_key(self.keys, source * STRIDE, key, 0)
         unpack(key, 0, state, 0)
         for action, name in enumerate(ACTIONS):
@@ -167,7 +176,7 @@ def describe_status(status: int, code: int) -> str:
 
 def main() -> None:
     memory = SearchMemory()
-    while (status := memory.resume_search()) == IS_GROW:
+    while (status := memory.run_search_kernel()) == IS_GROW:
         memory.grow()
     meta, steps = memory.meta, sum(memory.counts[:NA])
     print(f"{meta[INSIDE]:,} states, depth {meta[BEGUN] + 1}, {steps:,} steps")

@@ -21,19 +21,19 @@ from ..explore.search import Limits, RuntimeErrorFound
 from ..ir import nodes as n
 from . import standalone_main
 from .kernels import intrinsics
-from .lower.bounds import Bounds
+from .lower.adaptive_bounds import Bounds
 from .lower.int_flow import find_int_flow_groups
 from .machine.runtime import CompiledProgram
-from .program.programs import ProgramCache
+from .program.program_cache import ProgramCache
 from .program.source import Source
-from .search.bound_estimation import cells_of, estimate_bounds
-from .search.search import search_with_widening
+from .search.bound_estimation import as_cell_tuple, estimate_bounds
+from .search.breadth_first_search import search_with_widening
 
 __all__ = ["render_standalone_program"]
 
 FIRST = Limits(states=100_000)
 
-MEMORY_CALLS = ("ld", "sto", "ld32", "sto32", "ldu", "stu", "ld8", "st8", "prefetch", "matches")
+MEMORY_CALLS = ("ld", "sto", "ld32", "sto32", "ldu", "stu", "ld8", "st8", "prefetch", "match_bytes")
 """Intrinsics whose first argument is a memory."""
 
 
@@ -55,10 +55,10 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
         search_with_widening(
             system, claims, FIRST, None, CompiledProgram, bounds, symmetry, programs
         )
-    source = programs.program(claims.fresh_copy(), bounds, symmetry)
+    source = programs.load_or_build_program(claims.fresh_copy(), bounds, symmetry)
     states = []
     for state in system.initial():
-        whole = system.cells.cells_to_fields(cells_of(state))
+        whole = system.cells.cells_to_fields(as_cell_tuple(state))
         states.append(source.layout.state_to_words(whole))
     return "\n".join(
         [
@@ -77,7 +77,7 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
             "",
             *_annotated_program_lines(source, spec),
             "",
-            *_main_constants(source, spec, model, states),
+            *_main_constant_lines(source, spec, model, states),
             "",
             _strip_module_header(inspect.getsource(standalone_main), head=False),
         ]
@@ -219,7 +219,7 @@ def _infer_memory_parameters(functions: dict[str, ast.FunctionDef]) -> dict[str,
             own = {a.arg for a in functions[name].args.args}
             if called in MEMORY_CALLS:
                 found[name] |= own & set(given[:1])
-            elif called in ("equal", "transfer"):
+            elif called in ("words_equal", "copy_words"):
                 found[name] |= own & {given[0], given[2]}
             elif called in functions:
                 wanted = [a.arg in found[called] for a in functions[called].args.args]
@@ -232,7 +232,7 @@ def _infer_memory_parameters(functions: dict[str, ast.FunctionDef]) -> dict[str,
 
 
 # --------------------------------------------------------------------------------- the search
-def _main_constants(
+def _main_constant_lines(
     source: Source, spec: n.Spec, model: Model, states: Sequence[Sequence[int]]
 ) -> Iterable[str]:
     """Yield the constants that :mod:`.standalone_main` needs."""

@@ -19,7 +19,7 @@ from ..compare import base_protocol_of
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides, apply_overrides
 from ..frontend.read import read
-from ..native.search.projection import find_node_sort
+from ..native.search.coverage_projection import find_node_sort
 from .grid import Axis, Grid, GridPoint, explain_invalid, safety_template
 
 __all__ = ["Instance", "large_instances"]

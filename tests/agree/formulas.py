@@ -25,7 +25,7 @@ from ballotproof.model_check.explore.search import (
 )
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.model import Model
 
@@ -132,7 +132,11 @@ def shortest(found: Exploration) -> int | None:
 def _natively(system: Interpreter, left: set[str], limits: Limits, length: int | None) -> None:
     with suppress(RuntimeErrorFound):  # within a level it may be met before a claim falls
         assert (
-            shortest(native(system, PropertyChecker(system, left), limits, code=InterpretedProgram))
+            shortest(
+                explore_natively(
+                    system, PropertyChecker(system, left), limits, code=InterpretedProgram
+                )
+            )
             == length
         )
 

@@ -20,7 +20,7 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason, path_through_states
 from ballotproof.model_check.native.machine.object_code import Tier
 from ballotproof.model_check.native.machine.runtime import CompiledProgram
-from ballotproof.model_check.native.search import search, store
+from ballotproof.model_check.native.search import breadth_first_search, store
 from ballotproof.model_check.native.search.program_search import ProgramSearch
 
 from .settings import as_if_large
@@ -75,7 +75,9 @@ def agree(system, seed, states, code):
         resources = Resources(threads=chance.choice((None, None, 1, 2, 3)), **given)
         given = {"code": code, "symmetry": symmetry, "resources": resources}
         return outcome(
-            lambda: search.native(system, PropertyChecker(system, selected), limits, **given)
+            lambda: breadth_first_search.explore_natively(
+                system, PropertyChecker(system, selected), limits, **given
+            )
         )
 
     limits, theirs = Limits(), interpreted(Limits(states=states))
@@ -85,7 +87,7 @@ def agree(system, seed, states, code):
         return
     with (
         as_if_large(chance),
-        patch.object(search, "ProgramSearch", Audited),
+        patch.object(breadth_first_search, "ProgramSearch", Audited),
         TemporaryDirectory() as at,
     ):
         if chance.random() < 0.3:

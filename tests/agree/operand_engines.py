@@ -20,10 +20,10 @@ from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import INT
-from ballotproof.model_check.native.lower.bounds import Bounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
-from ballotproof.model_check.native.program.programs import NO_CACHE, ProgramCache
-from ballotproof.model_check.native.search.search import search_with_widening
+from ballotproof.model_check.native.program.program_cache import NO_CACHE, ProgramCache
+from ballotproof.model_check.native.search.breadth_first_search import search_with_widening
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.model_check.validation.bit_parallel_simulation import BitParallelSimulation

@@ -9,7 +9,7 @@ from unittest.mock import patch
 
 from ballotproof.model_check.backends import successor_cache
 from ballotproof.model_check.native.lower import (
-    bounds,
+    adaptive_bounds,
     code_writer,
     equality_and_selection,
     helper_calls,
@@ -22,7 +22,6 @@ from ballotproof.model_check.native.machine import interface
 from ballotproof.model_check.native.program import builder, scratch_layout
 from ballotproof.model_check.native.search import (
     bound_estimation,
-    carry_over,
     compressed_states,
     level_preparation,
     partition_bits,
@@ -30,6 +29,7 @@ from ballotproof.model_check.native.search import (
     rounds,
     store,
     thin_levels,
+    widening_transfer,
 )
 from ballotproof.model_check.passes import inline
 
@@ -51,7 +51,7 @@ def quickly(seed: int) -> Iterator[None]:
         if seed % 7 == 1:
             stack.enter_context(patch.object(shapes, "CODE_BITS", 5))
             stack.enter_context(patch.multiple(layout, LARGEST_SET_BITS=4))
-            stack.enter_context(patch.object(bounds, "LONG_LIST", 3))
+            stack.enter_context(patch.object(adaptive_bounds, "LONG_LIST", 3))
         if seed % 5 < 2:
             stack.enter_context(patch.multiple(inline, LARGE_BODY_NODES=0, SMALL_HELPER_NODES=0))
             stack.enter_context(patch.multiple(helper_calls, TABLE_WORDS=8, FEW=1))
@@ -86,7 +86,9 @@ def as_if_large(chance: Random) -> Iterator[None]:
         compressed_states: {"FROM_BYTES": 0, "FROM_STATES": 0, "AT_ONCE": 64},
         partition_bits: {
             "SAMPLE": 40,
-            "choose_masks": pick((partition_bits.choose_masks, any_bits)),
+            "choose_hash_and_parity_masks": pick(
+                (partition_bits.choose_hash_and_parity_masks, any_bits)
+            ),
         },
         builder: {"MOST_BATCHED": pick((1, 2))},
         program_search: {
@@ -97,7 +99,7 @@ def as_if_large(chance: Random) -> Iterator[None]:
             "BOX": pick((1, 30)),
             "count_processors": lambda: processors,
         },
-        carry_over: {"WORTH": 0},
+        widening_transfer: {"WORTH": 0},
         rounds: {"FEW": 0},
         store: {"STATES": 8, "SMALL": 0, "GROWTH": store.SLOW_GROWTH},
         thin_levels: {"DEEP": pick((1, 3))},

@@ -44,7 +44,7 @@ from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.nodes import Expr, Property, PropertyKind, Return
 from ballotproof.model_check.native.machine.runtime import CompiledProgram
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang.model import AssumptionFails, Holds, Model, Violated
@@ -352,7 +352,9 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: FoundMod
     assert expect.steps is not None
     spec = read(found.model.protocol, found.model)
     system = Interpreter(spec, found.model)
-    explored = native(system, PropertyChecker(system, [expect.property]), code=CompiledProgram)
+    explored = explore_natively(
+        system, PropertyChecker(system, [expect.property]), code=CompiledProgram
+    )
     (finding,) = explored.findings
     assert finding.path is not None
     assert len(finding.path.steps) == expect.steps

@@ -27,7 +27,7 @@ from ballotproof.model_check.explore.search import Exploration, Limits, RuntimeE
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.consensus import Value
@@ -93,7 +93,9 @@ def both(
         return PropertyChecker(system, selected, deadlock=deadlock)
 
     def mine() -> Exploration:
-        return native(system, claims(), limits, code=code, resources=resources, checked=checked)
+        return explore_natively(
+            system, claims(), limits, code=code, resources=resources, checked=checked
+        )
 
     known = _BY_INTERPRETER.get(id(model), {})
     if (limits, selected) not in known:
@@ -240,7 +242,7 @@ def test_random_specifications_agree_by_machine_code() -> None:
 
 def explored(model: Model) -> Exploration:
     system = Interpreter(read(model.protocol, model), model)
-    return native(system, PropertyChecker(system))
+    return explore_natively(system, PropertyChecker(system))
 
 
 def paxos(ballots: int) -> Model:

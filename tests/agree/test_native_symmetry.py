@@ -24,7 +24,7 @@ from ballotproof.model_check.explore.search import Exploration, Limits, RuntimeE
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer
-from ballotproof.model_check.native.lower.bounds import Bounds, OutOfBounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds, OutOfBounds
 from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
 from ballotproof.model_check.native.lower.permutation_orders import (
     adjacent_swaps_through_all_orders,
@@ -33,11 +33,11 @@ from ballotproof.model_check.native.lower.permutation_orders import (
 from ballotproof.model_check.native.machine.runtime import Code, InterpretedProgram
 from ballotproof.model_check.native.program.builder import generate_program
 from ballotproof.model_check.native.search.bound_estimation import (
-    cells_of,
+    as_cell_tuple,
     estimate_bounds,
     successor_states,
 )
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.lang import Model
@@ -91,7 +91,7 @@ def agree(
     def claims() -> PropertyChecker:
         return PropertyChecker(system, selected, deadlock=model.deadlock and selected is None)
 
-    mine = outcome(lambda: native(system, claims(), limits, code=code, symmetry=symmetry))
+    mine = outcome(lambda: explore_natively(system, claims(), limits, code=code, symmetry=symmetry))
     theirs = outcome(lambda: breadth_first(system, claims(), limits, orbit=symmetry.orbit))
     if isinstance(mine, str) or isinstance(theirs, str):
         ended = theirs if isinstance(mine, str) else mine
@@ -127,7 +127,7 @@ def test_orbits_add_up(identity: str, orbits: int) -> None:
     model = BY_IDENTITY[identity].model
     system = system_of(model)
     symmetry = system.symmetry()
-    found = native(system, PropertyChecker(system), code=CHECKED, symmetry=symmetry)
+    found = explore_natively(system, PropertyChecker(system), code=CHECKED, symmetry=symmetry)
     assert isinstance(model.expect, Holds)
     assert (found.states, found.depth, found.complete) == (orbits, model.expect.depth, True)
     assert sum(len({s, *symmetry.orbit(s)}) for s in found.expanded) == model.expect.states
@@ -137,7 +137,7 @@ def test_counts_of_tlc_and_of_an_independent_search() -> None:
     """Three ballots: TLC with symmetry sets finds 17,153 (docs/reference/counts)."""
     model = Model(name="", protocol=SingleDecree, sizes={Acceptor: 3, Ballot: 3, Value: 2})
     system = system_of(model)
-    found = native(system, PropertyChecker(system), symmetry=system.symmetry())
+    found = explore_natively(system, PropertyChecker(system), symmetry=system.symmetry())
     assert (found.states, found.depth) == (17_153, 25)
 
 
@@ -152,7 +152,9 @@ def test_counts_beyond_the_reach_of_the_interpreter(
     sizes = {Acceptor: 3, Ballot: ballots, Value: values}
     model = Model(name="", protocol=SingleDecree, sizes=sizes)
     system = system_of(model)
-    found = native(system, PropertyChecker(system, ("agreement",)), symmetry=system.symmetry())
+    found = explore_natively(
+        system, PropertyChecker(system, ("agreement",)), symmetry=system.symmetry()
+    )
     assert (found.states, found.depth) == (orbits, depth)
 
 
@@ -210,7 +212,7 @@ def lawful(model: Model, states: int) -> None:
     memory, scratch = code.allocate(source.words), code.allocate(max(1, source.scratch))
 
     def words_of(state: Any) -> list[int]:
-        return source.layout.state_to_words(system.cells.cells_to_fields(cells_of(state)))
+        return source.layout.state_to_words(system.cells.cells_to_fields(as_cell_tuple(state)))
 
     def representative(words: list[int]) -> list[int]:
         for i, word in enumerate(words):

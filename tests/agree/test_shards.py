@@ -23,8 +23,8 @@ from ballotproof.model_check.frontend.discover import FoundModel, shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import program_search
-from ballotproof.model_check.native.search.memory import process_bytes
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
+from ballotproof.model_check.native.search.memory_budget import resident_memory_bytes
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.lang import Model
@@ -53,7 +53,7 @@ def explored(
     system = Interpreter(read(model.protocol, model), model)
     claims = PropertyChecker(system, deadlock=model.deadlock)
     resources = Resources(threads=threads)
-    return native(system, claims, limits or Limits(), code=code, resources=resources)
+    return explore_natively(system, claims, limits or Limits(), code=code, resources=resources)
 
 
 def figures(found: Exploration) -> dict[str, Any]:
@@ -142,7 +142,7 @@ def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -
 @pytest.mark.parametrize("threads", [1, 2, 4])
 @pytest.mark.nightly
 def test_large_models(threads: int) -> None:
-    held_by_other_tests = max(0, process_bytes() - (100 << 20))  # beyond a fresh process
+    held_by_other_tests = max(0, resident_memory_bytes() - (100 << 20))  # beyond a fresh process
     found = explored(paxos(4), threads, code=CompiledProgram)
     assert (found.states, found.depth) == (8_220_065, 33)
     assert found.memory_bytes - held_by_other_tests < 50 * found.states

@@ -14,7 +14,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from benchmarks import filter_lock, others, reduction, spin, tlc
 from benchmarks.models import MODELS, SAME, Same
 from benchmarks.process import Failed
@@ -23,7 +23,7 @@ from benchmarks.process import Failed
 def explored(name: str) -> Exploration:
     model = MODELS[name]
     system = Interpreter(read(model.protocol, model), model)
-    return native(system, PropertyChecker(system))
+    return explore_natively(system, PropertyChecker(system))
 
 
 @pytest.mark.slow

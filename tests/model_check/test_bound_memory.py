@@ -13,7 +13,7 @@ from ballotproof.model_check.commands.group import main
 @pytest.mark.parametrize("solver", ["z3", "cadical"])
 def test_the_verdict_names_the_steps_that_were_judged(solver, monkeypatch):
     grown = itertools.count(0, 100 << 20)
-    monkeypatch.setattr("ballotproof.model_check.bound.process_bytes", lambda: next(grown))
+    monkeypatch.setattr("ballotproof.model_check.bound.resident_memory_bytes", lambda: next(grown))
     model = "paxos.single_decree/3-acceptors-2-ballots"
     result = CliRunner().invoke(main, ["bound", model, "--memory", "1GiB", "--solver", solver])
     assert result.exit_code == 20

@@ -22,7 +22,7 @@ from typing import Any
 
 from ....spec.lang.classes import dataclass
 from ...ir.sorts import Sort, is_ordered
-from ...native.kernels import kernel_text
+from ...native.kernels import join_kernel_sources
 from ...native.machine.runtime import Code, CompiledProgram
 from .bit_parallel import ConeOfInfluence
 from .instance import Instance
@@ -35,7 +35,7 @@ __all__ = ["Separator", "native_kernel"]
 MAX_ATOMS = 2_048
 MAX_VARIABLES = 8
 MAX_LITERALS = 8
-FUNCTIONS = ("project_targets", "add_refuting_rows", "find_cube")
+FUNCTIONS = ("write_target_rows", "add_refuting_rows", "find_cube")
 NO_BOUND = 1 << 30
 
 Memory = Any
@@ -44,7 +44,7 @@ Memory = Any
 @cache
 def native_kernel() -> Code:
     """Compile the kernel, or load it from the cache."""
-    return CompiledProgram(kernel_text("hitting_set"), exported=FUNCTIONS, quick=False)
+    return CompiledProgram(join_kernel_sources("hitting_set"), exported=FUNCTIONS, quick=False)
 
 
 @dataclass(slots=True)

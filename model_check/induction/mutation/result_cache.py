@@ -7,8 +7,8 @@ properties, the instances, the limits, the solver and ballotproof's own source.
 from __future__ import annotations
 
 from ...backends.fol.solver import z3_version
-from ...native.machine.cache import key
-from ...native.program.programs import source_digest
+from ...native.machine.cache import hash_key_parts
+from ...native.program.program_cache import package_source_digest
 from ..cache import JsonCache, universe_key
 from ..prover import ProverSettings
 from .classification import MutantClassifier, MutantResult
@@ -24,11 +24,13 @@ class CachingClassifier:
         self, classifier: MutantClassifier, settings: ProverSettings, *, enabled: bool = True
     ) -> None:
         self._classifier = classifier
-        self._kept = JsonCache("mutants", MutantResult, enabled=enabled and bool(source_digest()))
+        self._kept = JsonCache(
+            "mutants", MutantResult, enabled=enabled and bool(package_source_digest())
+        )
         models = (*classifier.models, *classifier.larger, *classifier.finite_models)
         self._common = [
             "mutant 2",
-            source_digest(),
+            package_source_digest(),
             z3_version(),
             repr(classifier.effort),
             repr((settings.resources, settings.solver, classifier.induction.solver)),
@@ -39,7 +41,9 @@ class CachingClassifier:
         """Return the cached classification of a mutant, computing it if necessary."""
         c = mutant.conditions
         claims = (c.invariants, c.steps, c.assumptions, c.goals, sorted(c.proof.lemmas.items()))
-        name = key([*self._common, mutant.kind.value, mutant.place, repr(c.spec), repr(claims)])
+        name = hash_key_parts(
+            [*self._common, mutant.kind.value, mutant.place, repr(c.spec), repr(claims)]
+        )
         classified = self._kept.get(name)
         if classified is None:
             classified = self._classifier.classify(mutant)

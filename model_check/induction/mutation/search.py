@@ -309,11 +309,13 @@ class _InstanceSearch:
 
     def run_native_search(self, claims: Sequence[str]) -> Exploration:
         """Search natively up to the state limit, or until one of the properties is violated."""
-        from ...native.search.search import native  # noqa: PLC0415  # brings the compiler
+        from ...native.search.breadth_first_search import explore_natively  # noqa: PLC0415  # brings the compiler
 
         system = self.system
         limits = Limits(states=self.effort.deep)
-        return native(system, PropertyChecker(system, claims), limits, symmetry=system.symmetry())
+        return explore_natively(
+            system, PropertyChecker(system, claims), limits, symmetry=system.symmetry()
+        )
 
     def replay_reduced_path(self, path: Path | None) -> MutantViolation | None:
         """Replay a path of the reduced system in this one, and return its violation, if any."""

@@ -1,9 +1,9 @@
 """The hand-written parts of generated programs: the search, the state store, walks and cycles.
 
-Apart from :mod:`.intrinsics`, these modules are never called directly. :func:`kernel_text` reads
-their functions as text, which is appended to the functions generated for a model and compiled with
-them. All functions of a program share one namespace, so the imports serve only the linters and type
-checkers. ``generated.pyi`` declares what the rest of the program must define.
+Apart from :mod:`.intrinsics`, these modules are never called directly. :func:`join_kernel_sources`
+reads their functions as text, which is appended to the functions generated for a model and compiled
+with them. All functions of a program share one namespace, so the imports serve only the linters and
+type checkers. ``generated.pyi`` declares what the rest of the program must define.
 
 The functions are written in the subset of Python that :mod:`..machine.emit` compiles. They access
 memory through the intrinsics, and use these names for memories:
@@ -22,14 +22,14 @@ import re
 from functools import cache
 from pathlib import Path
 
-__all__ = ["kernel_functions", "kernel_text"]
+__all__ = ["join_kernel_sources", "read_kernel_sources"]
 
 SIGNATURE = re.compile(r"(\w+)\(([^)]*)\) -> int:\n")
 PARAMETER = re.compile(r"(\w+):")
 
 
 @cache
-def kernel_functions(module: str) -> dict[str, str]:
+def read_kernel_sources(module: str) -> dict[str, str]:
     """Return the text of each function of a kernel module by name, without type annotations."""
     source = Path(__file__).with_name(f"{module}.py").read_text(encoding="utf-8")
     functions = {}
@@ -41,10 +41,10 @@ def kernel_functions(module: str) -> dict[str, str]:
     return functions
 
 
-def kernel_text(*modules: str) -> str:
+def join_kernel_sources(*modules: str) -> str:
     r"""Return the functions of these kernel modules as a piece of a program.
 
-    >>> kernel_text("copying").split("\n")[1]
+    >>> join_kernel_sources("copying").split("\n")[1]
     'def copy_state(p, i, q, j):'
     """
-    return "".join(f"\n{text}\n" for name in modules for text in kernel_functions(name).values())
+    return "".join(f"\n{text}\n" for name in modules for text in read_kernel_sources(name).values())

@@ -1,9 +1,9 @@
-"""A state store for successors that another program generates; see :mod:`..search.batch`.
+"""A state store for successors that another program generates; see :mod:`..search.batch_shard`.
 
 A state is stored as a *row* of HASH words. Its first KEY_WORDS words are the key, which alone is
 hashed and compared; the rest is carried along. Every new state is first a candidate, as in
-:mod:`.disk`: the successor generator checks many of them at once, and ``admit_checked_candidates``
-then counts them in the order in which they were found.
+:mod:`.delayed_duplicate_detection`: the successor generator checks many of them at once, and
+``admit_checked_candidates`` then counts them in the order in which they were found.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .compression import is_compressed_outside, prefetch_compressed
+    from .compression import is_compressed_outside_constraint, prefetch_compressed
     from .expansion import start_thin_level
     from .generated import (
         BEFORE,
@@ -54,9 +54,9 @@ if TYPE_CHECKING:
         hash_record,
         store_key,
     )
-    from .hash_table import find_state, home_bucket, insert_number, matching_slots
+    from .hash_table import find_state, home_bucket, insert_state_number, matching_slots
     from .hashing import hash_key
-    from .intrinsics import ctz, equal, ld, ld8, ld32, prefetch, sto, sto32, transfer
+    from .intrinsics import copy_words, ctz, ld, ld8, ld32, prefetch, sto, sto32, words_equal
 
 
 def discovering_action(actions: Memory, i: int) -> int:
@@ -72,17 +72,17 @@ def set_discovering_action(actions: Memory, i: int, a: int) -> int:
 
 def fetch_key(keys: Memory, b: int, q: Memory, j: int) -> int:
     """Copy the row at byte ``b`` of the store to ``q[j:]``."""
-    return transfer(keys, b >> 3, q, j, HASH)
+    return copy_words(keys, b >> 3, q, j, HASH)
 
 
 def put_key(q: Memory, j: int, keys: Memory, b: int) -> int:
     """Copy the row at ``q[j:]`` to byte ``b`` of the store."""
-    return transfer(q, j, keys, b >> 3, HASH)
+    return copy_words(q, j, keys, b >> 3, HASH)
 
 
 def key_equals(keys: Memory, b: int, q: Memory, j: int) -> int:
     """Test whether the row at byte ``b`` of the store has the key of the row at ``q[j:]``."""
-    return equal(keys, b >> 3, q, j, KEY_WORDS)
+    return words_equal(keys, b >> 3, q, j, KEY_WORDS)
 
 
 def hash_records(records: Memory, total: int, tmp: Memory) -> int:
@@ -94,7 +94,7 @@ def hash_records(records: Memory, total: int, tmp: Memory) -> int:
     return 0
 
 
-def prefetch_match(
+def prefetch_tag_match(
     keys: Memory,
     parents: Memory,
     extra: Memory,
@@ -114,10 +114,10 @@ def prefetch_match(
     return prefetch(actions, max(n - ld(meta, FRESH), 0) >> 1)
 
 
-def is_inside(parents: Memory, extra: Memory, n: int) -> int:
+def is_within_constraint(parents: Memory, extra: Memory, n: int) -> int:
     """Test whether state ``n``, which has been checked, satisfies the constraint."""
     if n < compressed_count(extra):
-        return 1 - is_compressed_outside(parents, extra, n)
+        return 1 - is_compressed_outside_constraint(parents, extra, n)
     return ld32(parents, n) >= 0
 
 
@@ -151,7 +151,7 @@ def insert_batch(
             sto(records, k + ahead + HASH, hash_record(records, k + ahead, tmp))
         prefetch(table, 8 * home_bucket(ld(records, min(k + ahead, end - R) + HASH), size))
         h = ld(records, max(min(k + half, end - R), 0) + HASH)
-        prefetch_match(keys, parents, extra, actions, table, meta, h)
+        prefetch_tag_match(keys, parents, extra, actions, table, meta, h)
         if k >= 0:
             h = ld(records, k + HASH)
             a = ld(records, k + HASH + 1) >> 32
@@ -162,9 +162,9 @@ def insert_batch(
                 store_key(records, k, keys, n, extra, fresh)
                 set_discovering_action(actions, n + shift, a)
                 sto32(parents, n, ld(records, k + HASH + 1) & LOW_HALF)
-                insert_number(table, size, h, n)
+                insert_state_number(table, size, h, n)
             elif (n >= fresh) & (a < discovering_action(actions, max(n, fresh) + shift)):
-                if n < ld(meta, SETTLED) and is_inside(parents, extra, n):
+                if n < ld(meta, SETTLED) and is_within_constraint(parents, extra, n):
                     o = 2 * NA + discovering_action(actions, n + shift)
                     sto(counts, o, ld(counts, o) - 1)
                     sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
@@ -185,7 +185,7 @@ def add_step_counts(counts: Memory, batch_counts: Memory, total: int, sign: int)
     return 0
 
 
-def locate_records(
+def look_up_state_numbers(
     keys: Memory,
     parents: Memory,
     table: Memory,
@@ -263,8 +263,8 @@ def expand_thin_levels(
     tmp: Memory,
 ) -> int:
     """Expand the frontier as one batch, and then further levels while they are thin; see
-    :class:`..search.batch.Hooks`. Anything unusual is left to Python: the last level is either
-    untouched, or expanded with some of its new states still candidates."""
+    :class:`..program.batch_store.GeneratorCallbacks`. Anything unusual is left to Python: the last
+    level is either untouched, or expanded with some of its new states still candidates."""
     context = ld(hooks, HOOK_CONTEXT)
     while 1:
         first = ld(meta, FROM)
@@ -288,7 +288,9 @@ def expand_thin_levels(
     return 0
 
 
-def drop_duplicates(keys: Memory, parents: Memory, actions: Memory, meta: Memory) -> int:
+def drop_candidates_found_on_disk(
+    keys: Memory, parents: Memory, actions: Memory, meta: Memory
+) -> int:
     """Remove the candidates that were found on disk, and close the gaps."""
     shift = ld(meta, BEFORE) - ld(meta, FRESH)
     x = ld(meta, SETTLED)
@@ -296,7 +298,7 @@ def drop_duplicates(keys: Memory, parents: Memory, actions: Memory, meta: Memory
     while x < ld(meta, COUNT):
         if ld32(parents, x) != DUPLICATE:
             if n < x:
-                transfer(keys, x * HASH, keys, n * HASH, HASH)
+                copy_words(keys, x * HASH, keys, n * HASH, HASH)
                 sto32(parents, n, ld32(parents, x))
                 set_discovering_action(actions, n + shift, discovering_action(actions, x + shift))
             n = n + 1

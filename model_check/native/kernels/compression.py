@@ -114,7 +114,7 @@ def row_start(parents: Memory, n: int) -> int:
     return 64 * rows + (n & 63) * (block_start(parents, n + 64) - rows)
 
 
-def read_cell(extra: Memory, at: int, bit: int) -> int:
+def read_column_bits(extra: Memory, at: int, bit: int) -> int:
     """Read one column of a row, starting at ``bit``. The column's two header words are at
     ``at``."""
     return scatter(ldu(extra, bit >> 3) >> (bit & 7), ld(extra, at)) | ld(extra, at + 1)
@@ -130,20 +130,22 @@ def decompress_states(
         bit = row_start(parents, n)
         c = 0
         while c < COLUMNS:
-            stu(to_keys, (n - first) * STRIDE + 7 * c, read_cell(extra, at + 2 * c, bit))
+            stu(to_keys, (n - first) * STRIDE + 7 * c, read_column_bits(extra, at + 2 * c, bit))
             bit = bit + popcount(ld(extra, at + 2 * c))
             c = c + 1
-        parent = read_cell(extra, at + 2 * COLUMNS, bit)
+        parent = read_column_bits(extra, at + 2 * COLUMNS, bit)
         sto32(to_parents, n - first, (parent ^ 2147483648) - 2147483648)
         n = n + 1
     return 0
 
 
-def is_compressed_outside(parents: Memory, extra: Memory, n: int) -> int:
+def is_compressed_outside_constraint(parents: Memory, extra: Memory, n: int) -> int:
     """Test whether the compressed state ``n`` is outside the constraint."""
     at = block_start(parents, n)
     end = row_start(parents, n) + block_start(parents, n + 64) - at - HEAD
-    return read_cell(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
+    return (
+        read_column_bits(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
+    )
 
 
 def compressed_key_equals(parents: Memory, extra: Memory, n: int, records: Memory, k: int) -> int:
@@ -154,7 +156,10 @@ def compressed_key_equals(parents: Memory, extra: Memory, n: int, records: Memor
     c = 0
     while c < KEY_COLUMNS:
         bits = LAST_KEY_COLUMN if c == KEY_COLUMNS - 1 else FULL_COLUMN
-        differs = differs | (read_cell(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c)) & bits
+        differs = (
+            differs
+            | (read_column_bits(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c)) & bits
+        )
         bit = bit + popcount(ld(extra, at + 2 * c))
         c = c + 1
     return differs == 0
@@ -177,7 +182,7 @@ def prefetch_compressed(parents: Memory, extra: Memory, n: int) -> int:
     return prefetch(extra, (row_start(parents, n) >> 6) + 2)
 
 
-def match_compressed(
+def compare_with_compressed_states(
     parents: Memory, extra: Memory, queued: int, records: Memory, first: int, tmp: Memory
 ) -> int:
     """Compare the records in QUEUE with the compressed states that MAYBE_NEW names for them. Each

@@ -42,10 +42,12 @@ if TYPE_CHECKING:
         successors,
         within_constraint,
     )
-    from .intrinsics import equal, ld, ld32, lshr, sto, sto32, transfer, wmul
+    from .intrinsics import copy_words, ld, ld32, lshr, sto, sto32, wmul, words_equal
 
 
-def intern_words(states: Memory, table: Memory, meta: Memory, count: int, p: Memory, i: int) -> int:
+def intern_state_words(
+    states: Memory, table: Memory, meta: Memory, count: int, p: Memory, i: int
+) -> int:
     """Return the number of the W words at ``p[i:]``, which are stored if they are new. Return -1 if
     the store is full."""
     h = 0
@@ -57,13 +59,13 @@ def intern_words(states: Memory, table: Memory, meta: Memory, count: int, p: Mem
     size = 2 * ld(meta, count + 1)
     at = lshr(lshr(wmul(h, -2961627143540010093), 33) * size, 31)
     while ld32(table, at):
-        if equal(states, (ld32(table, at) - 1) * W, p, i, W):
+        if words_equal(states, (ld32(table, at) - 1) * W, p, i, W):
             return ld32(table, at) - 1
         at = at + 1 if at + 1 < size else 0
     n = ld(meta, count)
     if n == ld(meta, count + 1):
         return -1
-    transfer(p, i, states, n * W, W)
+    copy_words(p, i, states, n * W, W)
     sto32(table, at, n + 1)
     sto(meta, count, n + 1)
     return n
@@ -80,12 +82,12 @@ def graph_add_roots(
     tmp: Memory,
 ) -> int:
     """Number the initial states. Return 0, or a negative error code."""
-    intern_words(labels, index, meta, LABELS, tmp, LABEL)
+    intern_state_words(labels, index, meta, LABELS, tmp, LABEL)
     v = 0
     while v < count:
         r = within_constraint(p, v * W, tmp)
         if r > 0:
-            r = intern_words(states, table, meta, STATES, p, v * W)
+            r = intern_state_words(states, table, meta, STATES, p, v * W)
         if r < 0:
             return r
         v = v + 1
@@ -114,15 +116,15 @@ def graph_add_edges(
         o = STEPS
         while o < last:
             detach_label(tmp, o)
-            if not equal(states, v * W, tmp, o, W):
-                label = intern_words(labels, index, meta, LABELS, tmp, LABEL)
+            if not words_equal(states, v * W, tmp, o, W):
+                label = intern_state_words(labels, index, meta, LABELS, tmp, LABEL)
                 if label < 0:
                     return MORE_LABELS
                 new = ld(meta, STATES)
                 w = -1
                 r = within_constraint(tmp, o, tmp)
                 if r > 0:
-                    w = intern_words(states, table, meta, STATES, tmp, o)
+                    w = intern_state_words(states, table, meta, STATES, tmp, o)
                     r = w
                 if r < 0 or e == ld(meta, EDGES + 1):
                     return min(r, -1)

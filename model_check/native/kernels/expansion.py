@@ -103,10 +103,10 @@ if TYPE_CHECKING:
     from .hash_table import home_bucket
     from .hashing import owner_shard
     from .insertion import filter_duplicates, insert_records
-    from .intrinsics import equal, ld, ld32, popcount, prefetch, sto, sto32, wmul
+    from .intrinsics import ld, ld32, popcount, prefetch, sto, sto32, wmul, words_equal
 
 
-def group_end(frontier_parents: Memory, start: int, i: int, end: int, group: int) -> int:
+def find_group_end(frontier_parents: Memory, start: int, i: int, end: int, group: int) -> int:
     """Return the position after the next ``group`` states that are within the constraint."""
     while CONSTRAINED and group and i < end:
         group = group - (ld32(frontier_parents, start + i) >= 0)
@@ -135,7 +135,7 @@ def unpack_group(
     return n
 
 
-def apply_to_group(a: int, n: int, counts: Memory, tmp: Memory) -> int:
+def apply_action_to_group(a: int, n: int, counts: Memory, tmp: Memory) -> int:
     """Apply action ``a`` to all ``n`` states of the group.
 
     Return the number of steps, more than GROUP_STEPS if there are too many, or a negative error
@@ -170,9 +170,9 @@ def count_steps(a: int, x: int, enabled: int, counts: Memory, tmp: Memory) -> in
 
 
 def list_action_steps(a: int, n: int, counts: Memory, tmp: Memory) -> int:
-    """Apply action ``a`` to the group, like ``apply_to_group``, but return only the number of steps
-    that are listed in MOVES."""
-    e = apply_to_group(a, n, counts, tmp)
+    """Apply action ``a`` to the group, like ``apply_action_to_group``, but return only the number
+    of steps that are listed in MOVES."""
+    e = apply_action_to_group(a, n, counts, tmp)
     return e if e < 0 or e > GROUP_STEPS else list_changing_steps(e, tmp)
 
 
@@ -187,13 +187,13 @@ def list_changing_steps(end: int, tmp: Memory) -> int:
         sto(tmp, STEP_SOURCES + x, 0)
         sto32(tmp, 2 * (MOVES + moves), OUT + x * W)
         sto32(tmp, 2 * (MOVES + moves) + 1, j)
-        differs = 1 - equal(tmp, OUT + x * W, tmp, GROUP_STATES + j * W, W)
+        differs = 1 - words_equal(tmp, OUT + x * W, tmp, GROUP_STATES + j * W, W)
         moves = moves + (differs | ld(tmp, CHECK_FULLY + j) if CHECKS_STUTTERING else differs)
         x = x + 1
     return moves
 
 
-def record_stop(meta: Memory, status: int, code: int, target: int) -> int:
+def record_stop_reason(meta: Memory, status: int, code: int, target: int) -> int:
     """Record why the group stopped: the status, or FAILED if ``code`` is negative."""
     sto(meta, CODE, code)
     sto(meta, TARGET, target)
@@ -201,7 +201,7 @@ def record_stop(meta: Memory, status: int, code: int, target: int) -> int:
     return 0
 
 
-def can_forget(t: int, a: int, meta: Memory, tmp: Memory) -> int:
+def is_successor_discardable(t: int, a: int, meta: Memory, tmp: Memory) -> int:
     """Test whether a successor is outside the constraint and has no error, violation or witness."""
     if (
         within_constraint(tmp, t, tmp) != 0
@@ -213,7 +213,9 @@ def can_forget(t: int, a: int, meta: Memory, tmp: Memory) -> int:
     return left <= 0 or update_pending(tmp, t, left, tmp) == left
 
 
-def make_records(a: int, moves: int, m: int, table: Memory, meta: Memory, tmp: Memory) -> int:
+def make_successor_records(
+    a: int, moves: int, m: int, table: Memory, meta: Memory, tmp: Memory
+) -> int:
     """Check the steps in MOVES, turn them into records from number ``m`` on, and return the end.
     Records that other shards own go to OUTGOING and never touch this shard's table."""
     size = ld(meta, SIZE)
@@ -230,9 +232,9 @@ def make_records(a: int, moves: int, m: int, table: Memory, meta: Memory, tmp: M
                 r = check_step(tmp, GROUP_STATES + j * W, tmp, t, a, tmp)
             if r != 1:
                 copy_state(tmp, t, tmp, SAVED)
-                record_stop(meta, IS_BROKEN_STEP, r, 1)
+                record_stop_reason(meta, IS_BROKEN_STEP, r, 1)
                 break
-        if CONSTRAINED and ld(meta, FORGETS) and can_forget(t, a, meta, tmp):
+        if CONSTRAINED and ld(meta, FORGETS) and is_successor_discardable(t, a, meta, tmp):
             y = y + 1
             continue
         if SYMMETRIC:
@@ -240,7 +242,7 @@ def make_records(a: int, moves: int, m: int, table: Memory, meta: Memory, tmp: M
         if DROPS_BITS:
             r = check_dropped_bits(tmp, t)
             if r != 0:
-                record_stop(meta, IS_FAILED, r, 0)
+                record_stop_reason(meta, IS_FAILED, r, 0)
                 break
         if RANKED and wanted and rank(tmp, t) != wanted:
             sto(meta, RANK, -1)
@@ -274,21 +276,21 @@ def expand_group(n: int, table: Memory, meta: Memory, counts: Memory, tmp: Memor
     while a < NA:
         moves = list_action_steps(a, n, counts, tmp)
         if moves < 0 or m + ld(tmp, OUTGOING_COUNT) + moves > GROUP_STEPS:
-            return record_stop(meta, IS_GROW, moves, 0)
+            return record_stop_reason(meta, IS_GROW, moves, 0)
         if moves and ld(meta, COMING) == IS_EDGE:
-            m = make_records(a, moves, m, table, meta, tmp)
+            m = make_successor_records(a, moves, m, table, meta, tmp)
         a = a + 1
     j = 0
     while ld(meta, DEADLOCK) and j < n and popcount(ld(tmp, ENABLED)) < n:
         if ld(tmp, ENABLED) >> j & 1 == 0:
             r = is_terminal(tmp, GROUP_STATES + j * W, tmp)
             if r != 1:
-                return record_stop(meta, IS_STUCK, r, 0)
+                return record_stop_reason(meta, IS_STUCK, r, 0)
         j = j + 1
     return m
 
 
-def order_by_source(n: int, listed: int, tmp: Memory) -> int:
+def sort_records_by_source(n: int, listed: int, tmp: Memory) -> int:
     """List in QUEUE the records of MAYBE_NEW, ordered by their ``n`` source states (a counting
     sort)."""
     j = 0
@@ -336,7 +338,7 @@ def route_to_outboxes(boxes: Memory, sent: Memory, meta: Memory, tmp: Memory) ->
     return sto(meta, FULLEST, fullest)
 
 
-def copy_counts(counts: Memory, first: int, to: int) -> int:
+def copy_step_counts(counts: Memory, first: int, to: int) -> int:
     """Save or restore the step statistics, so that a group can be retried."""
     a = 0
     while a < 2 * NA:
@@ -389,16 +391,16 @@ def run(
             meta, BOX
         ):
             return IS_GROW
-        copy_counts(counts, 0, 3 * NA)
-        stop = group_end(frontier_parents, ld(meta, FROM), i, end, group)
+        copy_step_counts(counts, 0, 3 * NA)
+        stop = find_group_end(frontier_parents, ld(meta, FROM), i, end, group)
         n = unpack_group(frontier, frontier_parents, meta, i, stop, tmp)
         m = expand_group(n, table, meta, counts, tmp)
         if ld(meta, RANK) < 0:
-            copy_counts(counts, 3 * NA, 0)
+            copy_step_counts(counts, 3 * NA, 0)
             return IS_GROW
         status = ld(meta, COMING)
         if status != IS_EDGE and n > 1:
-            copy_counts(counts, 3 * NA, 0)
+            copy_step_counts(counts, 3 * NA, 0)
             group = n >> 1
             status = IS_EDGE
             continue
@@ -406,7 +408,7 @@ def run(
         if status == IS_EDGE:
             route_to_outboxes(boxes, sent, meta, tmp)
         listed = filter_duplicates(keys, parents, actions, table, meta, tmp, RECORDS, m, extra, tmp)
-        order_by_source(n, listed, tmp)
+        sort_records_by_source(n, listed, tmp)
         r = insert_records(keys, parents, actions, table, meta, counts, tmp, listed, extra, tmp)
         if r != IS_EDGE:
             return r

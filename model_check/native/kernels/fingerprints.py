@@ -37,7 +37,7 @@ def fingerprint_high_word(keys: Memory, n: int) -> int:
     return ldu(keys, FINGERPRINT_BYTES * n + 8) if FINGERPRINT_BYTES > 8 else 0
 
 
-def hash_stored(keys: Memory, n: int, tmp: Memory) -> int:
+def hash_stored_state(keys: Memory, n: int, tmp: Memory) -> int:
     """Return the hash of stored state ``n``."""
     return hash_fingerprint(ldu(keys, FINGERPRINT_BYTES * n), fingerprint_high_word(keys, n))
 
@@ -47,7 +47,7 @@ def compressed_count(extra: Memory) -> int:
     return 0
 
 
-def match_compressed(
+def compare_with_compressed_states(
     parents: Memory, extra: Memory, queued: int, records: Memory, first: int, tmp: Memory
 ) -> int:
     """Do nothing: fingerprints are never compressed."""
@@ -100,7 +100,7 @@ def repartition_keys(
     shards = ld(meta, SHARDS)
     shard = ld(meta, SHARD)
     while first < end:
-        if (lshr(hash_stored(keys, first, tmp), 8) & 16777215) * shards >> 24 == shard:
+        if (lshr(hash_stored_state(keys, first, tmp), 8) & 16777215) * shards >> 24 == shard:
             fetch_key(frontier, (first - start) * WIDTH, tmp, KEY)
             put_key(tmp, KEY, to_keys, at * WIDTH)
             at = at + 1

@@ -29,7 +29,7 @@ def hash_record(q: Memory, j: int, tmp: Memory) -> int:
     return hash_key(q, j)
 
 
-def hash_stored(keys: Memory, n: int, tmp: Memory) -> int:
+def hash_stored_state(keys: Memory, n: int, tmp: Memory) -> int:
     """Return the hash of stored state ``n``."""
     fetch_key(keys, n * STRIDE, tmp, KEY)
     return hash_key(tmp, KEY)

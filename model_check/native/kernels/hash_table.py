@@ -14,8 +14,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .generated import BUCKET, HASHES, LOOKAHEAD, Memory, hash_stored, state_has_key
-    from .intrinsics import ctz, ld, ld8, ld32, lshr, matches, prefetch, st8, sto, sto32
+    from .generated import BUCKET, HASHES, LOOKAHEAD, Memory, hash_stored_state, state_has_key
+    from .intrinsics import ctz, ld, ld8, ld32, lshr, match_bytes, prefetch, st8, sto, sto32
 
 
 def home_bucket(h: int, size: int) -> int:
@@ -25,7 +25,7 @@ def home_bucket(h: int, size: int) -> int:
 
 def matching_slots(table: Memory, b: int, h: int) -> int:
     """Return a bit for each slot of bucket ``b`` whose tag matches the hash."""
-    return matches(table, 64 * b, h & 255) & (1 << ld8(table, 64 * b + 12)) - 1
+    return match_bytes(table, 64 * b, h & 255) & (1 << ld8(table, 64 * b + 12)) - 1
 
 
 def find_state(
@@ -53,7 +53,7 @@ def find_state(
     return -1
 
 
-def insert_number(table: Memory, size: int, h: int, n: int) -> int:
+def insert_state_number(table: Memory, size: int, h: int, n: int) -> int:
     """Insert the number ``n`` of a state that is not in the table yet."""
     b = home_bucket(h, size)
     while ld8(table, 64 * b + 12) == BUCKET:
@@ -82,9 +82,9 @@ def rehash(
     while x < end + LOOKAHEAD:
         at = HASHES + (x & LOOKAHEAD - 1)
         if x - LOOKAHEAD >= first:
-            insert_number(table, size, ld(tmp, at), x - LOOKAHEAD + shift)
+            insert_state_number(table, size, ld(tmp, at), x - LOOKAHEAD + shift)
         if x < end:
-            h = hash_stored(keys, x, tmp)
+            h = hash_stored_state(keys, x, tmp)
             sto(tmp, at, h)
             prefetch(table, 8 * home_bucket(h, size))
         x = x + 1

@@ -20,7 +20,9 @@ if TYPE_CHECKING:
     from .intrinsics import ctz, ld, lshr, mod, popcount, sto, wmul
 
 
-def ground_column(layout: Memory, atoms: Memory, atom: int, bindings: Memory, which: int) -> int:
+def ground_atom_column(
+    layout: Memory, atoms: Memory, atom: int, bindings: Memory, which: int
+) -> int:
     """Return the column of an atom under one binding."""
     at = 10 * ld(atoms, 10 * atom)
     column = ld(layout, at)
@@ -32,7 +34,7 @@ def ground_column(layout: Memory, atoms: Memory, atom: int, bindings: Memory, wh
     return column
 
 
-def project_state(
+def write_atom_row(
     columns: Memory,
     words: int,
     state: int,
@@ -49,7 +51,7 @@ def project_state(
     atom = 0
     bits = 0
     while atom < count:
-        column = ground_column(layout, atoms, atom, bindings, which)
+        column = ground_atom_column(layout, atoms, atom, bindings, which)
         if lshr(ld(columns, column * words + (state >> 6)), state & 63) & 1:
             bits = bits | wmul(1 << (atom & 31), 1 << (atom & 32))
         if atom & 63 == 63 or atom == count - 1:
@@ -59,7 +61,7 @@ def project_state(
     return 0
 
 
-def project_targets(
+def write_target_rows(
     columns: Memory,
     layout: Memory,
     atoms: Memory,
@@ -71,7 +73,7 @@ def project_targets(
     """Write a row for each binding of the only state in ``columns``."""
     which = 0
     while which < many:
-        project_state(columns, 1, 0, layout, atoms, count, bindings, which, rows, which)
+        write_atom_row(columns, 1, 0, layout, atoms, count, bindings, which, rows, which)
         which = which + 1
     return 0
 
@@ -99,7 +101,7 @@ def add_refuting_rows(
         i = 0
         while i < size:
             atom = ld(cube, 4 + i)
-            sto(cube, 12 + i, words * ground_column(layout, atoms, atom, bindings, which))
+            sto(cube, 12 + i, words * ground_atom_column(layout, atoms, atom, bindings, which))
             sto(cube, 20 + i, (lshr(ld(target, atom >> 6), atom & 63) & 1) - 1)
             i = i + 1
         word = mod(row * 7919, words)
@@ -112,7 +114,7 @@ def add_refuting_rows(
                 i = i + 1
             if bits:
                 state = 64 * word + ctz(bits)
-                project_state(
+                write_atom_row(
                     columns, words, state, layout, atoms, count, bindings, which, rows, row
                 )
                 row = row + 1

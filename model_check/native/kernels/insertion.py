@@ -59,17 +59,17 @@ if TYPE_CHECKING:
         Memory,
         R,
         check_invariants,
+        compare_with_compressed_states,
         compressed_count,
         copy_stored_key,
-        hash_stored,
-        match_compressed,
+        hash_stored_state,
         store_key,
         stored_key_equals,
         unpack,
         update_pending,
         within_constraint,
     )
-    from .hash_table import find_state, home_bucket, insert_number, matching_slots
+    from .hash_table import find_state, home_bucket, insert_state_number, matching_slots
     from .hashing import owner_shard
     from .intrinsics import ctz, ld, ld8, ld32, prefetch, st8, sto, sto32
 
@@ -131,7 +131,7 @@ def filter_duplicates(
         return total
     queued = probe_table(keys, actions, table, meta, records, first, total, extra, tmp)
     if queued:
-        match_compressed(parents, extra, queued, records, first, tmp)
+        compare_with_compressed_states(parents, extra, queued, records, first, tmp)
     fresh = ld(meta, FRESH)
     before = ld(meta, BEFORE)
     compressed = compressed_count(extra)
@@ -188,7 +188,7 @@ def store_new_states(
             store_key(records, k, keys, count, extra, fresh)
             st8(actions, count + shift, w >> 32)
             sto32(parents, count, w & LOW_HALF)
-            insert_number(table, size, h, count)
+            insert_state_number(table, size, h, count)
             sto(tmp, QUEUE + count - first, k)
             count = count + 1
         else:
@@ -200,7 +200,7 @@ def store_new_states(
     return count - first
 
 
-def is_batch_clean(records: Memory, new_count: int, meta: Memory, tmp: Memory) -> int:
+def is_batch_free_of_findings(records: Memory, new_count: int, meta: Memory, tmp: Memory) -> int:
     """Test that no new state in MAYBE_NEW raises an error, violates an invariant or is a witness.
 
     The records are in the order of their actions. The hash in each is replaced by whether the state
@@ -239,7 +239,7 @@ def try_admit_batch(
         sto(tmp, MAYBE_NEW + n, k)
         n = n + ld(records, k + HASH)
         x = x + 1
-    if not is_batch_clean(records, new_count, meta, tmp):
+    if not is_batch_free_of_findings(records, new_count, meta, tmp):
         return 0
     first = ld(meta, COUNT)
     x = 0
@@ -421,7 +421,7 @@ def repartition(
     count = ld(meta, COUNT)
     inside = ld(meta, INSIDE)
     while first < end:
-        if owner_shard(tmp, KEY, hash_stored(keys, first, tmp), shards, meta, tmp) == shard:
+        if owner_shard(tmp, KEY, hash_stored_state(keys, first, tmp), shards, meta, tmp) == shard:
             copy_stored_key(keys, first, to_keys, count, tmp)
             position = count - ld(meta, FROM)
             if is_last:

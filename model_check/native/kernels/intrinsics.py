@@ -12,8 +12,27 @@ from array import array
 from functools import lru_cache
 
 __all__ = [
-    "ctz", "div", "equal", "fit", "gather", "ld", "ld8", "ld32", "ldu", "lshr", "matches", "mod",
-    "popcount", "prefetch", "scatter", "st8", "sto", "sto32", "stu", "transfer", "wmul",
+    "check_fits",
+    "copy_words",
+    "ctz",
+    "div",
+    "gather",
+    "ld",
+    "ld8",
+    "ld32",
+    "ldu",
+    "lshr",
+    "match_bytes",
+    "mod",
+    "popcount",
+    "prefetch",
+    "scatter",
+    "st8",
+    "sto",
+    "sto32",
+    "stu",
+    "wmul",
+    "words_equal",
 ]  # fmt: skip
 
 Memory = array  # of signed 64-bit words, or of signed 32-bit half words
@@ -39,51 +58,51 @@ def sto(p: Memory[int], i: int, x: int) -> int:
 
 def ld32(p: Memory[int], i: int) -> int:
     """Load the signed half word ``i``."""
-    found: int = HALF.unpack_from(p, 4 * non_negative(i))[0]
+    found: int = HALF.unpack_from(p, 4 * require_non_negative_index(i))[0]
     return found
 
 
 def sto32(p: Memory[int], i: int, x: int) -> int:
     """Store a half word."""
-    HALF.pack_into(p, 4 * non_negative(i), x)
+    HALF.pack_into(p, 4 * require_non_negative_index(i), x)
     return 0
 
 
 def ldu(p: Memory[int], b: int) -> int:
     """Load the eight bytes that start at byte ``b``, which need not be aligned."""
-    found: int = WORD.unpack_from(p, non_negative(b))[0]
+    found: int = WORD.unpack_from(p, require_non_negative_index(b))[0]
     return found
 
 
 def stu(p: Memory[int], b: int, x: int) -> int:
     """Store eight bytes."""
-    WORD.pack_into(p, non_negative(b), x)
+    WORD.pack_into(p, require_non_negative_index(b), x)
     return 0
 
 
 def ld8(p: Memory[int], b: int) -> int:
     """Load byte ``b``, as a number from 0 to 255."""
-    return memoryview(p).cast("B")[non_negative(b)]
+    return memoryview(p).cast("B")[require_non_negative_index(b)]
 
 
 def st8(p: Memory[int], b: int, x: int) -> int:
     """Store a byte."""
-    memoryview(p).cast("B")[non_negative(b)] = x & 255
+    memoryview(p).cast("B")[require_non_negative_index(b)] = x & 255
     return 0
 
 
-def matches(p: Memory[int], b: int, x: int) -> int:
+def match_bytes(p: Memory[int], b: int, x: int) -> int:
     """Return a bit for each of the 16 bytes from byte ``b`` on that equals ``x``."""
-    row: bytes = struct.unpack_from("16s", p, non_negative(b))[0]
+    row: bytes = struct.unpack_from("16s", p, require_non_negative_index(b))[0]
     return sum(1 << i for i, y in enumerate(row) if y == x) if x in row else 0
 
 
-def equal(p: Memory[int], i: int, q: Memory[int], j: int, n: int) -> int:
+def words_equal(p: Memory[int], i: int, q: Memory[int], j: int, n: int) -> int:
     """Test whether the ``n`` words at ``p[i:]`` equal those at ``q[j:]``."""
     return p[checked_slice(p, i, n)] == q[checked_slice(q, j, n)]
 
 
-def transfer(p: Memory[int], i: int, q: Memory[int], j: int, n: int) -> int:
+def copy_words(p: Memory[int], i: int, q: Memory[int], j: int, n: int) -> int:
     """Copy ``n`` words from ``p[i:]`` to ``q[j:]``."""
     q[checked_slice(q, j, n)] = p[checked_slice(p, i, n)]
     return 0
@@ -131,7 +150,7 @@ def prefetch(p: Memory[int], i: int) -> int:
     return 0
 
 
-def fit(x: int, most: int) -> int:
+def check_fits(x: int, most: int) -> int:
     """Test that a number fits where it is packed."""
     if not 0 <= x <= most:
         raise OverflowError(f"the value {x:,} where the maximum is {most:,}")
@@ -166,7 +185,7 @@ def runs_of_ones(mask: int) -> list[tuple[int, int]]:
     return found
 
 
-def non_negative(i: int) -> int:
+def require_non_negative_index(i: int) -> int:
     """Return an index, but reject a negative one, which Python would count from the end."""
     if i < 0:
         raise IndexError(f"index {i:,}")

@@ -1,4 +1,4 @@
-"""Counting sort of the newest breadth-first level, by the bits that :mod:`..program.sorting`
+"""Counting sort of the newest breadth-first level, by the bits that :mod:`..program.level_sort_key`
 selects."""
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
         STRIDE,
         Memory,
         fetch_key,
-        hash_stored,
+        hash_stored_state,
         overwrite_key,
         sort_digit,
     )
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from .intrinsics import ctz, ld, ld32, ldu, prefetch, sto, sto32, stu
 
 
-def copy_back(p: Memory, first: int, end: int) -> int:
+def copy_back_from_buffer(p: Memory, first: int, end: int) -> int:
     """Overwrite the bytes from ``first`` to ``end`` with the equally many bytes that follow
     them."""
     b = first
@@ -42,7 +42,7 @@ def renumber_states(
         if x - LOOKAHEAD >= first:
             renumber_state(table, size, ld(tmp, at), x - LOOKAHEAD, ld32(numbers, x - LOOKAHEAD))
         if x < end:
-            sto(tmp, at, hash_stored(keys, x, tmp))
+            sto(tmp, at, hash_stored_state(keys, x, tmp))
             prefetch(table, 8 * home_bucket(ld(tmp, at), size))
         x = x + 1
     return 0
@@ -109,5 +109,5 @@ def sort_level(
         n = n + 1
     if size:
         renumber_states(keys, parents, first, end, table, size, tmp)
-    copy_back(keys, first * STRIDE, end * STRIDE)
-    return copy_back(parents, 4 * first, 4 * end)
+    copy_back_from_buffer(keys, first * STRIDE, end * STRIDE)
+    return copy_back_from_buffer(parents, 4 * first, 4 * end)

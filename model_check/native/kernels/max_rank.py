@@ -1,4 +1,4 @@
-"""Find the highest rank (:mod:`..program.rank`) among stored states."""
+"""Find the highest rank (:mod:`..program.sweep_line`) among stored states."""
 
 from __future__ import annotations
 

@@ -21,7 +21,7 @@ def fill_area(at: int, end: int, source: int, copied: int, tmp: Memory) -> int:
     return 0
 
 
-def spread_into_area(at: int, word: int, width: int, tmp: Memory) -> int:
+def unpack_word_into_area(at: int, word: int, width: int, tmp: Memory) -> int:
     """Store each ``width`` bits of a word as a word of their own, from ``at`` on."""
     while word:
         sto(tmp, at, word & (1 << width) - 1)

@@ -68,7 +68,7 @@ if TYPE_CHECKING:
         is_terminal,
     )
     from .hashing import mix_bits
-    from .intrinsics import div, equal, ld, lshr, popcount, sto, wmul
+    from .intrinsics import div, ld, lshr, popcount, sto, wmul, words_equal
     from .walks import new_state_within_constraint, random_below
 
 
@@ -113,7 +113,7 @@ def find_slot(table: Memory, swarm: Memory, h: int) -> int:
     return 2 * k
 
 
-def store_trail(tree: Memory, swarm: Memory, trail: Memory, at: int) -> int:
+def add_walk_to_tree(tree: Memory, swarm: Memory, trail: Memory, at: int) -> int:
     """Add the current walk up to position ``at`` to the tree, and return its last entry."""
     parent = ld(swarm, ANCHOR)
     k = ld(swarm, ANCHOR_AT)
@@ -131,7 +131,9 @@ def store_trail(tree: Memory, swarm: Memory, trail: Memory, at: int) -> int:
     return parent
 
 
-def add_to_region(regions: Memory, members: Memory, swarm: Memory, region: int, cell: int) -> int:
+def add_cell_to_region(
+    regions: Memory, members: Memory, swarm: Memory, region: int, cell: int
+) -> int:
     """Append a cell to the list of a region. A full list moves to a place of twice its size."""
     start = ld(regions, 3 * region)
     size = ld(regions, 3 * region + 1)
@@ -167,14 +169,14 @@ def record_coverage(
         cell = ld(table, slot + 1)
         depth = ld(tree, ld(swarm, ANCHOR) * (W + 3) + W + 2) + at - ld(swarm, ANCHOR_AT)
         if depth < ld(tree, ld(cells, 3 * cell) * (W + 3) + W + 2):
-            sto(cells, 3 * cell, store_trail(tree, swarm, trail, at))
+            sto(cells, 3 * cell, add_walk_to_tree(tree, swarm, trail, at))
         return 0
     cell = ld(swarm, CELLS)
     sto(swarm, CELLS, cell + 1)
     sto(swarm, IDLE_WALKS, 0)
     sto(table, slot, h)
     sto(table, slot + 1, cell)
-    sto(cells, 3 * cell, store_trail(tree, swarm, trail, at))
+    sto(cells, 3 * cell, add_walk_to_tree(tree, swarm, trail, at))
     sto(cells, 3 * cell + 2, ld(swarm, POLICY))
     h = 4 * hash_projection(trail, at * (W + 1), lanes, ld(swarm, REGION_LANES), swarm, weights) + 2
     slot = find_slot(table, swarm, h)
@@ -182,10 +184,10 @@ def record_coverage(
         sto(table, slot, h)
         sto(table, slot + 1, ld(swarm, REGIONS))
         sto(swarm, REGIONS, ld(swarm, REGIONS) + 1)
-    return add_to_region(regions, members, swarm, ld(table, slot + 1), cell)
+    return add_cell_to_region(regions, members, swarm, ld(table, slot + 1), cell)
 
 
-def choose_cell(
+def choose_restart_cell(
     walk: Memory, swarm: Memory, tree: Memory, cells: Memory, regions: Memory, members: Memory
 ) -> int:
     """Choose a region and then one of its cells, each by a tournament that the less often chosen
@@ -214,7 +216,7 @@ def choose_cell(
     return best
 
 
-def draw_weights(weights: Memory, seed: int) -> int:
+def draw_action_weights(weights: Memory, seed: int) -> int:
     """Scale the base weight of each action by a random power of two, or all but switch it off."""
     a = 0
     while a < NA:
@@ -227,7 +229,7 @@ def draw_weights(weights: Memory, seed: int) -> int:
     return 0
 
 
-def draw_partition(walk: Memory, swarm: Memory, masks: Memory, chance: int) -> int:
+def draw_network_partition(walk: Memory, swarm: Memory, masks: Memory, chance: int) -> int:
     """Cut off each node with a probability of ``chance`` in 4."""
     k = 0
     while k < W:
@@ -252,7 +254,7 @@ def status_of_check(meta: Memory, result: int, broken: int) -> int:
     return broken
 
 
-def try_successors(
+def step_to_random_successor(
     meta: Memory,
     walk: Memory,
     masks: Memory,
@@ -272,7 +274,7 @@ def try_successors(
         left = left - 1
         copy_state(out, x, tmp, NEW)
         copy_state(out, left * W, out, x)
-        if equal(tmp, OLD, tmp, NEW, W) or states_differ_in(tmp, OLD, tmp, NEW, masks, W):
+        if words_equal(tmp, OLD, tmp, NEW, W) or states_differ_in(tmp, OLD, tmp, NEW, masks, W):
             continue
         copy_state(tmp, NEW, trail, (at + 1) * (W + 1))
         sto(meta, TARGET, 1)
@@ -327,7 +329,7 @@ def take_weighted_step(
             return status_of_check(meta, end, IS_FAILED)
         if end > 0:
             enabled = 1
-            status = try_successors(meta, walk, masks, out, div(end, W), a, trail, tmp)
+            status = step_to_random_successor(meta, walk, masks, out, div(end, W), a, trail, tmp)
             if status != IS_EDGE or ld(meta, DONE):
                 sto(counts, NA + a, ld(counts, NA + a) + 1)
                 return status
@@ -364,14 +366,14 @@ def run_swarm(
         start = random_below(walk, ld(walk, INITIALS))
         policy = random_below(walk, 1 << 30)
         if ld(swarm, CELLS) > 0 and random_below(walk, 32) > 0:
-            cell = choose_cell(walk, swarm, tree, cells, regions, members)
+            cell = choose_restart_cell(walk, swarm, tree, cells, regions, members)
             start = ld(cells, 3 * cell)
             if random_below(walk, 2):
                 policy = ld(cells, 3 * cell + 2)
         sto(swarm, POLICY, policy)
-        draw_weights(weights, policy)
+        draw_action_weights(weights, policy)
         chance = random_below(walk, 3)
-        draw_partition(walk, swarm, masks, chance)
+        draw_network_partition(walk, swarm, masks, chance)
         copy_state(tree, start * (W + 3), trail, 0)
         sto(swarm, ANCHOR, start)
         sto(swarm, ANCHOR_AT, 0)
@@ -395,7 +397,7 @@ def run_swarm(
                     )
             elif chance > 0:  # the partition blocks every step, so it heals
                 chance = 0
-                draw_partition(walk, swarm, masks, 0)
+                draw_network_partition(walk, swarm, masks, 0)
             else:
                 break
         sto(walk, STEPS, ld(walk, STEPS) - at - 1)

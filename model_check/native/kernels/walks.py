@@ -67,7 +67,7 @@ if TYPE_CHECKING:
         put_key,
         within_constraint,
     )
-    from .hash_table import find_state, insert_number
+    from .hash_table import find_state, insert_state_number
     from .hashing import hash_key, mix_bits
     from .intrinsics import ld, ld32, lshr, sto, sto32, wmul
 
@@ -129,7 +129,7 @@ def store_visited(
         return -1
     put_key(key, 0, keys, count * STRIDE)
     sto32(parents, count, 1 - inside)
-    insert_number(table, ld(meta, SIZE), hash_key(key, 0), count)
+    insert_state_number(table, ld(meta, SIZE), hash_key(key, 0), count)
     sto(meta, COUNT, count + 1)
     sto(meta, INSIDE, ld(meta, INSIDE) + inside)
     return count

@@ -13,16 +13,16 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import RecordSort, SeqSort, Sort, UnionSort, common_sort
 from . import terms as t
-from .code_writer import Lines, ProgramWriter, if_line
+from .code_writer import Lines, ProgramWriter, make_if_header
 from .coercion import coerce
 from .domains import (
     lower_domain,
-    new_lane_scan,
+    new_lane_loop_variable,
     unroll_domain,
     write_domain_loop,
     write_set_bit_loop,
 )
-from .element_masks import restrict_to_positions
+from .element_masks import restrict_to_loop_positions
 from .equality_and_selection import are_equal, select_value
 from .expressions import ExpressionWriter
 from .guard_hoisting import Block, hoist_guards
@@ -35,15 +35,22 @@ from .state_function import Env, Fields
 from .static_evaluation import StaticEvaluator
 from .terms import FALSE, TRUE, Const, Name, Term
 from .value_access import (
+    entries_of_map,
     is_record_class,
-    map_entries,
     narrow_to_record,
     split_set_by_class,
     value_from_lanes,
 )
-from .values import ConstantLoopVariable, MapValue, RuntimeValue, StaticValue, Val, tabulate
+from .values import (
+    ConstantLoopVariable,
+    MapValue,
+    RuntimeValue,
+    StaticValue,
+    Val,
+    tabulate_static_value,
+)
 
-__all__ = ["StepTestWriter", "SuccessorWriter"]
+__all__ = ["SuccessorWriter", "TransitionTestWriter"]
 
 MERGED = 30
 """A value merged after a branch is assigned to a local if its term is larger than this."""
@@ -89,20 +96,22 @@ class SuccessorWriter(ExpressionWriter):
         if self.program.compact:
             self.write_action_with_loops(parameters)
         else:
-            self.write_instances(parameters, self.action.body)
+            self.write_action_instances(parameters, self.action.body)
 
     def write_action_with_loops(self, parameters: list[n.Parameter]) -> None:
         room = STEPS * self.program.bounds.capacity("steps of one action") ** 2
         self.add_line(f"end = o + {room * self.layout.words}")
-        self.write_instances(parameters, self.action.body)
+        self.write_action_instances(parameters, self.action.body)
         self.successors = min(self.successors, room)
 
-    def write_instances(self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]) -> None:
+    def write_action_instances(
+        self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]
+    ) -> None:
         """Write the body for all values of these parameters, behind the guards that need none of
         them."""
         if not parameters:
             first, body = self.split_hoistable(body, parameters)
-            self.write_instance((*first, *body))
+            self.write_action_instance((*first, *body))
             return
         domains = [tuple(self.codec.all_values(p.sort)) for p in parameters]
         first, body = self.split_hoistable(body, parameters) if all(domains) else ((), body)
@@ -113,7 +122,7 @@ class SuccessorWriter(ExpressionWriter):
 
             def bind_parameter(x: Val) -> None:
                 self.env, self.fields = {**env, p.name: x}, fields
-                self.write_instances(rest, body)
+                self.write_action_instances(rest, body)
 
             if self.program.compact:
                 write_domain_loop(self, StaticValue(SeqSort(p.sort), (domains[0],)), bind_parameter)
@@ -132,7 +141,7 @@ class SuccessorWriter(ExpressionWriter):
             self._hoisted[key] = hoist_guards(body, {p.name for p in parameters})
         return self._hoisted[key]
 
-    def write_instance(self, body: tuple[n.Stmt, ...]) -> None:
+    def write_action_instance(self, body: tuple[n.Stmt, ...]) -> None:
         """Write the rest of the action for the chosen arguments."""
         self.write_statements(body, self.write_successor)
 
@@ -191,8 +200,8 @@ class SuccessorWriter(ExpressionWriter):
 
     def _coerce_changed_parts(self, shape: Shape, v: Val, old: Val | None) -> Val:
         if isinstance(shape, MapShape):
-            entries = map_entries(self, v)
-            before = map_entries(self, old) if old is not None else (None,) * shape.keys
+            entries = entries_of_map(self, v)
+            before = entries_of_map(self, old) if old is not None else (None,) * shape.keys
             pairs = zip(entries, before, strict=True)
             return MapValue(
                 shape.sort, tuple(self._coerce_changed_parts(shape.of, x, y) for x, y in pairs)
@@ -239,7 +248,7 @@ class SuccessorWriter(ExpressionWriter):
         listed = self.unrolled_choices(domain)
         if listed is not None:
             for x, condition in listed:
-                is_it = self.has_sort(x, s.sort)
+                is_it = self.has_sort_condition(x, s.sort)
                 facts = self.facts
                 with self.if_block(t.conjunction((condition, is_it))):
                     if t.conjunction((condition, is_it)) != FALSE:
@@ -248,7 +257,7 @@ class SuccessorWriter(ExpressionWriter):
             return
 
         def visit_element(x: Val) -> None:
-            is_it = self.has_sort(x, s.sort)
+            is_it = self.has_sort_condition(x, s.sort)
             if is_it != FALSE:
                 with self.if_block(is_it):
                     take(self.narrow_to_sort(x, s.sort))
@@ -270,7 +279,7 @@ class SuccessorWriter(ExpressionWriter):
         keys, so that each loop knows which entries of the state it accesses.
         """
         lane = domain.lanes[part.first + number]
-        scan, _ = new_lane_scan(self, part, number)
+        scan, _ = new_lane_loop_variable(self, part, number)
         facts = self.facts
         if len(scan.domain) <= LARGEST_WRITTEN_OUT:
             for i, x in enumerate(scan.domain):
@@ -280,12 +289,12 @@ class SuccessorWriter(ExpressionWriter):
             return
         for mask in self.group_by_map_keys(s, rest, part, scan):
             scan = ConstantLoopVariable(self.fresh_name("i"), scan.domain)
-            inside = tabulate(
+            inside = tabulate_static_value(
                 part.element.sort,
                 (scan,),
                 partial(_scanned_element, scan),
             )
-            visit = partial(take, restrict_to_positions(inside, scan, mask))
+            visit = partial(take, restrict_to_loop_positions(inside, scan, mask))
             write_set_bit_loop(self, t.bitwise_and(lane, Const(mask)), scan, visit)
             self.facts = facts
 
@@ -319,7 +328,7 @@ class SuccessorWriter(ExpressionWriter):
             once.append((x, t.conjunction((condition, *new))))
         return once
 
-    def has_sort(self, x: Val, sort: Sort) -> Term:
+    def has_sort_condition(self, x: Val, sort: Sort) -> Term:
         """Return the condition that an element has this sort."""
         match sort:
             case RecordSort():
@@ -379,11 +388,11 @@ class SuccessorWriter(ExpressionWriter):
             self.add_line(f"{going.text} = 0")
         then_lines, else_lines = blocks
         if then_lines:
-            self.lines += [if_line(test), then_lines]
+            self.lines += [make_if_header(test), then_lines]
             if else_lines:
                 self.lines += ["else:", else_lines]
         elif else_lines:
-            self.lines += [if_line(t.negation(test)), else_lines]
+            self.lines += [make_if_header(t.negation(test)), else_lines]
         first, second = ends
         if first is None and second is None:
             return
@@ -567,7 +576,7 @@ class SuccessorWriter(ExpressionWriter):
         return words
 
 
-class StepTestWriter(SuccessorWriter):
+class TransitionTestWriter(SuccessorWriter):
     """Generates a function that tests whether an action leads to the state in ``v0``, ``v1``, ...
 
     Guards cost more than effects. So the bits that an instance of the action leaves unchanged or
@@ -582,16 +591,16 @@ class StepTestWriter(SuccessorWriter):
         self._set: list[dict[int, int]] = []
 
     def write_action_with_loops(self, parameters: list[n.Parameter]) -> None:
-        self.write_instances(parameters, self.action.body)
+        self.write_action_instances(parameters, self.action.body)
 
     def split_hoistable(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
         return (), body
 
-    def write_instance(self, body: tuple[n.Stmt, ...]) -> None:
+    def write_action_instance(self, body: tuple[n.Stmt, ...]) -> None:
         words = self.layout.words
         self._kept = [(1 << 63) - 1] * words  # bits that no path through the action changes
         self._set = []  # for each path, the bits that become constants
-        lines, _ = self.capture_lines(partial(super().write_instance, body))
+        lines, _ = self.capture_lines(partial(super().write_action_instance, body))
         if any(x.startswith("return ") and x != "return 1" for x in flatten_lines(lines)):
             self.lines += lines
             return

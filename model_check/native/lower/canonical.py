@@ -31,8 +31,8 @@ from . import terms as t
 from .code_writer import FunctionWriter, GeneratedFunction, ProgramWriter, render_lines
 from .layout import Layout
 from .permutation import Permuter
-from .permutation_orders import generator_walk_through_group, swaps_for_all_orders
-from .signature import SignatureWriter
+from .permutation_orders import generator_walk_through_group, swaps_through_all_group_orders
+from .symmetry_signatures import SignatureWriter
 from .terms import Name
 
 __all__ = ["generate_canonicaliser", "has_unique_representatives"]
@@ -77,8 +77,8 @@ def generate_canonicaliser(
     for i, factor in enumerate(levels):
         following = starts[i + 1] if i + 1 < len(levels) else None
         later = frozenset(s.name for f in levels[i + 1 :] for s in f.sorts)
-        level = _FactorWriter(layout, program, symmetry, i, starts[i], end, following, later)
-        level.write_factor(factor)
+        level = _GroupFactorWriter(layout, program, symmetry, i, starts[i], end, following, later)
+        level.write_group_factor_function(factor)
     lines = ["def canonical(st, s, tmp):"]
     lines += [f"    sto(tmp, {starts[0] + k}, ld(st, s + {k}))" for k in range(words)]
     lines.append("    r = least_0(tmp)")
@@ -86,7 +86,7 @@ def generate_canonicaliser(
     return "\n".join([*lines, "    return 0"])
 
 
-class _FactorWriter:
+class _GroupFactorWriter:
     """Generates ``least_k(tmp)``, which returns the address of the least state that the
     permutations of level ``k`` and later levels produce from the state at ``start``."""
 
@@ -112,7 +112,7 @@ class _FactorWriter:
         self.words = layout.words
         self.names = [Name(f"w{i}") for i in range(self.words)]
 
-    def write_factor(self, factor: GroupFactor) -> None:
+    def write_group_factor_function(self, factor: GroupFactor) -> None:
         if factor.blocks:
             self.write_signature_sort(factor.sorts[0], factor.blocks)
         else:
@@ -238,7 +238,7 @@ class _FactorWriter:
                         else:
                             groups.append((k, 2))
             starts.append(len(steps))
-            steps += itertools.islice(swaps_for_all_orders(groups), most - 1)
+            steps += itertools.islice(swaps_through_all_group_orders(groups), most - 1)
             steps.append(-1)
         return tuple(starts), tuple(steps)
 

@@ -20,7 +20,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span, Unsupported
 from ...backends.codec import Codec
 from . import terms as t
-from .bounds import BRIEF, USE_INTERPRETER, Bounds
+from .adaptive_bounds import BRIEF, USE_INTERPRETER, Bounds
 from .implication import follows_from_facts
 from .layout import Layout
 from .shapes import Shape
@@ -43,7 +43,7 @@ __all__ = [
     "ProgramWriter",
     "UnrollLimitExceeded",
     "assemble_function",
-    "if_line",
+    "make_if_header",
     "render_lines",
 ]
 
@@ -95,7 +95,7 @@ class SourceMappedLine(str):
     guard: Term | None  # the condition, if the line begins an ``if``
 
 
-def if_line(condition: Term) -> SourceMappedLine:
+def make_if_header(condition: Term) -> SourceMappedLine:
     """Return the head of an ``if`` statement that remembers its condition."""
     line = SourceMappedLine(f"if {t.to_source(condition)}:")
     line.span, line.guard = None, condition
@@ -297,7 +297,7 @@ class FunctionWriter:
         if condition == TRUE:
             yield
         else:
-            with self.indented_block(if_line(condition), condition):
+            with self.indented_block(make_if_header(condition), condition):
                 yield
 
     @contextmanager
@@ -384,7 +384,7 @@ class FunctionWriter:
         at = f"{self.span}: " if self.span is not None else ""
         return Unsupported(f"{at}{what}; {USE_INTERPRETER}")
 
-    def short_circuit(self, asks: Iterable[Callable[[], Term]], stop: bool) -> Term:
+    def lower_short_circuit(self, asks: Iterable[Callable[[], Term]], stop: bool) -> Term:
         """Lower a conjunction or, with ``stop``, a disjunction. Each operand is evaluated only
         while the result is undecided."""
         so_far: list[Term] = []  # what holds while the result is undecided
@@ -400,7 +400,7 @@ class FunctionWriter:
                     result = self.fresh_name("b")
                     self.add_line(f"{result.text} = {int(stop)}")
                     lines.append(f"{result.text} = {t.to_source(term)}")
-                    self.lines += [if_line(open_), lines]
+                    self.lines += [make_if_header(open_), lines]
                     so_far, term = [], result
             so_far.append(t.negation(term) if stop else term)
             if so_far[-1] == FALSE:
@@ -425,14 +425,14 @@ def render_with_spans(
             made.append(("    " * indent + x, span))
         elif indent == FLAT:
             made += render_with_spans(
-                _flatten_with_flags(x, "1", itertools.count()) or ["pass"], indent + 1, span
+                _convert_branches_to_flags(x, "1", itertools.count()) or ["pass"], indent + 1, span
             )
         else:
             made += render_with_spans(x or ["pass"], indent + 1, span)
     return made
 
 
-def _flatten_with_flags(lines: Lines, flag: str, numbers: Iterator[int]) -> Lines:
+def _convert_branches_to_flags(lines: Lines, flag: str, numbers: Iterator[int]) -> Lines:
     """Return lines that have the same effect if the flag is 1, and none if it is 0. Only loops
     remain nested."""
     made: Lines = []
@@ -443,11 +443,14 @@ def _flatten_with_flags(lines: Lines, flag: str, numbers: Iterator[int]) -> Line
         if isinstance(block, str):
             made += [f"if {flag}:", [x]]
         elif x.startswith("while "):
-            made += [f"if {flag}:", [x, _flatten_with_flags(block, "1", numbers)]]
+            made += [f"if {flag}:", [x, _convert_branches_to_flags(block, "1", numbers)]]
         elif x == "else:":
-            made += [f"{inner} = {flag} - {inner}", *_flatten_with_flags(block, inner, numbers)]
+            made += [
+                f"{inner} = {flag} - {inner}",
+                *_convert_branches_to_flags(block, inner, numbers),
+            ]
         else:
             inner = f"z{next(numbers)}"
             made += [f"{inner} = 0", f"if {flag}:", [x, [f"{inner} = 1"]]]
-            made += _flatten_with_flags(block, inner, numbers)
+            made += _convert_branches_to_flags(block, inner, numbers)
     return made

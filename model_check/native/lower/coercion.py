@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from ....spec.lang.errors import InternalError
 from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort, records_of
 from . import terms as t
-from .bounds import OutOfBounds
+from .adaptive_bounds import OutOfBounds
 from .code_writer import FunctionWriter
 from .element_codes import (
     Code,
@@ -44,12 +44,12 @@ from .shapes import (
 )
 from .terms import FALSE, TRUE, Const, Term
 from .value_access import (
+    entries_of_map,
     interval_of,
     is_record_class,
     join_set_classes,
-    map_entries,
     narrow_to_record,
-    product_parts,
+    record_or_tuple_parts,
     scalar_term,
     split_option,
     split_set_by_class,
@@ -60,9 +60,9 @@ from .values import CollectionLiteral, RuntimeValue, StaticValue, Val
 __all__ = [
     "add_filtered_elements",
     "coerce",
-    "collection_accumulator",
     "empty_value",
     "is_member",
+    "make_collection_accumulator",
     "materialise",
     "materialise_sequence",
     "try_encode_list_element",
@@ -81,7 +81,7 @@ def coerce(f: FunctionWriter, v: Val, shape: Shape, when: Term = TRUE) -> Runtim
         case RuntimeValue() if v.shape == shape:
             return v
         case StaticValue():
-            return coerce_known(f, v, shape, when)
+            return coerce_static_value(f, v, shape, when)
         case _:
             pass
     match shape:
@@ -92,7 +92,7 @@ def coerce(f: FunctionWriter, v: Val, shape: Shape, when: Term = TRUE) -> Runtim
         case OptionShape():
             return coerce_option(f, v, shape, when)
         case ProductShape():
-            parts = product_parts(
+            parts = record_or_tuple_parts(
                 narrow_to_record(f, v, shape.sort) if isinstance(shape.sort, RecordSort) else v
             )
             lanes = (
@@ -108,7 +108,7 @@ def coerce(f: FunctionWriter, v: Val, shape: Shape, when: Term = TRUE) -> Runtim
         case BitSetShape() | SortedListShape() | SplitSetShape():
             return coerce_collection(f, v, shape, when)
         case MapShape():
-            entries = (coerce(f, x, shape.of, when).lanes for x in map_entries(f, v))
+            entries = (coerce(f, x, shape.of, when).lanes for x in entries_of_map(f, v))
             return RuntimeValue(shape, tuple(x for lanes in entries for x in lanes))
 
 
@@ -116,12 +116,14 @@ def empty_value(shape: Shape) -> RuntimeValue:
     return RuntimeValue(shape, (Const(0),) * len(shape.lanes))
 
 
-def coerce_known(f: FunctionWriter, v: StaticValue, shape: Shape, when: Term) -> RuntimeValue:
-    columns = zip(*encode_known_table(f, v, shape, when), strict=True)
+def coerce_static_value(
+    f: FunctionWriter, v: StaticValue, shape: Shape, when: Term
+) -> RuntimeValue:
+    columns = zip(*encode_static_table(f, v, shape, when), strict=True)
     return RuntimeValue(shape, tuple(table_lookup(f, column, v.scans) for column in columns))
 
 
-def encode_known_table(
+def encode_static_table(
     f: FunctionWriter, v: StaticValue, shape: Shape, when: Term
 ) -> list[list[int]]:
     """Return the lanes of each value in a table. The generated code stops at one that does not
@@ -264,13 +266,13 @@ def add_filtered_elements(
             f.program.charge_unroll_budget(1)
             start = with_element(f, start, x, t.conjunction((when, there, wanted(x))))
         return start
-    made, add = collection_accumulator(f, start)
+    made, add = make_collection_accumulator(f, start)
     with f.if_block(when):
         write_element_loop(f, source, lambda x: add(x, wanted(x)), copies=True)
     return made
 
 
-def collection_accumulator(
+def make_collection_accumulator(
     f: FunctionWriter, start: RuntimeValue
 ) -> tuple[RuntimeValue, Callable[[Val, Term], None]]:
     """Return a set or bag as it is after a loop, and a function that conditionally adds an element
@@ -319,10 +321,10 @@ def with_element(
     for part, is_it, element in matching_set_parts(f, shape, x):
         condition = t.conjunction((when, is_it))
         if not isinstance(element, StaticValue):
-            for which, place, ok in required_bounds(f, part.element, element):
+            for which, place, ok in element_bound_conditions(f, part.element, element):
                 f.require_bound(which, place, ok, condition)
         elif not all(y in part.index_by_element for y in element.table):
-            encode_known_table(f, element, part.element, condition)
+            encode_static_table(f, element, part.element, condition)
         masks, _ = element_bit_masks(f, part, element, condition)
         for lane, mask in masks:
             lanes[lane] = t.bitwise_or(lanes[lane], t.select(condition, mask, Const(0)))
@@ -526,7 +528,7 @@ def enumeration_index(f: FunctionWriter, shape: Shape, v: Val) -> tuple[Term, Te
                 v = narrow_to_record(f, v, shape.sort)
             made: Term = Const(0)
             places = []
-            for part, x in zip(shape.parts, product_parts(v), strict=True):
+            for part, x in zip(shape.parts, record_or_tuple_parts(v), strict=True):
                 size = cardinality(part)
                 assert size is not None
                 number, placed = enumeration_index(f, part, x)
@@ -540,7 +542,7 @@ def enumeration_index(f: FunctionWriter, shape: Shape, v: Val) -> tuple[Term, Te
     raise InternalError(f"{shape.sort} cannot be numbered")
 
 
-def required_bounds(
+def element_bound_conditions(
     f: FunctionWriter, shape: Shape, x: Val
 ) -> Iterator[tuple[str, str | None, Term]]:
     """Yield the bounds that an element must satisfy to have a bit in a set."""
@@ -555,12 +557,12 @@ def required_bounds(
         case OptionShape():
             present, of = split_option(f, x)
             if of is not None:
-                for which, place, term in required_bounds(f, shape.of, of):
+                for which, place, term in element_bound_conditions(f, shape.of, of):
                     yield which, place, t.disjunction((t.negation(present), term))
         case ProductShape():
             if isinstance(shape.sort, RecordSort):
                 x = narrow_to_record(f, x, shape.sort)
-            for part, y in zip(shape.parts, product_parts(x), strict=True):
-                yield from required_bounds(f, part, y)
+            for part, y in zip(shape.parts, record_or_tuple_parts(x), strict=True):
+                yield from element_bound_conditions(f, part, y)
         case _:
             pass

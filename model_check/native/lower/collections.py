@@ -23,9 +23,9 @@ from .element_codes import are_codes_equal, list_slots
 from .encoding import encode
 from .equality_and_selection import are_equal
 from .loops import collection_capacity
-from .scratch_areas import is_long_value, is_sublist
+from .scratch_areas import is_long_value, lower_sublist_test
 from .sequences import concatenate_sequences, sequence_item, slice_sequence
-from .shape_inference import infer_shape, join_shapes, temporary_shape, unreachable_value
+from .shape_inference import infer_shape, join_shapes, temporary_shape, unreachable_placeholder
 from .shapes import (
     BitSetShape,
     IntShape,
@@ -44,7 +44,7 @@ from .value_access import (
     interval_of,
     is_record_class,
     join_set_classes,
-    map_known_values,
+    map_static_values,
     scalar_term,
     split_set_by_class,
     table_lookup,
@@ -61,7 +61,7 @@ __all__ = [
     "lower_size",
     "lower_slice",
     "lower_subset_test",
-    "subset_members",
+    "subset_to_member_set",
 ]
 
 
@@ -70,7 +70,7 @@ def is_in_collection(f: StateFunctionWriter, collection: Val, x: Val) -> Term:
         case CollectionLiteral():
             return t.disjunction(are_equal(f, x, y) for y in collection.items)
         case StaticValue():
-            return is_in_known_collection(f, collection, x)
+            return is_in_static_collection(f, collection, x)
         case RuntimeValue(BitSetShape() | SortedListShape() | SplitSetShape()):
             return is_member(f, collection, x)
         case RuntimeValue(SeqShape() as shape):
@@ -82,13 +82,13 @@ def is_in_collection(f: StateFunctionWriter, collection: Val, x: Val) -> Term:
                 )
             return t.disjunction(found)
         case RuntimeValue(ScalarShape(sort=SubsetSort())):
-            return is_member(f, subset_members(f, collection), x)
+            return is_member(f, subset_to_member_set(f, collection), x)
         case _:
             pass
     raise InternalError(f"{collection.sort} is no collection")
 
 
-def is_in_known_collection(f: StateFunctionWriter, collection: StaticValue, x: Val) -> Term:
+def is_in_static_collection(f: StateFunctionWriter, collection: StaticValue, x: Val) -> Term:
     """Return the condition that a value is in a collection known at compile time."""
     element: Sort
     match collection.sort:
@@ -106,7 +106,7 @@ def is_in_known_collection(f: StateFunctionWriter, collection: StaticValue, x: V
             raise InternalError(f"{collection.sort} is no collection")
     if isinstance(x, StaticValue):
         sets = StaticValue(SetSort(element), rows, collection.scans)
-        return scalar_term(f, map_known_values(f, BOOL, lambda s, y: y in s, sets, x))
+        return scalar_term(f, map_static_values(f, BOOL, lambda s, y: y in s, sets, x))
     if isinstance(element, ElementSort) and f.codec.sort_size(element) < 63:
         masks = table_lookup(f, [sum(1 << i for i in row) for row in rows], collection.scans)
         return t.bitwise_and(t.shift_right(masks, scalar_term(f, x)), Const(1))
@@ -132,7 +132,7 @@ def _is_in_int_ranges(x: Term, low: int, high: int, numbers: frozenset[int]) -> 
     )
 
 
-def subset_members(f: StateFunctionWriter, subset: Val) -> RuntimeValue:
+def subset_to_member_set(f: StateFunctionWriter, subset: Val) -> RuntimeValue:
     """Return the members of a subset that is known only at run time."""
     assert isinstance(subset.sort, SubsetSort)
     shape = temporary_shape(f, SetSort(subset.sort.of))
@@ -149,7 +149,7 @@ def lower_class_filter(f: StateFunctionWriter, e: n.Of) -> Val:
     assert isinstance(e.sort, SetSort)
     match collection.shape:
         case BitSetShape() | SplitSetShape():
-            return dict(split_set_by_class(collection)).get(e.record) or unreachable_value(
+            return dict(split_set_by_class(collection)).get(e.record) or unreachable_placeholder(
                 f, e.sort
             )
         case SortedListShape(sort=SetSort()):
@@ -243,7 +243,7 @@ def lower_subset_test(f: StateFunctionWriter, e: n.Within) -> Term:
     conditions = []
     for (_, x), (_, y) in zip(split_set_by_class(a), split_set_by_class(b), strict=True):
         if isinstance(x.shape, SortedListShape) and is_long_value(x.lanes):
-            conditions.append(is_sublist(f, x.lanes, y.lanes, len(x.shape.lanes_per_word)))
+            conditions.append(lower_sublist_test(f, x.lanes, y.lanes, len(x.shape.lanes_per_word)))
         elif isinstance(x.shape, SortedListShape):
             for code in list_slots(x.shape, x.lanes):
                 same = t.disjunction(
@@ -266,7 +266,7 @@ def lower_size(f: StateFunctionWriter, e: n.Size) -> Val:
             pass
     v = f.lower_expression(e.of)
     if isinstance(v.sort, SubsetSort):
-        v = subset_members(f, v)
+        v = subset_to_member_set(f, v)
     if isinstance(v.sort, SeqSort):
         if isinstance(v, CollectionLiteral):
             return StaticValue(INT, (len(v.items),))
@@ -291,7 +291,7 @@ def lower_sequence_index(f: StateFunctionWriter, e: n.At) -> Val:
     if isinstance(v, CollectionLiteral) and isinstance(i, StaticValue) and i.is_constant:
         if not 0 <= i.value < len(v.items):
             f.require(FALSE)
-            return unreachable_value(f, e.sort)
+            return unreachable_placeholder(f, e.sort)
         return v.items[i.value]
     sequence = materialise_sequence(f, v)
     if isinstance(e.of, n.Field | n.Var | n.Get):
@@ -305,7 +305,7 @@ def lower_sequence_index(f: StateFunctionWriter, e: n.At) -> Val:
         inside.append(t.less_equal(Const(0), index))
     f.require(t.conjunction(inside))
     if isinstance(index, Const) and not 0 <= index.value < sequence.shape.room:
-        return unreachable_value(f, e.sort)
+        return unreachable_placeholder(f, e.sort)
     return sequence_item(f, sequence, index)
 
 

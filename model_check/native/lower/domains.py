@@ -9,9 +9,9 @@ from ...ir import nodes as n
 from ...ir.sorts import INT, BagSort, SeqSort, SetSort, Sort, SubsetSort
 from . import terms as t
 from .coercion import materialise
-from .collections import subset_members
+from .collections import subset_to_member_set
 from .equality_and_selection import are_equal
-from .loops import collection_capacity, counting_loop, unroll_collection, write_element_loop
+from .loops import collection_capacity, unroll_collection, write_counting_loop, write_element_loop
 from .sequences import sequence_item
 from .shapes import BitSetPart, BitSetShape, IntShape, SeqShape, SplitSetShape
 from .state_function import StateFunctionWriter
@@ -27,14 +27,14 @@ from .values import (
     RuntimeValue,
     StaticValue,
     Val,
-    tabulate,
+    tabulate_static_value,
 )
 
 __all__ = [
     "LONGEST_RANGE",
     "UNROLLED",
     "lower_domain",
-    "new_lane_scan",
+    "new_lane_loop_variable",
     "unroll_domain",
     "write_domain_loop",
     "write_set_bit_loop",
@@ -62,7 +62,7 @@ def lower_domain(f: StateFunctionWriter, e: n.Expr) -> Val | n.Range:
                         tuple(frozenset(members[i]) for i in v.table),
                         v.scans,
                     )
-                return subset_members(f, v)
+                return subset_to_member_set(f, v)
             if isinstance(v, OptionalValue | ProductValue | MapValue):
                 raise InternalError(f"{v.sort} is no domain")
             return v
@@ -80,7 +80,7 @@ def unroll_domain(f: StateFunctionWriter, domain: Val | n.Range) -> list[tuple[V
             return unroll_domain(f, materialise(f, domain))
         case StaticValue():
             assert isinstance(domain.sort, SetSort | BagSort | SeqSort)
-            return unroll_known_collection(f, domain, domain.sort.of)
+            return unroll_static_collection(f, domain, domain.sort.of)
         case CollectionLiteral() if isinstance(domain.sort, SeqSort):
             return [(x, TRUE) for x in domain.items]
         case CollectionLiteral():
@@ -105,7 +105,7 @@ def unroll_domain(f: StateFunctionWriter, domain: Val | n.Range) -> list[tuple[V
     return None
 
 
-def unroll_known_collection(
+def unroll_static_collection(
     f: StateFunctionWriter, domain: StaticValue, element: Sort
 ) -> list[tuple[Val, Term]]:
     if not domain.scans and isinstance(domain.sort, SetSort):
@@ -142,14 +142,16 @@ def unroll_range(f: StateFunctionWriter, domain: n.Range) -> list[tuple[Val, Ter
     return made
 
 
-def new_lane_scan(
+def new_lane_loop_variable(
     f: StateFunctionWriter, part: BitSetPart, number: int
 ) -> tuple[ConstantLoopVariable, StaticValue]:
     """Return a loop variable for one lane of a bit set, and the element that it points to."""
     start = sum(part.sizes[:number])
     elements = part.domain[start : start + part.sizes[number]]
     scan = ConstantLoopVariable(f.fresh_name("i"), elements)
-    return scan, tabulate(part.element.sort, (scan,), lambda places: elements[places[scan]])
+    return scan, tabulate_static_value(
+        part.element.sort, (scan,), lambda places: elements[places[scan]]
+    )
 
 
 def write_set_bit_loop(
@@ -180,17 +182,17 @@ def write_domain_loop(
         case n.Range():
             low, high = f.lower_expression(domain.low), f.lower_expression(domain.high)
             (a, _), (_, d) = interval_of(low), interval_of(high)
-            with counting_loop(f, scalar_term(f, low), scalar_term(f, high), d - a) as i:
+            with write_counting_loop(f, scalar_term(f, low), scalar_term(f, high), d - a) as i:
                 visit(RuntimeValue(IntShape(min(0, a), max(0, d - 1)), (i,)))
         case StaticValue(SetSort(of) | BagSort(of) | SeqSort(of), scans=()):
             values = [
                 x.value
-                for x, _ in unroll_known_collection(f, domain, of)
+                for x, _ in unroll_static_collection(f, domain, of)
                 if isinstance(x, StaticValue)
             ]
             table = tuple(dict.fromkeys(values) if once else values)
             if table:
-                with counting_loop(f, Const(0), Const(len(table)), len(table)) as i:
+                with write_counting_loop(f, Const(0), Const(len(table)), len(table)) as i:
                     visit(
                         f.assign_large_parts_to_locals(
                             materialise(
@@ -201,7 +203,7 @@ def write_domain_loop(
                     )
         case RuntimeValue(SeqShape() as shape):
             whole = RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, domain.lanes)))
-            with counting_loop(f, Const(0), whole.lanes[0], shape.room) as i:
+            with write_counting_loop(f, Const(0), whole.lanes[0], shape.room) as i:
                 x = sequence_item(f, whole, i)
                 earlier = [
                     t.conjunction((t.less(k, i), are_equal(f, x, sequence_item(f, whole, k))))

@@ -26,15 +26,15 @@ from .values import (
     Val,
     loop_variables_of,
     static_from_table,
-    tabulate,
+    tabulate_static_value,
 )
 
 __all__ = [
     "apply_membership_masks",
-    "at_scan_position",
-    "element_masks_of",
+    "live_element_masks",
     "lower_condition_in_env",
-    "restrict_to_positions",
+    "restrict_to_loop_positions",
+    "specialise_to_loop_position",
     "split_static_conditions",
     "union_of_masks",
 ]
@@ -73,9 +73,9 @@ def try_apply_static_condition(
             return None
         values[x] = v
     scans = loop_variables_of((alive, *values.values()))
-    if not f.reserve_table(scans):
+    if not f.try_reserve_lookup_table(scans):
         return None
-    holds = f.static.as_function(e)
+    holds = f.static.as_memoised_function(e)
     rows = zip(*[v.table_over(scans) for v in (alive, *values.values())], strict=True)
     try:
         return StaticValue(BOOL, tuple([row[0] and bool(holds(*row[1:])) for row in rows]), scans)
@@ -114,7 +114,7 @@ def conjuncts(f: StateFunctionWriter, parts: Iterable[n.Expr]) -> Iterator[tuple
                 yield e, env
 
 
-def element_masks_of(alive: StaticValue, scan: ConstantLoopVariable) -> StaticValue:
+def live_element_masks(alive: StaticValue, scan: ConstantLoopVariable) -> StaticValue:
     """Return the mask of the elements that are alive, for each position of the other loops."""
     others = tuple(s for s in alive.scans if s is not scan)
     table, bits = alive.table_over((*others, scan)), [1 << i for i in range(len(scan.domain))]
@@ -185,15 +185,15 @@ def lower_condition_in_env(f: StateFunctionWriter, e: n.Expr, env: Env) -> Term:
         f.env = before
 
 
-def at_scan_position(v: Val, scan: ConstantLoopVariable, place: int) -> Val:
+def specialise_to_loop_position(v: Val, scan: ConstantLoopVariable, place: int) -> Val:
     """Specialise a compile-time value to one position of a loop."""
     if not isinstance(v, StaticValue) or scan not in v.scans:
         return v
     rest = tuple(s for s in v.scans if s is not scan)
-    return tabulate(v.sort, rest, lambda places: v.value_at({**places, scan: place}))
+    return tabulate_static_value(v.sort, rest, lambda places: v.value_at({**places, scan: place}))
 
 
-def restrict_to_positions(v: Val, scan: ConstantLoopVariable, possible: int) -> Val:
+def restrict_to_loop_positions(v: Val, scan: ConstantLoopVariable, possible: int) -> Val:
     """Simplify a compile-time value for a loop that visits only the ``possible`` positions."""
     if not isinstance(v, StaticValue) or scan not in v.scans:
         return v
@@ -205,7 +205,7 @@ def restrict_to_positions(v: Val, scan: ConstantLoopVariable, possible: int) -> 
     def value_at(places: dict[ConstantLoopVariable, int]) -> object:
         return v.value_at(places if possible >> places[scan] & 1 else {**places, scan: some})
 
-    return tabulate(v.sort, v.scans, value_at)
+    return tabulate_static_value(v.sort, v.scans, value_at)
 
 
 def union_of_masks(masks: StaticValue) -> int:

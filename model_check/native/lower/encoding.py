@@ -9,7 +9,7 @@ from typing import Any
 from ....spec.lang.errors import InternalError
 from ...backends.codec import Codec, Value
 from ...ir.sorts import NEVER, BagSort, BoolSort, RecordSort
-from .bounds import OutOfBounds
+from .adaptive_bounds import OutOfBounds
 from .shapes import (
     BitSetShape,
     IntShape,

@@ -29,11 +29,11 @@ from .shape_inference import infer_shape, join_shapes
 from .shapes import SeqShape
 from .terms import FALSE, TRUE, Const, Term
 from .value_access import (
+    entries_of_map,
     is_record_class,
-    map_entries,
-    map_known_values,
+    map_static_values,
     narrow_to_record,
-    product_parts,
+    record_or_tuple_parts,
     scalar_term,
     split_option,
     table_lookup,
@@ -53,7 +53,7 @@ def are_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
         return TRUE
     match a, b:
         case StaticValue(), StaticValue():
-            return scalar_term(f, map_known_values(f, BOOL, lambda x, y: bool(x == y), a, b))
+            return scalar_term(f, map_static_values(f, BOOL, lambda x, y: bool(x == y), a, b))
         case _:
             pass
     sort = a.sort if not isinstance(a.sort, OptionSort) else b.sort
@@ -65,11 +65,15 @@ def are_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
         case RecordSort() | UnionSort():
             return are_records_equal(f, a, b)
         case TupleSort():
-            return t.conjunction(map(partial(are_equal, f), product_parts(a), product_parts(b)))
+            return t.conjunction(
+                map(partial(are_equal, f), record_or_tuple_parts(a), record_or_tuple_parts(b))
+            )
         case SeqSort():
             return are_sequences_equal(f, a, b)
         case MapSort():
-            return t.conjunction(map(partial(are_equal, f), map_entries(f, a), map_entries(f, b)))
+            return t.conjunction(
+                map(partial(are_equal, f), entries_of_map(f, a), entries_of_map(f, b))
+            )
         case SetSort() | BagSort():
             shape = join_shapes(f, (infer_shape(f, a), infer_shape(f, b)))
             left, right = coerce(f, a, shape), coerce(f, b, shape)
@@ -98,7 +102,9 @@ def are_records_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
             is_it = t.conjunction((is_record_class(f, a, record), is_record_class(f, b, record)))
             if is_it != FALSE:
                 left, right = narrow_to_record(f, a, record), narrow_to_record(f, b, record)
-                parts = map(partial(are_equal, f), product_parts(left), product_parts(right))
+                parts = map(
+                    partial(are_equal, f), record_or_tuple_parts(left), record_or_tuple_parts(right)
+                )
                 same.append(t.conjunction((is_it, *parts)))
     return t.disjunction(same)
 
@@ -120,10 +126,10 @@ def select_value(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
         return select_option(f, test, a, b)
     if isinstance(a.sort, RecordSort | TupleSort) and isinstance(b.sort, type(a.sort)):
         if a.sort == b.sort and (isinstance(a, ProductValue) or isinstance(b, ProductValue)):
-            parts = zip(product_parts(a), product_parts(b), strict=True)
+            parts = zip(record_or_tuple_parts(a), record_or_tuple_parts(b), strict=True)
             return ProductValue(a.sort, tuple(select_value(f, test, x, y) for x, y in parts))
     if isinstance(a.sort, MapSort):
-        pairs = zip(map_entries(f, a), map_entries(f, b), strict=True)
+        pairs = zip(entries_of_map(f, a), entries_of_map(f, b), strict=True)
         return MapValue(a.sort, tuple(select_value(f, test, x, y) for x, y in pairs))
     shape = join_shapes(f, (infer_shape(f, a), infer_shape(f, b)))
     left = coerce(f, a, shape, test)
@@ -154,7 +160,7 @@ def map_key_index(f: FunctionWriter, sort: MapSort, key: Val) -> Term:
         return table_lookup(f, numbers, key.scans)
     if isinstance(sort.key, TupleSort):
         made: Term = Const(0)
-        for s, x in zip(sort.key.items, product_parts(key), strict=True):
+        for s, x in zip(sort.key.items, record_or_tuple_parts(key), strict=True):
             made = t.add(t.multiply(made, Const(f.codec.sort_size(s))), scalar_term(f, x))
         return made
     return scalar_term(f, key)
@@ -162,7 +168,7 @@ def map_key_index(f: FunctionWriter, sort: MapSort, key: Val) -> Term:
 
 def map_entry_at(f: FunctionWriter, m: Val, number: Term) -> Val:
     """Return the entry of a map at an index."""
-    entries = map_entries(f, m)
+    entries = entries_of_map(f, m)
     if isinstance(number, Const):
         return entries[number.value]
     number = f.assign_to_local_if_large(number, 1)
@@ -251,7 +257,7 @@ def _entry_by_offset_table(f: FunctionWriter, entries: tuple[Val, ...], number: 
 
 def with_map_entry(f: FunctionWriter, m: Val, number: Term, v: Val) -> Val:
     """Return the map with one entry replaced."""
-    entries = list(map_entries(f, m))
+    entries = list(entries_of_map(f, m))
     assert isinstance(m.sort, MapSort)
     if isinstance(number, Const):
         entries[number.value] = v

@@ -22,8 +22,8 @@ from ...ir.sorts import (
     UnionSort,
 )
 from . import terms as t
-from .bounds import LARGEST_INT
-from .code_writer import if_line
+from .adaptive_bounds import LARGEST_INT
+from .code_writer import make_if_header
 from .coercion import materialise, with_element, without_element
 from .collections import (
     is_in_collection,
@@ -35,7 +35,7 @@ from .collections import (
     lower_size,
     lower_slice,
     lower_subset_test,
-    subset_members,
+    subset_to_member_set,
 )
 from .equality_and_selection import (
     are_equal,
@@ -54,7 +54,7 @@ from .folds import (
 )
 from .helper_calls import lower_helper_call
 from .set_comprehensions import lower_set_comprehension
-from .shape_inference import temporary_shape, unreachable_value
+from .shape_inference import temporary_shape, unreachable_placeholder
 from .shapes import SeqShape
 from .state_function import StateFunctionWriter
 from .static_evaluation import can_fail
@@ -65,7 +65,7 @@ from .value_access import (
     interval_of,
     is_record_class,
     narrow_to_record,
-    product_parts,
+    record_or_tuple_parts,
     require_int_fits,
     scalar_term,
     split_option,
@@ -122,7 +122,7 @@ class ExpressionWriter(StateFunctionWriter):
             case n.As():
                 return lower_downcast(self, e)
             case n.Item():
-                return product_parts(self.lower_expression(e.of))[e.index]
+                return record_or_tuple_parts(self.lower_expression(e.of))[e.index]
             case n.Some():
                 assert isinstance(e.sort, OptionSort)
                 return OptionalValue(e.sort, TRUE, self.lower_expression(e.of))
@@ -134,15 +134,19 @@ class ExpressionWriter(StateFunctionWriter):
                 return bool_value(t.negation(self.lower_condition(e.of)))
             case n.And():
                 return bool_value(
-                    self.short_circuit([partial(self.lower_condition, p) for p in e.parts], False)
+                    self.lower_short_circuit(
+                        [partial(self.lower_condition, p) for p in e.parts], False
+                    )
                 )
             case n.Or():
                 return bool_value(
-                    self.short_circuit([partial(self.lower_condition, p) for p in e.parts], True)
+                    self.lower_short_circuit(
+                        [partial(self.lower_condition, p) for p in e.parts], True
+                    )
                 )
             case n.Implies():
                 return bool_value(
-                    self.short_circuit(
+                    self.lower_short_circuit(
                         [
                             partial(self.lower_negated_condition, e.left),
                             partial(self.lower_condition, e.right),
@@ -211,7 +215,7 @@ class ExpressionWriter(StateFunctionWriter):
                 a, b = self.lower_expression(e.left), self.lower_expression(e.right)
                 return lower_concatenation(self, a, b, e.sort, None)
             case n.Members():
-                return subset_members(self, self.lower_expression(e.of))
+                return subset_to_member_set(self, self.lower_expression(e.of))
             case n.Of():
                 return lower_class_filter(self, e)
             case n.Range():
@@ -300,7 +304,7 @@ def lower_attribute(f: StateFunctionWriter, e: n.Attr) -> Val:
         if is_it == FALSE:
             continue
         names = [name for name, _ in record.fields]
-        part = product_parts(narrow_to_record(f, of, record))[names.index(e.name)]
+        part = record_or_tuple_parts(narrow_to_record(f, of, record))[names.index(e.name)]
         made = part if made is None else select_value(f, is_it, part, made)
     assert made is not None
     return made
@@ -315,7 +319,7 @@ def lower_downcast(f: StateFunctionWriter, e: n.As) -> Val:
         is_one.append(is_record_class(f, of, record))
     f.require(t.disjunction(is_one))
     if all(x == FALSE for x in is_one):
-        return unreachable_value(f, e.sort)
+        return unreachable_placeholder(f, e.sort)
     return narrow_to_record(f, of, e.sort) if isinstance(e.sort, RecordSort) else of
 
 
@@ -323,7 +327,7 @@ def lower_unwrap(f: StateFunctionWriter, e: n.Unwrap) -> Val:
     present, of = split_option(f, f.lower_expression(e.of))
     if of is None:
         f.require(FALSE)
-        return unreachable_value(f, e.sort)
+        return unreachable_placeholder(f, e.sort)
     f.require(present)
     return of
 
@@ -337,9 +341,9 @@ def lower_conditional(f: StateFunctionWriter, e: n.If) -> Val:
     if then_lines or else_lines:
         test = f.assign_to_local(test, "b")
         if then_lines:
-            f.lines += [if_line(test), then_lines]
+            f.lines += [make_if_header(test), then_lines]
         if else_lines:
-            f.lines += [if_line(t.negation(test)), else_lines]
+            f.lines += [make_if_header(t.negation(test)), else_lines]
     return select_value(f, test, then, orelse)
 
 

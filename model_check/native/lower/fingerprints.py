@@ -16,7 +16,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator
 
-from ..kernels import kernel_text
+from ..kernels import join_kernel_sources
 from .packing import Packing
 
 __all__ = [
@@ -39,14 +39,14 @@ HALF = (1 << 32) - 1
 ALL = (1 << 64) - 1
 
 
-def count_half_words(packing: Packing) -> int:
+def count_key_half_words(packing: Packing) -> int:
     """Return the number of 32-bit pieces of a key. The last may be partial."""
     return -(-packing.size // 4)
 
 
 def count_hash_multipliers(packing: Packing) -> int:
     """Return the number of random factors."""
-    return SUMS * (1 + count_half_words(packing))
+    return SUMS * (1 + count_key_half_words(packing))
 
 
 def fingerprint_word_masks(size: int) -> tuple[int, int]:
@@ -65,7 +65,7 @@ class Fingerprinter:
         size = 8 * count_hash_multipliers(packing)
         drawn = hashlib.shake_128(seed.to_bytes(16, "little")).digest(size)
         self.factors = [int.from_bytes(drawn[i : i + 8], "little") for i in range(0, size, 8)]
-        self._halves = count_half_words(packing)
+        self._halves = count_key_half_words(packing)
 
     def signed_hash_multipliers(self) -> Iterator[int]:
         """Yield the factors as signed 64-bit words."""
@@ -86,7 +86,7 @@ def generate_fingerprint_functions(packing: Packing, mark: int = MARK) -> str:
     """Return the functions of a program that stores fingerprints. In a record, the fingerprint
     follows the hash and the word after it. The hash is computed from the fingerprint, so that it
     can be recomputed without the key."""
-    count = count_half_words(packing)
+    count = count_key_half_words(packing)
     lines = ["def hash_record(q, j, tmp):"]
     for k in range(packing.words):
         lines.append(f"    w{2 * k} = ld(q, j + {k}) & {HALF}")
@@ -102,4 +102,4 @@ def generate_fingerprint_functions(packing: Packing, mark: int = MARK) -> str:
         whole = whole if mask == ALL else f"({whole}) & {mask}"
         lines += [f"    m{i} = {whole}", f"    sto(q, j + HASH + {2 + i}, m{i})"]
     lines += ["    return hash_fingerprint(m0, m1)", f"\nFINGERPRINT_BYTES = {mark}"]
-    return "\n".join([*lines, kernel_text("fingerprints")])
+    return "\n".join([*lines, join_kernel_sources("fingerprints")])

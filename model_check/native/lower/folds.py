@@ -15,17 +15,17 @@ from .domains import (
     LONGEST_RANGE,
     UNROLLED,
     lower_domain,
-    new_lane_scan,
+    new_lane_loop_variable,
     unroll_domain,
     write_domain_loop,
     write_set_bit_loop,
 )
 from .element_masks import (
     apply_membership_masks,
-    at_scan_position,
-    element_masks_of,
+    live_element_masks,
     lower_condition_in_env,
-    restrict_to_positions,
+    restrict_to_loop_positions,
+    specialise_to_loop_position,
     split_static_conditions,
     union_of_masks,
 )
@@ -77,24 +77,28 @@ def lower_exists(f: StateFunctionWriter, generators: tuple[n.Generator, ...], bo
             )
         return n.Fold(n.Op.ANY, body, tuple(rest), BOOL, span=body.span)
 
-    inner = f.static.intern_derived((generators, body), inner_quantifier) if rest else body
+    inner = (
+        f.static.intern_derived_expression((generators, body), inner_quantifier) if rest else body
+    )
     parts = [inner] if first.where is None else [first.where, inner]
     before = f.env
     try:
-        return exists_for_generator(f, first, parts)
+        return lower_exists_for_generator(f, first, parts)
     finally:
         f.env = before
 
 
-def exists_for_generator(f: StateFunctionWriter, g: n.Generator, parts: list[n.Expr]) -> Term:
+def lower_exists_for_generator(f: StateFunctionWriter, g: n.Generator, parts: list[n.Expr]) -> Term:
     domain = lower_domain(f, g.domain)
     if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SplitSetShape):
         pieces = split_set_by_class(domain)
-        return f.short_circuit([partial(exists_in_domain, f, g, parts, p) for _, p in pieces], True)
-    return exists_in_domain(f, g, parts, domain)
+        return f.lower_short_circuit(
+            [partial(lower_exists_in_domain, f, g, parts, p) for _, p in pieces], True
+        )
+    return lower_exists_in_domain(f, g, parts, domain)
 
 
-def exists_in_domain(
+def lower_exists_in_domain(
     f: StateFunctionWriter, g: n.Generator, parts: list[n.Expr], domain: Val | n.Range
 ) -> Term:
     outer = f.env
@@ -103,12 +107,12 @@ def exists_in_domain(
     def test_element(x: Val, condition: Term) -> Term:
         def test_body() -> Term:
             f.env = {**outer, g.name: x}
-            return tests[0]() if len(tests) == 1 else f.short_circuit(tests, False)
+            return tests[0]() if len(tests) == 1 else f.lower_short_circuit(tests, False)
 
         return (
             test_body()
             if condition is TRUE
-            else f.short_circuit([lambda: condition, test_body], False)
+            else f.lower_short_circuit([lambda: condition, test_body], False)
         )
 
     if (
@@ -117,14 +121,14 @@ def exists_in_domain(
         and not f.program.compact
     ):
         asks = [
-            partial(exists_in_lane, f, g, parts, domain, part, i, outer)
+            partial(lower_exists_in_lane, f, g, parts, domain, part, i, outer)
             for part in domain.shape.parts
             for i in range(len(part.sizes))
         ]
-        return f.short_circuit(asks, True)
+        return f.lower_short_circuit(asks, True)
     listed = unroll_domain(f, domain)
     if listed is not None:
-        return f.short_circuit(
+        return f.lower_short_circuit(
             [partial(test_element, x, condition) for x, condition in listed], True
         )
     result = f.fresh_name("b")
@@ -140,7 +144,7 @@ def exists_in_domain(
     return result
 
 
-def exists_in_lane(
+def lower_exists_in_lane(
     f: StateFunctionWriter,
     g: n.Generator,
     parts: list[n.Expr],
@@ -152,11 +156,11 @@ def exists_in_lane(
     """Return the condition that some element in one lane of a bit set satisfies all parts. A mask
     decides what depends on the element alone, and the remaining elements are then scanned."""
     lane = domain.lanes[part.first + lane_number]
-    scan, element = new_lane_scan(f, part, lane_number)
+    scan, element = new_lane_loop_variable(f, part, lane_number)
     elements = scan.domain
     f.env = {**outer, g.name: element}
     alive, left = split_static_conditions(f, parts, scan)
-    masks = element_masks_of(alive, scan)
+    masks = live_element_masks(alive, scan)
     mask = table_lookup(f, masks.table, masks.scans)
     if mask == Const(0):
         return FALSE
@@ -167,22 +171,22 @@ def exists_in_lane(
         return t.nonzero(t.bitwise_and(lane, mask))
     possible = union_of_masks(masks)
     narrowed: list[tuple[n.Expr, Env]] = [
-        (e, {x: restrict_to_positions(v, scan, possible) for x, v in env.items()})
+        (e, {x: restrict_to_loop_positions(v, scan, possible) for x, v in env.items()})
         for e, env in left
     ]
     left = narrowed
     if isinstance(mask, Const) and mask.value.bit_count() <= UNROLLED:
         asks = [
-            partial(test_lane_element, f, elements[i], i, lane, g, part, left, scan)
+            partial(lower_lane_element_test, f, elements[i], i, lane, g, part, left, scan)
             for i in range(len(elements))
             if mask.value >> i & 1
         ]
-        return f.short_circuit(asks, True)
+        return f.lower_short_circuit(asks, True)
     result = f.fresh_name("b")
     f.add_line(f"{result.text} = 0")
 
     def break_if_witness() -> None:
-        found = f.short_circuit(
+        found = f.lower_short_circuit(
             [partial(lower_condition_in_env, f, e, env) for e, env in left], False
         )
         with f.if_block(found):
@@ -193,7 +197,7 @@ def exists_in_lane(
     return result
 
 
-def test_lane_element(
+def lower_lane_element_test(
     f: StateFunctionWriter,
     x: object,
     bit: int,
@@ -207,10 +211,10 @@ def test_lane_element(
     parts."""
     asks: list[Callable[[], Term]] = [lambda: t.is_bit_set(lane, bit)]
     for e, env in left:
-        here = {name: at_scan_position(v, scan, bit) for name, v in env.items()}
+        here = {name: specialise_to_loop_position(v, scan, bit) for name, v in env.items()}
         here[g.name] = StaticValue(part.element.sort, (x,))
         asks.append(partial(lower_condition_in_env, f, e, here))
-    return f.short_circuit(asks, False)
+    return f.lower_short_circuit(asks, False)
 
 
 def for_each_binding(
@@ -290,15 +294,15 @@ def for_each_binding_in_lane(
     """Visit the bindings for the elements in one lane of a bit set, skipping those that are ruled
     out at compile time."""
     lane = domain.lanes[part.first + number]
-    scan, element = new_lane_scan(f, part, number)
+    scan, element = new_lane_loop_variable(f, part, number)
     f.env = {**outer, g.name: element}
     alive, left = split_static_conditions(f, [] if g.where is None else [g.where], scan)
-    masks = element_masks_of(alive, scan)
+    masks = live_element_masks(alive, scan)
     mask = table_lookup(f, masks.table, masks.scans)
     possible = union_of_masks(masks)
     if not possible:
         return
-    here = {x: restrict_to_positions(v, scan, possible) for x, v in f.env.items()}
+    here = {x: restrict_to_loop_positions(v, scan, possible) for x, v in f.env.items()}
 
     def visit_element() -> None:
         asks = [
@@ -306,11 +310,11 @@ def for_each_binding_in_lane(
                 lower_condition_in_env,
                 f,
                 e,
-                {x: restrict_to_positions(v, scan, possible) for x, v in env.items()},
+                {x: restrict_to_loop_positions(v, scan, possible) for x, v in env.items()},
             )
             for e, env in left
         ]
-        with f.if_block(f.short_circuit(asks, False)):
+        with f.if_block(f.lower_short_circuit(asks, False)):
             f.env = here
             for_each_binding(f, rest, body, visit)
 
@@ -318,7 +322,7 @@ def for_each_binding_in_lane(
         for i in range(len(scan.domain)):
             if possible >> i & 1:
                 with f.if_block(t.is_bit_set(lane, i)):
-                    f.env = {x: at_scan_position(v, scan, i) for x, v in here.items()}
+                    f.env = {x: specialise_to_loop_position(v, scan, i) for x, v in here.items()}
                     for_each_binding(f, rest, body, visit)
     else:
         write_set_bit_loop(f, t.bitwise_and(lane, mask), scan, visit_element)

@@ -61,13 +61,13 @@ def find_int_flow_groups(spec: n.Spec) -> IntFlowGroups:
                 meaning.setdefault(e.name, e.value)
         for s in walk.statements_in(action.body):
             if isinstance(s, n.Assign):
-                for place, value in _stored_ints(s.field, s.value):
-                    for other in _source_places(value, meaning):
+                for place, value in _ints_stored_by_assignment(s.field, s.value):
+                    for other in _find_int_source_places(value, meaning):
                         kinds.join(place, other)
     return kinds
 
 
-def _stored_ints(place: str, value: n.Expr) -> Iterator[tuple[str, n.Expr]]:
+def _ints_stored_by_assignment(place: str, value: n.Expr) -> Iterator[tuple[str, n.Expr]]:
     """Yield the ints that an assignment stores, each with its place."""
     for e in walk.subexpressions(value):
         if isinstance(e, n.Record):
@@ -88,7 +88,7 @@ def _holds_ints(sort: Sort) -> bool:
     return sort == IntSort() or (isinstance(sort, OptionSort) and sort.of == IntSort())
 
 
-def _source_places(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 0) -> Iterator[str]:
+def _find_int_source_places(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 0) -> Iterator[str]:
     """Yield the places from which an int is computed."""
     match e:
         case n.Attr():
@@ -98,25 +98,25 @@ def _source_places(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 0) -> Ite
         case n.Field() if _holds_ints(e.sort):
             yield e.name
         case n.Get() if _holds_ints(e.sort):
-            yield from _source_places(e.of, meaning, depth)
+            yield from _find_int_source_places(e.of, meaning, depth)
         case n.Size():
             for x in walk.subexpressions(_resolve_variable(e.of, meaning)):
                 if isinstance(x, n.Field) and isinstance(_innermost_value_sort(x.sort), SeqSort):
                     yield f"len {x.name}"
         case n.Var() if e.name in meaning and depth < 8:
-            yield from _source_places(meaning[e.name], meaning, depth + 1)
+            yield from _find_int_source_places(meaning[e.name], meaning, depth + 1)
         case n.If():
-            yield from _source_places(e.then, meaning, depth)
-            yield from _source_places(e.orelse, meaning, depth)
+            yield from _find_int_source_places(e.then, meaning, depth)
+            yield from _find_int_source_places(e.orelse, meaning, depth)
         case (
             n.Add() | n.Sub() | n.Mul() | n.Div() | n.Min() | n.Max() | n.Put() | n.Bind()
             | n.Range()
         ):  # fmt: skip
             for x in walk.children(e):
-                yield from _source_places(x, meaning, depth)
+                yield from _find_int_source_places(x, meaning, depth)
         case n.Fold(op=n.Op.MIN | n.Op.MAX | n.Op.SUM):
             for g in e.generators:
-                yield from _source_places(g.domain, meaning, depth)
+                yield from _find_int_source_places(g.domain, meaning, depth)
         case _:
             pass
 

@@ -28,7 +28,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .bounds import DENSE, USE_INTERPRETER, Bounds, widen_for_value
+from .adaptive_bounds import DENSE, USE_INTERPRETER, Bounds, widen_for_value
 from .encoding import all_values, decode, encode, encode_element_words
 from .shapes import (
     WORD_BITS,
@@ -207,7 +207,7 @@ class Layout:
         whole = sum(map(self._bits, self.fields, state))
         return [whole >> 64 * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
 
-    def pack_columns(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
+    def state_columns_to_words(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
         """Convert many states, given field by field, to words. **Errors** OutOfBounds."""
         parts = []
         for name, column in columns.items():
@@ -273,7 +273,9 @@ class Layout:
             case BitSetShape():
                 made = []
                 for part in shape.parts:
-                    admitted = self.bounds.patterns.expected_elements(shape.sort.of, part.domain)
+                    admitted = self.bounds.patterns.flag_expected_elements(
+                        shape.sort.of, part.domain
+                    )
                     whole = sum(1 << i for i, here in enumerate(admitted) if here)
                     for size in part.sizes:
                         made.append((whole & (1 << size) - 1, str(shape.sort.of)))

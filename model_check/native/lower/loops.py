@@ -18,8 +18,8 @@ from .values import RuntimeValue, StaticValue, Val
 __all__ = [
     "LoopCarriedValue",
     "collection_capacity",
-    "counting_loop",
     "unroll_collection",
+    "write_counting_loop",
     "write_element_loop",
 ]
 
@@ -51,7 +51,7 @@ class LoopCarriedValue:
 
 
 @contextmanager
-def counting_loop(f: FunctionWriter, low: Term, end: Term, most: int) -> Iterator[Name]:
+def write_counting_loop(f: FunctionWriter, low: Term, end: Term, most: int) -> Iterator[Name]:
     """Write a loop from ``low`` up to ``end``, exclusive, of at most ``most`` iterations."""
     i, end = f.fresh_name("i"), f.assign_to_local_if_large(end, 0)
     f.add_line(f"{i.text} = {t.to_source(t.subtract(low, Const(1)))}")

@@ -8,7 +8,7 @@ from typing import Concatenate, ParamSpec
 
 from ...ir import nodes as n
 from . import terms as t
-from .action import StepTestWriter, SuccessorWriter
+from .action import SuccessorWriter, TransitionTestWriter
 from .code_writer import GeneratedFunction, ProgramWriter, assemble_function
 from .expressions import ExpressionWriter
 from .layout import Layout
@@ -123,7 +123,7 @@ class Lowering:
         """Generate ``arrives_k(st, s, out, t, tmp)``, which tests whether one action leads from
         ``st[s:]`` to ``out[t:]``."""
         action = self.spec.actions[number]
-        function = StepTestWriter(self.program, self.layout, self.static, action)
+        function = TransitionTestWriter(self.program, self.layout, self.static, action)
         function.span = action.span
         function.load_state("st", "s", "w")
         function.load_state("out", "t", "v", after=True)

@@ -13,7 +13,7 @@ from . import terms as t
 from .code_writer import FunctionWriter
 from .element_codes import Code, code_or_zeros, lanes_of_code, list_slots, max_code, min_code
 from .layout import LanePosition, Layout
-from .sequences import code_at, sequence_from_codes
+from .sequences import element_code_at, sequence_from_codes
 from .shapes import (
     BitSetShape,
     IntShape,
@@ -228,7 +228,9 @@ class Permuter:
                     made[seat] = t.select(is_it, y, made[seat])
         return tuple(made)
 
-    def permute_code(self, holder: SeqShape | SortedListShape, code: Code, when: Term) -> Code:
+    def permute_element_code(
+        self, holder: SeqShape | SortedListShape, code: Code, when: Term
+    ) -> Code:
         """Return the code of the permuted element, or zeros. Bits above the code are preserved."""
         lanes = lanes_of_code(holder, code)
         kept = [(1 << 63) - 1] * len(code)
@@ -250,7 +252,9 @@ class Permuter:
         """Return the codes of the permuted elements, largest first."""
         f = self.function
         made = [
-            tuple(map(f.assign_to_local, self.permute_code(shape, code, t.nonzero(code[0]))))
+            tuple(
+                map(f.assign_to_local, self.permute_element_code(shape, code, t.nonzero(code[0])))
+            )
             for code in list_slots(shape, tuple(map(f.assign_to_local, lanes)))
         ]
         for end in range(len(made), 1, -1):
@@ -267,8 +271,8 @@ class Permuter:
         )
         moved = []
         for i in map(Const, range(shape.room)):
-            code = tuple(map(f.assign_to_local, code_at(f, old, i)))
-            moved.append(self.permute_code(shape, code, t.less(i, old.lanes[0])))
+            code = tuple(map(f.assign_to_local, element_code_at(f, old, i)))
+            moved.append(self.permute_element_code(shape, code, t.less(i, old.lanes[0])))
         return sequence_from_codes(shape, lanes[0], moved).lanes
 
 

@@ -10,7 +10,7 @@ from ...backends.symmetry import Permutation
 __all__ = [
     "adjacent_swaps_through_all_orders",
     "generator_walk_through_group",
-    "swaps_for_all_orders",
+    "swaps_through_all_group_orders",
 ]
 
 
@@ -34,13 +34,13 @@ def adjacent_swaps_through_all_orders(count: int) -> Iterator[int]:
         down = not down
 
 
-def swaps_for_all_orders(groups: Sequence[tuple[int, int]]) -> Iterator[int]:
+def swaps_through_all_group_orders(groups: Sequence[tuple[int, int]]) -> Iterator[int]:
     """Yield adjacent swaps that visit every combination of the orders of several groups. A group is
     given by its first position and its size."""
     if not groups:
         return
     (first, count), *rest = groups
-    inner = list(swaps_for_all_orders(rest))
+    inner = list(swaps_through_all_group_orders(rest))
     for change in adjacent_swaps_through_all_orders(count):
         yield from inner
         yield first + change

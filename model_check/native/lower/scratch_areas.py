@@ -10,13 +10,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
-from ..kernels import kernel_functions
+from ..kernels import read_kernel_sources
 from . import terms as t
 from .code_writer import FunctionWriter, GeneratedFunction, Lines, assemble_function
 from .element_codes import Code, are_codes_equal, is_code_less
 from .terms import Const, Name, Term
 
-__all__ = ["ScratchArea", "is_long_value", "is_sublist"]
+__all__ = ["ScratchArea", "is_long_value", "lower_sublist_test"]
 
 LONG = 12
 """A value of more lanes is kept in an area while a loop changes it."""
@@ -50,7 +50,7 @@ class ScratchArea:
             x, count = lanes[i], _count_adjacent_lanes(lanes, i)
             if isinstance(x, t.Bits) and count > 2:
                 whole = t.to_source(t.Bits(x.word, x.offset, count * x.width))
-                f.add_line(_call_kernel(f, "spread_into_area", self.start + i, whole, x.width))
+                f.add_line(_call_kernel(f, "unpack_word_into_area", self.start + i, whole, x.width))
                 i += count
                 continue
             if x != ZERO:
@@ -72,19 +72,21 @@ class ScratchArea:
         f, fitted = self._f, self._f.fresh_name("b")
         given = self.start, self.end, int(once), *map(t.to_source, code)
         call = _call_generated_helper(
-            f, f"area_inserted_{len(code)}", _sorted_insert_function(len(code)), *given
+            f, f"area_inserted_{len(code)}", _generate_sorted_insert(len(code)), *given
         )
         f.add_line(f"{fitted.text} = {call}")
         return fitted
 
 
-def is_sublist(f: FunctionWriter, some: Sequence[Term], whole: Sequence[Term], words: int) -> Term:
+def lower_sublist_test(
+    f: FunctionWriter, some: Sequence[Term], whole: Sequence[Term], words: int
+) -> Term:
     """Return the condition that all codes of one sorted list are in another, found in one pass."""
     given, answer = (
         (ScratchArea.address_of_list(f, some), ScratchArea.address_of_list(f, whole)),
         f.fresh_name("b"),
     )
-    call = _call_generated_helper(f, f"area_part_{words}", _sublist_test_function(words), *given)
+    call = _call_generated_helper(f, f"area_part_{words}", _generate_sublist_test(words), *given)
     f.add_line(f"{answer.text} = {call}")
     return answer
 
@@ -116,12 +118,12 @@ def _call_generated_helper(
 
 def _call_kernel(f: FunctionWriter, name: str, *given: object) -> str:
     f.program.get_or_generate_helper(
-        name, partial(GeneratedFunction, name, kernel_functions("scratch_areas")[name])
+        name, partial(GeneratedFunction, name, read_kernel_sources("scratch_areas")[name])
     )
     return f"{name}({', '.join(map(str, given))}, tmp)"
 
 
-def _sorted_insert_function(words: int) -> tuple[str, Lines]:
+def _generate_sorted_insert(words: int) -> tuple[str, Lines]:
     new = tuple(Name(f"c{k}") for k in range(words))
     here = tuple(Name(f"ld(tmp, p + {k})") for k in range(words))
     exchange: Lines = []
@@ -136,7 +138,7 @@ def _sorted_insert_function(words: int) -> tuple[str, Lines]:
     ]  # fmt: skip
 
 
-def _sublist_test_function(words: int) -> tuple[str, Lines]:
+def _generate_sublist_test(words: int) -> tuple[str, Lines]:
     mine, other = (tuple(Name(f"ld(tmp, {p} + {k})") for k in range(words)) for p in "pq")
     return "p, q, tmp", [
         "while ld(tmp, p) and ld(tmp, q):",

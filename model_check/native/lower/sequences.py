@@ -18,8 +18,8 @@ from .value_access import slice_bits
 from .values import RuntimeValue, Val
 
 __all__ = [
-    "code_at",
     "concatenate_sequences",
+    "element_code_at",
     "sequence_from_codes",
     "sequence_item",
     "slice_sequence",
@@ -29,7 +29,7 @@ ZERO = Const(0)
 FEW_ROWS = 4
 
 
-def code_at(f: FunctionWriter, v: RuntimeValue, i: Term) -> Code:
+def element_code_at(f: FunctionWriter, v: RuntimeValue, i: Term) -> Code:
     """Return the code of element ``i``, which must exist. Unless ``i`` is a constant, the result
     has other bits above the code."""
     shape = _sequence_shape(v)
@@ -46,7 +46,7 @@ def code_at(f: FunctionWriter, v: RuntimeValue, i: Term) -> Code:
 
 def sequence_item(f: FunctionWriter, v: RuntimeValue, i: Term) -> Val:
     """Return element ``i`` of a sequence, which must exist."""
-    return decode_element(_sequence_shape(v), code_at(f, v, i))
+    return decode_element(_sequence_shape(v), element_code_at(f, v, i))
 
 
 def sequence_from_codes(shape: SeqShape, length: Term, codes: Iterable[Code]) -> RuntimeValue:

@@ -8,10 +8,10 @@ from dataclasses import replace
 from ...ir import nodes as n
 from ...ir.sorts import SetSort
 from . import terms as t
-from .bounds import OutOfBounds
-from .coercion import collection_accumulator, empty_value, with_element
-from .domains import lower_domain, new_lane_scan
-from .element_masks import element_masks_of, split_static_conditions
+from .adaptive_bounds import OutOfBounds
+from .coercion import empty_value, make_collection_accumulator, with_element
+from .domains import lower_domain, new_lane_loop_variable
+from .element_masks import live_element_masks, split_static_conditions
 from .encoding import bit_position_of
 from .folds import for_each_binding
 from .scratch_areas import is_long_value
@@ -37,7 +37,9 @@ def lower_set_comprehension(f: StateFunctionWriter, e: n.Fold) -> Val:
     by_masks = None if f.program.compact else try_filter_by_mask(f, e) or try_map_by_shifts(f, e)
     if by_masks is not None:
         return by_masks
-    shape = f.layout.set_shape(e.sort, f.layout.bounds.place_of("temporary", e.sort))
+    shape = f.layout.set_shape(
+        e.sort, f.layout.bounds.place_for_computed_values("temporary", e.sort)
+    )
     if isinstance(shape, SplitSetShape):
         shape = replace(
             shape, parts=tuple(with_capacity_for_bindings(f, p, e.generators) for p in shape.parts)
@@ -45,7 +47,7 @@ def lower_set_comprehension(f: StateFunctionWriter, e: n.Fold) -> Val:
     else:
         shape = with_capacity_for_bindings(f, shape, e.generators)
     if isinstance(shape, SortedListShape) and is_long_value(shape.lanes):
-        made, add = collection_accumulator(f, empty_value(shape))
+        made, add = make_collection_accumulator(f, empty_value(shape))
         for_each_binding(f, e.generators, e.body, lambda x: add(x, t.TRUE))
         return made
     names = tuple(f.fresh_name("a") for _ in shape.lanes)
@@ -120,7 +122,7 @@ def try_filter_class_by_mask(
                 alive, left = split_static_conditions(f, [first.where], scan)
                 if left:
                     return None
-                masks = element_masks_of(alive, scan)
+                masks = live_element_masks(alive, scan)
                 mask = table_lookup(f, masks.table, masks.scans)
                 lanes[part.first + k] = t.bitwise_and(lanes[part.first + k], mask)
     finally:
@@ -134,7 +136,9 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
     assert isinstance(e.sort, SetSort)
     (first, *rest) = e.generators
     free = f.static.static_dependencies(e.body)
-    shape = f.layout.set_shape(e.sort, f.layout.bounds.place_of("temporary", e.sort))
+    shape = f.layout.set_shape(
+        e.sort, f.layout.bounds.place_for_computed_values("temporary", e.sort)
+    )
     if rest or free is None or not isinstance(shape, BitSetShape):
         return None
     used = {x: f.env[x] for x in free - {first.name}}
@@ -181,14 +185,14 @@ def lane_bit_shifts(
     """Return the bits of a lane by their target lane and left shift, or None if these depend on the
     state."""
     (first,) = e.generators
-    scan, element = new_lane_scan(f, part, number)
+    scan, element = new_lane_loop_variable(f, part, number)
     outer = f.env
     f.env = {**outer, first.name: element}
     try:
         alive, left = split_static_conditions(f, [] if first.where is None else [first.where], scan)
     finally:
         f.env = outer
-    masks = element_masks_of(alive, scan)
+    masks = live_element_masks(alive, scan)
     if left or masks.scans:
         return None
     found: dict[tuple[int, int], int] = {}

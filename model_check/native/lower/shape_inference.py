@@ -47,7 +47,7 @@ __all__ = [
     "join_shapes",
     "loop_variable_shape",
     "temporary_shape",
-    "unreachable_value",
+    "unreachable_placeholder",
 ]
 
 
@@ -74,10 +74,10 @@ def infer_shape(f: FunctionWriter, v: Val) -> Shape:
                 return SeqShape(v.sort, of, len(v.items))
             return temporary_shape(f, v.sort)
         case StaticValue():
-            return infer_known_shape(f, v)
+            return infer_static_shape(f, v)
 
 
-def infer_known_shape(f: FunctionWriter, v: StaticValue) -> Shape:
+def infer_static_shape(f: FunctionWriter, v: StaticValue) -> Shape:
     match v.sort:
         case IntSort():
             return IntShape(min(0, *v.table), max(0, *v.table))
@@ -89,11 +89,11 @@ def infer_known_shape(f: FunctionWriter, v: StaticValue) -> Shape:
             room = max(len(row) for row in v.table)
             if not items:
                 return SeqShape(v.sort, temporary_shape(f, v.sort.of), room)
-            return SeqShape(v.sort, infer_known_shape(f, StaticValue(v.sort.of, items)), room)
+            return SeqShape(v.sort, infer_static_shape(f, StaticValue(v.sort.of, items)), room)
         case TupleSort():
             columns = zip(*v.table, strict=True)
             parts = tuple(
-                infer_known_shape(f, StaticValue(s, tuple(c)))
+                infer_static_shape(f, StaticValue(s, tuple(c)))
                 for s, c in zip(v.sort.items, columns, strict=True)
             )
             return ProductShape(v.sort, parts)
@@ -103,16 +103,18 @@ def infer_known_shape(f: FunctionWriter, v: StaticValue) -> Shape:
 
 def temporary_shape(f: FunctionWriter, sort: Sort) -> Shape:
     """Return the shape of intermediate values of a sort."""
-    return f.layout.shape_for_sort(sort, f.layout.bounds.place_of("temporary", sort))
+    return f.layout.shape_for_sort(
+        sort, f.layout.bounds.place_for_computed_values("temporary", sort)
+    )
 
 
 def loop_variable_shape(f: FunctionWriter, sort: Sort) -> Shape:
     """Return the shape of a local that a loop changes. Its range is not known at compile time, so
     it has its own bounds, which are widened like those of a field."""
-    return f.layout.shape_for_sort(sort, f.layout.bounds.place_of("local", sort))
+    return f.layout.shape_for_sort(sort, f.layout.bounds.place_for_computed_values("local", sort))
 
 
-def unreachable_value(f: FunctionWriter, sort: Sort) -> Val:
+def unreachable_placeholder(f: FunctionWriter, sort: Sort) -> Val:
     """Return a placeholder for a value behind a check that always fails."""
     shape = temporary_shape(f, sort)
     return value_from_lanes(shape, (Const(0),) * len(shape.lanes))

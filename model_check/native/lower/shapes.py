@@ -40,7 +40,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .bounds import LARGEST_INT, TOO_LARGE
+from .adaptive_bounds import LARGEST_INT, TOO_LARGE
 
 __all__ = [
     "WORD_BITS",

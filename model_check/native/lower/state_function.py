@@ -106,7 +106,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
             return
         for lane, most, x in zip(v.shape.lanes, max_lane_values(v.shape), v.lanes, strict=True):
             stored = t.subtract(x, Const(lane.low)) if lane.low else x
-            self.add_line(f"fit({t.to_source(stored)}, {most})")
+            self.add_line(f"check_fits({t.to_source(stored)}, {most})")
 
     def try_evaluate_statically(self, e: n.Expr) -> StaticValue | None:
         """Evaluate an expression at compile time, or return None if that is not possible."""
@@ -122,12 +122,12 @@ class StateFunctionWriter(FunctionWriter, ABC):
             values.append(v)
             if v.scans:
                 scanned = True
-        function = self.static.as_function(e)
+        function = self.static.as_memoised_function(e)
         try:
             if not scanned:
                 return StaticValue(e.sort, (function(*[v.table[0] for v in values]),))
             scans = loop_variables_of(values)
-            if not self.reserve_table(scans):
+            if not self.try_reserve_lookup_table(scans):
                 return None
             return static_from_table(
                 e.sort, scans, map(function, *[v.table_over(scans) for v in values])
@@ -135,7 +135,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
         except EVALUATION_ERRORS:
             return None
 
-    def reserve_table(self, scans: tuple[ConstantLoopVariable, ...]) -> bool:
+    def try_reserve_lookup_table(self, scans: tuple[ConstantLoopVariable, ...]) -> bool:
         """Test whether a lookup table over these loops is small enough, and if so charge for its
         size."""
         size = prod([len(s.domain) for s in scans])

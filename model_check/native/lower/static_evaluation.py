@@ -58,7 +58,9 @@ class StaticEvaluator:
             self._variables[id(e)] = e, walk.variable_names(e)
         return self._variables[id(e)][1]
 
-    def intern_derived(self, of: tuple[object, ...], make: Callable[[], n.Expr]) -> n.Expr:
+    def intern_derived_expression(
+        self, of: tuple[object, ...], make: Callable[[], n.Expr]
+    ) -> n.Expr:
         """Build an expression from others once, and return the same object each time, so that
         caches keyed by identity recognise it."""
         key = tuple(map(id, of))
@@ -67,7 +69,7 @@ class StaticEvaluator:
         return self._derived[key][1]
 
     def interned_negation(self, e: n.Expr) -> n.Expr:
-        return self.intern_derived((e,), lambda: n.Not(e, span=e.span))
+        return self.intern_derived_expression((e,), lambda: n.Not(e, span=e.span))
 
     def _compute_dependencies(self, e: n.Expr) -> frozenset[str] | None:
         match e:
@@ -78,7 +80,7 @@ class StaticEvaluator:
             case n.Not():
                 return self.static_dependencies(e.of)  # the same object, so in the same order
             case n.Fold():
-                return self._fold_dependencies(e)
+                return self._dependencies_of_fold(e)
             case n.MapOf():
                 inner = self.static_dependencies(e.value)
                 return None if inner is None else inner - set(e.names)
@@ -94,7 +96,7 @@ class StaticEvaluator:
                     found |= inner
                 return found
 
-    def _fold_dependencies(self, e: n.Fold) -> frozenset[str] | None:
+    def _dependencies_of_fold(self, e: n.Fold) -> frozenset[str] | None:
         found: frozenset[str] = frozenset()
         bound: set[str] = set()
         for g in e.generators:
@@ -117,14 +119,14 @@ class StaticEvaluator:
     # -------------------------------------------------------------------------- evaluation
     def evaluate_cached(self, e: n.Expr, env: Env) -> Value:
         """Evaluate an expression, with memoisation. **Errors** StaticEvaluationError."""
-        function = self.as_function(e)
+        function = self.as_memoised_function(e)
         given = [env[x] for x in self.static_dependencies(e) or ()]
         try:
             return function(*given)
         except EVALUATION_ERRORS:
             raise StaticEvaluationError from None
 
-    def as_function(self, e: n.Expr) -> Callable[..., Value]:
+    def as_memoised_function(self, e: n.Expr) -> Callable[..., Value]:
         """Return an expression as a memoised function of its :meth:`static_dependencies`, in that
         set's iteration order. The function raises one of ``EVALUATION_ERRORS`` where there is no
         value."""
@@ -141,7 +143,7 @@ class StaticEvaluator:
         if isinstance(e, n.Var):
             return lambda x: x
         if isinstance(e, n.Not):
-            inner = self.as_function(e.of)
+            inner = self.as_memoised_function(e.of)
             return cache(lambda *given: not inner(*given))
         return cache(self._python.compile_expression(e, names))
 

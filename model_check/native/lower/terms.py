@@ -397,7 +397,7 @@ def _simplify_conjunction(parts: tuple[Term, ...]) -> Term:
         return FALSE
     for part in kept:
         if isinstance(part, Op) and part.op == "or":
-            open_ = tuple(a for a in part.args if not _is_refuted(a, kept, tests))
+            open_ = tuple(a for a in part.args if not _is_refuted_by_conjuncts(a, kept, tests))
             if not open_:
                 return FALSE
             if len(open_) < len(part.args):
@@ -417,7 +417,9 @@ def _simplify_conjunction(parts: tuple[Term, ...]) -> Term:
     return Op("and", made)
 
 
-def _is_refuted(a: Term, kept: Mapping[Term, None], tests: Mapping[Term, tuple[int, int]]) -> bool:
+def _is_refuted_by_conjuncts(
+    a: Term, kept: Mapping[Term, None], tests: Mapping[Term, tuple[int, int]]
+) -> bool:
     """Test whether a condition is false wherever all the others hold."""
     if isinstance(a, MaskTest):
         mask, value = tests.get(a.word, (0, 0))

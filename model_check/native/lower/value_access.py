@@ -19,7 +19,7 @@ from ...ir.sorts import (
     TupleSort,
 )
 from . import terms as t
-from .bounds import LARGEST_INT
+from .adaptive_bounds import LARGEST_INT
 from .code_writer import FunctionWriter, UnrollLimitExceeded
 from .shapes import (
     BitSetShape,
@@ -43,19 +43,19 @@ from .values import (
     StaticValue,
     Val,
     loop_variables_of,
-    tabulate,
+    tabulate_static_value,
 )
 
 __all__ = [
     "bool_value",
     "checked_int_value",
+    "entries_of_map",
     "interval_of",
     "is_record_class",
     "join_set_classes",
-    "map_entries",
-    "map_known_values",
+    "map_static_values",
     "narrow_to_record",
-    "product_parts",
+    "record_or_tuple_parts",
     "require_int_fits",
     "scalar_term",
     "slice_bits",
@@ -68,7 +68,7 @@ __all__ = [
 LARGEST_TABLE = 1 << 14
 
 
-def map_known_values(
+def map_static_values(
     f: FunctionWriter, sort: Sort, make: Callable[..., Any], *values: StaticValue
 ) -> StaticValue:
     """Apply a function to compile-time values, for every position of their loops."""
@@ -78,7 +78,9 @@ def map_known_values(
         size *= len(s.domain)
     if size > LARGEST_TABLE:
         raise UnrollLimitExceeded
-    return tabulate(sort, scans, lambda places: make(*(v.value_at(places) for v in values)))
+    return tabulate_static_value(
+        sort, scans, lambda places: make(*(v.value_at(places) for v in values))
+    )
 
 
 def table_lookup(
@@ -220,7 +222,7 @@ def narrow_to_record(f: FunctionWriter, v: Val, record: RecordSort) -> Val:
     return v
 
 
-def product_parts(v: Val) -> tuple[Val, ...]:
+def record_or_tuple_parts(v: Val) -> tuple[Val, ...]:
     """Return the parts of a tuple, or of a record whose class is known."""
     match v:
         case ProductValue():
@@ -233,12 +235,12 @@ def product_parts(v: Val) -> tuple[Val, ...]:
             )
         case StaticValue(RecordSort() as sort):
             return tuple(
-                tabulate(s, v.scans, partial(static_component_at, v, i + 1))
+                tabulate_static_value(s, v.scans, partial(static_component_at, v, i + 1))
                 for i, (_, s) in enumerate(sort.fields)
             )
         case StaticValue(TupleSort() as sort):
             return tuple(
-                tabulate(s, v.scans, partial(static_component_at, v, i))
+                tabulate_static_value(s, v.scans, partial(static_component_at, v, i))
                 for i, s in enumerate(sort.items)
             )
         case _:
@@ -246,13 +248,13 @@ def product_parts(v: Val) -> tuple[Val, ...]:
     raise InternalError(f"{v.sort} has no parts")
 
 
-def map_entries(f: FunctionWriter, v: Val) -> tuple[Val, ...]:
+def entries_of_map(f: FunctionWriter, v: Val) -> tuple[Val, ...]:
     match v:
         case MapValue():
             return v.entries
         case StaticValue(MapSort() as sort):
             return tuple(
-                tabulate(sort.value, v.scans, partial(static_component_at, v, i))
+                tabulate_static_value(sort.value, v.scans, partial(static_component_at, v, i))
                 for i in range(f.codec.sort_size(sort.key))
             )
         case RuntimeValue(MapShape() as shape):

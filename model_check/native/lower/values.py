@@ -129,7 +129,7 @@ def loop_variables_of(values: Iterable[Val]) -> tuple[ConstantLoopVariable, ...]
     return tuple(dict.fromkeys(s for v in values if isinstance(v, StaticValue) for s in v.scans))
 
 
-def all_scan_positions(
+def all_loop_positions(
     scans: tuple[ConstantLoopVariable, ...],
 ) -> list[dict[ConstantLoopVariable, int]]:
     """Return every combination of loop positions, in table order."""
@@ -139,14 +139,14 @@ def all_scan_positions(
     return made
 
 
-def tabulate(
+def tabulate_static_value(
     sort: Sort,
     scans: tuple[ConstantLoopVariable, ...],
     value: Callable[[dict[ConstantLoopVariable, int]], Any],
 ) -> StaticValue:
     """Evaluate a function at every combination of loop positions. The scans are dropped if the
     result is constant."""
-    return static_from_table(sort, scans, map(value, all_scan_positions(scans)))
+    return static_from_table(sort, scans, map(value, all_loop_positions(scans)))
 
 
 def static_from_table(

@@ -87,7 +87,7 @@ class FunctionBuilder:
             self._learnt.append(name)
         return value
 
-    def invalidate_values(self, names: Iterable[str]) -> None:
+    def invalidate_cached_locals(self, names: Iterable[str]) -> None:
         for name in names:
             self._known.pop(name, None)
 
@@ -99,7 +99,7 @@ class FunctionBuilder:
 
     def end_scope(self, mark: int) -> None:
         """Forget all values that were computed or assigned since the mark."""
-        self.invalidate_values(self._learnt[mark:])
+        self.invalidate_cached_locals(self._learnt[mark:])
         del self._learnt[mark:]
 
     def new_label(self) -> str:

@@ -2,7 +2,7 @@
 
 The key of an entry is a hash of all its inputs and nothing else. For native code, these are the
 text of the generated program, the translator, LLVM and the processor. For a program, they are what
-the front end has just read: see :mod:`..program.programs`. So any edit that changes what is
+the front end has just read: see :mod:`..program.program_cache`. So any edit that changes what is
 searched, in a helper, a base class or a constant, changes the key, and an edit that changes nothing
 finds the entry again. Time stamps play no part.
 
@@ -24,7 +24,7 @@ from pathlib import Path
 
 from ....spec.lang.classes import dataclass
 
-__all__ = ["MOST_BYTES", "PROGRAM", "VARIABLE", "Cache", "folder", "key"]
+__all__ = ["MOST_BYTES", "PROGRAM", "VARIABLE", "Cache", "find_cache_folder", "hash_key_parts"]
 
 VARIABLE = "BALLOTPROOF_CACHE"
 """The environment variable that names the cache folder; ``off`` disables the cache."""
@@ -47,10 +47,10 @@ OBJECT, PROGRAM = ".o", ".program"
 """The file suffixes of the two kinds of entries."""
 
 
-def key(parts: Iterable[str]) -> str:
+def hash_key_parts(parts: Iterable[str]) -> str:
     """Return a hash of these parts that also depends on where each one ends.
 
-    >>> key(["ab", "c"]) == key(["a", "bc"])
+    >>> hash_key_parts(["ab", "c"]) == hash_key_parts(["a", "bc"])
     False
     """
     digest = hashlib.sha256()
@@ -61,7 +61,7 @@ def key(parts: Iterable[str]) -> str:
     return digest.hexdigest()
 
 
-def folder() -> Path | None:
+def find_cache_folder() -> Path | None:
     """Return the cache folder, or None if caching is off.
 
     It is ``BALLOTPROOF_CACHE`` if that is set, else a folder in the platform's cache directory.

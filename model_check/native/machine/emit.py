@@ -23,7 +23,7 @@ from typing import NamedTuple
 from llvmlite import binding as llvm  # type: ignore[import-untyped]  # it has no types
 
 from ....spec.lang.errors import InternalError, Unsupported
-from ..kernels import kernel_text
+from ..kernels import join_kernel_sources
 from .assembly import FunctionBuilder
 from .bounds_violation import BoundsCheckKind
 
@@ -38,9 +38,9 @@ INTRINSICS = {
     "stu": 3,
     "ld8": 2,  # the byte number i, from 0 to 255
     "st8": 3,
-    "matches": 3,  # a bit for each of the 16 bytes from byte number i on that has this value
-    "equal": 5,  # whether a constant number of words are equal in two memories
-    "transfer": 5,  # copy a constant number of words
+    "match_bytes": 3,  # a bit for each of the 16 bytes from byte number i on that has this value
+    "words_equal": 5,  # whether a constant number of words are equal in two memories
+    "copy_words": 5,  # copy a constant number of words
     "ctz": 1,  # the number of the lowest bit that is set
     "popcount": 1,
     "min": 2,
@@ -52,7 +52,7 @@ INTRINSICS = {
     "prefetch": 2,
     "gather": 2,  # the bits of a word that are in a mask, side by side
     "scatter": 2,  # the inverse of gather
-    "fit": 2,  # nothing; a checked program tests that the first is from 0 to the second
+    "check_fits": 2,  # nothing; a checked program tests that the first is from 0 to the second
 }
 """Functions that a program may call without defining them, with their number of arguments."""
 
@@ -136,8 +136,8 @@ def to_llvm(
 
     With ``checked``, the code tests every memory index against the word count stored before the
     memory (at index -1), every table index against the table's size, every shift distance, and the
-    arguments of ``fit``. The first failure is recorded, and ``broken(i)`` reports it: first its
-    line times 4 plus its :class:`.bounds_violation.BoundsCheckKind`, then the offending number,
+    arguments of ``check_fits``. The first failure is recorded, and ``broken(i)`` reports it: first
+    its line times 4 plus its :class:`.bounds_violation.BoundsCheckKind`, then the offending number,
     then the limit. After a failure, index 0 is used instead and all loops exit.
     """
     module = _ModuleTranslator(source, checked)
@@ -218,7 +218,7 @@ class _ModuleTranslator:
         self.functions: dict[str, tuple[str, int]] = {}  # their texts, and the lines before each
         self.given: dict[str, str] = {}
         line = 0
-        for text in STATEMENT.split(source + kernel_text("bit_runs")):
+        for text in STATEMENT.split(source + join_kernel_sources("software_pext_pdep")):
             if text.startswith("def "):
                 self.functions[text[4 : text.index("(")]] = text.rstrip(), line
             elif text.strip() and not text.startswith("#"):
@@ -324,7 +324,7 @@ class _FunctionTranslator:
         out.jump(head)
         out.begin_block(head)
         assigned = ASSIGNED.findall("\n".join(self.lines[s.lineno : s.end_lineno]))
-        out.invalidate_values(assigned)
+        out.invalidate_cached_locals(assigned)
         for name in dict.fromkeys(assigned):
             first, last = self.local_line_ranges.get(name, (0, 0))
             if s.lineno < first and last <= (s.end_lineno or 0):
@@ -483,7 +483,7 @@ class _FunctionTranslator:
                 return self.emit_floor_division(name == "mod", *args)
             case "lshr":
                 return pure(f"lshr i64 {args[0]}, {self.emit_shift_distance(args[1], e)}")
-            case "fit":
+            case "check_fits":
                 if self.module.checked:
                     self.emit_bounds_check("ule", args[0], args[1], e, BoundsCheckKind.VALUE)
                 return "0"
@@ -493,12 +493,12 @@ class _FunctionTranslator:
                 place = self.emit_address(args[0], args[1], 64)
                 out.emit_effect(f"call void @llvm.prefetch.p0(ptr {place}, i32 0, i32 3, i32 1)")
                 return "0"
-            case "matches":
+            case "match_bytes":
                 return self.emit_byte_match(
                     self.emit_checked_address(args[0], args[1], 8, 128, e), args[2]
                 )
-            case "equal" | "transfer":
-                return self.emit_compare_or_copy(name == "equal", args, e)
+            case "words_equal" | "copy_words":
+                return self.emit_compare_or_copy(name == "words_equal", args, e)
             case "gather" | "scatter" if args[1][0] == "%":
                 if not self.module.gathers:
                     return self.emit_call(f"{name}_by_runs", args, e)

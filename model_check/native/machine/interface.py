@@ -49,7 +49,7 @@ EXPORTED = (
     "check_state",
     "repartition",
     "canonical",
-    "mark_candidates",
+    "add_candidates_to_bloom_filter",
     "mark_duplicates_of_disk_states",
     "admit_candidates",
     "checksum_keys",
@@ -73,19 +73,19 @@ SHARED = ("receive_records", "drain_inboxes", "set_partition_mask")
 
 LOOPS = (
     "fill_area",
-    "spread_into_area",
+    "unpack_word_into_area",
     "area_inserted_1",
     "unpack_group",
-    "apply_to_group",
+    "apply_action_to_group",
     "list_changing_steps",
-    "order_by_source",
+    "sort_records_by_source",
     "route_to_outboxes",
     "expand_group",
     "probe_table",
     "filter_duplicates",
     "store_new_states",
-    "match_compressed",
-    "is_batch_clean",
+    "compare_with_compressed_states",
+    "is_batch_free_of_findings",
     "try_admit_batch",
     "admit_one_by_one",
     "insert_records",
@@ -159,7 +159,7 @@ class Meta(IntEnum):
     SHARD = 18  # which this is
     BOX = 19  # records that a box has room for
     SEEN = 20  # how many witnesses follow
-    SETTLED = 21  # the number of the first candidate, see kernels.disk; NEVER if there can be none
+    SETTLED = 21  # the first candidate of delayed duplicate detection; NEVER if there can be none
     BEFORE = 22  # states of the next level that are on disk
     STRUCKS = 23  # candidates that were struck out
     ROW = 24  # whose boxes to fill, of those that shards share

@@ -47,7 +47,7 @@ and compiles in a third of the time. NewGVN is left out because it aborts on lar
 TRANSLATOR = (
     "emit.py",
     "assembly.py",
-    "../kernels/bit_runs.py",
+    "../kernels/software_pext_pdep.py",
     "interface.py",
     "object_code.py",
     "compiler.py",

@@ -22,7 +22,7 @@ from ....spec.lang.errors import InternalError
 from ..kernels import intrinsics
 from . import object_code
 from .bounds_violation import BoundsCheckKind, BoundsViolation
-from .cache import Cache, folder, key
+from .cache import Cache, find_cache_folder, hash_key_parts
 from .compiler import CompileRequest, compile_to_object
 from .interface import EXPORTED, FIRST, SHARED
 from .object_code import Tier
@@ -145,7 +145,7 @@ class NativeMemory:
             self._map = mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
         else:
             self._map = mmap.mmap(-1, size)
-        self._bind_to_mapping(words)
+        self._update_address_and_header(words)
 
     def _mapping_size(self, words: int) -> int:
         whole = -(-words * ctypes.sizeof(self._kind) // 8)
@@ -153,7 +153,7 @@ class NativeMemory:
         # Linux keeps a mapping of whole huge pages aligned, even when it is moved.
         return size if size < LARGE_BYTES else -(-size // HUGE_PAGE) * HUGE_PAGE
 
-    def _bind_to_mapping(self, words: int) -> None:
+    def _update_address_and_header(self, words: int) -> None:
         """Look up the address of the mapping, and write the size into its header."""
         self._held: Any = ctypes.c_char.from_buffer(self._map)
         self.address = ctypes.addressof(self._held) + 8 * self.HEADER
@@ -191,7 +191,7 @@ class NativeMemory:
             words = self._size
             return False
         finally:
-            self._bind_to_mapping(
+            self._update_address_and_header(
                 words if len(self._map) >= self._mapping_size(words) else self._size
             )
         return True
@@ -253,8 +253,10 @@ class CompiledProgram:
             if line.startswith("def ") and line[4 : line.index("(")] in exported
         }
         self._source, self._checked, self._exported = source, checked, exported
-        self._cache = Cache(folder() if cache else None)
-        self._name = key([*object_code.toolchain_identity(), *exported, str(checked), source])
+        self._cache = Cache(find_cache_folder() if cache else None)
+        self._name = hash_key_parts(
+            [*object_code.toolchain_identity(), *exported, str(checked), source]
+        )
         self._engines: list[Any] = []  # another thread may still be running the one before
         self._calls: dict[str, tuple[Function, Function | None]] = {}  # each with its `broken`
         self._shed_at = 0
@@ -280,7 +282,7 @@ class CompiledProgram:
         return CompileRequest(self._source, functions, self._checked, tier)
 
     def _cache_key(self, order: CompileRequest) -> str:
-        return key([self._name, order.tier.name, *order.functions])
+        return hash_key_parts([self._name, order.tier.name, *order.functions])
 
     def _load_or_compile(self, order: CompileRequest) -> None:
         name = self._cache_key(order)

@@ -9,7 +9,7 @@ from enum import IntEnum
 from hashlib import sha256
 from typing import NamedTuple
 
-from ..kernels import kernel_functions, kernel_text
+from ..kernels import join_kernel_sources, read_kernel_sources
 from ..lower import fingerprints
 from ..lower.packing import Packing
 from ..machine.interface import BUCKET, LOOKAHEAD, Meta, Status
@@ -34,20 +34,21 @@ MOST_VERDICTS = 1 << 17
 
 STORE_FUNCTIONS = (
     "add_step_counts", "admit_checked_candidates", "checksum_keys", "compress_blocks",
-    "decompress_states", "drop_duplicates", "expand_thin_levels", "find_wanted_keys",
-    "hash_records", "insert_batch", "locate_records", "mark_candidates",
+    "decompress_states", "drop_candidates_found_on_disk", "expand_thin_levels", "find_wanted_keys",
+    "hash_records", "insert_batch", "look_up_state_numbers", "add_candidates_to_bloom_filter",
     "mark_duplicates_of_disk_states", "rehash",
 )  # fmt: skip
 """The functions that Python calls."""
 
-ONLY_FOR_KEYS = ("drop_duplicates", "expand_thin_levels", "find_wanted_keys")
+ONLY_FOR_KEYS = ("drop_candidates_found_on_disk", "expand_thin_levels", "find_wanted_keys")
 COMPRESSING = (
     "column_mask", "column_value", "compress_blocks", "compressed_key_equals", "decompress_states",
     "state_has_key", "write_block_header", "write_block_rows",
 )  # fmt: skip
 """These, and the functions for the disk, are absent if fingerprints are stored."""
 READING_BLOCKS = (
-    "block_start", "is_compressed_outside", "prefetch_compressed", "read_cell", "row_start",
+    "block_start", "is_compressed_outside_constraint", "prefetch_compressed", "read_column_bits",
+    "row_start",
 )  # fmt: skip
 
 
@@ -139,28 +140,31 @@ def build_store_program(
     }
     functions = {
         **_select_kernel_functions("hashing", "mix_bits", "hash_key"),
-        "mix_key_words": _generate_key_sum(key_words),
-        **kernel_functions("hash_table"),
+        "mix_key_words": _generate_key_mixing_function(key_words),
+        **read_kernel_sources("hash_table"),
         **_select_kernel_functions("expansion", "start_thin_level"),
         **_select_kernel_functions("compression", *READING_BLOCKS),
-        **kernel_functions("batch_store"),
+        **read_kernel_sources("batch_store"),
     }
     if hashed:
         for name in ONLY_FOR_KEYS:
             del functions[name]
         storage = fingerprints.generate_fingerprint_functions(key_packing, fingerprint_bytes)
     else:
-        storage = kernel_text("full_keys")
+        storage = join_kernel_sources("full_keys")
         functions |= _select_kernel_functions("compression", *COMPRESSING)
         functions |= _select_kernel_functions(
-            "disk", "mark_candidates", "mark_duplicates_of_disk_states", "checksum_keys"
+            "delayed_duplicate_detection",
+            "add_candidates_to_bloom_filter",
+            "mark_duplicates_of_disk_states",
+            "checksum_keys",
         )
     head = [f"{name} = {value}" for name, value in constants.items()]
     text = "\n".join([*head, *functions.values(), storage])
     return StoreProgram(text, packing, key_packing, stride, record, scratch, factors, actions)
 
 
-def _generate_key_sum(key_words: int) -> str:
+def _generate_key_mixing_function(key_words: int) -> str:
     """Return ``mix_key_words``: the sum of the words of a key, each times an odd constant. The
     products do not depend on each other, so the processor computes one in each cycle."""
     lines = ["def mix_key_words(q, j, h):"]
@@ -171,4 +175,4 @@ def _generate_key_sum(key_words: int) -> str:
 
 
 def _select_kernel_functions(module: str, *names: str) -> dict[str, str]:
-    return {name: kernel_functions(module)[name] for name in names}
+    return {name: read_kernel_sources(module)[name] for name in names}

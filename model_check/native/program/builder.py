@@ -26,9 +26,9 @@ from ...ir.read_write_sets import (
     is_identity_mapping,
 )
 from ...passes.premise import premise_of
-from ..kernels import kernel_text
+from ..kernels import join_kernel_sources
 from ..lower import fingerprints
-from ..lower.bounds import USE_INTERPRETER, Bounds
+from ..lower.adaptive_bounds import USE_INTERPRETER, Bounds
 from ..lower.canonical import generate_canonicaliser
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
@@ -38,10 +38,10 @@ from ..machine.interface import APART, BUCKET, LOOKAHEAD, NEVER, Meta, Status, W
 from . import property_memo
 from .compression import compression_constants
 from .hashing import generate_hash_functions
-from .rank import generate_rank_functions, rank_bits
-from .scratch_layout import expansion_constants
-from .sorting import SHORT_KEY, choose_sort_key_bits, generate_sort_functions
+from .level_sort_key import SHORT_KEY, choose_sort_key_bits, generate_sort_functions
+from .scratch_layout import allocate_expansion_areas
 from .source import Source
+from .sweep_line import choose_rank_masks, generate_rank_functions
 
 __all__ = ["generate_program"]
 
@@ -51,7 +51,7 @@ MOST_ACTIONS = 255
 
 
 @dataclass(frozen=True, eq=False)
-class _PropertyPart:
+class _PropertyConjunct:
     """The generated function for one conjunct of a property, and the state that it reads."""
 
     written: GeneratedFunction
@@ -157,7 +157,7 @@ class _ProgramBuilder:
             factors = self.out.allocate_scratch(fingerprints.count_hash_multipliers(packing))
             record += 2
         sizes = words, record, successors, batch * successors
-        counted = rank_bits(self.spec, self.layout)
+        counted = choose_rank_masks(self.spec, self.layout)
         if (counted or packing.size <= SHORT_KEY) and factors is None and not self.walks:
             tested = choose_sort_key_bits(
                 (g for a in acts for g in a.guards), self.memoised, packing
@@ -185,7 +185,7 @@ class _ProgramBuilder:
             "HOME": self.out.allocate_scratch(2 * packing.words),
             "HASHES": self.out.allocate_scratch(LOOKAHEAD),
             "NUMBERS": self.out.allocate_scratch(LOOKAHEAD),
-            **({} if self.walks else expansion_constants(self.out.allocate_scratch, *sizes)),
+            **({} if self.walks else allocate_expansion_areas(self.out.allocate_scratch, *sizes)),
             **{m.name: m.value for m in Meta},
             **({m.name: m.value for m in Walk} if self.walks else {}),
             **{f"IS_{s.name}": s.value for s in Status if self.walks or s is not Status.ENTER},
@@ -203,7 +203,7 @@ class _ProgramBuilder:
                 *self.function_texts,
                 packing.text(),
                 generate_rank_functions(counted),
-                self.search_kernels(packing, hashed=factors is not None),
+                self.search_kernel_source(packing, hashed=factors is not None),
             ]
         )
         return Source(
@@ -248,41 +248,43 @@ class _ProgramBuilder:
         for p in self.selected_properties(n.PropertyKind.INVARIANT):
             for i, e in enumerate(self.conjuncts(p)):
                 written = self.lowering.generate_state_predicate(f"inv_{p.name}_{i}", e)
-                parts.append(_PropertyPart(written, frozenset(components_read(e))))
+                parts.append(_PropertyConjunct(written, frozenset(components_read(e))))
         self.add_property_dispatch("check_invariants", "st, s, a, tmp", "st, s, tmp", parts)
         if self.bulk_initial:
-            asks = self.check_lines(parts, "st, s, tmp")
+            asks = self.conjunct_check_lines(parts, "st, s, tmp")
             lines = ["def check_all_invariants(st, s, tmp):", *asks, "    return 1"]
-            self.function_texts.append("\n".join([*lines, kernel_text("initial_states")]))
+            self.function_texts.append("\n".join([*lines, join_kernel_sources("initial_states")]))
 
     def add_property_dispatch(
-        self, name: str, parameters: str, arguments: str, parts: list[_PropertyPart]
+        self, name: str, parameters: str, arguments: str, parts: list[_PropertyConjunct]
     ) -> None:
         """Add a function that checks, for each action, the parts that read what it writes."""
         lines = [f"def {name}({parameters}):"]
         read = {
-            c: property_memo.bits_read(c.written.text) for c in parts if c.written.constant is None
+            c: property_memo.find_state_bits_read(c.written.text)
+            for c in parts
+            if c.written.constant is None
         }
         bits = sum(p.lane.width for places in self.layout.places.values() for p in places)
-        after: dict[tuple[_PropertyPart, ...], list[str]] = {}
+        after: dict[tuple[_PropertyConjunct, ...], list[str]] = {}
         for i, writes in enumerate(self.writes):
             mine = [c for c in parts if c.reads & writes or c.written.constant == 0]
             after.setdefault(tuple(c for c in mine if i not in c.kept_by), []).append(f"a == {i}")
         for group, actions in after.items():
-            few, key = property_memo.choose_memoised(
+            few, key = property_memo.choose_functions_to_memoise(
                 [(c.written, r) for c in group if (r := read.get(c))], bits
             )
-            asks = self.check_lines([c for c in group if c.written not in few], arguments)
+            asks = self.conjunct_check_lines([c for c in group if c.written not in few], arguments)
             if few:
                 self.memoised |= {x: m | self.memoised.get(x, 0) for x, m in key.items()}
-                first = self.check_lines([c for c in group if c.written in few], arguments)
+                first = self.conjunct_check_lines([c for c in group if c.written in few], arguments)
                 asks = property_memo.memo_lookup_lines(self.out, key, first) + asks
             if asks:
                 lines.append(f"    if {' or '.join(actions)}:")
                 lines += ["    " + x for x in [*asks, "    return 1"]]
         self.function_texts.append("\n".join([*lines, "    return 1"]))
 
-    def check_lines(self, parts: list[_PropertyPart], arguments: str) -> list[str]:
+    def conjunct_check_lines(self, parts: list[_PropertyConjunct], arguments: str) -> list[str]:
         """Return lines that call each part and return its result unless it holds."""
         lines = []
         for c in parts:
@@ -302,14 +304,14 @@ class _ProgramBuilder:
         for p in self.spec.properties_of_kind(n.PropertyKind.CONSTRAINT):
             for i, e in enumerate(self.conjuncts(p)):
                 parts.append(
-                    _PropertyPart(
+                    _PropertyConjunct(
                         self.lowering.generate_state_predicate(f"con_{p.name}_{i}", e), frozenset()
                     )
                 )
         self.constrained = bool(parts)
         lines = [
             "def within_constraint(st, s, tmp):",
-            *self.check_lines(parts, "st, s, tmp"),
+            *self.conjunct_check_lines(parts, "st, s, tmp"),
             "    return 1",
         ]
         self.function_texts.append("\n".join(lines))
@@ -374,15 +376,17 @@ class _ProgramBuilder:
         also decides the parts that ``check_step`` skips. ``check_step_fully`` checks all parts on
         any step. Return whether steps need checking at all, and whether stuttering steps do.
         """
-        parts: list[_PropertyPart] = []
-        still: list[_PropertyPart] = []
+        parts: list[_PropertyConjunct] = []
+        still: list[_PropertyConjunct] = []
         for p in self.selected_properties(n.PropertyKind.STEP_INVARIANT):
             for i, e in enumerate(self.conjuncts(p)):
                 name = f"step_{p.name}_{i}"
                 reads = frozenset(components_read(e, after=True))
-                parts.append(_PropertyPart(self.lowering.generate_step_predicate(name, e), reads))
+                parts.append(
+                    _PropertyConjunct(self.lowering.generate_step_predicate(name, e), reads)
+                )
                 same = self.lowering.generate_step_predicate(f"still_{p.name}_{i}", e, still=True)
-                still.append(_PropertyPart(same, frozenset()))
+                still.append(_PropertyConjunct(same, frozenset()))
         for r in self.spec.refinements:
             if self.selected is not None and r.name not in self.selected:
                 continue
@@ -398,31 +402,31 @@ class _ProgramBuilder:
             others = {f.name: f for f in r.abstract.functions}
             alike = plain and all(others.get(f.name, f) == f for f in self.spec.functions)
             both = (i for i, a in enumerate(self.spec.actions) if alike and a in r.abstract.actions)
-            parts.append(_PropertyPart(written, reads, kept_by=frozenset(both)))
+            parts.append(_PropertyConjunct(written, reads, kept_by=frozenset(both)))
         self.add_property_dispatch(
             "check_step", "st, s, out, t, a, tmp", "st, s, out, t, tmp", parts
         )
         lines = [
             "def check_stuttering_step(st, s, tmp):",
-            *self.check_lines(still, "st, s, tmp"),
+            *self.conjunct_check_lines(still, "st, s, tmp"),
             "    return 1",
         ]
         self.function_texts.append("\n".join(lines))
-        everything = self.check_lines(parts, "st, s, out, t, tmp")
+        everything = self.conjunct_check_lines(parts, "st, s, out, t, tmp")
         self.function_texts.append(
             "\n".join(["def check_step_fully(st, s, out, t, tmp):", *everything, "    return 1"])
         )
         return bool(everything), any(c.written.constant != 1 for c in still)
 
     # --------------------------------------------------------------------------- the search
-    def search_kernels(self, packing: Packing, *, hashed: bool) -> str:
+    def search_kernel_source(self, packing: Packing, *, hashed: bool) -> str:
         """Return the hand-written functions that this kind of program needs."""
-        text = generate_hash_functions(packing.words) + kernel_text(
+        text = generate_hash_functions(packing.words) + join_kernel_sources(
             "copying", "hash_table", "admission"
         )
         if self.walks:
-            return text + kernel_text("full_keys", "walks")
-        text += kernel_text("insertion", "expansion")
+            return text + join_kernel_sources("full_keys", "walks")
+        text += join_kernel_sources("insertion", "expansion")
         if hashed:  # without the disk kernel, which needs whole keys
             return f"{text}\n{fingerprints.generate_fingerprint_functions(packing, self.mark)}"
-        return text + kernel_text("full_keys", "compression", "disk")
+        return text + join_kernel_sources("full_keys", "compression", "delayed_duplicate_detection")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..kernels import kernel_text
+from ..kernels import join_kernel_sources
 
 __all__ = ["generate_hash_functions"]
 
@@ -21,6 +21,6 @@ def generate_hash_functions(key_words: int) -> str:
         "    return h\n",
         "def partition_parity_bits(q, j, tmp):",
         f"    return {parity}",
-        kernel_text("hashing"),
+        join_kernel_sources("hashing"),
     ]
     return "\n".join(lines)

@@ -17,8 +17,8 @@ from ...explore.system import LivenessInstance, Transition
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT
 from ...passes.lift_fields_to_parameters import lift_fields_to_parameters
-from ..kernels import kernel_text
-from ..lower.bounds import Bounds
+from ..kernels import join_kernel_sources
+from ..lower.adaptive_bounds import Bounds
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
 from ..lower.lowering import Lowering
@@ -58,10 +58,10 @@ class LivenessProgram:
         sorts = {x: p.sort for some in self._ghost_fields.values() for x, p in some.items()}
         more = [n.FieldDecl(x, sort) for x, sort in {ACTION: INT, **sorts}.items()]
         spec = replace(spec, fields=(*spec.fields, *more), actions=tuple(actions))
-        bounds.include_int(ACTION, len(actions))
+        bounds.widen_to_include_int(ACTION, len(actions))
         for f in more:
             if f.sort == INT and f.name != ACTION:
-                bounds.include_int(f.name, 63)
+                bounds.widen_to_include_int(f.name, 63)
         self.layout = layout = Layout(spec, system.codec, bounds)
         self.labels = LABELS * bounds.capacity("labels") ** 4
 
@@ -79,11 +79,11 @@ class LivenessProgram:
         for i, p in enumerate(properties):
             asked = _call_text(
                 lowering.generate_state_predicate(
-                    f"truth_{i}", _truth_value_expression(p, self._ghost_fields[p.name])
+                    f"truth_{i}", _premise_and_conclusion_bits(p, self._ghost_fields[p.name])
                 )
             )
             lines += [f"    if claim == {i}:", f"        return {asked}"]
-        lines += ["    return -1", *_detach_label_lines(layout, more)]
+        lines += ["    return -1", *_generate_detach_label(layout, more)]
         constants = {
             "W": layout.words,
             "LABEL": out.allocate_scratch(layout.words),
@@ -94,10 +94,10 @@ class LivenessProgram:
             **{x.name: x.value for x in GraphCounter},
         }
         head = [f"{name} = {value}" for name, value in constants.items()]
-        self.text = "\n".join([*head, out.text(), *lines, kernel_text("cycles")])
+        self.text = "\n".join([*head, out.text(), *lines, join_kernel_sources("cycles")])
         self.scratch = out.scratch_words
 
-    def transition_of(self, label: Iterable[int]) -> Transition:
+    def transition_for_label(self, label: Iterable[int]) -> Transition:
         """Return a step with this label. Only the parts that fairness depends on are filled in."""
         values: dict[str, Value] = dict(
             zip(self.layout.fields, self.layout.words_to_state(label), strict=True)
@@ -106,10 +106,10 @@ class LivenessProgram:
         kept = {p.name: values[x] for x, p in self._ghost_fields[action.name].items()}
         return Transition(action.name, tuple(kept.get(p.name) for p in action.parameters), ())
 
-    def argument_words(self, claim: LivenessInstance) -> bytes:
+    def encode_property_arguments(self, claim: LivenessInstance) -> bytes:
         """Return the state words that pass its arguments to a property."""
         pairs = zip(self._ghost_fields[claim.name], claim.arguments, strict=True)
-        return self.layout.pack_columns({ACTION: [0], **{name: [x] for name, x in pairs}})
+        return self.layout.state_columns_to_words({ACTION: [0], **{name: [x] for name, x in pairs}})
 
 
 def _ghost_fields(parameters: Iterable[n.Parameter]) -> Ghosts:
@@ -122,7 +122,7 @@ def _with_step_label(a: n.Action, number: int, ghosts: Ghosts) -> n.Action:
     return replace(a, body=(*a.body, *noted, n.Assign(ACTION, n.Literal(number, INT), span=a.span)))
 
 
-def _truth_value_expression(p: n.Property, ghosts: Ghosts) -> n.Expr:
+def _premise_and_conclusion_bits(p: n.Property, ghosts: Ghosts) -> n.Expr:
     """Return an expression that is 1 where the premise holds, plus 2 where the conclusion does."""
 
     def choose_int(test: n.Expr, then: int, orelse: int) -> n.Expr:
@@ -144,7 +144,7 @@ def _call_text(f: GeneratedFunction) -> str:
     return f"{f.name}(st, s, tmp)" if f.constant is None else str(f.constant)
 
 
-def _detach_label_lines(layout: Layout, ghosts: Iterable[n.FieldDecl]) -> list[str]:
+def _generate_detach_label(layout: Layout, ghosts: Iterable[n.FieldDecl]) -> list[str]:
     """Return ``detach_label(tmp, o)``, which moves the ghost fields of a successor to LABEL."""
     masks: dict[int, int] = {}
     for p in (p for f in ghosts for p in layout.places[f.name]):

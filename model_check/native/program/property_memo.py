@@ -16,8 +16,8 @@ from ..lower.packing import Packing
 
 __all__ = [
     "BitsRead",
-    "bits_read",
-    "choose_memoised",
+    "choose_functions_to_memoise",
+    "find_state_bits_read",
     "memo_lookup_lines",
     "state_word_load_text",
     "to_packed_key_mask",
@@ -42,13 +42,15 @@ USE = re.compile(
 ALL = (1 << 63) - 1
 
 
-def bits_read(text: str) -> BitsRead | None:
+def find_state_bits_read(text: str) -> BitsRead | None:
     r"""Over-approximate the bits on which the result of a generated function depends.
 
     Return None if the function accesses a state other than by loading its words first. A word
     counts in full unless it stands under a constant mask.
 
-    >>> bits_read("def f(st, s, tmp):\n    w1 = ld(st, s + 1)\n    return ((w1 >> 4) & 3) < 2")
+    >>> find_state_bits_read(
+    ...     "def f(st, s, tmp):\n    w1 = ld(st, s + 1)\n    return ((w1 >> 4) & 3) < 2"
+    ... )
     {'ld(st, s + 1)': 48}
     """
     loads = dict(LOAD.findall(text))
@@ -61,7 +63,7 @@ def bits_read(text: str) -> BitsRead | None:
     return found
 
 
-def choose_memoised(
+def choose_functions_to_memoise(
     functions: Sequence[tuple[GeneratedFunction, BitsRead]], state_bits: int
 ) -> tuple[list[GeneratedFunction], BitsRead]:
     """Choose the property functions worth memoising together, and return what they read."""

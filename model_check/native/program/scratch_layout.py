@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-__all__ = ["expansion_constants", "insertion_constants"]
+__all__ = ["allocate_expansion_areas", "allocate_insertion_areas"]
 
 GROUP = 64
 """The most states in a group: each has one bit of a word."""
@@ -16,7 +16,7 @@ RECEIVE_BATCH = 256
 """How many records from other shards are inserted at once."""
 
 
-def expansion_constants(
+def allocate_expansion_areas(
     allocate: Callable[[int], int], words: int, record: int, successors: int, batch_steps: int
 ) -> dict[str, int]:
     """Allocate the areas of :mod:`..kernels.expansion` and :mod:`..kernels.insertion`.
@@ -31,7 +31,7 @@ def expansion_constants(
         "GROUP_STEPS": steps,
         "INVERSE_W": -(-(1 << 32) // words),
         "INVERSE_R": -(-(1 << 32) // record),
-        **insertion_constants(allocate, steps, record),
+        **allocate_insertion_areas(allocate, steps, record),
         "GROUP_STATES": allocate(GROUP * words),
         "GROUP_PLACES": allocate(GROUP),
         "RECORD_COUNTS": allocate(GROUP + 1),
@@ -48,7 +48,7 @@ def expansion_constants(
     }
 
 
-def insertion_constants(
+def allocate_insertion_areas(
     allocate: Callable[[int], int], records: int, record: int
 ) -> dict[str, int]:
     """Allocate the areas for inserting ``records`` records of ``record`` words at once."""

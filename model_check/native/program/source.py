@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
-from ..lower.bounds import Bounds
+from ..lower.adaptive_bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
 
@@ -40,7 +40,7 @@ class Source:
     mark: int = 0
     """Bytes of a fingerprint, if fingerprints are stored."""
     counted: tuple[int, ...] = ()
-    """The bits of each word that make up a state's rank (:mod:`.rank`), if it has one."""
+    """The bits of each word that make up a state's rank (:mod:`.sweep_line`), if it has one."""
     remembered: int = 0
     """The bits of a key by which properties are memoised (:mod:`.property_memo`)."""
 

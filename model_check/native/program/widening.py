@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from ...ir import nodes as n
-from ..kernels import kernel_text
+from ..kernels import join_kernel_sources
 from ..lower import terms as t
 from ..lower.code_writer import GeneratedFunction, ProgramWriter, render_lines
 from ..lower.expressions import ExpressionWriter
 from ..lower.static_evaluation import StaticEvaluator
 from .source import Source
 
-__all__ = ["widening_program"]
+__all__ = ["generate_widening_program"]
 
 
-def widening_program(old: Source, new: Source) -> tuple[str, int]:
+def generate_widening_program(old: Source, new: Source) -> tuple[str, int]:
     """Return the program's text and its words of scratch memory. **Errors** Unsupported."""
     out, layout = ProgramWriter(new.bounds), new.layout
 
@@ -36,4 +36,4 @@ def widening_program(old: Source, new: Source) -> tuple[str, int]:
         f"W = {new.words}\nSTRIDE = {old.stride}\nKEY = {out.allocate_scratch(old.packing.words)}"
     )
     parts = head, f"OLD = {out.allocate_scratch(old.words)}", out.text(), old.packing.text()
-    return "\n".join([*parts, kernel_text("widening")]), out.scratch_words
+    return "\n".join([*parts, join_kernel_sources("widening")]), out.scratch_words

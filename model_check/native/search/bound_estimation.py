@@ -1,6 +1,6 @@
 """Estimate from sampled states the bounds that native code needs for integers and collections.
 
-If the search meets a larger value, it continues with wider bounds (:mod:`.carry_over`).
+If the search meets a larger value, it continues with wider bounds (:mod:`.widening_transfer`).
 """
 
 from __future__ import annotations
@@ -14,14 +14,14 @@ from typing import Any, cast
 from ....spec.lang.errors import SpecError
 from ...backends.interpret import Interpreter
 from ...explore.system import State
-from ..lower.bounds import Bounds, widen_for_value
+from ..lower.adaptive_bounds import Bounds, widen_for_value
 from .intermediate_bounds import estimate_intermediate_bounds
 
 __all__ = [
     "SAMPLE",
     "BoundExceeded",
-    "cells_of",
-    "choose_bound_to_widen",
+    "as_cell_tuple",
+    "choose_unroll_limit_to_raise",
     "estimate_bounds",
     "successor_states",
     "values_by_field",
@@ -53,9 +53,9 @@ class BoundExceeded(Exception):
         self.number = number
 
 
-def choose_bound_to_widen(bounds: Bounds, levels: list[int], states: int) -> int | None:
+def choose_unroll_limit_to_raise(bounds: Bounds, levels: list[int], states: int) -> int | None:
     """Return the number of the unrolling limit if the search is long enough to raise it."""
-    number = bounds.unroll_limit_number()
+    number = bounds.binding_unroll_limit_id()
     lasts = number is not None and states >= LONG and levels[-1] >= max(levels[-100:])
     return number if lasts else None
 
@@ -146,7 +146,7 @@ def widen_for_state(
     system: Interpreter, bounds: Bounds, state: State, met: set[tuple[str, Any]]
 ) -> None:
     """Widen the bounds for a state's values, skipping those that were ``met`` before."""
-    whole = system.cells.cells_to_fields(cells_of(state))
+    whole = system.cells.cells_to_fields(as_cell_tuple(state))
     for f, value in zip(system.spec.fields, whole, strict=True):
         if (f.name, value) not in met:
             met.add((f.name, value))
@@ -161,6 +161,6 @@ def values_by_field(system: Interpreter, states: Sequence[State]) -> dict[str, l
     return {f.name: list(map(itemgetter(i), rows)) for i, f in enumerate(system.spec.fields)}
 
 
-def cells_of(state: State) -> tuple[Any, ...]:
+def as_cell_tuple(state: State) -> tuple[Any, ...]:
     """Cast a state of the interpreter to the tuple of cells that it is."""
     return cast("tuple[Any, ...]", state)

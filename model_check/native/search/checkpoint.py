@@ -33,7 +33,7 @@ __all__ = [
     "discard",
     "has_checkpoint",
     "read_header",
-    "read_values",
+    "read_value_table",
 ]
 
 VERSION = 4
@@ -187,7 +187,7 @@ class CheckpointFiles:
     def _open(self, shard: int, mode: Literal["x+b", "r+b"]) -> tuple[BinaryIO, BinaryIO]:
         made: list[BinaryIO] = []
         try:
-            for path in self._paths(shard):
+            for path in self._key_and_parent_paths(shard):
                 made.append(open(path, mode, buffering=0))  # noqa: SIM115, PERF401  # kept open
         except OSError:
             for file in made:
@@ -196,20 +196,20 @@ class CheckpointFiles:
         keys, parents = made
         return keys, parents
 
-    def _paths(self, shard: int) -> tuple[Path, Path]:
+    def _key_and_parent_paths(self, shard: int) -> tuple[Path, Path]:
         name = f"{self.generation}-{shard}"
         return self.folder / f"{name}.keys", self.folder / f"{name}.parents"
 
-    def _tail_path(self, shard: int, serial: int) -> Path:
+    def _action_file_path(self, shard: int, serial: int) -> Path:
         return self.folder / f"{self.generation}-{shard}-{serial}.tail"
 
-    def count_written(self, shard: int) -> int:
+    def count_written_states(self, shard: int) -> int:
         return sum(p.states for p in self.pieces[shard])
 
     def append(self, shard: Shard) -> None:
         """Append the shard's unwritten states to its files."""
         at = shard.number
-        first = self.count_written(at)
+        first = self.count_written_states(at)
         states = shard.count - first
         if states <= 0:
             return
@@ -234,7 +234,7 @@ class CheckpointFiles:
             StateChunk(states, total, of_keys.hexdigest(), of_parents.hexdigest())
         )
 
-    def append_values(self, table: memoryview) -> list[ValueChunk]:
+    def append_value_table(self, table: memoryview) -> list[ValueChunk]:
         """Write the new part of an append-only table of values, and return all its chunks."""
         written = sum(segment.size for segment in self.segments)
         path, new = _values_path(self.folder, self.generation), table[written:]
@@ -260,7 +260,7 @@ class CheckpointFiles:
         while at < len(view):
             got = file.readinto(view[at:])  # type: ignore[attr-defined]  # it is not buffered
             if not got:
-                raise damaged_file_error(self._paths(shard)[which])
+                raise damaged_file_error(self._key_and_parent_paths(shard)[which])
             at += got
 
     def drop_stored_candidates(self, shard: Shard) -> None:
@@ -268,7 +268,7 @@ class CheckpointFiles:
 
         **Errors** CheckpointError, OSError.
         """
-        shard.mark_candidates()
+        shard.add_candidates_to_bloom_filter()
         at = 0
         reached = shard.first + shard.size
         for piece in self.pieces[shard.number]:
@@ -280,7 +280,7 @@ class CheckpointFiles:
                 total ^= shard.drop_stored_candidates(at, stop)
                 at = stop
             if total != piece.sum:
-                raise damaged_file_error(self._paths(shard.number)[0])
+                raise damaged_file_error(self._key_and_parent_paths(shard.number)[0])
 
     @property
     def size_bytes(self) -> int:
@@ -298,7 +298,7 @@ class CheckpointFiles:
         """
         for shard in shards:
             self.append(shard)
-        tails = self._write_tails(shards, fresh)
+        tails = self._write_discovering_actions(shards, fresh)
         return [
             ShardHeader(
                 next=at,
@@ -310,7 +310,9 @@ class CheckpointFiles:
             for shard, (at, counts), tail in zip(shards, done, tails, strict=True)
         ]
 
-    def _write_tails(self, shards: Sequence[Shard], fresh: Sequence[int]) -> list[str]:
+    def _write_discovering_actions(
+        self, shards: Sequence[Shard], fresh: Sequence[int]
+    ) -> list[str]:
         """Write the actions that discovered the states from ``fresh`` on; return their digests."""
         self.serial += 1
         digests = []
@@ -318,7 +320,7 @@ class CheckpointFiles:
             states = shard.count - first
             with self.code.view(shard.acts, 0, states * shard.ACTION_BYTES) as data:
                 actions = bytes(data)
-            path = self._tail_path(shard.number, self.serial)
+            path = self._action_file_path(shard.number, self.serial)
             with open(path, "wb", buffering=0) as file:
                 _write_all(file, memoryview(actions))
                 digests.append(hashlib.sha256(actions).hexdigest())
@@ -335,8 +337,8 @@ class CheckpointFiles:
             os.fsync(file.fileno())
         os.replace(beside, self.folder / HEADER)
         _sync_folder(self.folder)
-        needed = {p for i in range(len(header.shards)) for p in self._paths(i)}
-        needed |= {self._tail_path(i, self.serial) for i in range(len(header.shards))}
+        needed = {p for i in range(len(header.shards)) for p in self._key_and_parent_paths(i)}
+        needed |= {self._action_file_path(i, self.serial) for i in range(len(header.shards))}
         _remove_unneeded_files(self.folder, {*needed, _values_path(self.folder, self.generation)})
 
     def finish(self) -> None:
@@ -369,8 +371,8 @@ class CheckpointFiles:
         self.pieces, self.segments = [list(s.pieces) for s in header.shards], list(header.values)
         for shard, kept, fresh in zip(shards, header.shards, header.starts[-1], strict=True):
             if into_memory:
-                shard.make_room(self.count_written(shard.number))
-            paths = self._paths(shard.number)
+                shard.resize_to_count(self.count_written_states(shard.number))
+            paths = self._key_and_parent_paths(shard.number)
             try:
                 keys, parents = self._open(shard.number, "r+b")
             except FileNotFoundError as error:
@@ -395,7 +397,7 @@ class CheckpointFiles:
             if not into_memory:
                 shard.base = at
                 shard.release_to_disk(self)
-            tail = self._tail_path(shard.number, self.serial)
+            tail = self._action_file_path(shard.number, self.serial)
             try:
                 actions = tail.read_bytes()
             except OSError:
@@ -407,7 +409,7 @@ class CheckpointFiles:
                 view[:] = actions
 
 
-def read_values(folder: Path, header: Header, table: memoryview) -> None:
+def read_value_table(folder: Path, header: Header, table: memoryview) -> None:
     """Read the table of values of a checkpoint. **Errors** CheckpointError."""
     path, start = _values_path(folder, header.generation), 0
     try:

@@ -28,14 +28,18 @@ from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
 from ...explore.property_checks import PropertyChecker
 from ...explore.system import State
-from ..lower.bounds import OutOfBounds
-from ..machine.cache import key
+from ..lower.adaptive_bounds import OutOfBounds
+from ..machine.cache import hash_key_parts
 from ..machine.interface import Meta, Status
 from ..machine.runtime import Code
-from ..program.programs import describe_model, selected_properties, source_digest
+from ..program.program_cache import (
+    model_cache_key_parts,
+    package_source_digest,
+    selected_property_names,
+)
 from ..program.source import Source
 from .checkpoint import CheckpointFiles, Header
-from .states import DecodedStates
+from .decoded_states import DecodedStates
 from .store import OUTSIDE, WINDOW, Shard
 
 __all__ = ["is_same_search", "model_digest", "program_digest", "verify_loaded_states"]
@@ -55,8 +59,12 @@ def model_digest(
     system: Interpreter, claims: PropertyChecker, symmetry: SymmetryGroup | None
 ) -> str:
     """Return a digest of a model and its checked properties, independent of the native code."""
-    return key(
-        [*describe_model(system), *sorted(selected_properties(claims)), str(symmetry is not None)]
+    return hash_key_parts(
+        [
+            *model_cache_key_parts(system),
+            *sorted(selected_property_names(claims)),
+            str(symmetry is not None),
+        ]
     )
 
 
@@ -85,16 +93,16 @@ def is_same_search(
         or any(len(s.counts) != 3 * source.actions for s in header.shards)
         or any(len(words) != source.words for words in header.witnesses)
     ):
-        raise _other_search_error(header, archive)
+        raise _checkpoint_mismatch_error(header, archive)
     return today and header.program == program_digest(source)
 
 
 def _is_from_this_release(header: Header) -> bool:
     """Whether this release wrote the checkpoint, so that equal models have equal digests."""
-    return bool(header.written_by) and header.written_by == source_digest()
+    return bool(header.written_by) and header.written_by == package_source_digest()
 
 
-def _other_search_error(header: Header, archive: CheckpointFiles) -> CheckpointError:
+def _checkpoint_mismatch_error(header: Header, archive: CheckpointFiles) -> CheckpointError:
     since = "the specification or what is checked has changed since"
     if not _is_from_this_release(header):
         since = (
@@ -125,18 +133,18 @@ def verify_loaded_states(
             words = states.representative(source.layout.state_to_words(states.field_values(state)))
             initial.setdefault(tuple(words), (words, system.within(state)))
     except OutOfBounds:
-        raise _other_search_error(header, archive) from None
-    stored = CheckpointStates(header, archive, code, source)
+        raise _checkpoint_mismatch_error(header, archive) from None
+    stored = CheckpointStateReader(header, archive, code, source)
     searched_again = search_first_levels(code, source, initial.values(), deadlock=claims.deadlock)
     compared = (
-        stored.compare_levels(searched_again)
+        stored.count_matching_levels(searched_again)
         if stored.checksums_match() and stored.step_counts_match()
         else None
     )
     if compared is None or not _are_sampled_steps_valid(
         max(1, compared), system, claims.fresh_copy(), states
     ):
-        raise _other_search_error(header, archive)
+        raise _checkpoint_mismatch_error(header, archive)
 
 
 def _are_sampled_steps_valid(
@@ -157,7 +165,7 @@ def _are_sampled_steps_valid(
     return True
 
 
-class CheckpointStates:
+class CheckpointStateReader:
     """Reads the states of a checkpoint in chunks. **Errors** OSError; CheckpointError for
     damage."""
 
@@ -194,7 +202,7 @@ class CheckpointStates:
                 at += piece.states
         return True
 
-    def compare_levels(self, searched_again: Iterable[Level]) -> int | None:
+    def count_matching_levels(self, searched_again: Iterable[Level]) -> int | None:
         """Return how many levels equal those that were searched again, or None if one differs."""
         header, compared = self.header, 0
         reached = zip(header.starts, header.starts[1:], header.levels, strict=False)

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 from ...explore.resources import Resources
 from ...explore.search import Search
 from ..machine.interface import Meta
-from .disk import DiskStore, fits_in_memory
-from .memory import MemoryBudget
+from .disk_store import DiskStore, fits_in_memory
+from .memory_budget import MemoryBudget
 from .stored_levels import StoredLevels
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ class Checkpointer:
                 self._archive.begin_generation(len(self._stored.shards))
             self._schedule_next()
 
-    def note_progress(self) -> None:
+    def mark_resume_point(self) -> None:
         """Remember how far the search is. Every successor generated so far must be stored."""
         if len(self._stored.starts) > 1:
             self.progress = [
@@ -62,9 +62,9 @@ class Checkpointer:
             ]
 
     def save(self, inside: int, describe: Callable[[], dict[str, Any]]) -> None:
-        """Write a checkpoint as of the last :meth:`note_progress`. States found since then will be
-        generated again after a resume, and are then no longer new. ``describe`` returns the header
-        fields of the successor generator.
+        """Write a checkpoint as of the last :meth:`mark_resume_point`. States found since then will
+        be generated again after a resume, and are then no longer new. ``describe`` returns the
+        header fields of the successor generator.
 
         **Errors** LimitReached if it cannot be written; the previous checkpoint is then intact.
         """

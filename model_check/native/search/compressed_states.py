@@ -68,7 +68,7 @@ class CompressedStates:
         memory = self._code.allocate
         return memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
 
-    def read_into(
+    def decompress_into_buffers(
         self, buffers: tuple[Any, Any], keys: Any, parents: Any, first: int, end: int
     ) -> int:
         """Fill such buffers with states from the compressed state ``first`` on, and return their

@@ -1,8 +1,8 @@
 """Breadth-first search distributed over the machines of a Ray cluster.
 
-Each worker process holds one shard and does what a thread does in :mod:`.search`: it expands
-states, sends successors to their owners, and inserts those that it receives. The hash of a state
-determines its owner. The coordinator, which is the process that the user started, begins each
+Each worker process holds one shard and does what a thread does in :mod:`.breadth_first_search`: it
+expands states, sends successors to their owners, and inserts those that it receives. The hash of a
+state determines its owner. The coordinator, which is the process that the user started, begins each
 round, keeps the statistics, and reconstructs a counterexample by asking the shards for one parent
 after another.
 
@@ -29,11 +29,11 @@ from ...explore.property_checks import PropertyChecker
 from ...explore.resources import NO_RESOURCES, Resources
 from ...explore.search import LimitReached, Limits, Report, StopReason
 from ...explore.system import State
-from ..kernels import kernel_text
-from ..lower.bounds import Bounds
+from ..kernels import join_kernel_sources
+from ..lower.adaptive_bounds import Bounds
 from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Code
-from ..program.programs import ProgramCache
+from ..program.program_cache import ProgramCache
 from .program_search import ProgramSearch
 from .ray_connection import ClusterOptions, WorkerLost, connect_to_ray, translate_ray_error
 from .ray_worker import ShardWorker, WorkerConfig, words_from_bytes
@@ -100,10 +100,10 @@ class RemoteShard(Shard):
     def state_words(self, number: int) -> list[int]:
         return self.source.packing.unpack(self.call_worker("key", number))
 
-    def saved_state(self) -> list[int]:
-        return words_from_bytes(self.call_worker("saved_state"))
+    def state_at_stop(self) -> list[int]:
+        return words_from_bytes(self.call_worker("state_at_stop"))
 
-    def is_outside(self, number: int) -> bool:
+    def is_outside_constraint(self, number: int) -> bool:
         return bool(self.call_worker("parent", number) < 0)
 
     def parent(self, number: int) -> int:
@@ -240,7 +240,7 @@ class DistributedSearch(ProgramSearch):
         hired: list[Shard] = []
         for i in range(spread.workers):
             plan = WorkerConfig(
-                text=source.text + kernel_text("send_filter"),
+                text=source.text + join_kernel_sources("send_filter"),
                 cache=spread.cache,
                 checked=self.checked,
                 number=i,
@@ -273,17 +273,17 @@ class DistributedSearch(ProgramSearch):
         with tempfile.TemporaryDirectory(prefix="ballotproof-") as folder:
             self.copy = RecoverySnapshot(File(folder), self.spread.workers, size)
             try:
-                while not self._try_search():
+                while not self._search_until_worker_lost():
                     self.recovered += 1
             finally:
                 self._stop_workers()
                 self.copy.close()
 
-    def _try_search(self) -> bool:
+    def _search_until_worker_lost(self) -> bool:
         """Return whether the search ended without the loss of a worker. **Errors** LimitReached."""
         try:
             super()._search_levels()
-            self._fetch_sample()
+            self._fetch_state_sample()
         except WorkerLost as lost:
             self._stop_workers()
             self._tries += 1
@@ -353,19 +353,19 @@ class DistributedSearch(ProgramSearch):
             for first in range(copy.states[shard.number], shard.count, each):
                 end = min(first + each, shard.count)
                 copy.append(shard.number, first, *shard.call_worker("read_states", first, end))
-        self._record_snapshot_counters(self.shards, self.confirmation.pending_mask())
+        self._record_snapshot_counters(self.shards, self.confirmation.missing_witness_mask())
 
     def _begin_level(self) -> None:
-        self._fetch_sample()
+        self._fetch_state_sample()
         super()._begin_level()
 
-    def _fetch_sample(self) -> None:
+    def _fetch_state_sample(self) -> None:
         """Fetch some states, if they are needed to explain why an action was never enabled."""
         if all(count.enabled_in for count in self.result.actions.values()):
             return
         for shard in self.remote_shards():
             for number in range(0, shard.expanded_count, max(1, shard.expanded_count // SOME)):
-                if not shard.is_outside(number):
+                if not shard.is_outside_constraint(number):
                     self._kept.append(self.stored.state(shard, number))
 
     def _partition_among_threads(self) -> None:
@@ -374,10 +374,10 @@ class DistributedSearch(ProgramSearch):
     def _after_level(self) -> None:
         """Do nothing: the states are on other machines, so validation uses only the sample."""
 
-    def _widen_early(self) -> None:
+    def _widen_or_prepare_level(self) -> None:
         pass
 
-    def _conclude(self, stop: BaseException | None) -> None:
+    def _on_search_end(self, stop: BaseException | None) -> None:
         """Do nothing: the workers have stopped, and the sample was fetched level by level."""
 
     def _make_room(self) -> None:

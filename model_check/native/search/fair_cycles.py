@@ -10,7 +10,7 @@ from bisect import bisect_left
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ..kernels import kernel_functions
+from ..kernels import read_kernel_sources
 from ..machine.interface import ROWS, GraphCounter, Node
 from ..machine.runtime import Code, CompiledProgram
 
@@ -22,7 +22,7 @@ FIND = "graph_find_fair_component"
 def compile_cycle_kernel() -> CompiledProgram:
     """Return the cycle detection alone, for a graph that another program builds."""
     constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *GraphCounter)}}
-    functions = kernel_functions("cycles")
+    functions = read_kernel_sources("cycles")
     lines = [f"{name} = {value}" for name, value in constants.items()]
     lines += [functions[name] for name in ("is_fair_component", "tarjan_search", FIND)]
     return CompiledProgram("\n".join(lines) + "\n", exported=(FIND,))
@@ -53,7 +53,7 @@ class FairCycleFinder:
     def read_node_field(self, node: int, field: Node) -> int:
         return int(self.nodes[len(Node) * node + field])
 
-    def find_nearest_component(self, listed: int) -> list[int]:
+    def find_nearest_fair_component(self, listed: int) -> list[int]:
         """Return a fair component within the shortest prefix of ``order`` that has one, or an empty
         list if the first ``listed`` nodes have none."""
 

@@ -32,7 +32,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from ..lower.bounds import Bounds, widen_for_value
+from ..lower.adaptive_bounds import Bounds, widen_for_value
 
 __all__ = ["estimate_intermediate_bounds"]
 

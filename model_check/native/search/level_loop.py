@@ -3,7 +3,8 @@
 The loop expands one level at a time, in rounds. Between two rounds it reports progress, enforces
 the limits, moves states to disk when memory is full, and saves checkpoints. A subclass supplies the
 shards, which know how to expand their states: :mod:`.program_search` for a program generated from
-the IR, and :mod:`...tla.native.search` for the TLA+ kernel, through the interface of :mod:`.batch`.
+the IR, and :mod:`...tla.native.search` for the TLA+ kernel, through the interface of
+:mod:`.batch_shard`.
 """
 
 from __future__ import annotations
@@ -20,8 +21,8 @@ from ...explore.search import LimitReached, Search, StopReason
 from ..machine.interface import Meta, Status
 from . import rounds
 from .checkpointer import Checkpointer
-from .disk import DiskStore
-from .memory import MemoryBudget, process_bytes
+from .disk_store import DiskStore
+from .memory_budget import MemoryBudget, resident_memory_bytes
 from .store import Shard
 from .stored_levels import StoredLevels
 from .thread_pool import ShardThreads
@@ -76,7 +77,7 @@ class LevelSearch(Search, Generic[S]):
         """Fill the shards from a checkpoint. **Errors** CheckpointError."""
 
     @abstractmethod
-    def _describe_for_checkpoint(self) -> dict[str, Any]:
+    def _checkpoint_header_fields(self) -> dict[str, Any]:
         """Return the fields of a checkpoint header that depend on the successor generator."""
 
     @abstractmethod
@@ -97,7 +98,7 @@ class LevelSearch(Search, Generic[S]):
     def _after_level(self) -> None:
         """Called when all states of a level have been expanded."""
 
-    def _conclude(self, stop: BaseException | None) -> None:
+    def _on_search_end(self, stop: BaseException | None) -> None:
         """Called when the search has ended, while its files are still open. ``stop`` is the
         exception that ended it."""
 
@@ -112,23 +113,23 @@ class LevelSearch(Search, Generic[S]):
     def explore(self) -> None:
         with deferred_interrupts(self._interrupt):
             try:
-                self._search_and_save()
+                self._search_and_checkpoint()
             except BaseException as stop:
-                self._conclude(stop)
+                self._on_search_end(stop)
                 raise
             else:
-                self._conclude(None)
+                self._on_search_end(None)
             finally:
                 self.team.close()
                 self.result.disk_bytes = self.disk.used_bytes(self.shards)
                 self._close_store()
 
-    def _search_and_save(self) -> None:
+    def _search_and_checkpoint(self) -> None:
         """Run the search. Save a checkpoint if a limit stops it, or liveness is to be checked."""
         try:
             self._search_levels()
             if self.archive is not None and self.claims.liveness:
-                self.checkpointer.note_progress()
+                self.checkpointer.mark_resume_point()
                 self._save_checkpoint()
                 self.report_progress()
         except (LimitReached, KeyboardInterrupt) as stop:
@@ -162,20 +163,20 @@ class LevelSearch(Search, Generic[S]):
         for shard in self.shards:
             shard.meta[Meta.DEEPER] = deeper
         while any(s.unexpanded_count for s in self.shards):
-            if self.archive is not None and not any(s.candidates for s in self.shards):
-                self.checkpointer.note_progress()
+            if self.archive is not None and not any(s.candidate_count for s in self.shards):
+                self.checkpointer.mark_resume_point()
             self._update_statistics()
             self.report_progress()
             self._make_room()
             if self.checkpointer.is_due:
-                self._resolve_candidates()
-                self.checkpointer.note_progress()
+                self._deduplicate_against_disk()
+                self.checkpointer.mark_resume_point()
                 self._save_checkpoint()
             stopped = self._expand_round()
             self._after_round()
             if stopped is not None:
-                self._stop_at(*stopped)
-        self._resolve_candidates()
+                self._end_search_for_status(*stopped)
+        self._deduplicate_against_disk()
         self._after_level()
         self._update_statistics()
         result.depth = len(result.levels)
@@ -188,7 +189,7 @@ class LevelSearch(Search, Generic[S]):
     def _update_statistics(self) -> None:
         rounds.update_statistics(self.result, self.shards, self._inside)
 
-    def _stop_at(self, shard: Shard, status: Status) -> None:
+    def _end_search_for_status(self, shard: Shard, status: Status) -> None:
         """End the search where native code stopped. **Errors** LimitReached, and those of
         :meth:`_report_failure`."""
         if status in (Status.STATES, Status.DEPTH, Status.BROKEN):
@@ -217,7 +218,9 @@ class LevelSearch(Search, Generic[S]):
     def finish(self) -> None:
         result, resources = self.result, self.resources
         result.depth = len(result.levels)
-        result.memory_bytes = max(self.budget.peak, process_bytes())  # LLVM may have run since
+        result.memory_bytes = max(
+            self.budget.peak, resident_memory_bytes()
+        )  # LLVM may have run since
         if resources.fingerprint is not None:
             result.fingerprint = Fingerprint(
                 bits=None if self.marks is None else self.marks.bits,
@@ -238,29 +241,29 @@ class LevelSearch(Search, Generic[S]):
         used = rounds.used_bytes(self.shards)
         self.budget.update_peak(used)
         if used + self._bytes_outside_store() > SHED_BYTES and self.code.free_compiler_memory():
-            self.budget.measure(used)
-        if self._has_room():
+            self.budget.measure_process_overhead(used)
+        if self._try_reserve_next_batch():
             return
         if self.marks is None and any(s.resident_count for s in self.shards):
             self._move_to_disk()
-            if self._has_room():
+            if self._try_reserve_next_batch():
                 return
         raise LimitReached(StopReason.MEMORY)
 
-    def _has_room(self) -> bool:
+    def _try_reserve_next_batch(self) -> bool:
         return rounds.reserve_next_batch(
             self.shards, self.team, self.budget, self._bytes_outside_store()
         )
 
     def _move_to_disk(self) -> None:
         """Write all states to disk, and continue with none in memory. **Errors** LimitReached."""
-        self._resolve_candidates()
+        self._deduplicate_against_disk()
         self.disk.spill_states(self.shards)
-        self.checkpointer.note_progress()
+        self.checkpointer.mark_resume_point()
 
-    def _resolve_candidates(self) -> None:
+    def _deduplicate_against_disk(self) -> None:
         """Drop the candidates that are on disk, and check the others (delayed duplicate detection).
-        **Errors** as :meth:`_stop_at`."""
+        **Errors** as :meth:`_end_search_for_status`."""
         shards = self.shards
         if not any(s.base for s in shards):
             return
@@ -270,11 +273,11 @@ class LevelSearch(Search, Generic[S]):
         self._after_round()
         for shard, status in zip(shards, statuses, strict=False):
             if status is not Status.EDGE:
-                self._stop_at(shard, status)
+                self._end_search_for_status(shard, status)
 
     # -------------------------------------------------------------------------- checkpoints
     def _save_checkpoint(self) -> None:
-        self.checkpointer.save(self._inside, self._describe_for_checkpoint)
+        self.checkpointer.save(self._inside, self._checkpoint_header_fields)
 
     def _resume(self) -> None:
         """Continue from the checkpoint. **Errors** CheckpointError."""
@@ -297,4 +300,4 @@ class LevelSearch(Search, Generic[S]):
         result.initial, result.levels = sum(levels[:1]), list(levels)
         result.depth = len(self.starts) - 1  # as it was when the level began
         self._inside = sum(levels[: result.depth])
-        self.checkpointer.note_progress()
+        self.checkpointer.mark_resume_point()

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ..machine.interface import Meta
-from ..program.rank import rank_of
-from ..program.sorting import SHORT_KEY
+from ..program.level_sort_key import SHORT_KEY
+from ..program.sweep_line import rank_of
 from .checkpoint import CheckpointFiles
-from .extrapolation import estimate_remaining_states
+from .size_estimation import estimate_remaining_states
 from .store import Shard
 from .thread_pool import ShardThreads
 
@@ -72,7 +72,7 @@ def _max_rank(shard: Shard) -> int:
 
 
 class LevelPreparer:
-    """Prepares each level, and tracks its rank (:mod:`..program.rank`) if bits are ``counted``.
+    """Prepares each level; tracks its rank (:mod:`..program.sweep_line`) if bits are ``counted``.
 
     A search that is resumed has no ``initial`` states, so the rank is computed from the stored
     ones.
@@ -103,7 +103,9 @@ class LevelPreparer:
         def prepare_shard(shard: Shard) -> None:
             if proven:
                 shard.clear_table()
-            written = archive is not None and archive.count_written(shard.number) > shard.first
+            written = (
+                archive is not None and archive.count_written_states(shard.number) > shard.first
+            )
             fits = 2 * shard.size * (shard.source.stride + 4) <= share
             if worth and fits and not written and shard.marks is None:
                 if not proven:

@@ -22,13 +22,13 @@ from ...explore.fairness import (
 from ...explore.search import CycleCandidates, Exploration
 from ...explore.system import LivenessInstance, State, TemporalOperator
 from ...validation.disagreement import Disagreement
-from ..lower.bounds import Bounds
+from ..lower.adaptive_bounds import Bounds
 from ..machine.interface import ROWS, GraphCounter, Node
 from ..machine.runtime import Code
 from ..program.liveness import LivenessProgram
 from .bound_estimation import BoundExceeded, values_by_field
 from .fair_cycles import FairCycleFinder
-from .memory import require_liveness_memory
+from .memory_budget import require_liveness_memory
 
 __all__ = ["NativeCycleSearch"]
 
@@ -122,7 +122,7 @@ class _StateGraph:
         numbering = self.states, table, labels, index, meta
         initial = self.system.initial()
         roots = self.copy_to_native(
-            self.program.layout.pack_columns(values_by_field(self.system, initial))
+            self.program.layout.state_columns_to_words(values_by_field(self.system, initial))
         )
         failed = self.call_graph_kernel("add_roots", *numbering, roots, len(initial), self.tmp)
         self.initial = meta[GraphCounter.STATES]
@@ -134,16 +134,16 @@ class _StateGraph:
         if failed or meta[GraphCounter.STATES] != states:
             raise InternalError("engines disagree: the graph is not that of the search")
         self.demands, self.validated = demands, set[int]()
-        finder.concerns = self.concerns_by_label(labels, demands)
+        finder.concerns = self.fairness_bits_by_label(labels, demands)
 
-    def concerns_by_label(self, labels: Any, demands: Sequence[FairnessAssumption]) -> Any:
+    def fairness_bits_by_label(self, labels: Any, demands: Sequence[FairnessAssumption]) -> Any:
         bits: dict[Concern, int] = {}
         rows = [0] * (ROWS + 1)
         self.met = [frozenset[Concern]()]
         for label in range(1, self.meta[GraphCounter.LABELS]):
             met = list(
                 fairness_conditions_taken_by(
-                    demands, self.program.transition_of(self.read_state_words(labels, label))
+                    demands, self.program.transition_for_label(self.read_state_words(labels, label))
                 )
             )
             self.met.append(frozenset(met))
@@ -156,7 +156,7 @@ class _StateGraph:
         states, spoken = self.meta[GraphCounter.STATES], 0
         which = (
             self.program.names.index(claim.name),
-            self.copy_to_native(self.program.argument_words(claim)),
+            self.copy_to_native(self.program.encode_property_arguments(claim)),
         )
         for v in range(0, states, ROUND):
             end = min(states, v + ROUND)
@@ -179,7 +179,7 @@ class _StateGraph:
             "list_reachable", *self.links, self.order, sources, int(anywhere)
         )
         stop = self.call_graph_kernel("find_stuttering", *self.links, self.order, listed)
-        ends = self.finder.find_nearest_component(stop)
+        ends = self.finder.find_nearest_fair_component(stop)
         ends += [self.order[stop]] if stop < listed else []
         ways: set[int] = set()
         for end in ends:
@@ -200,9 +200,9 @@ class _StateGraph:
             state = self.state(v)
             premise, conclusion = system.evaluate_liveness(claim, state)
             if self.finder.read_node_field(v, Node.TRUTH) != premise + 2 * conclusion:
-                raise self.disagreement(f"{claim.name} has another value", claim.name, state)
-            if v not in self.validated and self.edges(v) != self.expected_edges(state):
-                raise self.disagreement("a state has other steps", claim.name, state)
+                raise self.disagreement_error(f"{claim.name} has another value", claim.name, state)
+            if v not in self.validated and self.edges(v) != self.edges_from_interpreter(state):
+                raise self.disagreement_error("a state has other steps", claim.name, state)
             self.validated.add(v)
 
     def edges(self, v: int) -> set[tuple[State | None, frozenset[Concern]]]:
@@ -211,7 +211,7 @@ class _StateGraph:
         pairs = ((edge[2 * e], edge[2 * e + 1]) for e in range(first[v], first[v + 1]))
         return {(None if w < 0 else self.state(w), self.met[label]) for w, label in pairs}
 
-    def expected_edges(self, state: State) -> set[tuple[State | None, frozenset[Concern]]]:
+    def edges_from_interpreter(self, state: State) -> set[tuple[State | None, frozenset[Concern]]]:
         within = self.system.within
         return {
             (
@@ -222,7 +222,7 @@ class _StateGraph:
             if t.target != state
         }
 
-    def disagreement(self, what: str, name: str, state: State) -> InternalError:
+    def disagreement_error(self, what: str, name: str, state: State) -> InternalError:
         span = next(p.span for p in self.system.spec.properties if p.name == name)
         return Disagreement(f"in native code for liveness, {what}", span, self.system.show(state))
 

@@ -23,10 +23,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from ..machine.interface import NEVER, Meta
-from .states import DecodedStates
+from .decoded_states import DecodedStates
 from .store import Shard
 
-__all__ = ["choose_masks", "choose_partition_mask", "sample_keys"]
+__all__ = ["choose_hash_and_parity_masks", "choose_partition_mask", "sample_keys"]
 
 SAMPLE = 1_000
 UNEVEN = 0.001
@@ -62,7 +62,7 @@ def sample_keys(
         key(shard, number)
         for shard, start, end in zip(states.shards, edges[level - 1], edges[level], strict=True)
         for number in chance.sample(range(start, end), min(end - start, most))
-        if not shard.is_outside(number)
+        if not shard.is_outside_constraint(number)
     ]
     chance.shuffle(keys)
     return keys
@@ -72,7 +72,7 @@ def choose_partition_mask(states: DecodedStates, shards: int, keys: Sequence[byt
     """Return the partition mask for a sample of keys, or 0 if a hash of all bits decides."""
     numbers = [int.from_bytes(key, "little") for key in keys]
     changes = [numbers[source] ^ target for source, target in _sample_steps(states, keys)]
-    masks = choose_masks(numbers, changes, shards, states.source.remembered)
+    masks = choose_hash_and_parity_masks(numbers, changes, shards, states.source.remembered)
     return sum(mask << 64 * states.source.packing.words * i for i, mask in enumerate(masks))
 
 
@@ -83,7 +83,7 @@ def _sample_steps(states: DecodedStates, keys: Sequence[bytes]) -> Iterator[tupl
     """
     code, source = states.code, states.source
     stranger = Shard(code, source, 2, 2, SAMPLE)
-    stranger.make_room(len(keys))
+    stranger.resize_to_count(len(keys))
     with code.view(stranger.keys, 0, len(keys) * source.stride) as view:
         view[:] = b"".join(keys)
     stranger.begin_level(0)
@@ -98,7 +98,7 @@ def _sample_steps(states: DecodedStates, keys: Sequence[bytes]) -> Iterator[tupl
             yield place // 2 - 1, int.from_bytes(data[at : at + source.stride], "little")
 
 
-def choose_masks(
+def choose_hash_and_parity_masks(
     keys: Sequence[int], changes: Sequence[int], shards: int, first: int = 0
 ) -> list[int]:
     """Return the hash mask (0 for all bits), followed by the parity mask if there is one.
@@ -106,7 +106,7 @@ def choose_masks(
     ``changes`` has the bits that each step changes. The bits in ``first`` are preferred.
 
     >>> changes = [0b001] * 7 + [0b010] * 2 + [0b100]
-    >>> [bin(mask) for mask in choose_masks(range(8), changes, 2)]
+    >>> [bin(mask) for mask in choose_hash_and_parity_masks(range(8), changes, 2)]
     ['0b0', '0b110']
     """
     bits = _rank_bits_by_stability(keys, changes)

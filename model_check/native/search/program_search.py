@@ -20,27 +20,27 @@ from ...explore.search import (
     Report,
 )
 from ...explore.system import State
-from ..lower.bounds import Bounds
+from ..lower.adaptive_bounds import Bounds
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import Meta, Status
 from ..machine.runtime import Code
-from ..program.programs import ProgramCache, source_digest
+from ..program.program_cache import ProgramCache, package_source_digest
 from ..program.source import Source
 from . import bound_estimation, rounds, thin_levels
 from .bound_estimation import BoundExceeded
-from .carry_over import KeyWidener, PartialSearch
 from .checkpoint import Header
 from .checkpoint_matching import is_same_search, model_digest, program_digest, verify_loaded_states
-from .confirmation import InterpreterChecks
+from .decoded_states import DecodedStates
+from .interpreter_checks import InterpreterChecks
 from .level_loop import LevelSearch
 from .level_preparation import LevelPreparer, forecast_growth, is_large_search
 from .partition_bits import choose_partition_mask, sample_keys
-from .probe import ActionWitnesses, SearchProbe
 from .repartitioning import repartition_shards
 from .sharding import create_shards
-from .states import DecodedStates
 from .store import Shard
 from .thread_pool import ShardThreads
+from .validation_probes import ActionWitnesses, SearchProbe
+from .widening_transfer import KeyWidener, SearchSnapshot
 
 __all__ = ["ProgramSearch"]
 
@@ -78,7 +78,9 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self.symmetry = symmetry
         seed = resources.fingerprint
         mark = 0 if seed is None else resources.fingerprint_bits // 8
-        self.source: Source = programs.program(claims, bounds, symmetry, checked=checked, mark=mark)
+        self.source: Source = programs.load_or_build_program(
+            claims, bounds, symmetry, checked=checked, mark=mark
+        )
         compiled, marks = code(self.source.text), None
         if seed is not None and self.source.factors is not None:
             marks = Fingerprinter(self.source.packing, seed, mark)
@@ -89,7 +91,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self._home = 0
         self._ahead = LevelPreparer()
         self._compile = code
-        self.reached: PartialSearch | None = None  # from a narrower search, then from this one
+        self.reached: SearchSnapshot | None = None  # from a narrower search, then from this one
         self.confirmation = InterpreterChecks(weakref.proxy(self), system, stored)
         self._some: Sequence[State] = ()
         self._witnesses = ActionWitnesses(stored)
@@ -100,7 +102,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     # --------------------------------------------------------------------------- the search
     def _store_initial_states(self) -> None:
         (shard,) = self.shards
-        met = self.confirmation.store_initial()
+        met = self.confirmation.store_initial_states()
         result = self.result
         result.initial = result.states = shard.inside_count
         result.levels = [result.initial] if result.initial else []
@@ -114,7 +116,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     def _begin_level(self) -> None:
         result = self.result
-        self.stored.extend_sample()
+        self.stored.sample_last_level()
         self.code.expect_more_work(
             forecast_growth(result.levels, result.states, self.limits.states)
         )
@@ -122,16 +124,16 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         super()._begin_level()
         for shard in self.shards:
             shard.freezes = self.marks is None and (self._divided or self._inside > FROZEN_ANYWAY)
-        self._widen_early()
+        self._widen_or_prepare_level()
 
-    def _record_progress(self) -> None:
-        self.reached = PartialSearch.capture(
+    def _capture_search_snapshot(self) -> None:
+        self.reached = SearchSnapshot.capture(
             self.stored, self.disk, self.result.levels, self.confirmation.seen
         )
 
-    def _widen_early(self) -> None:
-        self._record_progress()
-        number = bound_estimation.choose_bound_to_widen(
+    def _widen_or_prepare_level(self) -> None:
+        self._capture_search_snapshot()
+        number = bound_estimation.choose_unroll_limit_to_raise(
             self.source.bounds, self.result.levels, self.result.states
         )
         if number is not None:
@@ -154,7 +156,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
                 self.stored, self.result.depth, self.limits.depth, self._inside
             )
         stopped = super()._expand_round()
-        self._inside = thin_levels.record_passed_levels(self.stored, self.result, self._inside)
+        self._inside = thin_levels.record_thin_level_sizes(self.stored, self.result, self._inside)
         return stopped
 
     def _after_round(self) -> None:
@@ -200,7 +202,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     def _continue_within_level(self, levels: list[int]) -> None:
         super()._continue_within_level(levels)
         self._ahead = LevelPreparer(self.source.counted)
-        self._record_progress()
+        self._capture_search_snapshot()
 
     @property
     def _round_size(self) -> int:
@@ -220,14 +222,18 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             meta = shard.meta
             meta[Meta.BUDGET] = self._round_size
             meta[Meta.DEADLOCK] = int(self.claims.deadlock)
-            meta[Meta.PENDING] = self.confirmation.pending_mask() if pending is None else pending
+            meta[Meta.PENDING] = (
+                self.confirmation.missing_witness_mask() if pending is None else pending
+            )
 
     # ------------------------------------------------------------------------------- memory
     def _make_room(self) -> None:
         self._ahead.abandon_ranks_if_violated(self.shards)
         if len(self.shards) > 1 and self.resources.memory_bytes is None:
             used = rounds.used_bytes(self.shards)
-            rounds.balance_round(self.shards, self._round_size, self.budget.remaining_bytes(used))
+            rounds.balance_next_round_size(
+                self.shards, self._round_size, self.budget.remaining_bytes(used)
+            )
         super()._make_room()
 
     def _move_to_disk(self) -> None:
@@ -272,12 +278,12 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         )
 
     # ---------------------------------------------------------------------------- checkpoints
-    def _describe_for_checkpoint(self) -> dict[str, Any]:
+    def _checkpoint_header_fields(self) -> dict[str, Any]:
         bounds = self.source.bounds
         return {
             "program": program_digest(self.source),
             "model": model_digest(self.system, self.claims, self.symmetry),
-            "written_by": source_digest(),
+            "written_by": package_source_digest(),
             "low": bounds.low,
             "high": bounds.high,
             "room": bounds.room,
@@ -327,7 +333,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     def current_path(self) -> Path | None:
         return self.confirmation.here()
 
-    def _conclude(self, stop: BaseException | None) -> None:
+    def _on_search_end(self, stop: BaseException | None) -> None:
         self._some = self.stored.sample_expanded()
         self.result.deepest = self.stored.last_expanded()
 

@@ -145,8 +145,8 @@ class ShardWorker:
         """Return the worker's process id."""
         return os.getpid()
 
-    def saved_state(self) -> bytes:
-        return array("q", self.shard.saved_state()).tobytes()
+    def state_at_stop(self) -> bytes:
+        return array("q", self.shard.state_at_stop()).tobytes()
 
     # ---------------------------------------------------------------------------- the search
     def begin_level(self, start: int) -> bytes:

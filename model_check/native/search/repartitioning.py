@@ -88,19 +88,19 @@ class Repartitioner:
             self._now = self._code.allocate(max(1, longest * len(level)), half=True)
             if done is not None and i == -1:  # states that are expanded come first
                 middle = [s + d for s, d in zip(level, done, strict=True)]
-                self._move_range(level, middle, expanded=True)
+                self._move_state_range(level, middle, expanded=True)
                 for new in self._new:
                     new.meta[Meta.NEXT] = new.count - self._begin[-1][new.number]
-                self._move_range(middle, end, expanded=False)
+                self._move_state_range(middle, end, expanded=False)
             else:
-                self._move_range(level, end, expanded=i < 0)
+                self._move_state_range(level, end, expanded=i < 0)
         return [list(edge) for edge in edges[:-1]] if self._alone else self._begin
 
     def used_bytes(self) -> int:
         """Return the memory that the position maps use."""
         return 4 * (len(self._was) + len(self._now))
 
-    def _move_range(self, first: Edge, end: Edge, *, expanded: bool) -> None:
+    def _move_state_range(self, first: Edge, end: Edge, *, expanded: bool) -> None:
         for old in self._old:
             at = first[old.number]
             for part in self._parts(old, at, end[old.number]):
@@ -116,7 +116,7 @@ class Repartitioner:
 
         def fill_shard(new: Shard) -> None:
             meta, begin = new.meta, self._begin[-1][new.number]
-            new.make_room(new.resident_count, end - first)
+            new.resize_to_count(new.resident_count, end - first)
             meta[Meta.FROM], meta[Meta.SETTLED] = begin - new.base, NEVER
             at = new.count - begin
             code.function("repartition")(

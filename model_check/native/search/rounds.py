@@ -9,13 +9,13 @@ from ...explore.search import (
     Exploration,
 )
 from ..machine.interface import NEVER, Meta, Status
-from .memory import MemoryBudget
+from .memory_budget import MemoryBudget
 from .store import Shard
 from .thread_pool import ShardThreads
 
 __all__ = [
     "admit_candidates",
-    "balance_round",
+    "balance_next_round_size",
     "expand_round",
     "record_counts",
     "reserve_next_batch",
@@ -30,7 +30,7 @@ MOST_SENT = 1 << 20
 """The most records that a shard sends in one round."""
 
 
-def balance_round(shards: Sequence[Shard], most: int, spare: int) -> None:
+def balance_next_round_size(shards: Sequence[Shard], most: int, spare: int) -> None:
     """Size the next round so that all shards finish it at about the same time.
 
     Each expands the same fraction of its remaining states, and at most ``most``. Outboxes that were

@@ -3,8 +3,9 @@
 Address space for keys is reserved far ahead, because unwritten pages cost nothing. A full table is
 freed and then rebuilt from the keys, so two tables never exist at once.
 
-The first ``base`` states may be on disk only (see :mod:`..kernels.disk`). State numbers include
-them, and the counters of :class:`~..machine.interface.Meta` do not. Sizes are in bytes.
+The first ``base`` states may be on disk only (see :mod:`..kernels.delayed_duplicate_detection`).
+State numbers include them, and the counters of :class:`~..machine.interface.Meta` do not. Sizes are
+in bytes.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, TRAILED, Meta, Status
 from ..machine.runtime import Code
 from .compressed_states import CompressedStates
-from .extrapolation import estimate_remaining_states
+from .size_estimation import estimate_remaining_states
 
 if TYPE_CHECKING:
     from ..program.source import Source
@@ -87,7 +88,7 @@ class Shard:
         self._widest = 0  # the largest level so far, whose action labels take memory
         self._before = [0, 0]  # states of the levels before
         self.base = 0
-        self.past = 0  # states that have left the table, see :mod:`..program.rank`
+        self.past = 0  # states that have left the table, see :mod:`..program.sweep_line`
         self._stale = False  # whether the table lacks states that it must have
         self.first = 0  # the number of the first state of the level that is expanded
         self.size = 0  # the size of that level
@@ -117,7 +118,7 @@ class Shard:
         self.scratch = memory(source.scratch)
         self._rehash = code.function("rehash")
         if marks is None:
-            self._mark = code.function("mark_candidates")
+            self._mark = code.function("add_candidates_to_bloom_filter")
             self._sift = code.function("mark_duplicates_of_disk_states")
             self._summed = code.function("checksum_keys")
         meta = self.meta
@@ -213,7 +214,8 @@ class Shard:
         if self.is_overfull:
             return False
         states = (
-            max(self.resident_count, self._forecast_count if early else 0) + self.max_batch_states
+            max(self.resident_count, self._forecast_state_count if early else 0)
+            + self.max_batch_states
         )
         needed = states - self.past
         needed = max(needed - self._inbox_capacity, int(needed * FULL / BRIM) + 1)
@@ -232,7 +234,7 @@ class Shard:
         if self.used_bytes() - SLOT * (self.places - places) > most or places > MOST_PLACES:
             return False
         if states > NEARLY * self.room:
-            self._enlarge(2 * states)
+            self._grow_state_arrays(2 * states)
         if places > self.places or self._stale:
             self.places = places
             self.rebuild_table()
@@ -240,7 +242,7 @@ class Shard:
         return True
 
     @property
-    def _forecast_count(self) -> int:
+    def _forecast_state_count(self) -> int:
         """The states in memory at the end of the level, if it grows like the one before."""
         ratio = min(GROWTH, self.size / max(1, self._before[-1]))
         return 0 if self.base else self.first + int(self.size * (1 + ratio))
@@ -252,16 +254,16 @@ class Shard:
             self.places = min(self.places, max(2 * STATES, 2 * self.size + self.max_batch_states))
             self.rebuild_table()
         else:
-            self.code.function("clear_table")(self.table, self._buckets)
+            self.code.function("clear_table")(self.table, self._bucket_count)
         self._update_capacity()
 
     def sort_level(self) -> None:
         """Sort the level, which must be in memory. The next level's space is the buffer."""
         if self.room < self.resident_count + self.size:
-            self._enlarge(2 * self.room)
+            self._grow_state_arrays(2 * self.room)
         bins = self.code.allocate(1 << SORTED_BITS, half=True)
         sort = self.code.function("sort_level")
-        buckets = 0 if self.past or self._stale else self._buckets
+        buckets = 0 if self.past or self._stale else self._bucket_count
         sort(
             self.keys,
             self.parents,
@@ -301,17 +303,17 @@ class Shard:
         """Make room for this many states, regardless of the memory limit."""
         needed = states + self.max_batch_states
         if needed > self.room:
-            self._enlarge(max(2 * self.room, needed))
+            self._grow_state_arrays(max(2 * self.room, needed))
         if needed > FULL * self.places:
             self.places = int(max(self._growth_factor * self.places, needed / FULL + 1))
             self.rebuild_table()
         self._update_capacity()
 
-    def make_room(self, states: int, more: int = 0) -> None:
+    def resize_to_count(self, states: int, more: int = 0) -> None:
         """Set the count to ``states``, which are not yet in the table, with room for ``more``."""
         needed = states + more + self.max_batch_states
         if needed > self.room:
-            self._enlarge(max(2 * self.room, needed))
+            self._grow_state_arrays(max(2 * self.room, needed))
         self.places = max(self.places, int(needed / FULL) + 1)
         self.meta[Meta.COUNT] = states
 
@@ -341,11 +343,13 @@ class Shard:
         for keys, _, first, end in self.read_chunks(
             self.base + done, self.base + self.resident_count
         ):
-            self._rehash(keys, self.table, first, end, done - first, self._buckets, self.scratch)
+            self._rehash(
+                keys, self.table, first, end, done - first, self._bucket_count, self.scratch
+            )
             done += end - first
         self._update_capacity()
 
-    def _enlarge(self, states: int) -> None:
+    def _grow_state_arrays(self, states: int) -> None:
         self.keys = self.code.grow(self.keys, self._key_words(states))
         self.parents = self.code.grow(self.parents, states + 1, half=True)
         self.room = states
@@ -367,7 +371,7 @@ class Shard:
 
     def _update_capacity(self) -> None:
         meta = self.meta
-        meta[Meta.SIZE] = self._buckets
+        meta[Meta.SIZE] = self._bucket_count
         # What the other shards send must always fit.
         most = (
             min(self.room, self.past + int(BRIM * self.places), OUTSIDE - 1) - self._inbox_capacity
@@ -379,10 +383,10 @@ class Shard:
         return states * self.source.stride // 8 + 2
 
     def _table_words(self) -> int:
-        return 8 * self._buckets
+        return 8 * self._bucket_count
 
     @property
-    def _buckets(self) -> int:
+    def _bucket_count(self) -> int:
         return self.places // BUCKET + 1
 
     # ----------------------------------------------------------------------------- states
@@ -416,7 +420,7 @@ class Shard:
     def store_initial_keys(self, initial: dict[bytes, int]) -> None:
         """Store the keys of initial states with their parents; they are not yet in the table."""
         if len(initial) + self.max_batch_states >= self.room:
-            self._enlarge(2 * (len(initial) + self.max_batch_states))
+            self._grow_state_arrays(2 * (len(initial) + self.max_batch_states))
         keys = b"".join(initial)
         parts = [(self.keys, keys)]
         if self.marks is not None:
@@ -469,7 +473,7 @@ class Shard:
             raise InternalError("a state that is neither in memory nor on disk")
         return self.files
 
-    def _parent(self, number: int) -> int:
+    def _raw_parent(self, number: int) -> int:
         if number >= self.base + self.freezer.count:
             return int(self.parents[number - self.base])
         if number >= self.base:
@@ -479,17 +483,17 @@ class Shard:
         self._require_files().read_parents(self.number, number, memoryview(data))
         return int.from_bytes(data, sys.byteorder, signed=True)
 
-    def saved_state(self) -> list[int]:
+    def state_at_stop(self) -> list[int]:
         """Return the words of the state that native code saved when it stopped."""
         source = cast("Source", self.source)
         return [self.scratch[source.saved + i] for i in range(source.words)]
 
-    def is_outside(self, number: int) -> bool:
-        return self._parent(number) < 0
+    def is_outside_constraint(self, number: int) -> bool:
+        return self._raw_parent(number) < 0
 
     def parent(self, number: int) -> int:
         """Return the position of a state's parent within the parent's level."""
-        return self._parent(number) & (OUTSIDE - 1)
+        return self._raw_parent(number) & (OUTSIDE - 1)
 
     # ---------------------------------------------------------------------------- running
     def begin_level(self, start: int, end: int | None = None, done: int = 0) -> None:
@@ -627,13 +631,13 @@ class Shard:
         )  # fmt: skip
 
     @property
-    def candidates(self) -> int:
+    def candidate_count(self) -> int:
         """The number of new states that may be duplicates of states on disk."""
         return max(0, self.resident_count - int(self.meta[Meta.SETTLED]))
 
-    def mark_candidates(self) -> None:
+    def add_candidates_to_bloom_filter(self) -> None:
         """Build the filter that quickly rules out most states on disk as duplicates."""
-        self._of = max(1 << 16, BITS * self.candidates)
+        self._of = max(1 << 16, BITS * self.candidate_count)
         self._bits = self.code.allocate(self._of // 64 + 1)
         self._mark(self.keys, self._bits, self._of, self.meta, self.scratch)
 

@@ -1,10 +1,10 @@
 """Swarm search: coverage-guided random walks in native code, for bugs too deep for a full search.
 
-The search runs in *rounds*. Each round draws a projection of the state (:mod:`.projection`). States
-with the same projection form a *cell*, and cells that agree in a few of its fields form a *region*.
-The round keeps a path to every cell that it has met, and starts each short walk from a rarely
-chosen cell of a rarely chosen region. So a situation that is hard to reach, once reached, gets as
-much attention as a common one.
+The search runs in *rounds*. Each round draws a projection of the state
+(:mod:`.coverage_projection`). States with the same projection form a *cell*, and cells that agree
+in a few of its fields form a *region*. The round keeps a path to every cell that it has met, and
+starts each short walk from a rarely chosen cell of a rarely chosen region. So a situation that is
+hard to reach, once reached, gets as much attention as a common one.
 
 Each walk draws its own action weights, and most walks draw a partition: some nodes are cut off, and
 take no step while another step is possible. The search samples behaviours, so it never shows that a
@@ -29,17 +29,17 @@ from ...backends.interpret import Interpreter
 from ...explore.interruption import deferred_interrupts
 from ...explore.property_checks import PropertyChecker
 from ...explore.search import ActionCount, Exploration, LimitReached, Limits, Path, StopReason
-from ..kernels import kernel_text
-from ..lower.bounds import BRIEF, Bounds
+from ..kernels import join_kernel_sources
+from ..lower.adaptive_bounds import BRIEF, Bounds
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.interface import Meta, Status, Swarm, Walk
 from ..machine.runtime import Code, CompiledProgram
-from ..program.programs import build_program
+from ..program.program_cache import build_program
 from ..program.source import Source
 from .bound_estimation import BoundExceeded, estimate_bounds
-from .probe import WalkProbe
-from .projection import Projector
-from .walks import STEPS, TrailSearch
+from .coverage_projection import Projector
+from .validation_probes import WalkProbe
+from .walks import STEPS, SinglePathSearch
 
 __all__ = ["SwarmSearch", "compile_swarm"]
 
@@ -66,7 +66,7 @@ def compile_swarm(text: str) -> Code:
     return code
 
 
-class _Program(NamedTuple):
+class _CompiledSwarmProgram(NamedTuple):
     source: Source
     code: Code
     projector: Projector
@@ -92,13 +92,13 @@ class SwarmSearch:
         self.walks = 0
         self._compile = code
         self._bounds = Bounds(find_int_flow_groups(system.inlined_spec))
-        self._program: _Program | None = None
+        self._program: _CompiledSwarmProgram | None = None
         self._too_narrow: list[int] = []
         estimate_bounds(system, self._bounds)
         # Deep states have larger counters than the sample, and widening costs a compilation.
         largest = min(LEAST_INT_BOUND, max(self._bounds.high.values(), default=0))
         for place in list(self._bounds.high):
-            self._bounds.include_int(place, largest)
+            self._bounds.widen_to_include_int(place, largest)
         self._bounds.equalise_related_ints()
         self._bounds.capacity(BRIEF)
 
@@ -112,7 +112,7 @@ class SwarmSearch:
         while True:
             program = self._current_program()
             left_s = None if seconds is None else max(0.0, start_s + seconds - time.monotonic())
-            search = _Round(self, Limits(seconds=left_s), program, round_steps)
+            search = _SwarmRound(self, Limits(seconds=left_s), program, round_steps)
             try:
                 result = search.run()
             except BoundExceeded as narrow:  # by an initial state
@@ -124,7 +124,7 @@ class SwarmSearch:
                 break
             goal -= PATIENCE  # so that rounds without steps cannot go on forever
         if not result.halted:
-            search.offer_for_validation()
+            search.sample_states_for_validation()
         counts = zip(self.system.actions, self.taken, strict=True)
         return replace(
             result,
@@ -136,20 +136,20 @@ class SwarmSearch:
             again=False,
         )
 
-    def _current_program(self) -> _Program:
+    def _current_program(self) -> _CompiledSwarmProgram:
         if self._program is None or self._too_narrow:
             for number in self._too_narrow:
                 self._bounds.widen(number)
             source = build_program(self.system, self.claims, self._bounds, None, walks=True)
             constants = "".join(f"{word.name} = {word.value}\n" for word in Swarm)
-            code = self._compile(constants + source.text + kernel_text("swarm"))
-            self._program = _Program(
+            code = self._compile(constants + source.text + join_kernel_sources("swarm"))
+            self._program = _CompiledSwarmProgram(
                 source, code, Projector(self.system.inlined_spec, source.layout)
             )
             self._too_narrow = []
         return self._program
 
-    def base_weights(self) -> list[int]:
+    def base_action_weights(self) -> list[int]:
         """Weigh each action by how rarely it was enabled so far. Faults get a low weight."""
         rows = zip(self.system.spec.actions, self.tried, self.taken, strict=True)
         return [
@@ -157,10 +157,12 @@ class SwarmSearch:
         ]
 
 
-class _Round(TrailSearch):
+class _SwarmRound(SinglePathSearch):
     """One round, with its own projection. :mod:`..kernels.swarm` describes the memories."""
 
-    def __init__(self, owner: SwarmSearch, limits: Limits, program: _Program, steps: int) -> None:
+    def __init__(
+        self, owner: SwarmSearch, limits: Limits, program: _CompiledSwarmProgram, steps: int
+    ) -> None:
         source, code, projector = program
         super().__init__(owner.system, owner.claims, limits, None, source, code)
         self._owner, self._steps = owner, steps
@@ -178,7 +180,7 @@ class _Round(TrailSearch):
         self.meta[Meta.DEADLOCK] = int(self.claims.deadlock)
         self._set_projection(projector, chance)
 
-    def _to_memory(self, values: Iterable[int]) -> Any:
+    def _copy_to_native_memory(self, values: Iterable[int]) -> Any:
         words = list(values)
         memory = self.code.allocate(max(1, len(words)))
         for i, word in enumerate(words):
@@ -191,15 +193,17 @@ class _Round(TrailSearch):
         for lane in lanes:
             projected[lane.word] |= lane.mask << lane.shift
         salts = [1 if symmetric else chance.getrandbits(60) for _ in range(nodes)] + [0]
-        self.lanes = self._to_memory(chain(*lanes))
-        self.masks = self._to_memory(chain(projected, projected, *projector.node_masks()))
-        self.weights = self._to_memory(
-            chain(self._owner.base_weights() * 3, *((salt, 0) for salt in salts))
+        self.lanes = self._copy_to_native_memory(chain(*lanes))
+        self.masks = self._copy_to_native_memory(
+            chain(projected, projected, *projector.state_bits_by_node())
+        )
+        self.weights = self._copy_to_native_memory(
+            chain(self._owner.base_action_weights() * 3, *((salt, 0) for salt in salts))
         )
         self.swarm[Swarm.CELL_LANES], self.swarm[Swarm.REGION_LANES] = len(lanes), region_lanes
         self.swarm[Swarm.PARTIES] = nodes
 
-    def _plant_initial_states(self) -> int:
+    def _add_initial_states_as_roots(self) -> int:
         """Check a sample of the initial states, and make those within the constraint the roots of
         the tree. Return their number."""
         initial, words, roots = self._initial_states(), self.source.words, 0
@@ -217,7 +221,7 @@ class _Round(TrailSearch):
 
     def explore(self) -> None:
         run_swarm, swarm = self.code.function("run_swarm"), self.swarm
-        left = self._steps if self._plant_initial_states() else 0
+        left = self._steps if self._add_initial_states_as_roots() else 0
         with deferred_interrupts(self._interrupt):
             while left > 0 and swarm[Swarm.IDLE_WALKS] < PATIENCE and not self.exceeded_bounds():
                 self.report_progress()
@@ -254,7 +258,7 @@ class _Round(TrailSearch):
         while entry >= self.walk[Walk.INITIALS]:
             action, entry = (self.tree[entry * (words + 3) + words + k] for k in (0, 1))
             path[:0] = [*self._words_in_tree(entry), action]
-        self.trail = self._to_memory(path)
+        self.trail = self._copy_to_native_memory(path)
 
     def _words_in_tree(self, entry: int) -> list[int]:
         words = self.source.words
@@ -269,7 +273,7 @@ class _Round(TrailSearch):
             self.result.transitions += self.counts[actions + a]
         self.result.states = max(self.swarm[Swarm.CELLS], self.walk[Walk.INITIALS])
 
-    def offer_for_validation(self) -> None:
+    def sample_states_for_validation(self) -> None:
         """Put into the result states from all over the tree, the last one included."""
         size, layout = self.swarm[Swarm.TREE_SIZE], self.source.layout
         entries = range(size - 1, -1, -max(1, size // VALIDATED))[::-1]

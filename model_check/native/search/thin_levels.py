@@ -10,7 +10,7 @@ from ...explore.search import Exploration
 from ..machine.interface import TRAILED, Meta
 from .stored_levels import StoredLevels
 
-__all__ = ["allow_several_levels", "record_passed_levels"]
+__all__ = ["allow_several_levels", "record_thin_level_sizes"]
 
 DEEP = 100
 """The depth from which this is done."""
@@ -25,7 +25,7 @@ def allow_several_levels(stored: StoredLevels, depth: int, limit: int | None, in
         shard.meta[Meta.TRAIL] = inside
 
 
-def record_passed_levels(stored: StoredLevels, result: Exploration, inside: int) -> int:
+def record_thin_level_sizes(stored: StoredLevels, result: Exploration, inside: int) -> int:
     """Record the levels that the round has begun; return the states stored when the last began."""
     shard = stored.shards[0]
     meta = shard.meta

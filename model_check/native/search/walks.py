@@ -32,17 +32,17 @@ from ...explore.search import (
 )
 from ...explore.system import State, Transition
 from ...validation.iteration_orders import raise_set_order_errors_in_states
-from ..lower.bounds import Bounds, OutOfBounds, widen_for_value
+from ..lower.adaptive_bounds import Bounds, OutOfBounds, widen_for_value
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
 from ..machine.runtime import Code, CompiledProgram
-from ..program.programs import build_program, selected_properties
+from ..program.program_cache import build_program, selected_property_names
 from ..program.source import Source
-from .bound_estimation import BoundExceeded, cells_of, estimate_bounds
-from .probe import WalkProbe
+from .bound_estimation import BoundExceeded, as_cell_tuple, estimate_bounds
+from .validation_probes import WalkProbe
 
-__all__ = ["TrailSearch", "WalkPlan", "native_walks"]
+__all__ = ["SinglePathSearch", "WalkPlan", "native_walks"]
 
 MOST_KEPT = 1 << 22
 """The most states that are stored. Further ones are checked but not counted."""
@@ -116,12 +116,12 @@ def native_walks(
             result.findings = found
             return result
         broken = {f.name for f in found if f.kind is not PropertyKind.DEADLOCK}
-        left = [name for name in selected_properties(claims) if name not in broken]
+        left = [name for name in selected_property_names(claims) if name not in broken]
         deadlock = claims.deadlock and not any(f.kind is PropertyKind.DEADLOCK for f in found)
         claims = PropertyChecker(system, left, deadlock=deadlock)
 
 
-class TrailSearch(Search):
+class SinglePathSearch(Search):
     """A native search that follows one path at a time. The interpreter confirms its findings.
 
     The path is in ``trail``: the words of each state, followed by the action that leaves it.
@@ -154,7 +154,7 @@ class TrailSearch(Search):
         words = self.source.words
         self.start = self.code.allocate(max(1, len(initial) * words))
         for i, state in enumerate(initial):
-            whole = self.system.cells.cells_to_fields(cells_of(state))
+            whole = self.system.cells.cells_to_fields(as_cell_tuple(state))
             try:
                 packed = self.source.layout.state_to_words(whole)
             except OutOfBounds as error:
@@ -177,7 +177,7 @@ class TrailSearch(Search):
         super().report_progress()
 
     # -------------------------------------------------------------------------- findings
-    def _state(self, at: int) -> State:
+    def _decode_state_at(self, at: int) -> State:
         """Decode the state after ``at`` steps of the current walk."""
         words = self.source.words
         first = at * (words + 1)
@@ -188,7 +188,7 @@ class TrailSearch(Search):
         """Return step number ``at`` of the current walk, which leaves ``source``."""
         words = self.source.words
         action = self.system.actions[self.trail[at * (words + 1) + words]]
-        target = self._state(at + 1)
+        target = self._decode_state_at(at + 1)
         for step in self.system.successors(source):
             if step.action == action and step.target == target:
                 return step
@@ -199,7 +199,7 @@ class TrailSearch(Search):
 
     def _current_path(self) -> Path:
         """Return the current walk as a path."""
-        path = Path(self._state(0))
+        path = Path(self._decode_state_at(0))
         for at in range(self.walk[Walk.AT]):
             path = path.extended_by(self._step_taken(path.last, at))
         return path
@@ -229,7 +229,7 @@ class TrailSearch(Search):
         return self._path
 
 
-class NativeWalks(TrailSearch):
+class NativeWalks(SinglePathSearch):
     """Random walks with fixed bounds. They raise BoundExceeded if those are too narrow."""
 
     def __init__(
@@ -265,21 +265,21 @@ class NativeWalks(TrailSearch):
     def _key_words(self) -> int:
         return self._room * self.source.packing.size // 8 + 2
 
-    def _make_table(self) -> None:
+    def _rebuild_hash_table(self) -> None:
         buckets = 2 * self._room // BUCKET + 1
         meta = self.meta
         self.table = self.code.allocate(8 * buckets)
         self._rehash(self.keys, self.table, 0, int(meta[Meta.COUNT]), 0, buckets, self.scratch)
         meta[Meta.SIZE], meta[Meta.ROOM] = buckets, self._room
 
-    def _grow(self) -> None:
+    def _grow_state_store(self) -> None:
         if self._room >= self.most:
             self.walk[Walk.FULL] = 1
             return
         self._room = min(4 * self._room, max(self.most, 2 * self._reach))
         self.keys = self.code.grow(self.keys, self._key_words())
         self.flags = self.code.grow(self.flags, self._room, half=True)
-        self._make_table()
+        self._rebuild_hash_table()
 
     # ------------------------------------------------------------------------- the walks
     def explore(self) -> None:
@@ -287,7 +287,7 @@ class NativeWalks(TrailSearch):
         self.result.initial = len(initial)
         if not initial:
             raise LimitReached(StopReason.SAMPLED)
-        self._prepare(len(initial))
+        self._configure_walks(len(initial))
         meta, walk = self.meta, self.walk
         with deferred_interrupts(self._interrupt):
             while walk[Walk.WALK] < walk[Walk.LAST]:
@@ -306,7 +306,7 @@ class NativeWalks(TrailSearch):
                     case Status.EDGE:
                         pass
                     case Status.GROW:
-                        self._grow()
+                        self._grow_state_store()
                     case Status.ENTER:
                         self._check_initial_state(initial[walk[Walk.CHOSEN]])
                     case Status.STATES:
@@ -315,7 +315,7 @@ class NativeWalks(TrailSearch):
                         self._handle_status(status)
         raise LimitReached(StopReason.SAMPLED)
 
-    def _prepare(self, initial: int) -> None:
+    def _configure_walks(self, initial: int) -> None:
         plan, walk, meta = self.plan, self.walk, self.meta
         seed = hashlib.sha256(str(plan.seed).encode()).digest()[:8]
         walk[Walk.SEED] = int.from_bytes(seed, "little", signed=True)
@@ -325,10 +325,10 @@ class NativeWalks(TrailSearch):
         states = self.limits.states
         meta[Meta.LIMIT] = NEVER if states is None else states
         meta[Meta.DEADLOCK] = int(self.claims.deadlock)
-        self._set_pending()
-        self._make_table()
+        self._set_missing_witness_mask()
+        self._rebuild_hash_table()
 
-    def _set_pending(self) -> None:
+    def _set_missing_witness_mask(self) -> None:
         waiting = {*self.claims.unreached, *self.claims.vacuous}
         names = self.source.pending
         self.meta[Meta.PENDING] = sum(1 << i for i, x in enumerate(names) if x in waiting)
@@ -341,14 +341,14 @@ class NativeWalks(TrailSearch):
         else:
             self.result.outside += 1
         self.record_violations(self.claims.check_initial_state(state), lambda: Path(state))
-        self._set_pending()
+        self._set_missing_witness_mask()
         self.walk[Walk.STATE_CHECKED] = 1
 
     def _confirm_witnesses(self) -> None:
         """Check with the interpreter the witnesses that native code has found."""
         meta = self.meta
         for i in range(meta[Meta.SEEN]):
-            self.claims.check_state(self._state(meta[Meta.WITNESS + i]))
+            self.claims.check_state(self._decode_state_at(meta[Meta.WITNESS + i]))
         meta[Meta.SEEN] = 0
 
     def _update_statistics(self) -> None:
@@ -369,7 +369,7 @@ class NativeWalks(TrailSearch):
         """Widen the bounds for the successors of the walk's last state."""
         if self._path is not None:
             for step in self.system.successors(self._path.last):
-                whole = self.system.cells.cells_to_fields(cells_of(step.target))
+                whole = self.system.cells.cells_to_fields(as_cell_tuple(step.target))
                 for f, value in zip(self.system.spec.fields, whole, strict=True):
                     widen_for_value(f.sort, value, f.name, self.source.bounds, self.system.codec)
         self.source.bounds.equalise_related_ints()
@@ -387,9 +387,9 @@ class NativeWalks(TrailSearch):
         self.result.expanded = made
         self.result.probe = WalkProbe(self.system, self.source, self.code)
         if made and self.result.stopped in (StopReason.SAMPLED, StopReason.TIME):
-            self.result.deepest = self._deepest()
+            self.result.deepest = self._deepest_expanded_state()
 
-    def _deepest(self) -> list[State]:
+    def _deepest_expanded_state(self) -> list[State]:
         """Return the deepest state that a walk has expanded.
 
         Walks overwrite the trail from its start, and an entry that was never written is still zero.
@@ -397,7 +397,7 @@ class NativeWalks(TrailSearch):
         size = self.source.words + 1
         for at in range(self.plan.steps - 1, 0, -1):
             if any(self.trail[(at + 1) * size + i] for i in range(size - 1)):
-                state = self._state(at)
+                state = self._decode_state_at(at)
                 with suppress(SpecError):
                     return [state] if self.system.within(state) else []
         return []

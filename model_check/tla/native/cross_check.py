@@ -387,10 +387,10 @@ class SearchCrossCheck(CrossCheck):
 
     def _look_up_all(self) -> None:
         """Look the expected states up together, which reads the disk only once."""
-        numbers = self.stored.shard.find_rows([lookup.row for lookup in self._lookups])
+        numbers = self.stored.shard.find_state_numbers([lookup.row for lookup in self._lookups])
         for lookup, number in zip(self._lookups, numbers, strict=True):
             with suppress(BudgetExceeded), self.evaluating(lookup.state.values):
-                if number < 0 or self.stored.is_outside(number):
+                if number < 0 or self.stored.is_outside_constraint(number):
                     self._report_missing(lookup)
                 else:
                     self._compare_found(lookup, number)

@@ -21,8 +21,8 @@ from ...explore.search import (
     Report,
     SimulationSettings,
 )
-from ...native.search.disk import prepare_directories
-from ...native.search.memory import machine_bytes
+from ...native.search.disk_store import prepare_directories
+from ...native.search.memory_budget import total_memory_bytes
 from ..evaluate.evaluator import Evaluator
 from ..evaluate.work_budget import check_deadline
 from ..system import TlaSystem
@@ -38,7 +38,7 @@ LEAST_BYTES = 1 << 26
 
 
 def memory_budget(resources: Resources) -> int:
-    return min(resources.memory_bytes or MOST_BYTES, machine_bytes())
+    return min(resources.memory_bytes or MOST_BYTES, total_memory_bytes())
 
 
 def confirm_natively(

@@ -21,7 +21,7 @@ from __future__ import annotations
 from array import array
 from ctypes import memset
 
-from ...native.search.batch import BatchShard
+from ...native.search.batch_shard import BatchShard
 from .kernel import layout as at
 from .library import native_function
 from .model_kernel import ModelKernel

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...native.search.batch import Batch, BatchShard
+from ...native.search.batch_shard import Batch, BatchShard
 from .kernel import layout as at
 from .kernel.words import ld, ld32
 from .library import native_function

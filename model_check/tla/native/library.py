@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ...native.machine import object_code
-from ...native.machine.cache import Cache, folder, key
+from ...native.machine.cache import Cache, find_cache_folder, hash_key_parts
 
 __all__ = ["function_address", "native_function", "optimise", "packed_engine"]
 
@@ -72,7 +72,7 @@ def native_function(name: str) -> Callable[..., int]:
 def current_engine() -> Any:
     """Return the best code that is available without a long wait."""
     if not _LOADED:
-        code = Cache(folder()).get(cache_key(quick=False))
+        code = Cache(find_cache_folder()).get(cache_key(quick=False))
         _LOADED[code is None] = (
             load_engine(quick=True) if code is None else object_code.load_object(code)
         )
@@ -97,7 +97,7 @@ def read_sources(files: Iterable[str | Path]) -> str:
 
 
 def cache_key(*, quick: bool, packed: bool = False) -> str:
-    return key(
+    return hash_key_parts(
         [
             *object_code.toolchain_identity(),
             read_sources(FILES + OTHERS + FOR_PACKED * packed),
@@ -107,7 +107,7 @@ def cache_key(*, quick: bool, packed: bool = False) -> str:
 
 
 def load_engine(*, quick: bool, packed: bool = False) -> Any:
-    kept, name = Cache(folder()), cache_key(quick=quick, packed=packed)
+    kept, name = Cache(find_cache_folder()), cache_key(quick=quick, packed=packed)
     if (code := kept.get(name)) is not None:
         return object_code.load_object(code)
     from .to_llvm import generate_assembly  # noqa: PLC0415  # only the first time

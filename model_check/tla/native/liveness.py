@@ -22,7 +22,7 @@ from ...explore.ltl_tableau import Ltl
 from ...explore.search import CycleCandidates
 from ...native.machine.interface import ROWS, GraphCounter
 from ...native.machine.runtime import CompiledProgram
-from ...native.search.batch import WORTH_OPTIMISING
+from ...native.search.batch_shard import WORTH_OPTIMISING
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.evaluator import State
 from ..evaluate.values import Value, values_equal
@@ -178,7 +178,7 @@ class ProductSearch(ABC):
         roots = self.kernel.runner.call("build_product", address, initial)
         if roots < 0:
             raise NotCompilable("so little memory")
-        component = finder.find_nearest_component(ld(address, at.NODE_COUNT))
+        component = finder.find_nearest_fair_component(ld(address, at.NODE_COUNT))
         return {node_pairs[node] >> shift for node in finder.with_ancestors(component, roots)}
 
     # ----------------------------------------------------------------- translation validation

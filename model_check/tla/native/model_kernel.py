@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import Any
 
 from ...native.program.batch_store import GeneratorCallbacks
-from ...native.search.batch import Batch
+from ...native.search.batch_shard import Batch
 from ..evaluate.evaluator import State
 from ..evaluate.registers import REGISTERS
 from ..evaluate.values import function as function_of
@@ -45,7 +45,7 @@ IMAGE_HASH_BYTES, FEWEST_VECTORS = 1 << 22, 1 << 8
 
 
 class ModelKernel:
-    """A :class:`...native.search.batch.SuccessorGenerator`, after :meth:`choose_row_layout`.
+    """A :class:`...native.search.batch_shard.SuccessorGenerator`, after :meth:`choose_row_layout`.
 
     ``room`` is its memory in bytes. ``poll`` is called some thirty times a second, and stops the
     kernel by raising. **Errors** NotCompilable and MemoryError, from any method.

@@ -9,7 +9,7 @@ from ctypes import memmove, memset, string_at
 from random import Random
 from typing import NamedTuple
 
-from ...native.search.batch import Batch, BatchShard
+from ...native.search.batch_shard import Batch, BatchShard
 from .grouping import TermGrouper
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -81,7 +81,11 @@ class PackedStore:
         if self.heap.room < max(LEAST_ROOM, 4 * shard.used_bytes()):
             raise NotCompilable("so little memory")
         drawn = draw_indices(shard.count, min(SAMPLE * shard.count // self.inside, 16 * SAMPLE))
-        sample = [kernel.decode_stored_row(shard.key(n)) for n in drawn if not shard.is_outside(n)]
+        sample = [
+            kernel.decode_stored_row(shard.key(n))
+            for n in drawn
+            if not shard.is_outside_constraint(n)
+        ]
         if not sample:
             raise NotCompilable("such states")
         self.parts = StateLayout(kernel.program, sample, whole, width)

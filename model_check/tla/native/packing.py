@@ -15,7 +15,7 @@ from ...explore.search import LimitReached, StopReason
 from ...native.machine.interface import Meta
 from ...native.program.batch_store import CandidateStatus
 from ...native.search import rounds
-from ...native.search.batch import Batch
+from ...native.search.batch_shard import Batch
 from ...native.search.store import Shard
 from .fallback import disagreement, extend_trail
 from .heap import NotCompilable
@@ -207,4 +207,4 @@ class PackingSearch(TlaSearch):
         self.shard.has_room_for(batch.size)
         self._make_room()
         self.shard.insert(batch)
-        self.shard.admit_all(bytes([verdict]) * self.shard.candidates)
+        self.shard.admit_all_candidates(bytes([verdict]) * self.shard.candidate_count)

@@ -44,12 +44,16 @@ def choose_sample(
     size = sample_size(stored.kernel, found.states, steps) + len(witnesses)
     spare = MOST_DRAWS if found.outside else 1
     anywhere = stored.sample_states(range(stored.count), spare * size, random)
-    outside = [*islice(filter(stored.is_outside, anywhere), size // 4 + 1)]
+    outside = [*islice(filter(stored.is_outside_constraint, anywhere), size // 4 + 1)]
     if last is None:
         return Sample([], outside, expanded_end)
 
     def is_usable(number: int | None) -> bool:
-        return number is not None and stored.has_row(number) and not stored.is_outside(number)
+        return (
+            number is not None
+            and stored.has_row(number)
+            and not stored.is_outside_constraint(number)
+        )
 
     def of_level(level: int, count: int) -> list[int]:
         return stored.sample_states(stored.level_range(level), count, random)

@@ -14,8 +14,13 @@ from typing import Any
 
 from ....spec.lang.errors import CheckpointError
 from ...explore.property_checks import PropertyChecker
-from ...native.machine.cache import key
-from ...native.search.checkpoint import CheckpointFiles, Header, damaged_file_error, read_values
+from ...native.machine.cache import hash_key_parts
+from ...native.search.checkpoint import (
+    CheckpointFiles,
+    Header,
+    damaged_file_error,
+    read_value_table,
+)
 from ..evaluate.values import ModelValue
 from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
@@ -65,7 +70,7 @@ class SavedTables:
         return {
             "program": FORMAT if kernel.ranks_by_hash else RANKED_BY_NUMBER,
             "model": self._model,
-            "values": archive.append_values(values),
+            "values": archive.append_value_table(values),
             "generator": generator,
         }
 
@@ -84,7 +89,7 @@ class SavedTables:
             raise CheckpointError(
                 f"{self._folder}: the values of this search need more memory; raise --memory"
             )
-        read_values(self._folder, header, heap.halves[at.FIRST_VALUE : end].cast("B"))
+        read_value_table(self._folder, header, heap.halves[at.FIRST_VALUE : end].cast("B"))
         self._load_model_values(header.generator["model_values"])
         if not kernel.runner.call("index_values", end):
             raise damaged_file_error(self._folder)
@@ -118,7 +123,7 @@ def _identify_model(kernel: ModelKernel, claims: PropertyChecker) -> str:
     """Return a hash of the text of all modules, the configuration, and what is checked."""
     model = kernel.machine.model
     configuration = model.configuration
-    return key(
+    return hash_key_parts(
         [
             *(Path(file).read_text("utf-8", "replace") for file in model.root.library.files),
             repr([_given_fields(constant, "at") for constant in configuration.constants]),

@@ -21,9 +21,9 @@ from ...native.machine.resident_memory import release_library_pages
 from ...native.machine.runtime import CompiledProgram
 from ...native.program.batch_store import STORE_FUNCTIONS, build_store_program
 from ...native.search import thin_levels
-from ...native.search.batch import Batch, BatchShard
+from ...native.search.batch_shard import Batch, BatchShard
 from ...native.search.level_loop import LevelSearch
-from ...native.search.memory import process_bytes
+from ...native.search.memory_budget import resident_memory_bytes
 from ...native.search.store import Shard
 from ..evaluate.work_budget import DeadlineReached, check_deadline
 from ..system import TlaState, TlaSystem
@@ -54,9 +54,9 @@ class TlaSearch(LevelSearch[StoredStates]):
     """``room`` is the kernel's memory in bytes. With ``keeps_graph`` the steps between states are
     kept for liveness checking, for as long as all states are in memory.
 
-    It implements :class:`...native.search.batch.ReferenceEvaluator`. **Errors** NotCompilable,
-    also from ``run``; MemoryError; CheckpointError; InternalError from ``run`` if the evaluator
-    disagrees on a sample of states.
+    It implements :class:`...native.search.batch_shard.ReferenceEvaluator`. **Errors**
+    NotCompilable, also from ``run``; MemoryError; CheckpointError; InternalError from ``run`` if
+    the evaluator disagrees on a sample of states.
     """
 
     system: TlaSystem
@@ -163,7 +163,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._configure_shards()
         for first in range(0, total, BUFFERED):
             self._insert_initial(first, min(BUFFERED, total - first))
-        self._resolve_candidates()
+        self._deduplicate_against_disk()
         shard.counts[2 * shard.source.actions] = 0  # no action has discovered them
         self._update_statistics()
         self.result.initial = shard.inside_count
@@ -180,7 +180,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self.rivals is not None:
             self.rivals.inspect(batch)
         if not self.shard.base and (status := self.shard.admit_candidates()) is not Status.EDGE:
-            self._stop_at(self.shard, status)
+            self._end_search_for_status(self.shard, status)
 
     def _configure_shards(self) -> None:
         limit = self.limits.states
@@ -213,7 +213,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             return
         hooks = kernel.prepare_hooks(result.depth, adds_edges=self.graph is not None)
         self.shard.expand_thin_levels(hooks, kernel.batch())
-        self._inside = thin_levels.record_passed_levels(stored, result, self._inside)
+        self._inside = thin_levels.record_thin_level_sizes(stored, result, self._inside)
         self.expanded_end = self.shard.first
         kernel.set_tlcget_levels(result.depth, result.depth + 1)
         kernel.runner.finish_call()
@@ -268,7 +268,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self.resources.memory_bytes is None:
             return kernel_bytes
         used = self.shard.used_bytes()
-        return max(kernel_bytes, process_bytes() - self.budget.base - used)
+        return max(kernel_bytes, resident_memory_bytes() - self.budget.base - used)
 
     def _move_to_disk(self) -> None:
         if not self.may_use_disk:
@@ -282,7 +282,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             self.graph = None
         super()._move_to_disk()
 
-    def _describe_for_checkpoint(self) -> dict[str, Any]:
+    def _checkpoint_header_fields(self) -> dict[str, Any]:
         assert self._tables is not None
         assert self.archive is not None
         return self._tables.save(self.archive, self._first, self.witnesses)
@@ -313,7 +313,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         return True
 
     # ------------------------------------------------------------------------------ the end
-    def _conclude(self, stop: BaseException | None) -> None:
+    def _on_search_end(self, stop: BaseException | None) -> None:
         """Complete the statistics and, unless the search failed, validate it."""
         result, kernel = self.result, self.kernel
         kernel.runner.stop_polling()
@@ -373,8 +373,8 @@ class TlaSearch(LevelSearch[StoredStates]):
         from .symmetry_closure import holds_in_all_images  # noqa: PLC0415  # seldom needed
 
         def has_memory() -> bool:
-            self.result.memory_bytes = max(self.result.memory_bytes, process_bytes())
-            return process_bytes() < self.budget.limit
+            self.result.memory_bytes = max(self.result.memory_bytes, resident_memory_bytes())
+            return resident_memory_bytes() < self.budget.limit
 
         self.kernel.runner.look = check_deadline
         try:

@@ -8,7 +8,7 @@ from operator import itemgetter
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from ...native.search.batch import BatchShard
+from ...native.search.batch_shard import BatchShard
 from ...native.search.stored_levels import StoredLevels
 from ..system import TlaState, unwrap
 from .fallback import disagreement
@@ -48,8 +48,8 @@ class StoredStates(StoredLevels):
     def _packed_store_of(self, number: int) -> PackedStore | None:
         return self.packed if self.packed and number >= self.packed.first_new else None
 
-    def is_outside(self, number: int) -> bool:
-        return not self._packed_store_of(number) and self.shard.is_outside(number)
+    def is_outside_constraint(self, number: int) -> bool:
+        return not self._packed_store_of(number) and self.shard.is_outside_constraint(number)
 
     def has_row(self, number: int) -> bool:
         """Whether more than the fingerprint of a state is left."""
@@ -79,7 +79,9 @@ class StoredStates(StoredLevels):
 
     def last_state_within_constraints(self) -> int | None:
         """Return the last state that was found within the constraints."""
-        return next((n for n in range(self.count - 1, -1, -1) if not self.is_outside(n)), None)
+        return next(
+            (n for n in range(self.count - 1, -1, -1) if not self.is_outside_constraint(n)), None
+        )
 
     def sample_states(self, numbers: range, count: int, random: Random) -> list[int]:
         """Return up to ``count`` random states of a range, among those that can still be read."""
@@ -174,7 +176,7 @@ class LazyStates(Sequence[TlaState]):
             stored = self._stored
             self._numbers = range(stored.count)
             if stored.shard.inside_count < stored.shard.count:
-                self._numbers = [n for n in self._numbers if not stored.is_outside(n)]
+                self._numbers = [n for n in self._numbers if not stored.is_outside_constraint(n)]
         return self._numbers
 
     def __len__(self) -> int:

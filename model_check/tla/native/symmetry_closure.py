@@ -17,7 +17,7 @@ from ctypes import string_at
 from functools import cache
 from itertools import takewhile
 
-from ...native.search.batch import BatchShard
+from ...native.search.batch_shard import BatchShard
 from ..symmetry import BLIND, find_asymmetry
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -120,7 +120,7 @@ class _Closure:
         kernel.runner.call("permute_rows", address, len(rows) if permutation else 0, permutation)
         batch = kernel.expand(0, address, parents.buffer_info()[0], 0, len(rows))
         kernel.runner.finish_call()
-        is_too_large = shard.candidates > MOST_NEW * shard.count or shard.is_overfull
+        is_too_large = shard.candidate_count > MOST_NEW * shard.count or shard.is_overfull
         if batch.end < len(rows) or is_too_large or not self._has_memory():
             raise _Undecided
         shard.reserve(shard.resident_count + batch.size)

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from functools import reduce
 from operator import or_
 
-from ...native.search.batch import Batch, BatchShard
+from ...native.search.batch_shard import Batch, BatchShard
 from .keys import view_components
 from .model_kernel import ModelKernel
 from .terms import Term, slots_of

@@ -9,7 +9,7 @@ from random import Random
 from typing import NamedTuple
 
 from ...native.program.batch_store import CandidateStatus
-from ...native.search.batch import Batch
+from ...native.search.batch_shard import Batch
 from ..system import TlaState
 from .fallback import Fallback, Trail, extend_trail
 from .kernel import layout as at

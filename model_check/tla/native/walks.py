@@ -29,7 +29,7 @@ from ...explore.search import (
 )
 from ...native.machine.runtime import CompiledProgram
 from ...native.program.batch_store import STORE_FUNCTIONS, CandidateStatus, build_store_program
-from ...native.search.batch import Batch, BatchStore
+from ...native.search.batch_shard import Batch, BatchStore
 from ..evaluate.work_budget import DeadlineReached
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck
@@ -169,12 +169,12 @@ class NativeWalks(Search):
         kernel.runner.call(
             "digest_rows", visited.keys.address, len(digests), digests.buffer_info()[0]
         )
-        inside = (n for n in range(visited.count) if not visited.is_outside(n))
+        inside = (n for n in range(visited.count) if not visited.is_outside_constraint(n))
         self._initial = [*map(visited.key, sorted(inside, key=digests.__getitem__))]
 
     def _check_initial_candidates(self) -> None:
         kernel, visited, first = self.kernel, self._visited, self._visited.count
-        verdicts = array("B", bytes(visited.candidates))
+        verdicts = array("B", bytes(visited.candidate_count))
         rows = visited.keys.address + 8 * kernel.row_words * first
         kernel.check(0, rows, len(verdicts), verdicts.buffer_info()[0])
         kernel.runner.finish_call()
@@ -183,7 +183,7 @@ class NativeWalks(Search):
             is_within = self.fallback.is_within(state, [state].copy)
             verdicts[i] = CandidateStatus.INSIDE if is_within else CandidateStatus.OUTSIDE
             self.fallback.check_state(state, [state].copy)
-        visited.admit_all(verdicts.tobytes())
+        visited.admit_all_candidates(verdicts.tobytes())
         self.result.initial = visited.inside_count
         self._count_states()
 
@@ -234,7 +234,7 @@ class NativeWalks(Search):
         if self._counts_states:
             visited.reserve(visited.resident_count + batch.size)
             visited.insert(batch)
-            visited.admit_all(bytes(visited.candidate_parents()))
+            visited.admit_all_candidates(bytes(visited.candidate_parents()))
             self._count_states()
         return first_steps
 

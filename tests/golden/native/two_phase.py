@@ -361,7 +361,7 @@ DIGITS = 2048
 def sort_digit(st, n):
     return gather(ldu(st, n * STRIDE + 0), 0xfdf) << 0
 
-def copy_back(p, first, end):
+def copy_back_from_buffer(p, first, end):
     """Overwrite the bytes from ``first`` to ``end`` with the equally many bytes that follow
     them."""
     b = first
@@ -378,7 +378,7 @@ def renumber_states(keys, numbers, first, end, table, size, tmp):
         if x - LOOKAHEAD >= first:
             renumber_state(table, size, ld(tmp, at), x - LOOKAHEAD, ld32(numbers, x - LOOKAHEAD))
         if x < end:
-            sto(tmp, at, hash_stored(keys, x, tmp))
+            sto(tmp, at, hash_stored_state(keys, x, tmp))
             prefetch(table, 8 * home_bucket(ld(tmp, at), size))
         x = x + 1
     return 0
@@ -434,8 +434,8 @@ def sort_level(keys, parents, first, end, bins, table, size, tmp):
         n = n + 1
     if size:
         renumber_states(keys, parents, first, end, table, size, tmp)
-    copy_back(keys, first * STRIDE, end * STRIDE)
-    return copy_back(parents, 4 * first, 4 * end)
+    copy_back_from_buffer(keys, first * STRIDE, end * STRIDE)
+    return copy_back_from_buffer(parents, 4 * first, 4 * end)
 
 DROPS_BITS = 0
 
@@ -511,11 +511,11 @@ def set_partition_mask(tmp, k, bits):
 
 def copy_state(p, i, q, j):
     """Copy the W words of a state from ``p[i:]`` to ``q[j:]``."""
-    return transfer(p, i, q, j, W)
+    return copy_words(p, i, q, j, W)
 
 def copy_record(p, i, q, j):
     """Copy the R words of a successor record from ``p[i:]`` to ``q[j:]``."""
-    return transfer(p, i, q, j, R)
+    return copy_words(p, i, q, j, R)
 
 def home_bucket(h, size):
     """Return the first bucket to probe for a hash, in a table of ``size`` buckets."""
@@ -523,7 +523,7 @@ def home_bucket(h, size):
 
 def matching_slots(table, b, h):
     """Return a bit for each slot of bucket ``b`` whose tag matches the hash."""
-    return matches(table, 64 * b, h & 255) & (1 << ld8(table, 64 * b + 12)) - 1
+    return match_bytes(table, 64 * b, h & 255) & (1 << ld8(table, 64 * b + 12)) - 1
 
 def find_state(keys, parents, extra, table, size, records, k, h):
     """Return the number of the state with the key at ``records[k:]`` and hash ``h``, or -1."""
@@ -540,7 +540,7 @@ def find_state(keys, parents, extra, table, size, records, k, h):
         b = b + 1 if b + 1 < size else 0
     return -1
 
-def insert_number(table, size, h, n):
+def insert_state_number(table, size, h, n):
     """Insert the number ``n`` of a state that is not in the table yet."""
     b = home_bucket(h, size)
     while ld8(table, 64 * b + 12) == BUCKET:
@@ -565,9 +565,9 @@ def rehash(keys, table, first, end, shift, size, tmp):
     while x < end + LOOKAHEAD:
         at = HASHES + (x & LOOKAHEAD - 1)
         if x - LOOKAHEAD >= first:
-            insert_number(table, size, ld(tmp, at), x - LOOKAHEAD + shift)
+            insert_state_number(table, size, ld(tmp, at), x - LOOKAHEAD + shift)
         if x < end:
-            h = hash_stored(keys, x, tmp)
+            h = hash_stored_state(keys, x, tmp)
             sto(tmp, at, h)
             prefetch(table, 8 * home_bucket(h, size))
         x = x + 1
@@ -645,7 +645,7 @@ def filter_duplicates(keys, parents, actions, table, meta, records, first, total
         return total
     queued = probe_table(keys, actions, table, meta, records, first, total, extra, tmp)
     if queued:
-        match_compressed(parents, extra, queued, records, first, tmp)
+        compare_with_compressed_states(parents, extra, queued, records, first, tmp)
     fresh = ld(meta, FRESH)
     before = ld(meta, BEFORE)
     compressed = compressed_count(extra)
@@ -691,7 +691,7 @@ def store_new_states(keys, parents, actions, table, meta, records, queued, extra
             store_key(records, k, keys, count, extra, fresh)
             st8(actions, count + shift, w >> 32)
             sto32(parents, count, w & LOW_HALF)
-            insert_number(table, size, h, count)
+            insert_state_number(table, size, h, count)
             sto(tmp, QUEUE + count - first, k)
             count = count + 1
         else:
@@ -702,7 +702,7 @@ def store_new_states(keys, parents, actions, table, meta, records, queued, extra
     sto(tmp, again + 1, NEVER)
     return count - first
 
-def is_batch_clean(records, new_count, meta, tmp):
+def is_batch_free_of_findings(records, new_count, meta, tmp):
     """Test that no new state in MAYBE_NEW raises an error, violates an invariant or is a witness.
 
     The records are in the order of their actions. The hash in each is replaced by whether the state
@@ -738,7 +738,7 @@ def try_admit_batch(parents, meta, counts, records, new_count, tmp):
         sto(tmp, MAYBE_NEW + n, k)
         n = n + ld(records, k + HASH)
         x = x + 1
-    if not is_batch_clean(records, new_count, meta, tmp):
+    if not is_batch_free_of_findings(records, new_count, meta, tmp):
         return 0
     first = ld(meta, COUNT)
     x = 0
@@ -861,7 +861,7 @@ def repartition(keys, parents, actions, first, end, start, peer, peers, old_plac
     count = ld(meta, COUNT)
     inside = ld(meta, INSIDE)
     while first < end:
-        if owner_shard(tmp, KEY, hash_stored(keys, first, tmp), shards, meta, tmp) == shard:
+        if owner_shard(tmp, KEY, hash_stored_state(keys, first, tmp), shards, meta, tmp) == shard:
             copy_stored_key(keys, first, to_keys, count, tmp)
             position = count - ld(meta, FROM)
             if is_last:
@@ -878,7 +878,7 @@ def repartition(keys, parents, actions, first, end, start, peer, peers, old_plac
     sto(meta, INSIDE, inside)
     return 0
 
-def group_end(frontier_parents, start, i, end, group):
+def find_group_end(frontier_parents, start, i, end, group):
     """Return the position after the next ``group`` states that are within the constraint."""
     while CONSTRAINED and group and i < end:
         group = group - (ld32(frontier_parents, start + i) >= 0)
@@ -903,7 +903,7 @@ def unpack_group(frontier, frontier_parents, meta, i, stop, tmp):
         i = i + 1
     return n
 
-def apply_to_group(a, n, counts, tmp):
+def apply_action_to_group(a, n, counts, tmp):
     """Apply action ``a`` to all ``n`` states of the group.
 
     Return the number of steps, more than GROUP_STEPS if there are too many, or a negative error
@@ -936,9 +936,9 @@ def count_steps(a, x, enabled, counts, tmp):
     return sto(tmp, ENABLED, ld(tmp, ENABLED) | enabled)
 
 def list_action_steps(a, n, counts, tmp):
-    """Apply action ``a`` to the group, like ``apply_to_group``, but return only the number of steps
-    that are listed in MOVES."""
-    e = apply_to_group(a, n, counts, tmp)
+    """Apply action ``a`` to the group, like ``apply_action_to_group``, but return only the number
+    of steps that are listed in MOVES."""
+    e = apply_action_to_group(a, n, counts, tmp)
     return e if e < 0 or e > GROUP_STEPS else list_changing_steps(e, tmp)
 
 def list_changing_steps(end, tmp):
@@ -952,19 +952,19 @@ def list_changing_steps(end, tmp):
         sto(tmp, STEP_SOURCES + x, 0)
         sto32(tmp, 2 * (MOVES + moves), OUT + x * W)
         sto32(tmp, 2 * (MOVES + moves) + 1, j)
-        differs = 1 - equal(tmp, OUT + x * W, tmp, GROUP_STATES + j * W, W)
+        differs = 1 - words_equal(tmp, OUT + x * W, tmp, GROUP_STATES + j * W, W)
         moves = moves + (differs | ld(tmp, CHECK_FULLY + j) if CHECKS_STUTTERING else differs)
         x = x + 1
     return moves
 
-def record_stop(meta, status, code, target):
+def record_stop_reason(meta, status, code, target):
     """Record why the group stopped: the status, or FAILED if ``code`` is negative."""
     sto(meta, CODE, code)
     sto(meta, TARGET, target)
     sto(meta, COMING, IS_FAILED if code < 0 else status)
     return 0
 
-def can_forget(t, a, meta, tmp):
+def is_successor_discardable(t, a, meta, tmp):
     """Test whether a successor is outside the constraint and has no error, violation or witness."""
     if (
         within_constraint(tmp, t, tmp) != 0
@@ -975,7 +975,7 @@ def can_forget(t, a, meta, tmp):
     left = ld(meta, PENDING)
     return left <= 0 or update_pending(tmp, t, left, tmp) == left
 
-def make_records(a, moves, m, table, meta, tmp):
+def make_successor_records(a, moves, m, table, meta, tmp):
     """Check the steps in MOVES, turn them into records from number ``m`` on, and return the end.
     Records that other shards own go to OUTGOING and never touch this shard's table."""
     size = ld(meta, SIZE)
@@ -992,9 +992,9 @@ def make_records(a, moves, m, table, meta, tmp):
                 r = check_step(tmp, GROUP_STATES + j * W, tmp, t, a, tmp)
             if r != 1:
                 copy_state(tmp, t, tmp, SAVED)
-                record_stop(meta, IS_BROKEN_STEP, r, 1)
+                record_stop_reason(meta, IS_BROKEN_STEP, r, 1)
                 break
-        if CONSTRAINED and ld(meta, FORGETS) and can_forget(t, a, meta, tmp):
+        if CONSTRAINED and ld(meta, FORGETS) and is_successor_discardable(t, a, meta, tmp):
             y = y + 1
             continue
         if SYMMETRIC:
@@ -1002,7 +1002,7 @@ def make_records(a, moves, m, table, meta, tmp):
         if DROPS_BITS:
             r = check_dropped_bits(tmp, t)
             if r != 0:
-                record_stop(meta, IS_FAILED, r, 0)
+                record_stop_reason(meta, IS_FAILED, r, 0)
                 break
         if RANKED and wanted and rank(tmp, t) != wanted:
             sto(meta, RANK, -1)
@@ -1035,20 +1035,20 @@ def expand_group(n, table, meta, counts, tmp):
     while a < NA:
         moves = list_action_steps(a, n, counts, tmp)
         if moves < 0 or m + ld(tmp, OUTGOING_COUNT) + moves > GROUP_STEPS:
-            return record_stop(meta, IS_GROW, moves, 0)
+            return record_stop_reason(meta, IS_GROW, moves, 0)
         if moves and ld(meta, COMING) == IS_EDGE:
-            m = make_records(a, moves, m, table, meta, tmp)
+            m = make_successor_records(a, moves, m, table, meta, tmp)
         a = a + 1
     j = 0
     while ld(meta, DEADLOCK) and j < n and popcount(ld(tmp, ENABLED)) < n:
         if ld(tmp, ENABLED) >> j & 1 == 0:
             r = is_terminal(tmp, GROUP_STATES + j * W, tmp)
             if r != 1:
-                return record_stop(meta, IS_STUCK, r, 0)
+                return record_stop_reason(meta, IS_STUCK, r, 0)
         j = j + 1
     return m
 
-def order_by_source(n, listed, tmp):
+def sort_records_by_source(n, listed, tmp):
     """List in QUEUE the records of MAYBE_NEW, ordered by their ``n`` source states (a counting
     sort)."""
     j = 0
@@ -1094,7 +1094,7 @@ def route_to_outboxes(boxes, sent, meta, tmp):
         x = x + 1
     return sto(meta, FULLEST, fullest)
 
-def copy_counts(counts, first, to):
+def copy_step_counts(counts, first, to):
     """Save or restore the step statistics, so that a group can be retried."""
     a = 0
     while a < 2 * NA:
@@ -1132,16 +1132,16 @@ def run(frontier, frontier_parents, keys, parents, actions, table, meta, counts,
             meta, BOX
         ):
             return IS_GROW
-        copy_counts(counts, 0, 3 * NA)
-        stop = group_end(frontier_parents, ld(meta, FROM), i, end, group)
+        copy_step_counts(counts, 0, 3 * NA)
+        stop = find_group_end(frontier_parents, ld(meta, FROM), i, end, group)
         n = unpack_group(frontier, frontier_parents, meta, i, stop, tmp)
         m = expand_group(n, table, meta, counts, tmp)
         if ld(meta, RANK) < 0:
-            copy_counts(counts, 3 * NA, 0)
+            copy_step_counts(counts, 3 * NA, 0)
             return IS_GROW
         status = ld(meta, COMING)
         if status != IS_EDGE and n > 1:
-            copy_counts(counts, 3 * NA, 0)
+            copy_step_counts(counts, 3 * NA, 0)
             group = n >> 1
             status = IS_EDGE
             continue
@@ -1149,7 +1149,7 @@ def run(frontier, frontier_parents, keys, parents, actions, table, meta, counts,
         if status == IS_EDGE:
             route_to_outboxes(boxes, sent, meta, tmp)
         listed = filter_duplicates(keys, parents, actions, table, meta, tmp, RECORDS, m, extra, tmp)
-        order_by_source(n, listed, tmp)
+        sort_records_by_source(n, listed, tmp)
         r = insert_records(keys, parents, actions, table, meta, counts, tmp, listed, extra, tmp)
         if r != IS_EDGE:
             return r
@@ -1179,7 +1179,7 @@ def hash_record(q, j, tmp):
     """Return the hash of the record at ``q[j:]``."""
     return hash_key(q, j)
 
-def hash_stored(keys, n, tmp):
+def hash_stored_state(keys, n, tmp):
     """Return the hash of stored state ``n``."""
     fetch_key(keys, n * STRIDE, tmp, KEY)
     return hash_key(tmp, KEY)
@@ -1285,7 +1285,7 @@ def row_start(parents, n):
     rows = block_start(parents, n) + HEAD
     return 64 * rows + (n & 63) * (block_start(parents, n + 64) - rows)
 
-def read_cell(extra, at, bit):
+def read_column_bits(extra, at, bit):
     """Read one column of a row, starting at ``bit``. The column's two header words are at
     ``at``."""
     return scatter(ldu(extra, bit >> 3) >> (bit & 7), ld(extra, at)) | ld(extra, at + 1)
@@ -1298,19 +1298,21 @@ def decompress_states(parents, extra, first, end, to_keys, to_parents):
         bit = row_start(parents, n)
         c = 0
         while c < COLUMNS:
-            stu(to_keys, (n - first) * STRIDE + 7 * c, read_cell(extra, at + 2 * c, bit))
+            stu(to_keys, (n - first) * STRIDE + 7 * c, read_column_bits(extra, at + 2 * c, bit))
             bit = bit + popcount(ld(extra, at + 2 * c))
             c = c + 1
-        parent = read_cell(extra, at + 2 * COLUMNS, bit)
+        parent = read_column_bits(extra, at + 2 * COLUMNS, bit)
         sto32(to_parents, n - first, (parent ^ 2147483648) - 2147483648)
         n = n + 1
     return 0
 
-def is_compressed_outside(parents, extra, n):
+def is_compressed_outside_constraint(parents, extra, n):
     """Test whether the compressed state ``n`` is outside the constraint."""
     at = block_start(parents, n)
     end = row_start(parents, n) + block_start(parents, n + 64) - at - HEAD
-    return read_cell(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
+    return (
+        read_column_bits(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
+    )
 
 def compressed_key_equals(parents, extra, n, records, k):
     """Test whether the compressed state ``n`` has the key of a record."""
@@ -1320,7 +1322,10 @@ def compressed_key_equals(parents, extra, n, records, k):
     c = 0
     while c < KEY_COLUMNS:
         bits = LAST_KEY_COLUMN if c == KEY_COLUMNS - 1 else FULL_COLUMN
-        differs = differs | (read_cell(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c)) & bits
+        differs = (
+            differs
+            | (read_column_bits(extra, at + 2 * c, bit) ^ ldu(records, 8 * k + 7 * c)) & bits
+        )
         bit = bit + popcount(ld(extra, at + 2 * c))
         c = c + 1
     return differs == 0
@@ -1338,7 +1343,7 @@ def prefetch_compressed(parents, extra, n):
     prefetch(extra, row_start(parents, n) >> 6)
     return prefetch(extra, (row_start(parents, n) >> 6) + 2)
 
-def match_compressed(parents, extra, queued, records, first, tmp):
+def compare_with_compressed_states(parents, extra, queued, records, first, tmp):
     """Compare the records in QUEUE with the compressed states that MAYBE_NEW names for them. Each
     such entry of MAYBE_NEW becomes -2 if they are equal, else -1."""
     y = 0
@@ -1361,7 +1366,7 @@ def set_discovering_action(actions, i, a):
     """Record the action that discovered state ``i`` of the level being built."""
     return st8(actions, i, a)
 
-def mark_candidates(keys, bits, bit_count, meta, tmp):
+def add_candidates_to_bloom_filter(keys, bits, bit_count, meta, tmp):
     """Set one bit for each candidate in a Bloom filter of ``bit_count`` bits."""
     n = ld(meta, SETTLED)
     while n < ld(meta, COUNT):

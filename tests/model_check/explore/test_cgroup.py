@@ -11,7 +11,7 @@ import pytest
 from ballotproof.model_check.explore import cgroup
 from ballotproof.model_check.explore.resources import count_processors
 from ballotproof.model_check.explore.search import LimitReached
-from ballotproof.model_check.native.search import memory
+from ballotproof.model_check.native.search import memory_budget
 
 MIB = 1 << 20
 NO_LIMIT = "9223372036854771712"
@@ -135,14 +135,14 @@ def test_a_search_gets_no_more_memory_than_the_container(
     asked: int | None, granted: int, install: Install
 ) -> None:
     install("0::/", V2, {"v2/memory.max": str(200 * MIB)})
-    assert memory.machine_bytes() == 200 * MIB
-    assert memory.MemoryBudget(asked and asked * MIB).limit == int(
-        granted * MIB * (1 - memory.SPARE)
+    assert memory_budget.total_memory_bytes() == 200 * MIB
+    assert memory_budget.MemoryBudget(asked and asked * MIB).limit == int(
+        granted * MIB * (1 - memory_budget.SPARE)
     )
 
 
 def test_no_larger_memory_option_is_advised_if_the_container_is_too_small(install: Install) -> None:
     install("0::/", V2, {"v2/memory.max": str(200 * MIB)})
     with pytest.raises(LimitReached) as stopped:
-        memory.require_liveness_memory(300 * MIB, 150 * MIB)
+        memory_budget.require_liveness_memory(300 * MIB, 150 * MIB)
     assert "try a container with" in stopped.value.by

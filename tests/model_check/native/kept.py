@@ -3,8 +3,8 @@ how programs are made."""
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.machine.cache import PROGRAM, Cache, folder
-from ballotproof.model_check.native.search import search
+from ballotproof.model_check.native.machine.cache import PROGRAM, Cache, find_cache_folder
+from ballotproof.model_check.native.search import breadth_first_search
 
 _SYSTEMS = {}
 
@@ -16,4 +16,6 @@ def system_of(model):
 
 
 def native(*given, **options):
-    return search.native(*given, **options, kept=Cache(folder(), kind=PROGRAM))
+    return breadth_first_search.explore_natively(
+        *given, **options, kept=Cache(find_cache_folder(), kind=PROGRAM)
+    )

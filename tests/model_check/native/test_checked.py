@@ -23,7 +23,7 @@ from ballotproof.model_check.native.lower import lane_limits, layout
 from ballotproof.model_check.native.lower.shapes import IntShape, ScalarShape
 from ballotproof.model_check.native.machine.bounds_violation import BoundsCheckKind, BoundsViolation
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.lang import Model
@@ -41,7 +41,7 @@ def receive_records(m, i):
     return x
 
 def rehash(m, i):
-    fit(i, 6)
+    check_fits(i, 6)
     return i
 
 def recount_steps(m, i):
@@ -96,7 +96,7 @@ MODEL = Model(name="2", protocol=TwoPhase, sizes={ResourceManager: 2})
 
 def search(code: Callable[[str], CompiledProgram]) -> None:
     system = Interpreter(read(MODEL.protocol, MODEL), MODEL)
-    native(system, PropertyChecker(system), code=code, checked=True)
+    explore_natively(system, PropertyChecker(system), code=code, checked=True)
 
 
 CHECKED = partial(CompiledProgram, checked=True, cache=False)

@@ -12,7 +12,7 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.models import TlaModel
-from ballotproof.model_check.native.search import batch, compressed_states
+from ballotproof.model_check.native.search import batch_shard, compressed_states
 from ballotproof.model_check.native.search.compressed_states import CompressedStates
 from ballotproof.model_check.tla.native import packing
 
@@ -46,7 +46,7 @@ def compressing():
     counts = []
     with (
         eager(7),
-        patch.multiple(batch, RECENT=0, ROUND_CANDIDATES=20),
+        patch.multiple(batch_shard, RECENT=0, ROUND_CANDIDATES=20),
         patch.multiple(compressed_states, FROM_BYTES=0, FROM_STATES=0, AT_ONCE=64),
         patch.object(CompressedStates, "compress", count),
     ):
@@ -84,12 +84,14 @@ def test_levels_are_compressed_before_they_are_expanded(more, threads, tmp_path)
 
 def test_compression_does_not_change_where_batches_end(tmp_path):
     """That would change the numbers of values, and with them the state that a VIEW keeps."""
-    path, commit, ends = wide(tmp_path, "CONSTRAINT Within"), batch.BatchShard.commit, []
+    path, commit, ends = wide(tmp_path, "CONSTRAINT Within"), batch_shard.BatchShard.commit, []
     for recent in (0, 100, 1 << 20):
         with (
             compressing(),
-            patch.multiple(batch, RECENT=recent, ROUND_CANDIDATES=100, THIN=0),
-            patch.object(batch.BatchShard, "commit", autospec=True, side_effect=commit) as commits,
+            patch.multiple(batch_shard, RECENT=recent, ROUND_CANDIDATES=100, THIN=0),
+            patch.object(
+                batch_shard.BatchShard, "commit", autospec=True, side_effect=commit
+            ) as commits,
         ):
             checked(path, "native", threads=1)
         ends.append([call.args[1].end for call in commits.call_args_list])

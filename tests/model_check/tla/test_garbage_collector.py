@@ -14,7 +14,7 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.models import TlaModel
-from ballotproof.model_check.native.search import batch
+from ballotproof.model_check.native.search import batch_shard
 from ballotproof.model_check.tla.native import garbage_collector, packing
 from ballotproof.model_check.tla.native.garbage_collector import GarbageCollector
 from ballotproof.model_check.tla.native.kernel import layout as at
@@ -60,7 +60,7 @@ def collecting():
 
     with (
         eager(7),
-        patch.multiple(batch, THIN=0, ROUND_CANDIDATES=10),
+        patch.multiple(batch_shard, THIN=0, ROUND_CANDIDATES=10),
         patch.multiple(garbage_collector, FEWEST_VALUES=0, GROWTH=0, GROWTH_IF_FUTILE=0),
         patch.object(GarbageCollector, "collect_if_due", count_freed),
     ):
@@ -143,8 +143,8 @@ def test_the_time_does_not_decide_which_blocks_are_reused(tmp_path):
     for tick in (0, 1):
         with (
             collecting(),
-            patch.object(batch, "ROUND_CANDIDATES", 100),
-            patch.object(batch, "time", monotonic=count(0, tick).__next__),
+            patch.object(batch_shard, "ROUND_CANDIDATES", 100),
+            patch.object(batch_shard, "time", monotonic=count(0, tick).__next__),
         ):
             _, search = checked(wasteful(tmp_path, "VIEW View"), "native", threads=1)
         rows.append([*map(search.stored.row, range(search.stored.count))])

@@ -88,12 +88,16 @@ def answer(verdict):
 
 @contextmanager
 def little_memory():
-    has_room = TlaSearch._has_room
+    has_room = TlaSearch._try_reserve_next_batch
     with (
         eager(7),
-        patch("ballotproof.model_check.native.search.batch.ROUND_CANDIDATES", 20),
+        patch("ballotproof.model_check.native.search.batch_shard.ROUND_CANDIDATES", 20),
         patch("ballotproof.model_check.native.search.store.WINDOW", 64),
-        patch.object(TlaSearch, "_has_room", lambda s: s.shard.resident_count < 50 and has_room(s)),
+        patch.object(
+            TlaSearch,
+            "_try_reserve_next_batch",
+            lambda s: s.shard.resident_count < 50 and has_room(s),
+        ),
     ):
         yield
 

@@ -9,7 +9,7 @@ import pytest
 
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.native.search import thin_levels
-from ballotproof.model_check.native.search.batch import BatchShard
+from ballotproof.model_check.native.search.batch_shard import BatchShard
 
 from .drawn import of_behaviours, of_values
 from .test_native import checked, counting_liveness_searches, outcome, put

@@ -15,7 +15,7 @@ import pytest
 
 from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.explore.search import Limits, StopReason
-from ballotproof.model_check.native.search import batch
+from ballotproof.model_check.native.search import batch_shard
 from ballotproof.model_check.tla.native import library, model_kernel, packed, thread_pool
 
 from .drawn import of_behaviours, of_values
@@ -26,7 +26,7 @@ from .test_native import GOSSIP, checked, counter, outcome, put
 def eager(most=3):
     with (
         patch.multiple(thread_pool, WORTH_THREADS=0, PYTHON_WORK=0, FEWEST=1, SPINS=0),
-        patch.multiple(batch, LEAST_BATCH=most, MOST_BATCH=2 * most, BATCH_RECORDS=0),
+        patch.multiple(batch_shard, LEAST_BATCH=most, MOST_BATCH=2 * most, BATCH_RECORDS=0),
         patch.object(packed, "MOST_BATCH", most),
     ):
         yield

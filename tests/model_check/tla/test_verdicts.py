@@ -4,7 +4,7 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode, exit_code_of_verdict
 from ballotproof.model_check.check import RuntimeErrorReport
-from ballotproof.model_check.native.search.memory import process_bytes
+from ballotproof.model_check.native.search.memory_budget import resident_memory_bytes
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.spec.lang.errors import Unsupported
 
@@ -24,7 +24,7 @@ def written(case, folder):
 
 def code(path, engine="auto"):
     try:
-        return exit_code_of_verdict(check_module(path, engine, process_bytes() + (1 << 28)))
+        return exit_code_of_verdict(check_module(path, engine, resident_memory_bytes() + (1 << 28)))
     except RuntimeErrorReport as error:
         if error.behaviour is None:
             raise error.__cause__.error from None

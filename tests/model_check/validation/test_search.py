@@ -20,7 +20,7 @@ from ballotproof.model_check.ir import read_write_sets
 from ballotproof.model_check.ir.sorts import BOOL
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.languages.python import LoadedProtocol
-from ballotproof.model_check.native.kernels import kernel_functions
+from ballotproof.model_check.native.kernels import read_kernel_sources
 from ballotproof.model_check.native.program import builder, liveness
 from ballotproof.model_check.validation import search
 from ballotproof.model_check.validation.disagreement import Disagreement
@@ -187,7 +187,7 @@ def test_native_code_that_loses_an_action():
 
 
 def test_native_code_that_drops_successors():
-    kernel = kernel_functions("expansion")
+    kernel = read_kernel_sources("expansion")
     faulty = kernel["list_changing_steps"].replace("else differs)", "else 0)")
     dropping = patch.dict(kernel, list_changing_steps=faulty)
     with dropping, pytest.raises(Disagreement, match="right leads to is missing"):
@@ -198,7 +198,7 @@ def test_native_code_that_ignores_invariants():
     model = replace(grid(60), protocol=Overflowing)
     assert not natively(model)
     blind = rewritten(
-        builder._ProgramBuilder, "check_lines", "if c.written.constant == 1:", "if True:"
+        builder._ProgramBuilder, "conjunct_check_lines", "if c.written.constant == 1:", "if True:"
     )
     with blind, pytest.raises(Disagreement, match="inside is False in plain Python"):
         natively(model)
@@ -286,7 +286,9 @@ class Summed(Grid):
 def test_native_code_that_ignores_an_invariant_which_is_true_in_the_whole_sample():
     model = replace(grid(40), protocol=Summed)
     assert natively(model).steps == 40
-    with rewritten(builder._ProgramBuilder, "check_lines", "c.written.constant == 1", "True"):
+    with rewritten(
+        builder._ProgramBuilder, "conjunct_check_lines", "c.written.constant == 1", "True"
+    ):
         with patch.object(search, "compare_native_on_recombined_states"):
             assert natively(model)
         with pytest.raises(Disagreement, match="adds_up is False, but native code does not notice"):
@@ -339,7 +341,7 @@ def test_native_liveness_with_wrong_truth_values():
     with patch.object(python_search, "WORTH_SIFTING", 0):
         assert not natively(model)
         always = rewritten(
-            liveness, "_truth_value_expression", "(p.value, 3, 1)", "(p.value, 3, 3)"
+            liveness, "_premise_and_conclusion_bits", "(p.value, 3, 1)", "(p.value, 3, 3)"
         )
         with always, pytest.raises(Disagreement, match="beyond has another value"):
             natively(model)

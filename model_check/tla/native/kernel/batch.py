@@ -1,4 +1,4 @@
-"""The kernel's side of the batch interface of :mod:`....native.search.batch`.
+"""The kernel's side of the batch interface of :mod:`....native.search.batch_shard`.
 
 A stored *row* is the key, if there is one, and then the state; each is padded with zero to whole
 words. The kernel handles only what is plainly fine. It stops before a state with a deadlock, a step

@@ -19,7 +19,7 @@ from ballotproof.model_check.induction.inference.separation import native_kernel
 from ballotproof.model_check.induction.inference.simulation import Simulator
 from ballotproof.model_check.induction.inference.starting_proof import starting_proof
 from ballotproof.model_check.induction.inference.vocabulary import Vocabulary
-from ballotproof.model_check.native.kernels import kernel_text
+from ballotproof.model_check.native.kernels import join_kernel_sources
 from ballotproof.model_check.native.machine.runtime import Code, InterpretedProgram
 
 
@@ -38,7 +38,7 @@ def find_cube(code: Code, rows: list[int], places: list[int], most: int) -> list
 
 @pytest.mark.parametrize("is_native", [True, False])
 def test_a_hitting_set_is_found_exactly_if_there_is_one(is_native: bool) -> None:
-    code = native_kernel() if is_native else InterpretedProgram(kernel_text("hitting_set"))
+    code = native_kernel() if is_native else InterpretedProgram(join_kernel_sources("hitting_set"))
     chance, answers = random.Random(0), set()
     for _ in range(150):
         places = chance.sample([*range(63), *range(64, 127)], 9)

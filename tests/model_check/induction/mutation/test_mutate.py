@@ -572,7 +572,9 @@ def test_where_the_native_engine_stops_for_nothing_nothing_is_found(
     def stops(*_: object, **__: object) -> None:
         raise InternalError("engines disagree")
 
-    monkeypatch.setattr("ballotproof.model_check.native.search.search.native", stops)
+    monkeypatch.setattr(
+        "ballotproof.model_check.native.search.breadth_first_search.explore_natively", stops
+    )
     c = conditions(POLL)
     assert MutantSearch(c.proof, SearchLimits()).search_natively(c, c.proof.instances) is None
 

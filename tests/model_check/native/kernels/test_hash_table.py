@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from ballotproof.model_check.native.kernels import kernel_text
+from ballotproof.model_check.native.kernels import join_kernel_sources
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 
 SOURCE = f"""BUCKET = 12
@@ -12,15 +12,15 @@ LOOKAHEAD = 4
 HASHES = 0
 def state_has_key(st, par, more, n, rec, k):
     return ld(st, n) == k
-def hash_stored(st, n, tmp):
+def hash_stored_state(st, n, tmp):
     return ld(st, n)
-{kernel_text("hash_table")}"""
+{join_kernel_sources("hash_table")}"""
 
 
 @pytest.mark.parametrize("compiled", [False, True])
 @pytest.mark.parametrize("mask", [-1, -256, 0xFF00, 0xFFFF], ids=hex)
 def test_with_buckets_that_overflow_past_the_end_and_tags_that_agree(mask, compiled):
-    names = ("find_state", "insert_number", "rehash")
+    names = ("find_state", "insert_state_number", "rehash")
     code = (
         CompiledProgram(SOURCE, checked=True, exported=names)
         if compiled

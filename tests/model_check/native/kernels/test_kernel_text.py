@@ -22,6 +22,6 @@ def test_the_text_is_the_functions_without_annotations(module: str) -> None:
         function.returns = None
         for parameter in function.args.args:
             parameter.annotation = None
-    compiled = ast.parse(kernels.kernel_text(module)).body
+    compiled = ast.parse(kernels.join_kernel_sources(module)).body
     assert compiled
     assert list(map(ast.dump, compiled)) == list(map(ast.dump, functions))

@@ -18,11 +18,14 @@ from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.sorts import ElementSort, OptionSort, RecordSort
 from ballotproof.model_check.native.lower import element_patterns, layout
-from ballotproof.model_check.native.lower.element_patterns import ElementPatterns, element_relations
+from ballotproof.model_check.native.lower.element_patterns import (
+    ElementPatterns,
+    compare_element_parts,
+)
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.lang import (
     Map,
@@ -50,9 +53,9 @@ PROMISE = RecordSort("Promise", (("by", NODE), ("ballot", BALLOT), ("vote", Opti
 
 
 def test_facts_of_a_record() -> None:
-    assert element_relations(PROMISE, (0, 1, 3, None)) == {".2-"}
-    assert element_relations(PROMISE, (0, 1, 3, (1, 2, 0))) == {".2?", ".0!.2.1", ".1>.2.0"}
-    assert element_relations(PROMISE, (0, 1, 3, (1, 3, 1))) == {".2?", ".0=.2.1", ".1=.2.0"}
+    assert compare_element_parts(PROMISE, (0, 1, 3, None)) == {".2-"}
+    assert compare_element_parts(PROMISE, (0, 1, 3, (1, 2, 0))) == {".2?", ".0!.2.1", ".1>.2.0"}
+    assert compare_element_parts(PROMISE, (0, 1, 3, (1, 3, 1))) == {".2?", ".0=.2.1", ".1=.2.0"}
 
 
 def test_only_what_compares_like_something_seen_is_admitted() -> None:
@@ -61,18 +64,20 @@ def test_only_what_compares_like_something_seen_is_admitted() -> None:
     votes += [(0, a, b, (1, c, a)) for a in range(2) for b in range(3) for c in range(b)]
     other = (0, 0, 1, (1, 2, 0))
     domain = (*votes, other, (0, 0, 1, (1, 0, 1)))
-    assert all(seen.expected_elements(PROMISE, domain))  # nothing is known
+    assert all(seen.flag_expected_elements(PROMISE, domain))  # nothing is known
     for x in votes[:-1]:
         seen.record_element(PROMISE, x)
-    assert seen.expected_elements(PROMISE, domain) == [*[True] * len(votes), False, False]
+    assert seen.flag_expected_elements(PROMISE, domain) == [*[True] * len(votes), False, False]
     again = ElementPatterns()
     again.restore(seen.to_json())
-    assert again.expected_elements(PROMISE, domain) == seen.expected_elements(PROMISE, domain)
+    assert again.flag_expected_elements(PROMISE, domain) == seen.flag_expected_elements(
+        PROMISE, domain
+    )
     seen.widen("Promise")
     seen.record_element(PROMISE, other)
-    assert seen.expected_elements(PROMISE, domain) == [*[True] * len(votes), True, False]
+    assert seen.flag_expected_elements(PROMISE, domain) == [*[True] * len(votes), True, False]
     seen.widen("Promise")
-    assert all(seen.expected_elements(PROMISE, domain))
+    assert all(seen.flag_expected_elements(PROMISE, domain))
 
 
 def paxos(ballots: int) -> Model:
@@ -93,7 +98,7 @@ def test_a_promise_reports_votes_of_lower_ballots_only(monkeypatch: pytest.Monke
     monkeypatch.setattr(Packing, "from_layout", noted)
     model = paxos(4)
     system = Interpreter(read(model.protocol, model), model)
-    native(system, PropertyChecker(system), Limits(states=10))
+    explore_natively(system, PropertyChecker(system), Limits(states=10))
     assert sizes == [165 - 60]
 
 

@@ -34,7 +34,7 @@ from ballotproof.model_check.native.lower.fingerprints import (
 )
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
-from ballotproof.model_check.native.program import programs
+from ballotproof.model_check.native.program import program_cache
 from ballotproof.model_check.native.search import program_search, store
 from ballotproof.spec.lang import Model
 
@@ -54,8 +54,12 @@ SEED = 0x5EED
 def always(monkeypatch: pytest.MonkeyPatch) -> None:
     """Marks of states that are shorter too."""
     monkeypatch.setattr(fingerprints, "LEAST", 0)
-    own = programs.source_digest()  # under other names, or other tests would get these programs
-    monkeypatch.setattr(programs, "source_digest", lambda: f"{own} always {fingerprints.BITS}")
+    own = (
+        program_cache.package_source_digest()
+    )  # under other names, or other tests would get these programs
+    monkeypatch.setattr(
+        program_cache, "package_source_digest", lambda: f"{own} always {fingerprints.BITS}"
+    )
 
 
 @pytest.fixture
@@ -109,13 +113,13 @@ def test_the_program_and_python_make_the_same_marks(
             + generate_fingerprint_functions(packing)
         )
         made = (
-            CompiledProgram(text, cache=False, exported=("hash_record", "hash_stored"))
+            CompiledProgram(text, cache=False, exported=("hash_record", "hash_stored_state"))
             if code is CompiledProgram
             else code(text)
         )
         if code is CHECKED:
             made = CompiledProgram(
-                text, cache=False, checked=True, exported=("hash_record", "hash_stored")
+                text, cache=False, checked=True, exported=("hash_record", "hash_stored_state")
             )
         factors = made.allocate(len(drawn.factors))
         for i, factor in enumerate(drawn.signed_hash_multipliers()):
@@ -133,7 +137,7 @@ def test_the_program_and_python_make_the_same_marks(
             stored = made.allocate(4)
             with made.view(stored, 16, 16) as view:
                 view[:] = mark
-            assert made.function("hash_stored")(stored, 1, factors) == hashed
+            assert made.function("hash_stored_state")(stored, 1, factors) == hashed
 
 
 def test_as_many_keys_share_a_mark_as_chance_has_it(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -8,7 +8,7 @@ from ballotproof.model_check.native.lower.terms import Name
 from ballotproof.model_check.native.lower.values import (
     ConstantLoopVariable,
     StaticValue,
-    all_scan_positions,
+    all_loop_positions,
 )
 
 
@@ -18,5 +18,5 @@ def test_a_table_for_more_loops_has_the_value_at_each_place():
         value = StaticValue(INT, tuple(range(prod(len(s.domain) for s in own))), own)
         for every in (own, *permutations(scans)):
             assert list(value.table_over(every)) == [
-                value.value_at(x) for x in all_scan_positions(every)
+                value.value_at(x) for x in all_loop_positions(every)
             ]

@@ -19,7 +19,7 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check.native.machine import cache
-from ballotproof.model_check.native.machine.cache import Cache, folder, key
+from ballotproof.model_check.native.machine.cache import Cache, find_cache_folder, hash_key_parts
 
 PROGRAM = Path(sys.executable).with_name("ballotproof")
 
@@ -136,7 +136,13 @@ def test_the_answers_are_those_of_the_interpreter(tmp_path: Path) -> None:
 
 
 def test_names_tell_parts_apart() -> None:
-    names = {key(["ab", "c"]), key(["a", "bc"]), key(["abc"]), key(["abc", ""]), key([])}
+    names = {
+        hash_key_parts(["ab", "c"]),
+        hash_key_parts(["a", "bc"]),
+        hash_key_parts(["abc"]),
+        hash_key_parts(["abc", ""]),
+        hash_key_parts([]),
+    }
     assert len(names) == 5
 
 
@@ -225,13 +231,13 @@ def test_many_at_once_see_all_of_an_entry_or_nothing(tmp_path: Path) -> None:
 
 def test_the_environment_says_where(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(cache.VARIABLE, str(tmp_path))
-    assert folder() == tmp_path
+    assert find_cache_folder() == tmp_path
     monkeypatch.setenv(cache.VARIABLE, "off")
-    assert folder() is None
+    assert find_cache_folder() is None
     monkeypatch.delenv(cache.VARIABLE)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     if sys.platform.startswith("linux"):
-        assert folder() == tmp_path / "ballotproof" / "native"
+        assert find_cache_folder() == tmp_path / "ballotproof" / "native"
 
 
 def test_without_the_cache_nothing_is_written(tmp_path: Path) -> None:

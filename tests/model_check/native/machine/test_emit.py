@@ -40,7 +40,7 @@ def run(m, h, x, y):
     sto32(h, 3, -y)
     stu(m, y & 31, a ^ b)
     st8(m, x & 63, b)
-    b = b ^ ldu(m, a & 15) ^ ld8(m, y & 63) ^ matches(m, y & 31, b & 255)
+    b = b ^ ldu(m, a & 15) ^ ld8(m, y & 63) ^ match_bytes(m, y & 31, b & 255)
     c = ctz(a | 64) + lshr(-1, 60) + wmul(a, -6962139563870052059)
     return wmul(c, 3) ^ b ^ lookup(y) ^ ld(m, y & 7) ^ ld32(h, 3)
 
@@ -258,8 +258,8 @@ def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:
 
 @pytest.mark.parametrize("words", [1, 2, 3, 4, 7, 9])
 def test_vectors_compare_and_copy_so_many_words_and_no_more(words: int) -> None:
-    text = f"def run(p, q):\n    return equal(p, 1, q, 2, {words})\n"
-    text += f"def rehash(p, q):\n    return transfer(p, 1, q, 2, {words})\n"
+    text = f"def run(p, q):\n    return words_equal(p, 1, q, 2, {words})\n"
+    text += f"def rehash(p, q):\n    return copy_words(p, 1, q, 2, {words})\n"
     for code in (
         InterpretedProgram(text),
         CompiledProgram(text),

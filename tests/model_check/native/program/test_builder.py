@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.lower.bounds import Bounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.program.builder import generate_program
-from ballotproof.model_check.native.program.programs import abstract_codecs
+from ballotproof.model_check.native.program.program_cache import abstract_codecs
 from ballotproof.model_check.native.program.source import Source
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.commit.transaction_commit import ResourceManager

@@ -25,7 +25,9 @@ from .test_builder import PAXOS, TWO_PHASE, generated
     ],
 )
 def test_bits_count_as_read_unless_a_mask_plainly_hides_them(use, bits):
-    read = property_memo.bits_read(f"def f(st, s, tmp):\n    w0 = ld(st, s)\n    return {use}")
+    read = property_memo.find_state_bits_read(
+        f"def f(st, s, tmp):\n    w0 = ld(st, s)\n    return {use}"
+    )
     assert read == (bits and {"ld(st, s)": bits})
 
 

@@ -2,7 +2,7 @@
 
 from ballotproof.model_check.engine import Engine, system_of
 from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.model_check.native.lower.bounds import Bounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.search.bound_estimation import estimate_bounds
 
 

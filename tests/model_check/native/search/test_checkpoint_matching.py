@@ -24,10 +24,10 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration, Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import CompiledProgram
-from ballotproof.model_check.native.program import programs
+from ballotproof.model_check.native.program import program_cache
 from ballotproof.model_check.native.program.source import Source
 from ballotproof.model_check.native.search import checkpoint_matching, store
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.lang import Map, Model, Protocol, Sort, action, fill, invariant, require
@@ -120,7 +120,7 @@ def explored(
     model: Model, resources: Resources, states: int | None = None, *, symmetric: bool = False
 ) -> Exploration:
     system = Interpreter(read(model.protocol, model), model)
-    return native(
+    return explore_natively(
         system,
         PropertyChecker(system, deadlock=model.deadlock),
         Limits(states=states),
@@ -175,7 +175,7 @@ def in_another_order(text: str) -> str:
 
 def changed(patch: pytest.MonkeyPatch, change: Callable[[str], str]) -> None:
     """Let programs be generated otherwise from now on."""
-    make = programs.build_program
+    make = program_cache.build_program
 
     def otherwise(*arguments: Any, **options: Any) -> Source:
         made = make(*arguments, **options)
@@ -183,7 +183,7 @@ def changed(patch: pytest.MonkeyPatch, change: Callable[[str], str]) -> None:
         assert text != made.text
         return replace(made, text=text)
 
-    patch.setattr(programs, "build_program", otherwise)
+    patch.setattr(program_cache, "build_program", otherwise)
 
 
 @pytest.mark.parametrize(

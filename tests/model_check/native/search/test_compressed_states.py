@@ -10,7 +10,7 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.model_check.native.kernels import kernel_text
+from ballotproof.model_check.native.kernels import join_kernel_sources
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine import emit
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
@@ -20,8 +20,8 @@ from ballotproof.model_check.native.search.compressed_states import CompressedSt
 
 from ....agree.test_native import agree
 from ..kept import native, system_of
+from .test_breadth_first_search import Broken, counting
 from .test_checkpoint import FIVE, figures
-from .test_search import Broken, counting
 
 
 @pytest.fixture(autouse=True)
@@ -41,7 +41,7 @@ def at_once(monkeypatch):
 def filled(size, keys, parents, *, compiled=True):
     figures = {**compression_constants(size), "STRIDE": size, "LOW_HALF": (1 << 32) - 1}
     text = "".join(f"{name} = {x}\n" for name, x in figures.items())
-    text += f"{Packing.dense((8,) * size).text()}\n{kernel_text('compression')}"
+    text += f"{Packing.dense((8,) * size).text()}\n{join_kernel_sources('compression')}"
     names = ("compress_blocks", "decompress_states", "state_has_key")
     code = (
         CompiledProgram(text, checked=True, cache=False, exported=names)

@@ -6,11 +6,11 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
-from ballotproof.model_check.native.search import bound_estimation, carry_over
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search import bound_estimation, widening_transfer
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.lang import Model, Protocol, action, constraint, invariant, reachable
 
-from .test_search import interpreter
+from .test_breadth_first_search import interpreter
 
 
 class Field(Protocol):
@@ -45,7 +45,9 @@ class Field(Protocol):
 def searched(claim, most=None, **resources):
     system = interpreter(Model(name="m", protocol=Field))
     claims, given = PropertyChecker(system, (claim,)), Resources(**resources)
-    return native(system, claims, Limits(states=most), code=InterpretedProgram, resources=given)
+    return explore_natively(
+        system, claims, Limits(states=most), code=InterpretedProgram, resources=given
+    )
 
 
 @pytest.mark.parametrize("threads", [1, 2])
@@ -62,7 +64,7 @@ def test_the_first_are_kept_and_one_that_was_looked_for():
 
 
 def test_a_checkpoint_knows_that_some_are_missing(tmp_path, monkeypatch):
-    monkeypatch.setattr(carry_over, "WORTH", 0)  # also after y has outgrown its room
+    monkeypatch.setattr(widening_transfer, "WORTH", 0)  # also after y has outgrown its room
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(bound_estimation, "SAMPLE", 1)
     searched("at_the_tree", 10, forget_outside=True, checkpoint=tmp_path)

@@ -8,23 +8,23 @@ import pytest
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.native.kernels import kernel_text
+from ballotproof.model_check.native.kernels import join_kernel_sources
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.program import scratch_layout
-from ballotproof.model_check.native.program.sorting import generate_sort_functions
+from ballotproof.model_check.native.program.level_sort_key import generate_sort_functions
 from ballotproof.model_check.native.search import (
     compressed_states,
     level_preparation,
     program_search,
     store,
 )
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.lang import Model, Protocol, Set, action, invariant, require
 
 from ....agree.test_native import agree
+from .test_breadth_first_search import Broken, Node, counting, interpreter
 from .test_checkpoint import PAXOS, explored, figures
-from .test_search import Broken, Node, counting, interpreter
 
 
 class Gathering(Protocol):
@@ -106,7 +106,7 @@ LOOKAHEAD = 4
 HASHES = 4
 BUCKET = 12
 
-def hash_stored(st, n, tmp):
+def hash_stored_state(st, n, tmp):
     return wmul(ld8(st, n * STRIDE) & 3, 1 << 61)
 
 def state_has_key(st, par, more, n, rec, k):
@@ -114,7 +114,7 @@ def state_has_key(st, par, more, n, rec, k):
 
 def found(st, tab, n, tmp):
     fetch_key(st, n * STRIDE, tmp, KEY)
-    return find_state(st, 0, 0, tab, 9, tmp, KEY, hash_stored(st, n, tmp))
+    return find_state(st, 0, 0, tab, 9, tmp, KEY, hash_stored_state(st, n, tmp))
 """
 """Four hashes with the same eight bits, whose buckets overflow into each other."""
 
@@ -126,7 +126,7 @@ def test_sorting_is_stable_touches_no_other_level_and_keeps_the_table_true(size)
     functions = f"{Packing.dense((8,) * size).text()}\n{generate_sort_functions(bits)}"
     text = f"STRIDE = {size}\nKEY = 0\n{functions}"
     code = CompiledProgram(
-        text + kernel_text("hash_table") + CROWDED,
+        text + join_kernel_sources("hash_table") + CROWDED,
         checked=True,
         exported=("sort_level", "rehash", "found"),
     )
@@ -151,7 +151,7 @@ def test_groups_find_what_single_states_do(claims, monkeypatch):
     for group, crowd in ((1, 1), (64, 1), (64, 1_000)):
         monkeypatch.setattr(scratch_layout, "GROUP", group)
         monkeypatch.setattr(scratch_layout, "GROUP_STEPS", crowd)
-        result = native(system, PropertyChecker(system, claims), code=InterpretedProgram)
+        result = explore_natively(system, PropertyChecker(system, claims), code=InterpretedProgram)
         found.append((figures(result), result.findings))
     assert found[0] == found[1] == found[2]
 
@@ -165,7 +165,7 @@ def test_code_that_is_not_tuned_stops_at_the_same_state(threads, swept):
     system, resources = interpreter(counting(2, protocol=Broken)), Resources(threads=threads)
     for claims, most in (((), 150), (("no_second_message",), None)):
         one, other = (
-            native(
+            explore_natively(
                 system,
                 PropertyChecker(system, claims),
                 Limits(states=most),

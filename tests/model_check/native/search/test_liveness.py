@@ -16,7 +16,7 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.languages import python_search
-from ballotproof.model_check.native.lower.bounds import Bounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.program import liveness
 from ballotproof.model_check.native.search.bound_estimation import estimate_bounds
@@ -43,7 +43,7 @@ from ....agree.settings import quickly
 from ....agree.test_long_run import with_fairness, with_other_marks
 from ....agree.test_native import CHECKED
 from ....agree.two_engines import loaded
-from .test_search import interpreter
+from .test_breadth_first_search import interpreter
 
 
 def agree(model, code=InterpretedProgram, most=150):

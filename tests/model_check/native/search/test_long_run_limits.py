@@ -14,8 +14,8 @@ from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Search, StopReason
 from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.native.machine import runtime
+from ballotproof.model_check.native.search import breadth_first_search, memory_budget
 from ballotproof.model_check.native.search import liveness as long_run
-from ballotproof.model_check.native.search import memory, search
 
 from ... import fair_lock
 
@@ -26,7 +26,7 @@ def _without_llvm(monkeypatch, tmp_path):
     monkeypatch.setattr(
         runtime, "CompiledProgram", lambda text, **_: runtime.InterpretedProgram(text)
     )
-    monkeypatch.setattr(memory, "process_bytes", lambda: 100 << 20)
+    monkeypatch.setattr(memory_budget, "resident_memory_bytes", lambda: 100 << 20)
     monkeypatch.chdir(tmp_path)
     shutil.copy(fair_lock.__file__, "own_lock.py")
 
@@ -69,7 +69,7 @@ def test_the_peak_counts_the_long_run(monkeypatch, worth):
     claim = liveness._LivenessChecker.check_property
 
     def swollen(*given):
-        monkeypatch.setattr(memory, "process_bytes", lambda: 1 << 40)
+        monkeypatch.setattr(memory_budget, "resident_memory_bytes", lambda: 1 << 40)
         return claim(*given)
 
     monkeypatch.setattr(python_search, "WORTH_SIFTING", worth)
@@ -87,6 +87,6 @@ def test_options_of_machine_code_choose_it(option):
 
 @pytest.mark.parametrize("before", [0, 1 << 40])
 def test_the_peak_of_the_process_counts_if_this_search_has_set_it(monkeypatch, before):
-    monkeypatch.setattr(search, "peak_bytes", iter([before, 1 << 40]).__next__)
+    monkeypatch.setattr(breadth_first_search, "peak_bytes", iter([before, 1 << 40]).__next__)
     verdict = checking.check(fair_lock.MODELS[2], resources=Resources(threads=1))
     assert (verdict.evidence.memory_bytes == 1 << 40) == (before == 0)

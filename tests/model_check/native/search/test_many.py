@@ -24,13 +24,13 @@ from ballotproof.model_check.native.machine.runtime import CompiledProgram, Inte
 from ballotproof.model_check.native.program import source
 from ballotproof.model_check.native.search import (
     bound_estimation,
-    carry_over,
-    confirmation,
+    breadth_first_search,
+    interpreter_checks,
     program_search,
-    search,
     store,
+    widening_transfer,
 )
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.lang import (
     Const,
     Holds,
@@ -47,7 +47,7 @@ from ....agree.assorted import MODELS, Node, model
 from ....agree.random_specs import from_seed
 from ....agree.test_native import agree
 from ....agree.two_engines import loaded
-from .test_search import interpreter
+from .test_breadth_first_search import interpreter
 
 
 class Pointers(Protocol):
@@ -115,7 +115,7 @@ def test_a_leader_is_no_reason_to_try_all_permutations(monkeypatch):
 
 def test_initial_states_in_bulk_and_more_claims_than_a_program_awaits(monkeypatch):
     monkeypatch.setattr(interface, "MANY_INITIAL_STATES", 0)
-    monkeypatch.setattr(confirmation, "SOWN", 4)
+    monkeypatch.setattr(interpreter_checks, "SOWN", 4)
     agree(model(Pointers, {Node: 3}), Limits(), InterpretedProgram)
     monkeypatch.setattr(source.Source, "MOST_PENDING", 1)
     agree(model(Pointers, {Node: 3}), Limits(), InterpretedProgram)
@@ -127,8 +127,8 @@ def test_a_counterexample_where_orbits_have_several_representatives(
 ):
     """It leads through widenings too, which keep the states unless these are fingerprints."""
     monkeypatch.setattr(canonical, "MOST_TIED", 1)
-    monkeypatch.setattr(search, "estimate_bounds", lambda *_: None)
-    monkeypatch.setattr(carry_over, "WORTH", 1)
+    monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda *_: None)
+    monkeypatch.setattr(widening_transfer, "WORTH", 1)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(fingerprints, "LEAST", 0)
     if on_disk:
@@ -141,7 +141,7 @@ def test_a_counterexample_where_orbits_have_several_representatives(
     )
     system = interpreter(model(Pointers, {Node: 5}))
     options = {"symmetry": system.symmetry(), "resources": Resources(fingerprint=fingerprint)}
-    (finding,) = native(
+    (finding,) = explore_natively(
         system, PropertyChecker(system), code=InterpretedProgram, **options
     ).findings
     assert len(finding.path.steps) == 4
@@ -172,14 +172,14 @@ def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(mo
     def stop(_):
         raise LimitReached(StopReason.TIME)
 
-    monkeypatch.setattr(search, "estimate_bounds", lambda *_: None)
+    monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda *_: None)
     monkeypatch.setattr(
         program_search.ProgramSearch,
         "widen_for_last_states",
         lambda _: monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", stop),
     )
     system = interpreter(model(Pointers, {Node: 3}))
-    found = native(system, PropertyChecker(system), code=InterpretedProgram)
+    found = explore_natively(system, PropertyChecker(system), code=InterpretedProgram)
     assert (found.stopped, found.states) == (StopReason.TIME, 9)
 
 
@@ -202,7 +202,7 @@ def test_equal_representatives_spare_the_search_for_a_permutation(monkeypatch):
     system = interpreter(model(Flags, {Node: 4}))
     symmetry = system.symmetry()
     monkeypatch.setattr(symmetry, "in_same_orbit", lambda *_: False)
-    (finding,) = native(
+    (finding,) = explore_natively(
         system, PropertyChecker(system), code=InterpretedProgram, symmetry=symmetry
     ).findings
     assert len(finding.path.steps) == 4

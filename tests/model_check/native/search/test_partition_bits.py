@@ -47,7 +47,7 @@ def test_any_bits_will_do(share, parities, threads, monkeypatch):
         some = 1 + int(share * (len(bits) - 1))
         return [sum(1 << i for i in chance.sample(bits, some)) for _ in range(1 + parities)]
 
-    monkeypatch.setattr(partition_bits, "choose_masks", drawn)
+    monkeypatch.setattr(partition_bits, "choose_hash_and_parity_masks", drawn)
     assert figures(searched(threads=threads)) == figures(searched(threads=1))
     (broken,) = find_models("broken.paxos_own_value/3-acceptors-2-ballots")
     agree(broken.model, Limits(), CompiledProgram, None, Resources(threads=2))
@@ -66,15 +66,17 @@ def test_boxes_grow_between_two_rounds(monkeypatch):
 
 
 def test_all_decide_where_every_step_changes_everything():
-    assert partition_bits.choose_masks(range(256), [255] * 256, 2) == [0]
-    assert partition_bits.choose_masks([], [], 2) == [0]
+    assert partition_bits.choose_hash_and_parity_masks(range(256), [255] * 256, 2) == [0]
+    assert partition_bits.choose_hash_and_parity_masks([], [], 2) == [0]
 
 
 def test_a_parity_cuts_evenly_and_by_the_preferred_bits():
     chance = random.Random(0)
     keys = [chance.getrandbits(40) & chance.getrandbits(40) for _ in range(5_000)]
     changes = [1 << i % 40 for i in range(1_000)]
-    hashed, *masks = partition_bits.choose_masks(keys[:1_000], changes, 2, first=(1 << 20) - 1)
+    hashed, *masks = partition_bits.choose_hash_and_parity_masks(
+        keys[:1_000], changes, 2, first=(1 << 20) - 1
+    )
     assert hashed == 0
     assert max(masks) < 1 << 20
     shards = Counter(tuple((key & m).bit_count() % 2 for m in masks) for key in keys[1_000:])

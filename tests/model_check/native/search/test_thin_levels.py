@@ -5,11 +5,11 @@ import pytest
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
-from ballotproof.model_check.native.search import carry_over, store, thin_levels
+from ballotproof.model_check.native.search import store, thin_levels, widening_transfer
 from ballotproof.spec.lang import Model, Protocol, action, invariant, reachable, require
 
 from ....agree.test_native import agree
-from .test_search import Broken, counting
+from .test_breadth_first_search import Broken, counting
 
 
 class Window(Protocol):
@@ -51,7 +51,7 @@ def test_a_deep_search_that_is_widened_on_the_way(claim, limits, monkeypatch):
     calls, level = [], store.Shard.begin_level
     monkeypatch.setattr(store.Shard, "begin_level", lambda *given: calls.append(level(*given)))
     monkeypatch.setattr(store, "STATES", 64)
-    monkeypatch.setattr(carry_over, "WORTH", 0)
+    monkeypatch.setattr(widening_transfer, "WORTH", 0)
     monkeypatch.setattr(thin_levels, "DEEP", 0)
     agree(Model(name="m", protocol=Window), limits, CompiledProgram, (claim,), Resources())
     assert 0 < len(calls) < 50

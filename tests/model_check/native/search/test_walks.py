@@ -34,12 +34,12 @@ from ballotproof.model_check.explore.search import (
 from ballotproof.model_check.explore.system import State, Transition
 from ballotproof.model_check.frontend.discover import find_models, shipped_models
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.lower.bounds import Bounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
-from ballotproof.model_check.native.program.programs import build_program
+from ballotproof.model_check.native.program.program_cache import build_program
 from ballotproof.model_check.native.search import walks as native
-from ballotproof.model_check.native.search.bound_estimation import cells_of, estimate_bounds
+from ballotproof.model_check.native.search.bound_estimation import as_cell_tuple, estimate_bounds
 from ballotproof.model_check.native.search.walks import WalkPlan, compile_walks, native_walks
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.lang.errors import SpecError
@@ -93,14 +93,14 @@ class Order:
         out = memory(source.successors * source.words)
         tags = memory(source.successors, half=True)
         st = memory(source.words)
-        for i, word in enumerate(layout.state_to_words(whole(cells_of(state)))):
+        for i, word in enumerate(layout.state_to_words(whole(as_cell_tuple(state)))):
             st[i] = word
         end = self.code.function("all_successors")(
             st, 0, out, 0, tags, memory(5 * source.actions), memory(source.scratch)
         )
         left = list(self.system.successors(state))  # which raises a mistake
         assert end >= 0
-        packed = [(t.action, layout.state_to_words(whole(cells_of(t.target)))) for t in left]
+        packed = [(t.action, layout.state_to_words(whole(as_cell_tuple(t.target)))) for t in left]
         made = []
         for x in range(end):
             words = [out[x * source.words + i] for i in range(source.words)]

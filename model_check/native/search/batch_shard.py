@@ -163,25 +163,27 @@ class BatchStore(Shard):
 
     def candidate_parents(self) -> list[int]:
         """Return what the records of the candidates had in the place of a parent."""
-        with self.code.view(self.parents, 4 * self.meta[Meta.SETTLED], 4 * self.candidates) as view:
+        with self.code.view(
+            self.parents, 4 * self.meta[Meta.SETTLED], 4 * self.candidate_count
+        ) as view:
             return view.cast("i").tolist()
 
-    def admit_all(self, verdicts: bytes) -> None:
+    def admit_all_candidates(self, verdicts: bytes) -> None:
         """Count all candidates, which are known to be new and to have these verdicts."""
-        assert len(verdicts) == self.candidates
+        assert len(verdicts) == self.candidate_count
         self.meta[Meta.LIMIT], self.meta[Meta.DEEPER] = NEVER, 1
         memory = array("B", verdicts)
-        self._admit(memory.buffer_info()[0], len(memory))
+        self._admit_with_verdicts(memory.buffer_info()[0], len(memory))
 
-    def _admit(self, verdicts: int, count: int) -> Status:
+    def _admit_with_verdicts(self, verdicts: int, count: int) -> Status:
         return Status(
             self._admit_checked(self.parents, self.acts, self.meta, self.counts, verdicts, count)
         )
 
-    def _locate(self, batch: Batch) -> None:
+    def _look_up_batch(self, batch: Batch) -> None:
         """Replace the hash of each record by the number of its state in memory, or by -1."""
         self.hash_records(batch.records, batch.size, self.scratch)
-        self.code.function("locate_records")(
+        self.code.function("look_up_state_numbers")(
             self.keys,
             self.parents,
             self.table,
@@ -191,7 +193,7 @@ class BatchStore(Shard):
             self.auxiliary_memory,
         )
 
-    def find_rows(self, rows: Sequence[bytes]) -> list[int]:
+    def find_state_numbers(self, rows: Sequence[bytes]) -> list[int]:
         """Return the number of the state that has the key of each row, or -1. All that is on disk
         is read once. **Errors** OSError; CheckpointError for damage."""
         source, memory = self.source, self.code.allocate
@@ -201,7 +203,7 @@ class BatchStore(Shard):
             memmove(records.address + 8 * source.record * i, row, len(row))
 
         def numbers_in(shard: BatchStore) -> list[int]:
-            shard._locate(batch)
+            shard._look_up_batch(batch)
             return [records[source.record * i + source.packing.words] for i in range(len(rows))]
 
         found = [n + self.base if 0 <= n < self.count - self.base else -1 for n in numbers_in(self)]
@@ -270,7 +272,7 @@ class BatchShard(BatchStore):
         elif self.unexpanded_count:
             self._round_start = self.meta[Meta.NEXT]
             self.compression_task()()
-            _Round(self, *self._frontier()).run()
+            _ParallelExpansionRound(self, *self._frontier_addresses()).run()
         return Status.EDGE if self.base else self.admit_candidates()
 
     @property
@@ -287,12 +289,14 @@ class BatchShard(BatchStore):
             return super()._next_batch()
         buffers = self._decompressed = self._decompressed or self.freezer.allocate_buffers()
         if at < start or end < min(at + self.batch_states, level_end):
-            count = self.freezer.read_into(buffers, self.keys, self.parents, at, level_end)
+            count = self.freezer.decompress_into_buffers(
+                buffers, self.keys, self.parents, at, level_end
+            )
             start, end = self._window = at, at + count
         self.meta[Meta.FROM], self.meta[Meta.END] = self.first - start, end - self.first
         return buffers
 
-    def _frontier(self) -> tuple[int, int]:
+    def _frontier_addresses(self) -> tuple[int, int]:
         """Return the addresses that the row and the parent at position 0 would have."""
         keys, parents = self._next_batch()
         offset = self.meta[Meta.FROM]
@@ -316,7 +320,7 @@ class BatchShard(BatchStore):
         if not self._round_start < end < self.meta[Meta.NEXT]:
             return
         last, self.meta[Meta.NEXT] = self.meta[Meta.NEXT], end
-        rows, parents = self._frontier()
+        rows, parents = self._frontier_addresses()
         self.meta[Meta.NEXT] = last
         counts, first = self.code.allocate(2 * self.source.actions), end
         memmove(counts.address, self.counts.address, 16 * self.source.actions)
@@ -335,11 +339,13 @@ class BatchShard(BatchStore):
         """Check and count the candidates that have not been struck out."""
         self._bits = None
         if self.meta[Meta.STRUCKS]:
-            self.code.function("drop_duplicates")(self.keys, self.parents, self.acts, self.meta)
+            self.code.function("drop_candidates_found_on_disk")(
+                self.keys, self.parents, self.acts, self.meta
+            )
             self.meta[Meta.STRUCKS] = 0
             self.rebuild_table()
         status = Status.EDGE
-        while status is Status.EDGE and (count := min(self.candidates, ROUND_CANDIDATES)):
+        while status is Status.EDGE and (count := min(self.candidate_count, ROUND_CANDIDATES)):
             self._compute_verdicts(count)
             status = self._admit_with_reference(count)
         return status
@@ -366,7 +372,7 @@ class BatchShard(BatchStore):
         first = self.count
         while True:
             done = self.count - first
-            status = self._admit(self._verdicts.address + done, count - done)
+            status = self._admit_with_verdicts(self._verdicts.address + done, count - done)
             if status is not Status.FAILED:
                 return status
             number = self.count
@@ -376,12 +382,12 @@ class BatchShard(BatchStore):
                 else CandidateStatus.OUTSIDE
             )
             memset(self._verdicts.address + number - first, verdict, 1)
-            status = self._admit(self._verdicts.address + number - first, 1)
+            status = self._admit_with_verdicts(self._verdicts.address + number - first, 1)
             if status is not Status.EDGE or self._reference.check_state(number):
                 return status
 
 
-class _Round:
+class _ParallelExpansionRound:
     """Threads expand consecutive batches of the frontier, and take turns to insert them in order.
 
     The round stops at the first batch that ends early or does not fit. Later batches are discarded,
@@ -401,9 +407,9 @@ class _Round:
         self.turn = Condition()
 
     def run(self) -> None:
-        self.shard.generator.run_on_threads(self._work, self.threads)
+        self.shard.generator.run_on_threads(self._expand_and_insert_batches, self.threads)
 
-    def _work(self, thread: int) -> None:
+    def _expand_and_insert_batches(self, thread: int) -> None:
         shard, turn = self.shard, self.turn
         try:
             with turn:

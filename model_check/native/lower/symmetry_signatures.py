@@ -27,7 +27,7 @@ from .code_writer import FunctionWriter
 from .element_codes import Code, lanes_of_code, list_slots
 from .layout import Layout
 from .permutation import bit_field, small_table_lookup
-from .sequences import code_at
+from .sequences import element_code_at
 from .shapes import (
     BitSetPart,
     BitSetShape,
@@ -245,7 +245,7 @@ class SignatureWriter:
         parts: list[list[Feature]] = []
         there: list[Term] = []
         for i in range(shape.room):
-            code = code_at(f, whole, Const(i))
+            code = element_code_at(f, whole, Const(i))
             speaks, features = self.code_features(shape, code, x, own)
             parts.append([(Const(i), 8), *features])
             there.append(t.conjunction((t.less(Const(i), length), speaks)))
@@ -261,7 +261,7 @@ class SignatureWriter:
         for i, key in enumerate(self.codec.all_values(shape.sort.key)):
             look = self.anonymise_value(shape.sort.key, key, x)
             entry = lanes[i * width : (i + 1) * width]
-            mine = own or _mentions_self(look)
+            mine = own or _contains_own_element(look)
             features = self.value_features(shape.of, entry, x, own=mine, when=when)
             if features:
                 alike.setdefault(look, []).append(features)
@@ -281,7 +281,7 @@ class SignatureWriter:
         alike: dict[Any, list[tuple[int, int]]] = {}
         for i, value in enumerate(part.domain):
             look = self.anonymise_value(part.element.sort, value, x)
-            if own or _mentions_self(look):
+            if own or _contains_own_element(look):
                 alike.setdefault(look, []).append(part.bit_position(i))
         ordered = [seats for _, seats in sorted(alike.items(), key=lambda item: repr(item[0]))]
         made = self.gather_bits([seats[0] for seats in ordered if len(seats) == 1], lanes)
@@ -343,13 +343,13 @@ class SignatureWriter:
                 )
             case SetSort():
                 return tuple(sorted(repr(self.anonymise_value(sort.of, y, x)) for y in v)), any(
-                    _mentions_self(self.anonymise_value(sort.of, y, x)) for y in v
+                    _contains_own_element(self.anonymise_value(sort.of, y, x)) for y in v
                 ) and "x"
             case _:
                 return "?"
 
 
-def _mentions_self(look: Any) -> bool:
+def _contains_own_element(look: Any) -> bool:
     """Test whether an anonymised value contains the element itself."""
     match look:
         case "x":
@@ -359,7 +359,7 @@ def _mentions_self(look: Any) -> bool:
         case (bool(inside), int()):
             return inside
         case tuple():
-            return any(map(_mentions_self, look))
+            return any(map(_contains_own_element, look))
         case _:
             return False
 

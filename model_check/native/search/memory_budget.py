@@ -10,10 +10,10 @@ from ...explore.search import Exploration, LimitReached, Report, StopReason
 __all__ = [
     "MemoryBudget",
     "enforce_liveness_memory_limit",
-    "machine_bytes",
     "peak_bytes",
-    "process_bytes",
     "require_liveness_memory",
+    "resident_memory_bytes",
+    "total_memory_bytes",
 ]
 
 SPARE = 0.04
@@ -21,7 +21,7 @@ SPARE = 0.04
 INSTEAD = "a smaller model, or other properties with --property"
 
 
-def machine_bytes() -> int:
+def total_memory_bytes() -> int:
     """Return the memory of the machine, or the limit of the container if that is smaller."""
     try:
         physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
@@ -30,7 +30,7 @@ def machine_bytes() -> int:
     return min(physical, read_memory_limit() or physical)
 
 
-def process_bytes() -> int:
+def resident_memory_bytes() -> int:
     """Return the resident memory of this process, or an estimate on systems without ``/proc``."""
     try:
         with open("/proc/self/statm", encoding="ascii") as file:
@@ -58,18 +58,18 @@ class MemoryBudget:
     held before the search counts against it. ``used`` is always what the search itself uses."""
 
     def __init__(self, limit: int | None) -> None:
-        self.base = process_bytes()
+        self.base = resident_memory_bytes()
         allowed = None if limit is None else _cap_at_container_limit(limit)
-        self.limit = int((machine_bytes() if allowed is None else allowed) * (1 - SPARE))
+        self.limit = int((total_memory_bytes() if allowed is None else allowed) * (1 - SPARE))
         self.peak = self._besides = self.base
 
     def remaining_bytes(self, used: int) -> int:
         """Return how much the search may still allocate."""
         return self.limit - self.base - used
 
-    def measure(self, used: int) -> None:
+    def measure_process_overhead(self, used: int) -> None:
         """Measure again how much the process holds apart from the search."""
-        self._besides = process_bytes() - used
+        self._besides = resident_memory_bytes() - used
 
     def credit_freed_bytes(self, used: int) -> None:
         """Account for ``used`` bytes that the process held before the search and will now free."""
@@ -102,7 +102,7 @@ def enforce_liveness_memory_limit(limit: int | None, report: Report | None) -> R
     more = "more --memory" if allowed == limit else "a container with more memory"
 
     def check_memory(found: Exploration) -> None:
-        now = process_bytes()
+        now = resident_memory_bytes()
         found.memory_bytes = max(found.memory_bytes, now)
         if allowed is not None and now > allowed * (1 - SPARE):
             raise LimitReached(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")

@@ -3,7 +3,7 @@
 States that agree in these bits take the same paths through the code, ask the same questions of the
 properties, and have successors in common. Expanded together, they find what they need in the
 processor's caches. Any choice of bits is correct. Sorting renumbers the states, so the hash table
-must be updated, unless the level has left it (:mod:`.rank`).
+must be updated, unless the level has left it (:mod:`.sweep_line`).
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
-from ..kernels import kernel_text
+from ..kernels import join_kernel_sources
 from ..lower.packing import Packing
 from ..lower.terms import Bits, Const, MaskTest, Name, Op, Term
 from ..machine.interface import SORTED_BITS
@@ -28,7 +28,7 @@ def choose_sort_key_bits(guards: Iterable[Term], memoised: BitsRead, packing: Pa
     words = {Name(f"w{i}"): i for i in range(len(packing.masks))}
     tests: Counter[tuple[Term, int]] = Counter()
     for guard, times in Counter(guards).items():
-        for test in _masked_words(guard):
+        for test in _masked_guard_operands(guard):
             tests[test] += times
     weights: Counter[tuple[int, int]] = Counter()
     for (operand, mask), times in tests.items():
@@ -45,7 +45,7 @@ def choose_sort_key_bits(guards: Iterable[Term], memoised: BitsRead, packing: Pa
     return int.from_bytes(packing.pack(masks), "little")
 
 
-def _masked_words(guard: Term) -> Iterator[tuple[Term, int]]:
+def _masked_guard_operands(guard: Term) -> Iterator[tuple[Term, int]]:
     """Yield each operand of a guard that stands under a constant mask, with that mask."""
     work = [guard]
     while work:
@@ -67,4 +67,4 @@ def generate_sort_functions(bits: int) -> str:
         if (mask := bits >> at & (1 << 56) - 1)
     ]
     head = f"\nDIGITS = {1 << bits.bit_count()}\n\ndef sort_digit(st, n):\n"
-    return f"{head}    return {' | '.join(terms) or 0}\n{kernel_text('level_sort')}"
+    return f"{head}    return {' | '.join(terms) or 0}\n{join_kernel_sources('level_sort')}"

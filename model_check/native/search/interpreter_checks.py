@@ -21,12 +21,12 @@ from ...explore.search import (
 from ...explore.system import State, Transition
 from ...passes.strict_quantifiers import strict_quantifiers
 from ...validation.iteration_orders import raise_set_order_errors_in_states
-from ..lower.bounds import OutOfBounds
+from ..lower.adaptive_bounds import OutOfBounds
 from ..machine import interface
 from ..machine.interface import Meta, Status
 from . import bound_estimation
 from .bound_estimation import BoundExceeded, successor_states, widen_for_state
-from .states import DecodedStates
+from .decoded_states import DecodedStates
 from .store import OUTSIDE, Shard
 
 __all__ = ["InterpreterChecks"]
@@ -48,7 +48,7 @@ class InterpreterChecks:
         self.seen: list[list[int]] = []  # witnesses of premises and @reachable properties
         self.narrow_at: State | None = None
 
-    def store_initial(self) -> Iterator[list[int]]:
+    def store_initial_states(self) -> Iterator[list[int]]:
         """Create, check and store the initial states, and return their words.
 
         **Errors** BoundExceeded, LimitReached.
@@ -101,7 +101,7 @@ class InterpreterChecks:
 
     def _encode_natively(self, states: Sequence[State]) -> Iterator[tuple[State, bytes, int, bool]]:
         code, size, end = self.stored.code, self.source.packing.size, len(states)
-        data = self.source.layout.pack_columns(
+        data = self.source.layout.state_columns_to_words(
             bound_estimation.values_by_field(self.system, states)
         )
         words, keys, flags = (code.allocate(x // 8 + 2) for x in (len(data), end * size, end))
@@ -109,7 +109,7 @@ class InterpreterChecks:
         stored, inside = code.view(keys, 0, end * size), code.view(flags, 0, end)
         sow, scratch, first = code.function("pack_initial_states"), self.stored.shards[0].scratch, 0
         while first < end:
-            stop = sow(words, first, end, self.pending_mask(), keys, flags, scratch)
+            stop = sow(words, first, end, self.missing_witness_mask(), keys, flags, scratch)
             for i in range(first, stop):
                 plain = not self.claims.refinements or self._refines_initially(states[i])
                 yield states[i], stored[i * size : (i + 1) * size].tobytes(), inside[i], plain
@@ -129,14 +129,14 @@ class InterpreterChecks:
 
     def restore_witnesses(self, witnesses: list[State]) -> None:
         """Check the initial states and the witnesses of an earlier search again, to record them."""
-        for state, _, _, plain in self._initial_keys() if self.pending_mask() else ():
+        for state, _, _, plain in self._initial_keys() if self.missing_witness_mask() else ():
             if not plain:
                 self.claims.check_state(state)
         for state in witnesses:
             self.claims.check_state(state)
             self.seen.append(self.source.layout.state_to_words(self.stored.field_values(state)))
 
-    def pending_mask(self) -> int:
+    def missing_witness_mask(self) -> int:
         """Return one bit for each premise or ``@reachable`` property without a witness yet."""
         waiting = {*self.claims.unreached, *self.claims.vacuous}
         return sum(1 << i for i, name in enumerate(self.source.pending) if name in waiting)
@@ -171,7 +171,7 @@ class InterpreterChecks:
             lambda: path_through_states(self.system, before),
         )
         if meta[Meta.TARGET]:
-            target = self.stored.decode_words(shard.saved_state())
+            target = self.stored.decode_words(shard.state_at_stop())
             like = [t for t in steps if self.stored.in_same_orbit(t.target, target)]
             if not like:
                 raise InternalError(
@@ -188,7 +188,7 @@ class InterpreterChecks:
         )
         self.claims.evaluate_for_runtime_errors(self.stored.decode_words(words))
         if meta[Meta.TARGET]:
-            target = self.stored.decode_words(shard.saved_state())
+            target = self.stored.decode_words(shard.state_at_stop())
             self.system.within(target)
             self.claims.check_state(target)
             if status is Status.FAILED:

@@ -10,32 +10,32 @@ from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
 from ballotproof.model_check.native.search import (
     bound_estimation,
-    carry_over,
+    breadth_first_search,
     compressed_states,
     program_search,
-    search,
     store,
+    widening_transfer,
 )
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 
 from ....agree.random_specs import from_seed
 from ....agree.settings import quickly
 from ....agree.test_native import agree
 from ....agree.two_engines import loaded
+from .test_breadth_first_search import Broken, counting, interpreter
 from .test_checkpoint import figures
-from .test_search import Broken, counting, interpreter
 
 
 @pytest.fixture
 def rewritten(monkeypatch):
     """Nothing is sampled, and nothing is too little to go on from; the states of each time."""
-    states, give = [], carry_over.PartialSearch.transfer_states
-    monkeypatch.setattr(search, "estimate_bounds", lambda system, bounds: None)
+    states, give = [], widening_transfer.SearchSnapshot.transfer_states
+    monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda system, bounds: None)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
-    monkeypatch.setattr(carry_over, "WORTH", 1)
-    monkeypatch.setattr(carry_over, "WINDOW", 50)
+    monkeypatch.setattr(widening_transfer, "WORTH", 1)
+    monkeypatch.setattr(widening_transfer, "WINDOW", 50)
     monkeypatch.setattr(
-        carry_over.PartialSearch,
+        widening_transfer.SearchSnapshot,
         "transfer_states",
         lambda *x: states.append(sum(x[0].ends)) or give(*x),
     )
@@ -52,7 +52,7 @@ def test_through_a_checkpoint(threads, symmetric, request, tmp_path):
 
     def searched(most=None, **more):
         options = {"symmetry": symmetry, "resources": Resources(threads=threads, **more)}
-        return native(
+        return explore_natively(
             system, PropertyChecker(system), Limits(states=most), code=InterpretedProgram, **options
         )
 
@@ -71,7 +71,7 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
 
     def searched(most=None, **more):
         resources = Resources(threads=threads, **more)
-        return native(
+        return explore_natively(
             system,
             PropertyChecker(system),
             Limits(states=most),
@@ -81,9 +81,9 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
 
     whole = figures(searched())
     request.getfixturevalue("rewritten")
-    given, give = [], carry_over.PartialSearch.transfer_states
+    given, give = [], widening_transfer.SearchSnapshot.transfer_states
     monkeypatch.setattr(
-        carry_over.PartialSearch,
+        widening_transfer.SearchSnapshot,
         "transfer_states",
         lambda r, *x: give(r, *x) or given.append(r.stored.shards[0].base),
     )
@@ -115,7 +115,9 @@ def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
 
     monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", long_ago)
     system = interpreter(counting(2, nodes=1))
-    assert native(system, PropertyChecker(system), code=InterpretedProgram).seconds > 1_000
+    assert (
+        explore_natively(system, PropertyChecker(system), code=InterpretedProgram).seconds > 1_000
+    )
     assert rewritten
 
 
@@ -124,11 +126,13 @@ def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
         start_s, limits = self.clock
         self.clock = start_s - 1_000, limits
 
-    monkeypatch.setattr(search, "estimate_bounds", lambda system, bounds: None)
+    monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda system, bounds: None)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(program_search.ProgramSearch, "widen_for_last_states", took_long)
     system = interpreter(counting(2, nodes=1))
-    found = native(system, PropertyChecker(system), Limits(seconds=500), code=InterpretedProgram)
+    found = explore_natively(
+        system, PropertyChecker(system), Limits(seconds=500), code=InterpretedProgram
+    )
     assert (found.stopped, found.seconds > 1_000) == (StopReason.TIME, True)
 
 

@@ -14,14 +14,14 @@ from ....spec.lang.errors import InternalError, Unsupported
 from ..machine.interface import Meta
 from ..machine.runtime import Code
 from .bound_estimation import BoundExceeded
-from .disk import DiskStore
-from .memory import MemoryBudget
+from .decoded_states import DecodedStates
+from .disk_store import DiskStore
+from .memory_budget import MemoryBudget
 from .repartitioning import Repartitioner
-from .states import DecodedStates
 from .store import Part, Shard
 from .thread_pool import ShardThreads
 
-__all__ = ["KeyWidener", "PartialSearch"]
+__all__ = ["KeyWidener", "SearchSnapshot"]
 
 WORTH = 100_000
 """With fewer states, searching again is faster than compiling a program that re-encodes them."""
@@ -30,7 +30,7 @@ WINDOW = 1 << 13
 
 
 @dataclass(frozen=True)
-class PartialSearch:
+class SearchSnapshot:
     """A search as it was when a level began or was resumed."""
 
     stored: DecodedStates
@@ -54,7 +54,7 @@ class PartialSearch:
         disk: DiskStore,
         levels: list[int],
         seen: list[list[int]],
-    ) -> PartialSearch | None:
+    ) -> SearchSnapshot | None:
         """Capture the search; None if it has too few states to be worth keeping."""
         shards, view = stored.shards, stored.code.view
         if sum(s.inside_count for s in shards) < WORTH:
@@ -148,12 +148,12 @@ class KeyWidener:
         If an orbit has several representatives, two may get the same key. That key is then stored
         and counted twice, as the two were before.
         """
-        from ..program.widening import widening_program  # noqa: PLC0415  # only when a program is made
+        from ..program.widening import generate_widening_program  # noqa: PLC0415  # only when a program is made
 
         if any(s.marks for s in (*old.shards, *to.shards)):
             return None
         try:
-            text, scratch = widening_program(old.source, to.source)
+            text, scratch = generate_widening_program(old.source, to.source)
             return cls(code(text), scratch, to)
         except Unsupported:
             return None

@@ -13,8 +13,8 @@ from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Code
 from ..program.source import Source
-from .bound_estimation import cells_of
-from .states import DecodedStates
+from .bound_estimation import as_cell_tuple
+from .decoded_states import DecodedStates
 from .store import Shard
 
 __all__ = ["ActionWitnesses", "SearchProbe", "WalkProbe"]
@@ -51,7 +51,10 @@ class SearchProbe:
         new = range(len(keys), shard.count)
         return NativeExpansion(
             {action: shard.counts[i] for i, action in enumerate(self._actions)},
-            {stored.state(shard, number): not shard.is_outside(number) for number in new},
+            {
+                stored.state(shard, number): not shard.is_outside_constraint(number)
+                for number in new
+            },
         )
 
     def actions_reporting_no_violation(self, state: State, actions: Sequence[int]) -> Sequence[int]:
@@ -86,7 +89,7 @@ class WalkProbe:
         scratch, steps, targets = memory(source.scratch), Counter[str](), dict[State, bool]()
         for state in states:
             for i, word in enumerate(
-                source.layout.state_to_words(cells.cells_to_fields(cells_of(state)))
+                source.layout.state_to_words(cells.cells_to_fields(as_cell_tuple(state)))
             ):
                 given[i] = word
             if (number := successors(given, 0, out, 0, tags, counts, scratch)) < 0:
@@ -127,10 +130,10 @@ class ActionWitnesses:
         wanted = [a for a in missing if any(shard.counts[a] for shard in stored.shards)]
         for shard, first in zip(stored.shards, stored.starts[self._level], strict=True):
             if wanted:
-                self._search(shard, wanted, first)
+                self._find_enabling_states(shard, wanted, first)
         self._level = len(stored.starts) - 1
 
-    def _search(self, shard: Shard, wanted: list[int], first: int) -> None:
+    def _find_enabling_states(self, shard: Shard, wanted: list[int], first: int) -> None:
         stored, code = self._stored, self._stored.code
         meta, scratch = code.allocate(Meta.WITNESS), code.allocate(stored.source.scratch)
         counts, recount = code.allocate(5 * stored.source.actions), code.function("recount_steps")
@@ -143,7 +146,7 @@ class ActionWitnesses:
                 low, high = (low, middle) if counts[action] else (middle, high)
             return low
 
-        for number, keys, parents, start, end in _chunks(shard, first):
+        for number, keys, parents, start, end in _read_expanded_state_chunks(shard, first):
             before = [counts[action] for action in wanted]
             meta[Meta.NEXT] = start
             recount(keys, parents, meta, counts, scratch, end)
@@ -158,7 +161,9 @@ class ActionWitnesses:
 CHUNK = 1024
 
 
-def _chunks(shard: Shard, first: int) -> Iterator[tuple[int, Any, Any, int, int]]:
+def _read_expanded_state_chunks(
+    shard: Shard, first: int
+) -> Iterator[tuple[int, Any, Any, int, int]]:
     """The expanded states from a number on: the number of a chunk's first state, the memories of
     its keys and parents, and its range there. A chunk is valid until the next is asked for."""
     while first < shard.expanded_count:

@@ -10,11 +10,11 @@ from ....spec.lang.errors import CheckpointError, InternalError
 from ...backends.interpret import Interpreter
 from ...backends.symmetry import SymmetryGroup
 from ...explore.system import State
-from ..lower.bounds import OutOfBounds
+from ..lower.adaptive_bounds import OutOfBounds
 from ..lower.fingerprints import Fingerprinter
 from ..machine.runtime import Code
 from ..program.source import Source
-from .bound_estimation import cells_of
+from .bound_estimation import as_cell_tuple
 from .store import Shard
 from .stored_levels import Location, StoredLevels
 
@@ -70,7 +70,7 @@ class DecodedStates(StoredLevels):
 
     def field_values(self, state: State) -> tuple[Any, ...]:
         """Return the values of all fields of an interpreter state."""
-        return self._system.cells.cells_to_fields(cells_of(state))
+        return self._system.cells.cells_to_fields(as_cell_tuple(state))
 
     def state(self, shard: Shard, number: int) -> State:
         """Decode a stored state."""
@@ -137,7 +137,7 @@ class DecodedStates(StoredLevels):
         wanted.append(self.source.packing.pack(shard.state_words(number)))
         tried: set[tuple[int, State]] = set()
         made: list[State] = []
-        ways = [self._matching_states(self._system.initial(), wanted, 0, tried)]
+        ways = [self._states_matching_fingerprint(self._system.initial(), wanted, 0, tried)]
         while ways:
             state = next(ways[-1], None)
             if state is None:
@@ -149,13 +149,13 @@ class DecodedStates(StoredLevels):
             if len(made) == len(wanted):
                 return made
             targets = [t.target for t in self._system.successors(state)]
-            ways.append(self._matching_states(targets, wanted, len(made), tried))
+            ways.append(self._states_matching_fingerprint(targets, wanted, len(made), tried))
         raise InternalError(
             "engines disagree: the interpreter has no behaviour to a state that the native engine "
             f"has found after {level} steps"
         )
 
-    def _matching_states(
+    def _states_matching_fingerprint(
         self,
         states: Iterable[State],
         wanted: Sequence[bytes],
@@ -189,7 +189,7 @@ class DecodedStates(StoredLevels):
         packing = self.source.packing
         return None if packing.violated_bound(words) is not None else packing.pack(words)
 
-    def extend_sample(self) -> None:
+    def sample_last_level(self) -> None:
         """Keep some states of the level just expanded, if only fingerprints are stored."""
         if self._marks is None:
             return
@@ -198,7 +198,7 @@ class DecodedStates(StoredLevels):
             self._kept += [
                 self.state(shard, number)
                 for number in range(shard.first, shard.expanded_count, step)
-                if not shard.is_outside(number)
+                if not shard.is_outside_constraint(number)
             ]
 
     def last_expanded(self) -> list[State]:
@@ -209,7 +209,7 @@ class DecodedStates(StoredLevels):
             for level in range(len(self.starts) - 2, -1, -1):
                 for shard, start in zip(self.shards, self.starts[level], strict=True):
                     for number in range(shard.expanded_count - 1, start - 1, -1):
-                        if not shard.is_outside(number):
+                        if not shard.is_outside_constraint(number):
                             return [self.state(shard, number)]
         except (OSError, CheckpointError):
             pass
@@ -218,7 +218,7 @@ class DecodedStates(StoredLevels):
     def sample_expanded(self) -> Sequence[State]:
         """Return a sample of the expanded states."""
         if self._marks is not None:
-            self.extend_sample()
+            self.sample_last_level()
             return self._kept
         step = max(1, sum(s.inside_count for s in self.shards) // SHOWN)
         all_inside = all(s.inside_count == s.count for s in self.shards)
@@ -227,7 +227,7 @@ class DecodedStates(StoredLevels):
                 (shard, number)
                 for shard in self.shards
                 for number in range(0, shard.expanded_count, step)
-                if all_inside or not shard.is_outside(number)
+                if all_inside or not shard.is_outside_constraint(number)
             ]
             made = LazyStateSample(some, cache(lambda at: self.state(*at)))
             # States on disk must be decoded now, because the files are about to be closed.

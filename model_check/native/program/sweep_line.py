@@ -16,14 +16,14 @@ from collections.abc import Sequence
 
 from ...ir import nodes as n
 from ...ir import walk
-from ..kernels import kernel_text
+from ..kernels import join_kernel_sources
 from ..lower.layout import Layout
 from ..lower.shapes import BitSetShape, SplitSetShape
 
-__all__ = ["generate_rank_functions", "rank_bits", "rank_of"]
+__all__ = ["choose_rank_masks", "generate_rank_functions", "rank_of"]
 
 
-def rank_bits(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
+def choose_rank_masks(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
     """Return, for each word, the bits of a set that all actions write; () if there is no such
     set."""
     written = [walk.fields_written(a.body) for a in spec.actions]
@@ -46,4 +46,4 @@ def generate_rank_functions(masks: tuple[int, ...]) -> str:
     """Return the functions that compute ranks in a generated program."""
     terms = [f"popcount(ld(p, i + {w}) & {mask:#x})" for w, mask in enumerate(masks) if mask]
     head = f"RANKED = {int(bool(masks))}\n\ndef rank(p, i):\n    return {' + '.join(terms) or 0}\n"
-    return head + (kernel_text("max_rank") if masks else "")
+    return head + (join_kernel_sources("max_rank") if masks else "")

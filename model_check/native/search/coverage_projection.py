@@ -41,7 +41,7 @@ class Projection(NamedTuple):
 
 def find_node_sort(spec: n.Spec) -> ElementSort | None:
     """Return the sort of the nodes: that which has quorums, or else indexes the most fields."""
-    votes = Counter(_first_key(f.sort) for f in spec.fields)
+    votes = Counter(_first_map_key_sort(f.sort) for f in spec.fields)
     for sort in spec.sorts:
         if isinstance(sort, SubsetSort) and sort.intersecting:
             votes[sort.of] += len(spec.fields)
@@ -49,7 +49,7 @@ def find_node_sort(spec: n.Spec) -> ElementSort | None:
     return next((x for x in ranked if isinstance(x, ElementSort) and not x.ordered), None)
 
 
-def _first_key(sort: Sort) -> Sort | None:
+def _first_map_key_sort(sort: Sort) -> Sort | None:
     if not isinstance(sort, MapSort):
         return None
     return sort.key.items[0] if isinstance(sort.key, TupleSort) else sort.key
@@ -80,23 +80,25 @@ class Projector:
         flat = [lane for field in lanes for lane in field]
         return Projection(flat, sum(map(len, lanes[:coarse])), symmetric)
 
-    def node_masks(self) -> list[list[int]]:
+    def state_bits_by_node(self) -> list[list[int]]:
         """Return the bits that belong to each node, word by word."""
         masks = [[0] * self._layout.words for _ in range(self.nodes + 1)]
         for f in self._layout.spec.fields:
-            for node, _, _, places in self._entries(f.name) if f.network is None else ():
+            for node, _, _, places in self._field_entries(f.name) if f.network is None else ():
                 for p in places:
                     masks[node][p.word] |= (1 << p.lane.width) - 1 << p.offset
         return masks[:-1]
 
-    def _entries(self, name: str) -> Iterator[tuple[int, int, Shape, tuple[LanePosition, ...]]]:
+    def _field_entries(
+        self, name: str
+    ) -> Iterator[tuple[int, int, Shape, tuple[LanePosition, ...]]]:
         """Yield the node, the column, the shape and the lanes of each entry of a field.
 
         A field that is not indexed by nodes is one entry, of the node number ``nodes``. The columns
         of a matrix over pairs of nodes all have the number 0.
         """
         shape, places = self._layout.fields[name], self._layout.places[name]
-        if not isinstance(shape, MapShape) or _first_key(shape.sort) != self._node_sort:
+        if not isinstance(shape, MapShape) or _first_map_key_sort(shape.sort) != self._node_sort:
             yield self.nodes, 0, shape, places
             return
         width, columns = len(shape.of.lanes), shape.keys // self.nodes
@@ -110,7 +112,7 @@ class Projector:
     ) -> Iterator[ProjectedLane]:
         factors: dict[tuple[int, int], int] = {}
         sizes_only = chance.random() < 0.3
-        for node, column, shape, places in self._entries(name):
+        for node, column, shape, places in self._field_entries(name):
             counted = sizes_only and isinstance(shape, BitSetShape | SplitSetShape)
             kept = places
             if symmetric:  # hide which nodes a value names

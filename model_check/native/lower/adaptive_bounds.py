@@ -107,9 +107,9 @@ class Bounds:
         sampled, and widening would add a half."""
         for place, elements in self._met.items():
             if (room := self.room[place]) > 3:
-                self.include_length(place, min(len(elements), room + room // 3))
+                self.widen_to_include_length(place, min(len(elements), room + room // 3))
 
-    def unroll_limit_number(self) -> int | None:
+    def binding_unroll_limit_id(self) -> int | None:
         """Return the number of the bound :data:`BRIEF` if it has made the program slower, else
         None."""
         return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None
@@ -117,9 +117,9 @@ class Bounds:
     def add_place_for_computed_values(self, kind: str, sort: Sort) -> str:
         """Give the computed values of a sort their own place, and return its name."""
         self.capacity(f"{kind} {sort}")
-        return self.place_of(kind, sort)
+        return self.place_for_computed_values(kind, sort)
 
-    def place_of(self, kind: str, sort: Sort) -> str:
+    def place_for_computed_values(self, kind: str, sort: Sort) -> str:
         """Return the place of ``temporary`` values of a sort, or of those ``local`` to a loop."""
         return own if (own := f"{kind} {sort}") in self.room else kind
 
@@ -176,9 +176,9 @@ class Bounds:
             for x in places:
                 self.high[x] = high
                 for length in lengths:
-                    self.include_int(x, length)
+                    self.widen_to_include_int(x, length)
 
-    def include_int(self, place: str, value: int) -> None:
+    def widen_to_include_int(self, place: str, value: int) -> None:
         """Widen a place's range, by whole bits, to include a value."""
         low, high = self.int_range(place)
         while value < low and low > -LARGEST_INT:  # the search may never come to a larger one
@@ -187,7 +187,7 @@ class Bounds:
             high = 2 * high + 1
         self.low[place], self.high[place] = low, high
 
-    def include_length(self, place: str, value: int) -> None:
+    def widen_to_include_length(self, place: str, value: int) -> None:
         self.room[place] = max(self.capacity(place), value)
 
 
@@ -211,7 +211,7 @@ def widen_for_value(sort: Sort, value: Any, place: str, bounds: Bounds, codec: C
     """Widen the bounds so that a value fits at a place."""
     match sort:
         case IntSort():
-            bounds.include_int(place, value)
+            bounds.widen_to_include_int(place, value)
         case OptionSort():
             if value is not None:
                 widen_for_value(sort.of, value, place, bounds, codec)
@@ -224,7 +224,7 @@ def widen_for_value(sort: Sort, value: Any, place: str, bounds: Bounds, codec: C
         case UnionSort():
             widen_for_value(codec.records[value[0]], value, place, bounds, codec)
         case SeqSort():
-            bounds.include_length(place, len(value))
+            bounds.widen_to_include_length(place, len(value))
             for x in dict.fromkeys(value):
                 widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
         case SetSort(UnionSort(records)):
@@ -233,12 +233,12 @@ def widen_for_value(sort: Sort, value: Any, place: str, bounds: Bounds, codec: C
                 mine = [x for x in value if x[0] == tag]
                 widen_for_value(SetSort(record), mine, f"{place}.{record}", bounds, codec)
         case SetSort():
-            bounds.include_length(place, len(value))
+            bounds.widen_to_include_length(place, len(value))
             for x in bounds.take_unseen_elements(place, value):
                 bounds.patterns.record_element(sort.of, x)
                 widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
         case BagSort():
-            bounds.include_length(place, sum(copies for _, copies in value))
+            bounds.widen_to_include_length(place, sum(copies for _, copies in value))
             for x, _ in value:
                 widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
         case MapSort():

@@ -17,11 +17,11 @@ from ballotproof.model_check.explore.search import (
 )
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import layout
-from ballotproof.model_check.native.lower.bounds import Bounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.lower.layout import Layout
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
-from ballotproof.model_check.native.search import bound_estimation, search, store
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search import bound_estimation, breadth_first_search, store
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
@@ -112,7 +112,7 @@ def interpreter(model: Model) -> Interpreter:
 def run(model: Model, limits: Limits | None = None, *, keep_going: bool = False) -> Exploration:
     system = interpreter(model)
     claims = PropertyChecker(system, deadlock=model.deadlock)
-    return native(
+    return explore_natively(
         system, claims, limits or Limits(), keep_going=keep_going, code=InterpretedProgram
     )
 
@@ -123,7 +123,7 @@ def counting(most: int, nodes: int = 2, protocol: type[Protocol] = Counting) -> 
 
 def test_bounds_grow_until_everything_has_a_place(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without a sample beforehand nothing is known of the ints but that 0 and 1 occur."""
-    monkeypatch.setattr(search, "estimate_bounds", lambda system, bounds: None)
+    monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda system, bounds: None)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     widened: list[tuple[str, str]] = []
     widen = Bounds.widen
@@ -146,7 +146,7 @@ def test_states_survive_packing() -> None:
     for model in (counting(2), replication.MODELS[0], ongaro.MODELS[0]):
         system = interpreter(model)
         bounds = Bounds()
-        search.estimate_bounds(system, bounds)
+        breadth_first_search.estimate_bounds(system, bounds)
         made = Layout(inline(system.spec), system.codec, bounds)
         states = list(system.initial())
         for state in states[:1]:

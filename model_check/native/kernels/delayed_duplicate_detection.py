@@ -62,7 +62,9 @@ def set_discovering_action(actions: Memory, i: int, a: int) -> int:
     return st8(actions, i, a)
 
 
-def mark_candidates(keys: Memory, bits: Memory, bit_count: int, meta: Memory, tmp: Memory) -> int:
+def add_candidates_to_bloom_filter(
+    keys: Memory, bits: Memory, bit_count: int, meta: Memory, tmp: Memory
+) -> int:
     """Set one bit for each candidate in a Bloom filter of ``bit_count`` bits."""
     n = ld(meta, SETTLED)
     while n < ld(meta, COUNT):

@@ -29,27 +29,27 @@ from ...explore.property_checks import PropertyChecker
 from ...passes.insert_bounds_checks import insert_bounds_checks
 from ...passes.lift_fields_to_parameters import lift_fields_to_parameters
 from ...passes.strict_quantifiers import strict_quantifiers
-from ..lower.bounds import Bounds
+from ..lower.adaptive_bounds import Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
 from ..machine import interface
-from ..machine.cache import Cache, key
+from ..machine.cache import Cache, hash_key_parts
 from .source import Source
 
 __all__ = [
     "NO_CACHE",
     "ProgramCache",
     "build_program",
-    "describe_model",
-    "selected_properties",
-    "source_digest",
+    "model_cache_key_parts",
+    "package_source_digest",
+    "selected_property_names",
 ]
 
 NO_CACHE = Cache(None)
 
 
 class SavedBounds(msgspec.Struct):
-    """The serialised form of :class:`..lower.bounds.BoundsChecker`."""
+    """The serialised form of :class:`..lower.adaptive_bounds.Bounds`."""
 
     low: dict[str, int]
     high: dict[str, int]
@@ -101,8 +101,10 @@ class ProgramCache:
 
     def __init__(self, system: Interpreter, kept: Cache = NO_CACHE) -> None:
         self._system = system
-        self._kept = kept if kept.folder is not None and source_digest() else NO_CACHE
-        self._model = key(describe_model(system)) if self._kept.folder is not None else ""
+        self._kept = kept if kept.folder is not None and package_source_digest() else NO_CACHE
+        self._model = (
+            hash_key_parts(model_cache_key_parts(system)) if self._kept.folder is not None else ""
+        )
 
     def load_sampled_bounds(self, bounds: Bounds) -> bool:
         """Restore the bounds found by an earlier sampling, and return whether they were cached."""
@@ -116,7 +118,7 @@ class ProgramCache:
         if self._kept.folder is not None:
             self._kept.put(self._cache_key("room"), msgspec.json.encode(SavedBounds.of(bounds)))
 
-    def program(
+    def load_or_build_program(
         self,
         claims: PropertyChecker,
         bounds: Bounds,
@@ -129,7 +131,7 @@ class ProgramCache:
         Unsupported."""
         if self._kept.folder is None or checked:  # a cached program has no source spans
             return build_program(self._system, claims, bounds, symmetry, checked=checked, mark=mark)
-        options = f"{symmetry is not None} {mark} {selected_properties(claims)}"
+        options = f"{symmetry is not None} {mark} {selected_property_names(claims)}"
         before = msgspec.json.encode(SavedBounds.of(bounds)).decode()
         name = self._cache_key("program", options, before)
         found = self._kept.get(name)
@@ -137,7 +139,7 @@ class ProgramCache:
             return self._restore_program(msgspec.json.decode(found, type=CachedProgram), bounds)
         source = build_program(self._system, claims, bounds, symmetry, mark=mark)
         if all(which != "size" for which, _ in bounds.keys):  # these name lines, which may move
-            self._kept.put(name, msgspec.json.encode(_cache_entry(source)))
+            self._kept.put(name, msgspec.json.encode(_make_cache_entry(source)))
         return source
 
     def _restore_program(self, entry: CachedProgram, bounds: Bounds) -> Source:
@@ -162,10 +164,10 @@ class ProgramCache:
         )
 
     def _cache_key(self, *parts: str) -> str:
-        return key((source_digest(), self._model, *parts)) if self._model else ""
+        return hash_key_parts((package_source_digest(), self._model, *parts)) if self._model else ""
 
 
-def _cache_entry(source: Source) -> CachedProgram:
+def _make_cache_entry(source: Source) -> CachedProgram:
     return CachedProgram(
         source.text,
         SavedBounds.of(source.bounds),
@@ -185,7 +187,7 @@ def _cache_entry(source: Source) -> CachedProgram:
     )
 
 
-def describe_model(system: Interpreter) -> Iterator[str]:
+def model_cache_key_parts(system: Interpreter) -> Iterator[str]:
     """Yield everything about a model that its program depends on."""
     model, codec = system.model, system.codec
     yield repr(system.spec)
@@ -208,7 +210,7 @@ def _with_stable_repr(value: Any) -> Any:
 
 
 @cache
-def source_digest() -> str:
+def package_source_digest() -> str:
     """Return a hash of our modules' source and the Python version; empty if they cannot be read."""
     parts = [sys.version]
     try:
@@ -220,7 +222,7 @@ def source_digest() -> str:
                         parts += [name, Path(at, name).read_text(encoding="utf-8")]
     except (OSError, UnicodeDecodeError):
         return ""
-    return key(parts)
+    return hash_key_parts(parts)
 
 
 def abstract_codecs(system: Interpreter) -> dict[str, Codec]:
@@ -259,7 +261,7 @@ def build_program(
         ),
         system.codec,
         bounds,
-        selected_properties(claims),
+        selected_property_names(claims),
         abstract_codecs(system),
         symmetry,
         checked=checked,
@@ -276,6 +278,6 @@ def _has_many_initial_states(system: Interpreter) -> bool:
         return False  # the search itself will report the error
 
 
-def selected_properties(claims: PropertyChecker) -> Collection[str]:
+def selected_property_names(claims: PropertyChecker) -> Collection[str]:
     """Return the names of the safety and reachability properties that are checked."""
     return (*claims.invariants, *claims.step_invariants, *claims.reachables, *claims.refinements)

@@ -23,20 +23,20 @@ from ...explore.search import (
     NativeLivenessCheck,
     Report,
 )
-from ..lower.bounds import BRIEF, Bounds
+from ..lower.adaptive_bounds import BRIEF, Bounds
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.cache import Cache
 from ..machine.runtime import Code, CompiledProgram
-from ..program.programs import NO_CACHE, ProgramCache, selected_properties
+from ..program.program_cache import NO_CACHE, ProgramCache, selected_property_names
 from .bound_estimation import BoundExceeded, estimate_bounds
-from .carry_over import PartialSearch
 from .checkpoint import read_header
-from .disk import prepare_directories
-from .memory import peak_bytes
+from .disk_store import prepare_directories
+from .memory_budget import peak_bytes
 from .program_search import ProgramSearch
+from .widening_transfer import SearchSnapshot
 
-__all__ = ["native"]
+__all__ = ["explore_natively"]
 
 FIGURES = (
     "states", "transitions", "depth", "initial", "outside", "levels", "frontier", "actions",
@@ -46,7 +46,7 @@ FIGURES = (
 """The statistics that are kept from one attempt if the next is stopped before it gets as far."""
 
 
-def native(
+def explore_natively(
     system: Interpreter,
     claims: PropertyChecker,
     limits: Limits = NO_LIMITS,
@@ -109,7 +109,7 @@ def native(
                 result.seconds = time.monotonic() - start_s
             return result
         broken = {f.name for f in found if f.kind is not PropertyKind.DEADLOCK}
-        left = [name for name in selected_properties(claims) if name not in broken]
+        left = [name for name in selected_property_names(claims) if name not in broken]
         deadlock = claims.deadlock and not any(f.kind is PropertyKind.DEADLOCK for f in found)
         claims = PropertyChecker(system, left, deadlock=deadlock)
 
@@ -145,7 +145,7 @@ def search_with_widening(
     A program watches only a limited number of premises and ``@reachable`` properties. If others
     remain without a witness, they get another search.
     """
-    reached: PartialSearch | None = None
+    reached: SearchSnapshot | None = None
     clock: tuple[float, Limits] | None = None
     result = furthest = Exploration()
     try:
@@ -179,7 +179,7 @@ def search_with_widening(
                 for shard in search.shards:
                     shard.release_table()
                 claims = PropertyChecker(
-                    system, selected_properties(claims), deadlock=claims.deadlock
+                    system, selected_property_names(claims), deadlock=claims.deadlock
                 )
             finally:
                 reached, clock = search.reached, search.clock

@@ -18,14 +18,14 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.native.lower.bounds import Bounds
+from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.machine.cache import PROGRAM, Cache
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
-from ballotproof.model_check.native.program import programs
-from ballotproof.model_check.native.program.programs import ProgramCache
-from ballotproof.model_check.native.search import search
+from ballotproof.model_check.native.program import program_cache
+from ballotproof.model_check.native.program.program_cache import ProgramCache
+from ballotproof.model_check.native.search import breadth_first_search
 from ballotproof.model_check.native.search.bound_estimation import estimate_bounds
-from ballotproof.model_check.native.search.search import native
+from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.lang import (
     BagNetwork,
@@ -96,7 +96,7 @@ class Count:
 @pytest.fixture
 def count(monkeypatch: pytest.MonkeyPatch) -> Count:
     found = Count()
-    make = programs.build_program
+    make = program_cache.build_program
 
     def made(*given: Any, **options: Any) -> Any:
         found.made += 1
@@ -106,8 +106,8 @@ def count(monkeypatch: pytest.MonkeyPatch) -> Count:
         found.sampled += 1
         estimate_bounds(system, bounds)
 
-    monkeypatch.setattr(programs, "build_program", made)
-    monkeypatch.setattr(search, "estimate_bounds", sampled)
+    monkeypatch.setattr(program_cache, "build_program", made)
+    monkeypatch.setattr(breadth_first_search, "estimate_bounds", sampled)
     return found
 
 
@@ -116,7 +116,9 @@ def searched(model: Model, kept: Path | None, **options: Any) -> Exploration:
     symmetry = system.symmetry() if options.pop("symmetry", False) else None
     claims = PropertyChecker(system, options.pop("selected", None))
     cache = Cache(kept, kind=PROGRAM)
-    return native(system, claims, kept=cache, code=InterpretedProgram, symmetry=symmetry, **options)
+    return explore_natively(
+        system, claims, kept=cache, code=InterpretedProgram, symmetry=symmetry, **options
+    )
 
 
 def figures(found: Exploration) -> tuple[Any, ...]:
@@ -155,7 +157,9 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
                     estimate_bounds(system, bounds)
                     bounds.equalise_related_ints()
                     kept.save_sampled_bounds(bounds)
-                sources.append(kept.program(PropertyChecker(system), bounds, symmetry))
+                sources.append(
+                    kept.load_or_build_program(PropertyChecker(system), bounds, symmetry)
+                )
             made, found = sources
             for name in ("text", "packing", "words", "actions", "batch", "successors", "record",
                          "scratch", "saved", "pending", "factors", "stride"):  # fmt: skip
@@ -211,7 +215,7 @@ def test_another_model_is_another_name(tmp_path: Path) -> None:
 def test_an_edit_of_our_own_is_another_name(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ours = Path(programs.__file__).parents[2]
+    ours = Path(program_cache.__file__).parents[2]
     lower = ours / "native" / "lower" / "lowering.py"
     read_text = Path.read_text
 
@@ -219,19 +223,19 @@ def test_an_edit_of_our_own_is_another_name(
         text = read_text(self, **options)
         return text + "# edited\n" if self == lower else text
 
-    before = programs.source_digest()
-    programs.source_digest.cache_clear()
-    assert programs.source_digest() == before
-    programs.source_digest.cache_clear()
+    before = program_cache.package_source_digest()
+    program_cache.package_source_digest.cache_clear()
+    assert program_cache.package_source_digest() == before
+    program_cache.package_source_digest.cache_clear()
     monkeypatch.setattr(Path, "read_text", edited)
-    assert programs.source_digest() != before
-    programs.source_digest.cache_clear()
+    assert program_cache.package_source_digest() != before
+    program_cache.package_source_digest.cache_clear()
 
 
 def test_without_a_text_of_our_own_nothing_is_kept(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, count: Count
 ) -> None:
-    monkeypatch.setattr(programs, "source_digest", lambda: "")
+    monkeypatch.setattr(program_cache, "package_source_digest", lambda: "")
     searched(TINY, tmp_path)
     searched(TINY, tmp_path)
     assert count.made == 2

@@ -12,7 +12,7 @@ from ...explore.resources import Resources
 from ...explore.search import LimitReached, StopReason
 from ..machine.runtime import Code
 from . import store
-from .memory import MemoryBudget
+from .memory_budget import MemoryBudget
 from .store import Shard
 
 if TYPE_CHECKING:  # importing it takes as long as a small search, which needs no files
@@ -84,13 +84,13 @@ class DiskStore:
     def spill_states(self, shards: Sequence[Shard]) -> None:
         """Write all states to disk, and free their memory."""
         with self.stop_on_os_error():
-            files = self._files(len(shards))
+            files = self._ensure_files(len(shards))
             for shard in shards:
                 files.append(shard)
         for shard in shards:
             shard.release_to_disk(files)
 
-    def _files(self, shards: int) -> CheckpointFiles:
+    def _ensure_files(self, shards: int) -> CheckpointFiles:
         if self.archive is not None:
             return self.archive
         if self._passing is None:
@@ -103,7 +103,7 @@ class DiskStore:
 
     def drop_stored_candidates(self, shard: Shard) -> None:
         """Drop those of a shard's candidate states that are already on disk."""
-        self._files(shard.shards).drop_stored_candidates(shard)
+        self._ensure_files(shard.shards).drop_stored_candidates(shard)
 
     def used_bytes(self, shards: Sequence[Shard]) -> int:
         """Return the size of the files, or 0 if all states are still in memory."""
