@@ -33,7 +33,7 @@ from pathlib import Path
 import uvloop
 from prometheus_client.parser import text_string_to_metric_families
 
-from ballotproof.impl.host.storage.system import sync_to_disk
+from ballotproof.impl.host.storage.system_calls import sync_to_disk
 
 from . import syncobj
 from .baseline import compare_writes, upgrade

@@ -131,7 +131,7 @@ def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, in
     (state,) = spec.initial_states()
 
     def sent(shown: Any) -> set[Any]:
-        return {m for name in spec.networks or ["sent"] for m in shown[name]}
+        return {m for name in spec.network_fields or ["sent"] for m in shown[name]}
 
     def phase(action: str) -> tuple[int, int, int]:
         nonlocal state
@@ -153,14 +153,14 @@ def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, in
 
     def reached() -> bool:
         with spec.execution.universe:
-            return bool(case.goal(spec.as_object(state), first))
+            return bool(case.goal(spec.state_to_protocol_object(state), first))
 
     # The network keeps no message twice, so it is emptied of what has been handled.
     for action in case.before.split():
         phase(action)
     blank = spec.field_values(next(iter(spec.initial_states())))
     state = spec.make_state(
-        {**spec.field_values(state), **{name: blank[name] for name in spec.networks}}
+        {**spec.field_values(state), **{name: blank[name] for name in spec.network_fields}}
     )
     early, phases = reached(), [phase(action) for action in case.counted.split()]
     if early or not reached():

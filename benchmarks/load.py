@@ -18,7 +18,7 @@ import httptools
 import msgspec
 import uvloop
 
-from ballotproof.impl.cluster.gateway.call import BARE
+from ballotproof.impl.cluster.gateway.request_context import BARE
 from ballotproof.impl.host.cluster.local_cluster import HOST
 from ballotproof.impl.host.transport.address import Address
 from ballotproof.impl.host.transport.tls import TlsTransport

@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 from ballotproof.cluster_commands import read_config
-from ballotproof.impl.host.cluster.serving import run
+from ballotproof.impl.host.cluster.server_process import run
 from ballotproof.impl.host.storage.files import RealFiles
 
 

@@ -19,7 +19,7 @@ from runs import unindexed
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from ballotproof.impl.host.simulator.frames import Frame, ServerView
+from ballotproof.impl.host.simulator.animation_frames import Frame, ServerView
 from ballotproof.impl.host.simulator.interactive import Command, CommandName, Script, Session
 from ballotproof.model_check.answers.player import HERE as PLAYER
 from ballotproof.model_check.answers.player import bundle_script

@@ -34,7 +34,7 @@ interface MessageView {
   lost: boolean;
 }
 
-interface Notice {
+interface JournalNotice {
   kind: string;
   server: number;
   number: number;
@@ -45,7 +45,7 @@ interface Frame {
   servers: ServerView[];
   log_base: number;
   messages: MessageView[];
-  notices: Notice[];
+  notices: JournalNotice[];
   checks: Record<string, number>;
   failure: { name: string; text: string } | null;
 }

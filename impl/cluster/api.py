@@ -163,7 +163,7 @@ def parse_request(body: bytes, kind: type[T]) -> T:
         return cast("T", put)
     try:
         said = msgspec.json.decode(body.removeprefix(b"\xef\xbb\xbf").strip() or b"{}")
-        return msgspec.convert(_normalise_json("", said), kind, strict=False)
+        return msgspec.convert(_normalise_request_json("", said), kind, strict=False)
     except (msgspec.DecodeError, UnicodeError) as error:
         raise RequestError(GrpcCode.INVALID, f"the request cannot be read: {error}") from None
     except RecursionError:
@@ -174,12 +174,12 @@ BASE64_FIELDS = ("key", "range_end", "value")
 _HUMP = re.compile(r"(?<=[a-z])(?=[A-Z])")
 
 
-def _normalise_json(name: str, said: object) -> object:
+def _normalise_request_json(name: str, said: object) -> object:
     if isinstance(said, dict):
         named = ((k if k.islower() else _HUMP.sub("_", k).lower(), v) for k, v in said.items())
-        return {k: _normalise_json(k, v) for k, v in named if v is not None}
+        return {k: _normalise_request_json(k, v) for k, v in named if v is not None}
     if isinstance(said, list):
-        return [_normalise_json(name, x) for x in said]
+        return [_normalise_request_json(name, x) for x in said]
     if name in ENUMS and isinstance(said, str):
         if said not in ENUMS[name]:
             raise RequestError(GrpcCode.INVALID, f"{name} is one of {', '.join(ENUMS[name])}")

@@ -39,7 +39,7 @@ class LoadMeter:
         elif (place := int(self._chance.random() * self._seen)) < SAMPLE:
             self._sample[place] = span
 
-    def make_pulse(self, *, stopping: bool) -> Pulse:
+    def make_traffic_pulse(self, *, stopping: bool) -> Pulse:
         """Report the requests that this server has received since the last pulse."""
         pulse = Pulse(dict(self.asked), stopping, self._sample)
         self._sample, self._seen = [], 0

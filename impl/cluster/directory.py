@@ -145,7 +145,7 @@ class Directory(Struct):
     automatic: tuple[bytes, ...] = ()
     arrivals: dict[int, int] = {}
 
-    def range_index(self, key: bytes) -> int:
+    def find_range_index(self, key: bytes) -> int:
         return bisect_right(self.starts, key) - 1
 
     def range_span(self, n: int) -> Span:
@@ -154,7 +154,7 @@ class Directory(Struct):
     def route(self, span: Span) -> list[tuple[Span, int]]:
         """Split a span by ranges, and return each part with its group. There is at least one."""
         (start, end), found = span, list[tuple[Span, int]]()
-        n = self.range_index(start)
+        n = self.find_range_index(start)
         while n + 1 < len(self.starts) and self.starts[n + 1] < end:
             found.append(((start, self.starts[n + 1]), self.owners[n]))
             n += 1
@@ -212,51 +212,53 @@ class Directory(Struct):
                 self.members.pop(node, None)
             case Split(key):
                 if key not in self.automatic:
-                    self._split(key)
+                    self._split_range(key)
                 self.automatic = tuple(k for k in self.automatic if k != key)
             case Merge(key):
-                self._merge(key)
+                self._merge_ranges(key)
             case Cut(key):
-                self._split(key)
+                self._split_range(key)
                 self.automatic += (key,)
             case Join(key):
                 if key in self.automatic:
-                    self._begin_move(self.range_index(key), self.owners[self.range_index(key) - 1])
+                    self._begin_move(
+                        self.find_range_index(key), self.owners[self.find_range_index(key) - 1]
+                    )
                     if self.move is None:
-                        self._merge(key)
+                        self._merge_ranges(key)
             case Begin(key, group):
-                self._begin_move(self.range_index(key), group)
+                self._begin_move(self.find_range_index(key), group)
             case Finish(epoch):
                 if self.move is not None and self.move.epoch == epoch:
-                    n = self.range_index(self.move.span[0])
+                    n = self.find_range_index(self.move.span[0])
                     self.owners = (*self.owners[:n], self.move.target, *self.owners[n + 1 :])
                     self.arrivals[self.move.target] = epoch
                     self.move = None
         return {}
 
-    def range_starting_at(self, key: bytes) -> int:
+    def find_range_starting_at(self, key: bytes) -> int:
         """Return the index of the range that begins at this key, which must not be the first."""
         if key not in self.starts[1:]:
             raise RequestError(GrpcCode.PRECONDITION, "no two ranges meet at this key")
-        return self.range_index(key)
+        return self.find_range_index(key)
 
     def _check_address_unused(self, peer: str, node: NodeId) -> None:
         if any(m.peer == peer for n, m in self.members.items() if n != node):
             raise EtcdError.PEER_EXISTS()
 
-    def _split(self, key: bytes) -> None:
+    def _split_range(self, key: bytes) -> None:
         if key in self.starts:
             raise RequestError(GrpcCode.PRECONDITION, "a range begins at this key already")
         if len(self.starts) >= MOST_RANGES:
             raise RequestError(
                 GrpcCode.EXHAUSTED, f"there are {MOST_RANGES} ranges; merge some first"
             )
-        n = self.range_index(key) + 1
+        n = self.find_range_index(key) + 1
         self.starts = (*self.starts[:n], key, *self.starts[n:])
         self.owners = self.owners[:n] + self.owners[n - 1 :]
 
-    def _merge(self, key: bytes) -> None:
-        n = self.range_starting_at(key)
+    def _merge_ranges(self, key: bytes) -> None:
+        n = self.find_range_starting_at(key)
         if self.owners[n - 1] != self.owners[n]:
             raise RetryRequest
         self.starts = self.starts[:n] + self.starts[n + 1 :]

@@ -2,8 +2,8 @@
 
 Raft rules this out, unless a disk goes back: an older copy of a data directory and a server that
 lagged can form a majority that lacks acknowledged writes. Once their logs have grown again, the
-lengths that :mod:`.witness` compares show nothing. So a server that knows of the lost entries
-compares terms, in two ways:
+lengths that :mod:`.stale_disk_detection` compares show nothing. So a server that knows of the lost
+entries compares terms, in two ways:
 
 - It checks what a leader sends against its own committed entries, before the Raft core sees it.
 - Servers exchange the index at which each term starts, as in Kafka's leader epoch cache (KIP-101).
@@ -54,7 +54,7 @@ class History(Struct, frozen=True, array_like=True):
     has_leader: bool
 
     @property
-    def rank(self) -> tuple[bool, int, int]:
+    def precedence(self) -> tuple[bool, int, int]:
         return self.has_leader, self.commit.term, self.commit.index
 
 
@@ -93,8 +93,8 @@ def find_history_conflict(ours: History, theirs: History) -> int | None:
     here, there = ([x for x in h.starts if x not in shared] for h in (ours, theirs))
     conflicts = [
         min(a.index, b.index)
-        for a in _list_positions(here, ours.commit)
-        for b in _list_positions(there, theirs.commit)
+        for a in _list_known_log_positions(here, ours.commit)
+        for b in _list_known_log_positions(there, theirs.commit)
         if (a.term < b.term and a.index >= b.index) or (a.term > b.term and a.index <= b.index)
     ]
     for a in here:
@@ -106,7 +106,7 @@ def find_history_conflict(ours: History, theirs: History) -> int | None:
     return min(conflicts, default=None)
 
 
-def _list_positions(starts: list[TermStart], commit: LogPosition) -> list[LogPosition]:
+def _list_known_log_positions(starts: list[TermStart], commit: LogPosition) -> list[LogPosition]:
     return [*(LogPosition(x.term, x.index) for x in starts), commit]
 
 

@@ -7,7 +7,7 @@ from msgspec import Struct
 from ..core import NodeId
 from ..raft import records as raft
 
-__all__ = ["DurableState", "LogPosition", "TurnRecord", "apply_record"]
+__all__ = ["DurableState", "LogPosition", "TurnRecord", "apply_turn_record"]
 
 
 class LogPosition(Struct, frozen=True, array_like=True):
@@ -37,7 +37,7 @@ class TurnRecord(Struct, frozen=True, array_like=True):
     disk: int = 0
 
 
-def apply_record(stored: DurableState, turn: TurnRecord) -> DurableState:
+def apply_turn_record(stored: DurableState, turn: TurnRecord) -> DurableState:
     groups = dict(stored.groups)
     for group, record in turn.records:
         groups[group] = raft.written(groups.get(group) or raft.Durable(), record)

@@ -60,12 +60,16 @@ class HealthMonitor:
 
     def update(self) -> None:
         self.problems = [
-            *(x for replica in self.node.replicas.values() for x in self._check_group(replica)),
-            *self._check_peers(),
-            *self._check_store(),
+            *(
+                x
+                for replica in self.node.replicas.values()
+                for x in self._find_group_problems(replica)
+            ),
+            *self._find_diverged_peer_problems(),
+            *self._find_store_problems(),
         ]
 
-    def _check_peers(self) -> Iterator[Problem]:
+    def _find_diverged_peer_problems(self) -> Iterator[Problem]:
         for peer in sorted(self.diverged_peers):
             if not self.node.directory.is_removed(peer):
                 name = format_server_name(peer)
@@ -75,7 +79,7 @@ class HealthMonitor:
                 )
                 yield Problem(ProblemKind.PEER_DIVERGED, text)
 
-    def _check_group(self, replica: Replica) -> Iterator[Problem]:
+    def _find_group_problems(self, replica: Replica) -> Iterator[Problem]:
         node, core, group = self.node, replica.core, replica.group
         if replica.lacks_leader:
             text = f"group {group} has no leader; a majority of its voters must reach each other"
@@ -105,7 +109,7 @@ class HealthMonitor:
             self._lagging[key] = reached, now
         return now - self._lagging[key][1] > STALLED_TIMEOUTS * self.node.tuning.election_ms
 
-    def _check_store(self) -> Iterator[Problem]:
+    def _find_store_problems(self) -> Iterator[Problem]:
         size, limit = self.node.store_size, self.node.limits.store_bytes
         if self.refused_at_size is not None and size < self.refused_at_size:
             self.refused_at_size = None

@@ -23,7 +23,7 @@ class KeyIndex:
 
     >>> index = KeyIndex([b"c", b"a"])
     >>> index.add(b"b")
-    >>> index.count((b"b", b"z")), index.list_first((b"a", b"z"), 2)
+    >>> index.count((b"b", b"z")), index.list_first_keys((b"a", b"z"), 2)
     (2, [b'a', b'b'])
     """
 
@@ -64,7 +64,7 @@ class KeyIndex:
         (first, before), (last, inside) = self._locate(span[0]), self._locate(span[1])
         return sum(map(len, self._leaves[first:last])) - before + inside
 
-    def list_first(self, span: Span, most: int) -> list[bytes]:
+    def list_first_keys(self, span: Span, most: int) -> list[bytes]:
         """Return the first ``most`` keys of a span, in order."""
         (n, at), found = self._locate(span[0]), list[bytes]()
         while n < len(self._leaves) and len(found) < most:

@@ -32,13 +32,13 @@ class LeaseTimers:
     def remaining_ms(self, name: int, now: int) -> int:
         """Return the time that an existing lease has left, which is negative if it is overdue."""
         now -= self._first.stalled_ms
-        self._update(now)
+        self._refresh_deadlines(now)
         return self._timers[name][1] - now
 
     def find_overdue(self, now: int, most: int) -> list[int]:
         """Return up to ``most`` leases whose time has run out, the earliest first."""
         now -= self._first.stalled_ms
-        self._update(now)
+        self._refresh_deadlines(now)
         leases, heap, overdue = self._machine.state.leases, self._heap, self._overdue
         while heap and heap[0][0] <= now:
             deadline, name = heappop(heap)
@@ -49,7 +49,7 @@ class LeaseTimers:
                 del overdue[name]
         return list(islice(overdue, most))
 
-    def _update(self, now: int) -> None:
+    def _refresh_deadlines(self, now: int) -> None:
         machine, term = self._first.machine, self._first.core.term
         leases = machine.state.leases
         if term != self._term:

@@ -17,7 +17,7 @@ from .balance import choose_rebalancing_move, choose_split_key
 from .commands import Adopt, Command, Drop, Expire, Freeze, Install, Release
 from .directory import MOST_GROUPS, Announce, Begin, Cut, Finish, Forget, Found, Join, Move
 from .errors import RequestError, RetryRequest
-from .keys import size_of
+from .key_store import estimate_version_size
 from .lease_timers import LeaseTimers
 from .node import Node
 from .replica import Replica
@@ -64,7 +64,7 @@ class Maintenance:
                 self.start_unless_running(directory.move, partial(self.move_range, directory.move))
             for n, member in directory.members.items():
                 if member.leaving:
-                    self.start_unless_running(("forget", n), partial(self.forget_member, n))
+                    self.start_unless_running(("forget", n), partial(self.forget_removed_member, n))
         for replica in node.replicas.values():
             if replica.is_leader:
                 self.run_leader_tasks(replica)
@@ -103,9 +103,11 @@ class Maintenance:
     def is_compaction_due(self, replica: Replica) -> bool:
         keys, keep = replica.machine.keys, self.node.limits.keep_revisions
         too_many = keys.revision - max(keys.compacted, 0) > keep + keep // 4
-        return keep > 0 and (too_many or keys.history_size > self.history_budget(replica))
+        return keep > 0 and (
+            too_many or keys.history_size > self.compute_history_budget_bytes(replica)
+        )
 
-    def history_budget(self, replica: Replica) -> int:
+    def compute_history_budget_bytes(self, replica: Replica) -> int:
         """Return how many bytes of old versions a group may keep. All groups together get half of
         the room that the current versions leave in the store."""
         node = self.node
@@ -122,7 +124,9 @@ class Maintenance:
         revision = replica.machine.keys.revision - self.node.limits.keep_revisions
         if revision > max(replica.machine.keys.compacted, 0):
             await self.compact_history(replica, revision)
-        while (keys := replica.machine.keys).history_size > (most := self.history_budget(replica)):
+        while (keys := replica.machine.keys).history_size > (
+            most := self.compute_history_budget_bytes(replica)
+        ):
             excess = keys.history_size - most * 3 // 4
             await replica.write(
                 Compaction(keys.find_compaction_revision(excess, COMPACTION_CHANGES))
@@ -152,7 +156,7 @@ class Maintenance:
         leases = list(replica.machine.keys.leased)
         for at in range(0, len(leases), SEARCHED_LEASES):
             if at:
-                await node.pause()
+                await node.sleep_before_polling()
             for lease in leases[at : at + SEARCHED_LEASES]:
                 if lease not in node.state.leases:
                     found, release = True, partial(self.release_lease_keys, replica, lease)
@@ -196,16 +200,18 @@ class Maintenance:
         elif isinstance(change, Remove) and replica.group == 0:
             # The first group goes last: the leader of another group needs it to learn of its own
             # removal.
-            if await self.is_removed_from(change.node, list(self.node.replicas.values())[1:]):
+            if await self.is_removed_from_groups(
+                change.node, list(self.node.replicas.values())[1:]
+            ):
                 replica.step_core(ChangeMembership((change,)))
         elif change is not None:
             replica.step_core(ChangeMembership((change,)))
 
-    async def forget_member(self, member: NodeId) -> None:
-        if await self.is_removed_from(member, list(self.node.replicas.values())):
+    async def forget_removed_member(self, member: NodeId) -> None:
+        if await self.is_removed_from_groups(member, list(self.node.replicas.values())):
             await self.node.first.write(Forget(member))
 
-    async def is_removed_from(self, member: NodeId, replicas: list[Replica]) -> bool:
+    async def is_removed_from_groups(self, member: NodeId, replicas: list[Replica]) -> bool:
         """Whether each of these groups has committed a configuration without it."""
         for replica in replicas:
             await replica.read_barrier()
@@ -227,7 +233,7 @@ class Maintenance:
             # If the keys are dropped meanwhile, the target has adopted them and ignores the rest.
             for kv in source.machine.keys.iterate_range(move.span):
                 piece.append(kv)
-                size += size_of(kv)
+                size += estimate_version_size(kv)
                 if size >= PIECE_BYTES:
                     await target.write(Install(move.epoch, piece))
                     piece, size = [], 0
@@ -242,7 +248,7 @@ class Maintenance:
             if self.node.directory.move is None:
                 await self.node.first.write(Join(key))
             else:
-                await self.node.pause()
+                await self.node.sleep_before_polling()
 
     def choose_range_change(self, loads: dict[int, int]) -> Join | Begin | Cut | None:
         """Choose one merge, move or split by the loads of the ranges.
@@ -255,7 +261,9 @@ class Maintenance:
         self.cold = {
             key: self.cold.get(key, 0) + 1
             for key in directory.automatic
-            if 4 * (loads[directory.range_index(key) - 1] + loads[directory.range_index(key)]) < hot
+            if 4
+            * (loads[directory.find_range_index(key) - 1] + loads[directory.find_range_index(key)])
+            < hot
         }
         for key, periods in self.cold.items():
             if periods >= COLD_PERIODS:

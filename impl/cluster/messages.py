@@ -39,8 +39,8 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
     ``traffic`` counts the sender's requests since its last pulse, by the first key of their range,
     and ``sample`` holds the keys of a few. A sender that is ``stopping`` must not be given a
     leadership. ``stored`` holds, for each group, the term and the commit index that the sender's
-    disk has reached (:mod:`.witness`). ``histories`` is sent first on each connection, and then
-    once per election timeout (:mod:`.divergence`).
+    disk has reached (:mod:`.stale_disk_detection`). ``histories`` is sent first on each connection,
+    and then once per election timeout (:mod:`.divergence`).
     """
 
     traffic: dict[bytes, int]

@@ -36,12 +36,12 @@ from .health import HealthMonitor
 from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
-from .slow_work import SLOW_KEYS, SlowWork
+from .slow_work import SLOW_KEYS, SlowJobQueue
+from .stale_disk_detection import PeerDiskTracker
 from .state_machine import GroupState, MachineFactory, StateMachine
 from .tasks import Task, Waiter, suspend
 from .trace import Tracer
-from .watches import BUDGET_CHANGES, CatchUpBudget, Watch, notify
-from .witness import Witness
+from .watches import BUDGET_CHANGES, CatchUpBudget, Watch, notify_watches
 
 __all__ = ["Node", "TurnOutput"]
 
@@ -86,8 +86,8 @@ class Node:
         """Called once per heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
         self.stopping: set[NodeId] = set()
-        self.meter, self.slow_work = LoadMeter(), SlowWork()
-        self.witness, self.health = Witness(), HealthMonitor(self)
+        self.meter, self.slow_work = LoadMeter(), SlowJobQueue()
+        self.witness, self.health = PeerDiskTracker(), HealthMonitor(self)
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
         self._sleeping: list[tuple[int, Task]] = []
@@ -121,12 +121,12 @@ class Node:
         return node == self.me or (detector is not None and not detector.suspects(self.now))
 
     # ----------------------------------------------------------------------------- restarts
-    def list_committed(self) -> dict[int, LogPosition]:
+    def list_committed_positions(self) -> dict[int, LogPosition]:
         """Return each group's last entry that is on this disk and known to be committed."""
-        return {group: replica.stored_commit for group, replica in self.replicas.items()}
+        return {group: replica.durable_commit_position for group, replica in self.replicas.items()}
 
     def replay_logs(self, committed: Mapping[int, LogPosition]) -> None:
-        """Catch up with what :meth:`list_committed` returned before a restart."""
+        """Catch up with what :meth:`list_committed_positions` returned before a restart."""
         for group in sorted(committed):  # the first group's log opens the others
             if group in self.replicas:
                 self.replicas[group].replay_log(committed[group])
@@ -139,7 +139,7 @@ class Node:
         for group, replica in self.replicas.items():
             replica.term_starts = starts.get(group, [])
 
-    def list_logs(self) -> dict[int, Durable]:
+    def list_durable_raft_states(self) -> dict[int, Durable]:
         """Return the Raft state of each group, also of those that are not open yet."""
         cores = {group: replica.core for group, replica in self.replicas.items()}
         return self._disks | {
@@ -148,19 +148,19 @@ class Node:
 
     # -------------------------------------------------------------------------------- turns
     @property
-    def busy(self) -> bool:
+    def has_pending_work(self) -> bool:
         if self.inbox or self.records or self._early or self._late or self.slow_work.outcome:
             return True
         for replica in self.replicas.values():
-            if replica.backlog or ((replica.queue or replica.readers) and replica.busy):
+            if replica.backlog or ((replica.queue or replica.readers) and replica.has_pending_work):
                 return True
         return False
 
     @property
-    def due(self) -> int:
+    def next_timer_ms(self) -> int:
         due = self._pulse_at
         for replica in self.replicas.values():
-            due = min(due, replica.due)
+            due = min(due, replica.next_timer_ms)
         for at, _ in () if self.slow_work.is_running else self._sleeping:
             due = min(due, at)
         return due
@@ -192,11 +192,11 @@ class Node:
             self._end_overdue_tasks()
             self.health.update()
         if self._is_upkeep_due and not slow_work.is_running:
-            self._run_upkeep()
+            self._run_periodic_state_machine_work()
         for replica in list(self.replicas.values()):
-            if replica.due <= now:
+            if replica.next_timer_ms <= now:
                 replica.fire_timers()
-            replica.send_to_leader()
+            replica.send_requests_to_leader()
             if (replica.committed or replica.behind) and not self._should_apply_later(replica):
                 replica.apply_committed()
         if self._may_snapshot and not slow_work.is_running:
@@ -215,7 +215,7 @@ class Node:
         if self.slow_work.jobs or replica.backlog:
             return True
         if replica.core.role is Role.LEADER:
-            return replica.announce_slow_entries()
+            return replica.announce_commit_before_slow_apply()
         return bool(self.records) and not (replica.flights or replica.behind or self.watches)
 
     def on_records_synced(self) -> None:
@@ -270,7 +270,7 @@ class Node:
     def _on_pulse(self, sender: NodeId, pulse: Pulse) -> None:
         for group, history in pulse.histories.items():
             if group in self.replicas:
-                self._compare_histories(sender, self.replicas[group], history)
+                self._check_peer_for_divergence(sender, self.replicas[group], history)
         if sender in self.health.diverged_peers:
             return
         if sender not in self.detectors:
@@ -280,13 +280,15 @@ class Node:
         self.witness.record(sender, pulse.stored)
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
-    def _compare_histories(self, peer: NodeId, replica: Replica, theirs: History) -> None:
+    def _check_peer_for_divergence(self, peer: NodeId, replica: Replica, theirs: History) -> None:
         """If a peer has committed other entries, one of the two stops, and the other ignores it.
         The side that has a leader continues, or else the one with the more up-to-date log."""
         ours = replica.update_history()
         if (first := find_history_conflict(ours, theirs)) is None:
             return
-        if replica.core.leader == peer or not (ours.has_leader or ours.rank > theirs.rank):
+        if replica.core.leader == peer or not (
+            ours.has_leader or ours.precedence > theirs.precedence
+        ):
             raise LogsDiverged(self.me, peer, replica.group, first, ours.commit.index)
         self.health.diverged_peers.add(peer)
 
@@ -300,7 +302,9 @@ class Node:
     def _send_pulses(self) -> None:
         self._pulse_at, self._is_upkeep_due = self.now + self.tuning.heartbeat_ms, True
         stored = {g: LogPosition(r.stable.term, r.stable.commit) for g, r in self.replicas.items()}
-        pulse = replace(self.meter.make_pulse(stopping=self.me in self.stopping), stored=stored)
+        pulse = replace(
+            self.meter.make_traffic_pulse(stopping=self.me in self.stopping), stored=stored
+        )
         if self.now >= self._histories_at:
             self._histories_at = self.now + self.tuning.election_ms
             pulse = replace(pulse, histories=self._update_histories())
@@ -308,7 +312,7 @@ class Node:
             if peer != self.me:
                 self.queue_message(peer, 0, pulse, early=True)
         for replica in self.replicas.values():
-            self.witness.record_followers(replica.group, replica.stable)
+            self.witness.record_follower_progress(replica.group, replica.stable)
             if replica.has_leader:
                 replica.led_at = self.now
 
@@ -319,7 +323,7 @@ class Node:
         for replica in self.replicas.values():
             replica.drop_abandoned_requests()
 
-    def _run_upkeep(self) -> None:
+    def _run_periodic_state_machine_work(self) -> None:
         """Do the work of a heartbeat that uses the state machines."""
         self._is_upkeep_due, self._may_snapshot = False, True
         self.watch_budget.changes = BUDGET_CHANGES
@@ -345,18 +349,18 @@ class Node:
             task.resume()
         return task
 
-    async def compute(self, keys: int, work: Callable[[], T]) -> T:
+    async def run_large_read(self, keys: int, work: Callable[[], T]) -> T:
         """Return the result of work that reads about this many keys of the state machines. If they
         are many, the task is suspended, and heartbeats go on meanwhile. Such tasks take turns, so
         that entries are applied between them, and none is computed after its timeout."""
         if keys <= SLOW_KEYS or self.slow_work.start_thread is None:
             return work()
         while self.slow_work.jobs or any(r.backlog for r in self.replicas.values()):
-            await self.pause()
+            await self.sleep_before_polling()
         result: T = await suspend(lambda task: self.slow_work.submit(work, task.resume))
         return result
 
-    def pause(self) -> Awaitable[None]:
+    def sleep_before_polling(self) -> Awaitable[None]:
         """Sleep briefly, before polling again for something that takes a commit or two."""
         until = self.now + self.tuning.heartbeat_ms // 10 + 1
         return suspend(lambda task: self._sleeping.append((until, task)))
@@ -367,7 +371,7 @@ class Node:
             task.end(EtcdError.STOPPED())
 
     # --------------------------------------------------------------------------- leadership
-    def transfer_candidates(self, replica: Replica) -> list[NodeId]:
+    def list_transfer_candidates(self, replica: Replica) -> list[NodeId]:
         """List the servers that could take over a group that this one leads, most up to date
         first."""
         core, members = replica.core, self.directory.members
@@ -381,7 +385,7 @@ class Node:
 
     def transfer_leadership(self, replica: Replica) -> bool:
         """Start transferring a group's leadership. Return whether there is anything to wait for."""
-        heirs = self.transfer_candidates(replica) if replica.is_leader else []
+        heirs = self.list_transfer_candidates(replica) if replica.is_leader else []
         if heirs and replica.core.transfer is None:
             replica.step_core(Transfer(heirs[0]))
         return bool(heirs)
@@ -417,7 +421,7 @@ class Node:
         """React to a change of a replica's state machine, which was at revision ``before``."""
         self.directory = self.first.machine.state.directory
         groups = replica.machine.state.directory.groups
-        self._may_snapshot = self._may_snapshot or replica.is_log_long
+        self._may_snapshot = self._may_snapshot or replica.is_log_worth_compacting
         if len(groups) >= len(self.replicas):
             for group in sorted(groups.keys() - self.replicas.keys()):
                 self._open_replica(group, groups[group]).apply_committed()
@@ -425,4 +429,4 @@ class Node:
         for x in self.replicas.values():
             self.store_size += x.machine.keys.size
         if self.watches:
-            notify(self.watches, replica.machine, before + 1)
+            notify_watches(self.watches, replica.machine, before + 1)

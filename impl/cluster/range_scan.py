@@ -16,16 +16,16 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from .api import Answer, KeyValue, Range
-from .keys import KeyStore
+from .key_store import KeyStore
 from .spans import Span
 
-__all__ = ["Source", "read_range", "scan_range"]
+__all__ = ["ScanSource", "read_range", "scan_range"]
 
 SLICE_KEYS = 4096
 SORTED_BY = ("key", "version", "create_revision", "mod_revision", "value")
 
 
-class Source(NamedTuple):
+class ScanSource(NamedTuple):
     """A span of one group's keys, at a revision of that group."""
 
     keys: KeyStore
@@ -33,7 +33,7 @@ class Source(NamedTuple):
     revision: int
 
 
-def read_range(request: Range, source: Source) -> Answer:
+def read_range(request: Range, source: ScanSource) -> Answer:
     """Answer a request at once."""
     scan = scan_range(request, [source])
     try:
@@ -44,7 +44,7 @@ def read_range(request: Range, source: Source) -> Answer:
         return answer
 
 
-def scan_range(request: Range, sources: Sequence[Source]) -> Generator[None, None, Answer]:
+def scan_range(request: Range, sources: Sequence[ScanSource]) -> Generator[None, None, Answer]:
     """Answer a request from sources in key order, and yield after each full slice. The caller must
     abandon the scan if the revision of a source is compacted or its span is dropped."""
     revision = max([x.keys.revision for x in sources])

@@ -32,7 +32,7 @@ from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .slow_work import SlowWork, unwrap_outcome
+from .slow_work import SlowJobQueue, unwrap_outcome
 from .state_machine import EntryOutcome, MachineFactory, StateMachine
 from .tasks import Waiter, suspend
 from .trace import Tracer
@@ -70,7 +70,7 @@ class ReplicaHost(Protocol):
     tuning: Tuning
     tracer: Tracer | None
     create_machine: MachineFactory
-    slow_work: SlowWork
+    slow_work: SlowJobQueue
     records: list[tuple[int, Record]]
 
     def queue_message(self, to: NodeId, group: int, note: Note, *, early: bool) -> None: ...
@@ -149,7 +149,7 @@ class Replica:
         return not self.has_leader and waited > LEADERLESS_TIMEOUTS * self.home.tuning.election_ms
 
     @property
-    def busy(self) -> bool:
+    def has_pending_work(self) -> bool:
         """Whether a turn would have work to do now."""
         if not self.queue or self.session is None:
             return bool(self.readers)
@@ -171,7 +171,7 @@ class Replica:
         """Wait until the state machine has applied everything committed before this call."""
         return suspend(self.readers.append)
 
-    def send_to_leader(self) -> None:
+    def send_requests_to_leader(self) -> None:
         """Send the leader this turn's writes and reads, and resend what may have been lost."""
         if self.session is None and not self.flights:
             self.flights[0] = InFlightRequest(
@@ -179,15 +179,15 @@ class Replica:
             )
         if not self.queue:
             self.held_until = None
-        elif not self._should_delay_batch():
+        elif not self._should_delay_proposal_batch():
             while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
-                self._make_batch(self.session)
+                self._make_proposal_batch(self.session)
         if self.readers:
             self.name += 1
             self.questions[self.name] = InFlightRequest(AskIndex(self.name), self.readers)
             self.readers = []
             if self.home.tracer is not None:
-                self.home.tracer.record_index_request(self.group, self.name)
+                self.home.tracer.record_read_index_request(self.group, self.name)
         if not (self.flights or self.questions) or (leader := self.core.leader) is None:
             return
         home, term = self.home, self.core.term
@@ -197,7 +197,7 @@ class Replica:
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
                 self._send_or_loop_back(leader, flight.note)
 
-    def _should_delay_batch(self) -> bool:
+    def _should_delay_proposal_batch(self) -> bool:
         if len(self.queue) < WORTH and 0 < len(self.flights) < MOST_FLIGHTS:
             if self.held_until is None:
                 self.held_until = self.home.now + HOLD_MS
@@ -206,7 +206,7 @@ class Replica:
         self.held_until = None
         return False
 
-    def _make_batch(self, session: int) -> None:
+    def _make_proposal_batch(self, session: int) -> None:
         commands: list[Raw] = []
         tasks: list[Waiter] = []
         queue, room = self.queue, BATCH_BYTES
@@ -239,10 +239,10 @@ class Replica:
                 self.step_core(Receive(sender, note, self.home.now))
             case AppendEntries():
                 if note.prev_index < self.core.commit or note.prev_index < self._replayed.index:
-                    self._verify_leader(sender, note)
+                    self._check_leader_for_divergence(sender, note)
                 self.step_core(Receive(sender, note, self.home.now))
             case InstallSnapshot():
-                self._verify_leader(sender, note)
+                self._check_leader_for_divergence(sender, note)
                 self.step_core(Receive(sender, note, self.home.now))
             case Forward():
                 self._flush_commit_notice(sender)
@@ -256,13 +256,15 @@ class Replica:
                 if name in self.questions:
                     self.behind.append((index, self.questions.pop(name).tasks))
                     if self.home.tracer is not None:
-                        self.home.tracer.record_index_reply(self.group, note)
+                        self.home.tracer.record_read_index_reply(self.group, note)
             case Pulse():
                 pass
             case _:
                 self.step_core(Receive(sender, note, self.home.now))
 
-    def _verify_leader(self, sender: NodeId, m: AppendEntries | InstallSnapshot) -> None:
+    def _check_leader_for_divergence(
+        self, sender: NodeId, m: AppendEntries | InstallSnapshot
+    ) -> None:
         """**Errors** LogsDiverged if the message contradicts a committed entry."""
         core = self.core
         commit = max(core.commit, self._replayed.index)
@@ -275,7 +277,7 @@ class Replica:
             self._send(to, self.notices[to][1])
 
     @property
-    def due(self) -> int:
+    def next_timer_ms(self) -> int:
         """The time of the next timer."""
         due = min(self.timers.values()) if self.timers else NEVER
         for at, _ in self.notices.values():
@@ -384,13 +386,13 @@ class Replica:
             self.home.queue_message(to, self.group, note, early=early)
 
     # ------------------------------------------------------------------------ state machine
-    def announce_slow_entries(self) -> bool:
+    def announce_commit_before_slow_apply(self) -> bool:
         """If this leader may need long for a committed entry, tell the followers of the commit now,
         and return True: the entry must wait until those messages have left. All servers then work
         on it together, and if they stall, none misses the leader (:meth:`postpone_timeouts`)."""
         for x in self.committed:
             data = x.entry.payload if isinstance(x, Applied) else None
-            if isinstance(data, bytes) and self.machine.may_be_slow(data):
+            if isinstance(data, bytes) and self.machine.may_be_slow_to_apply(data):
                 break
         else:
             return False
@@ -406,9 +408,13 @@ class Replica:
         """
         committed, slow_work, tracer = self.committed, self.home.slow_work, self.home.tracer
         backlog, self.backlog = 0 if slow_work.jobs else self.backlog, 0
-        slice_end = backlog and self._measure_work() + BACKLOG_BYTES
+        slice_end = backlog and self._estimate_apply_work_bytes() + BACKLOG_BYTES
         while committed and not slow_work.jobs:
-            if backlog and len(committed) < backlog and self._measure_work() >= slice_end:
+            if (
+                backlog
+                and len(committed) < backlog
+                and self._estimate_apply_work_bytes() >= slice_end
+            ):
                 self.backlog = len(committed)
                 break
             x = committed[0]
@@ -418,8 +424,8 @@ class Replica:
             committed.popleft()
             if isinstance(x, Restored):
                 self._load_snapshot(x)
-            elif index > self.machine.index and self._needs_thread(x.entry):
-                self._apply_as_slow_work(x)
+            elif index > self.machine.index and self._should_apply_in_background(x.entry):
+                self._apply_in_background(x)
             else:
                 if tracer is not None:
                     tracer.record_applied(self.group, x)
@@ -435,7 +441,7 @@ class Replica:
                     for task in tasks:
                         task.resume()
 
-    def _measure_work(self) -> int:
+    def _estimate_apply_work_bytes(self) -> int:
         """Return a number of bytes that grows with the time spent on applying entries."""
         scanned = self.machine.keys.scanned
         return self.log_bytes + ENTRY_BYTES * self.delivered + SCANNED_KEY_BYTES * scanned
@@ -451,7 +457,7 @@ class Replica:
             self._replay_until(committed.index)
 
     @property
-    def stored_commit(self) -> LogPosition:
+    def durable_commit_position(self) -> LogPosition:
         """The last entry that is on this server's disk and known to be committed."""
         commit = self.stable.commit
         if commit < self._replayed.index:
@@ -460,7 +466,7 @@ class Replica:
 
     def update_history(self) -> History:
         """Record the terms that have started since the last call, and return the history."""
-        commit = self.stored_commit
+        commit = self.durable_commit_position
         self.term_starts = extend_term_starts(self.term_starts, self.stable.log, commit.index)
         return History(self.term_starts, commit, self.has_leader)
 
@@ -471,7 +477,7 @@ class Replica:
 
     def _load_snapshot(self, x: Restored) -> None:
         index, data, slow_work = x.snapshot.index, x.snapshot.data, self.home.slow_work
-        load = self.machine.prepare_load(index, data)
+        load = self.machine.prepare_snapshot_load(index, data)
 
         def install(outcome: StateMachine | Exception) -> None:
             before, replayed = self.machine.keys.revision, self.machine.index
@@ -487,15 +493,15 @@ class Replica:
         else:
             install(load())
 
-    def _needs_thread(self, entry: Entry) -> bool:
+    def _should_apply_in_background(self, entry: Entry) -> bool:
         return (
             isinstance(entry.payload, bytes)
-            and self.machine.may_be_slow(entry.payload)
+            and self.machine.may_be_slow_to_apply(entry.payload)
             and self.machine.applies_on_any_thread
             and self.home.slow_work.start_thread is not None
         )
 
-    def _apply_as_slow_work(self, x: Applied) -> None:
+    def _apply_in_background(self, x: Applied) -> None:
         """The job has a tracer of its own. The trace shows the entry at the moment it ends."""
         before, tracer, job_tracer = self.machine.keys.revision, self.home.tracer, Tracer()
 
@@ -504,7 +510,7 @@ class Replica:
                 tracer.record_applied(self.group, x)
                 tracer.extend(job_tracer)
             self.delivered = x.index
-            self._respond(before, unwrap_outcome(outcome))
+            self._notify_watches_and_requests(before, unwrap_outcome(outcome))
 
         work = partial(self._execute_entry, x.index, x.entry, tracer and job_tracer)
         self.home.slow_work.submit(work, finish, on_all_servers=True)
@@ -520,7 +526,7 @@ class Replica:
             else:
                 slow_work.submit(work, unwrap_outcome, on_all_servers=True)
         if isinstance(entry.payload, bytes):
-            self._respond(before, done)
+            self._notify_watches_and_requests(before, done)
 
     def _execute_entry(
         self, index: int, entry: Entry, tracer: Tracer | None
@@ -533,7 +539,7 @@ class Replica:
             return tracer.apply_and_record(self.machine, data)
         return self.machine.apply(data, type(self.machine).execute_command)
 
-    def _respond(self, before: int, done: EntryOutcome | None) -> None:
+    def _notify_watches_and_requests(self, before: int, done: EntryOutcome | None) -> None:
         """Notify the watches and requests of an entry that was applied at revision ``before``."""
         self.home.on_applied(self, before)
         if done is None or done[0].origin != self.origin:
@@ -548,14 +554,14 @@ class Replica:
                 self.session = None
             # Without results, the batch may have been executed in entries that this server skipped
             # by installing a snapshot.
-            results = results or self.machine.recall_results(outcome)
+            results = results or self.machine.get_cached_session_results(outcome)
             tasks = self.flights.pop(operation.sequence).tasks
             results = results or [EtcdError.TIMEOUT() for _ in tasks]
             for task, result in zip(tasks, results, strict=True):
                 task.resume(result)
 
     @property
-    def is_log_long(self) -> bool:
+    def is_log_worth_compacting(self) -> bool:
         """Whether the log since the last snapshot is worth replacing. It must be at least as large
         as that snapshot."""
         last, index = self.core.snapshot, self.machine.snapshot_index
@@ -566,7 +572,7 @@ class Replica:
 
     @property
     def is_snapshot_due(self) -> bool:
-        return self.is_log_long and self.can_compact
+        return self.is_log_worth_compacting and self.can_compact
 
     @property
     def can_compact(self) -> bool:

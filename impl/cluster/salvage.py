@@ -19,7 +19,7 @@ from ..raft.records import Durable
 from .api import Answer, KeyValue
 from .commands import Command, Drop
 from .spans import END, Span, format_key, intersect, is_covered
-from .state_machine import HeldRange, StateMachine
+from .state_machine import ServedRange, StateMachine
 
 __all__ = ["choose_latest_logs", "salvage_machines"]
 
@@ -72,12 +72,12 @@ def salvage_machines(logs: Mapping[int, Durable]) -> list[StateMachine]:
     if first.index == 0:
         raise ValueError("this server has received no data yet")
     machines = {0: first} | {n: replay(n) for n in sorted({*groups, *logs} - {0})}
-    if not _agree_with_directory(machines):
-        _settle_ranges(machines, copies)
+    if not _groups_match_directory(machines):
+        _reassign_ranges_to_owners(machines, copies)
     return [machines[n] for n in (0, *groups)]
 
 
-def _agree_with_directory(machines: Mapping[int, StateMachine]) -> bool:
+def _groups_match_directory(machines: Mapping[int, StateMachine]) -> bool:
     """Whether all groups have finished the same moves, and begun no other."""
     directory = machines[0].state.directory
     if directory.move is not None:
@@ -96,7 +96,9 @@ def _agree_with_directory(machines: Mapping[int, StateMachine]) -> bool:
     return True
 
 
-def _settle_ranges(machines: Mapping[int, StateMachine], copies: list[RangeCopy]) -> None:
+def _reassign_ranges_to_owners(
+    machines: Mapping[int, StateMachine], copies: list[RangeCopy]
+) -> None:
     """Give each range to its owner in the directory, and cancel all moves."""
     directory = machines[0].state.directory
     for machine in machines.values():
@@ -121,8 +123,8 @@ def _settle_ranges(machines: Mapping[int, StateMachine], copies: list[RangeCopy]
         machine.keys.drop_range((b"", END))
         machine.state.held, machine.state.frozen, machine.state.epoch = [], None, directory.epoch
     for span, revision, kvs in latest:
-        owner = machines[directory.owners[directory.range_index(span[0])]]
+        owner = machines[directory.owners[directory.find_range_index(span[0])]]
         for kv in kvs:
             owner.keys.add_version(kv)
         owner.keys.revision = max(owner.keys.revision, revision)
-        owner.state.held.append(HeldRange(span, revision, owner.keys.revision))
+        owner.state.held.append(ServedRange(span, revision, owner.keys.revision))

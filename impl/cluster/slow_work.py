@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable
 from itertools import islice
 from typing import Any, NamedTuple, TypeVar
 
-__all__ = ["SLOW_KEYS", "SlowWork", "sort_in_slices", "unwrap_outcome"]
+__all__ = ["SLOW_KEYS", "SlowJobQueue", "sort_in_slices", "unwrap_outcome"]
 
 SLOW_KEYS = 4096
 """Work on more keys than this is slow: it takes some milliseconds."""
@@ -39,7 +39,7 @@ class Job(NamedTuple):
     on_all_servers: bool
 
 
-class SlowWork:
+class SlowJobQueue:
     """The queue of one node's slow jobs.
 
     A host that has threads sets ``start_thread``, which must call its argument on another thread

@@ -35,21 +35,21 @@ from .commands import (
 )
 from .directory import Announce, Directory, Move
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
-from .keys import KeyStore, SavedKeys, decode_saved_keys
+from .key_store import KeyStore, KeyStoreSnapshot, decode_key_store_snapshot
 from .slow_work import SLOW_KEYS, sort_in_slices
 from .spans import ALL, Span, intersect, is_covered, span_of, subtract
-from .transactions import Request, estimate_keys, execute_request, key_span
+from .transactions import Request, estimate_request_key_count, execute_request, key_span
 
 __all__ = [
     "EntryOutcome",
     "FrozenRange",
     "GroupState",
-    "HeldRange",
     "Lease",
     "MachineFactory",
     "Result",
+    "ServedRange",
     "StateMachine",
-    "announced_disks",
+    "find_announced_disk_ids",
     "find_commands",
 ]
 
@@ -61,7 +61,7 @@ MachineFactory = Callable[[int, int, bytes | None], "StateMachine"]
 """Creates a group's state machine from the group's number, a log index and the snapshot there."""
 
 
-class HeldRange(Struct, frozen=True):
+class ServedRange(Struct, frozen=True):
     """A range that a group serves. It arrived as of revision ``floor`` of another group, when this
     group was at revision ``arrived``. Its earlier history is not known here."""
 
@@ -93,7 +93,7 @@ class GroupState(Struct):
     checksum of the backup from which the cluster was restored.
     """
 
-    held: list[HeldRange] = []
+    held: list[ServedRange] = []
     epoch: int = 0
     frozen: FrozenRange | None = None
     table: sessions.Sessions = sessions.Sessions()
@@ -140,7 +140,7 @@ def _decode_commands(data: bytes) -> list[Command]:
     return [command for _, command in _commands(x.command)]
 
 
-def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
+def find_announced_disk_ids(entries: Iterable[Entry]) -> dict[NodeId, int]:
     """Return the first disk that each server announced in these entries, committed or not."""
     disks: dict[NodeId, int] = {}
     for command in find_commands(entries, Announce):
@@ -148,14 +148,14 @@ def announced_disks(entries: Iterable[Entry]) -> dict[NodeId, int]:
     return disks
 
 
-def _coalesce_ranges(held: list[HeldRange], compacted: int) -> list[HeldRange]:
+def _coalesce_ranges(held: list[ServedRange], compacted: int) -> list[ServedRange]:
     """Merge adjacent ranges that arrived before a compaction, since their histories no longer
     differ. Otherwise automatic moves would leave ever more fragments."""
-    found: list[HeldRange] = []
+    found: list[ServedRange] = []
     for x in sorted(held, key=lambda x: x.span):
         last = found[-1] if found else None
         if last and last.span[1] == x.span[0] and max(last.arrived, x.arrived) < compacted:
-            found[-1] = HeldRange((last.span[0], x.span[1]))
+            found[-1] = ServedRange((last.span[0], x.span[1]))
         else:
             found.append(x)
     return found
@@ -168,10 +168,10 @@ class StateMachine:
 
     def __init__(self, group: int, index: int = 0, snapshot: bytes | None = None) -> None:
         self.group, self.index = group, index
-        state, saved = GroupState([] if group else [HeldRange(ALL)]), SavedKeys()
+        state, saved = GroupState([] if group else [ServedRange(ALL)]), KeyStoreSnapshot()
         if snapshot is not None:
             state, encoded_keys = _snapshot(snapshot)
-            saved = decode_saved_keys(encoded_keys)
+            saved = decode_key_store_snapshot(encoded_keys)
         self.state, self.keys = state, KeyStore(saved)
         self.renewed_leases: set[int] = set()
         """The leases that were granted or renewed since the lease timers last looked. This is not
@@ -185,18 +185,18 @@ class StateMachine:
         """The index of the state that :meth:`snapshot` returns. A subclass may lag behind."""
         return self.index
 
-    def may_be_slow(self, data: bytes) -> bool:
+    def may_be_slow_to_apply(self, data: bytes) -> bool:
         """Guess whether an entry takes long to apply. A wrong True costs a thread's start."""
         if len(self.keys.versions) < FEW_KEYS or not any(name in data for name in BULK):
             return False
-        return sum(map(self._estimate_keys, _decode_commands(data))) > SLOW_KEYS
+        return sum(map(self._estimate_touched_key_count, _decode_commands(data))) > SLOW_KEYS
 
-    def _estimate_keys(self, command: Command) -> int:
+    def _estimate_touched_key_count(self, command: Command) -> int:
         """Return about how many keys or versions a command may look at."""
         keys = self.keys
         match command:
             case Delete() | Txn():
-                return estimate_keys(keys, command)
+                return estimate_request_key_count(keys, command)
             case Compaction():
                 return keys.count_changes_until(command.revision)
             case Revoke() | Expire() | Release():
@@ -206,7 +206,7 @@ class StateMachine:
             case _:
                 return 1
 
-    def recall_results(self, outcome: sessions.Outcome) -> list[Result]:
+    def get_cached_session_results(self, outcome: sessions.Outcome) -> list[Result]:
         """Return the results of a batch that was applied earlier, if the session has kept them."""
         return []
 
@@ -218,7 +218,7 @@ class StateMachine:
         state, encode_keys = Raw(msgpack.encode(self.state)), self.keys.prepare_snapshot()
         return lambda: msgpack.encode((state, Raw(encode_keys())))
 
-    def prepare_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
+    def prepare_snapshot_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
         """Return a function that creates this group's machine from a snapshot, on any thread."""
         return partial(StateMachine, self.group, index, snapshot)
 
@@ -271,7 +271,7 @@ class StateMachine:
 
         Sessions cache no responses, because the proposer computes them from its own replica.
         """
-        if run is StateMachine.execute_command and (answers := self._try_plain_puts(data)):
+        if run is StateMachine.execute_command and (answers := self._try_apply_plain_puts(data)):
             return answers, b""
         for permitted, command in _commands(data):
             try:
@@ -282,7 +282,7 @@ class StateMachine:
                 results.append(error.with_traceback(None))
         return results, b""
 
-    def _try_plain_puts(self, data: bytes) -> list[Result] | None:
+    def _try_apply_plain_puts(self, data: bytes) -> list[Result] | None:
         """A fast path for a batch in which all commands are plain puts, and none can fail."""
         held, current, put = self.state.held, self.state.access.revision, self.keys.put
         if len(held) != 1 or held[0].span != ALL:
@@ -372,7 +372,7 @@ class StateMachine:
             case Adopt(move, revision) if move.epoch > state.epoch:
                 keys.revision = max(keys.revision, revision)  # a key's revisions never decrease
                 state.epoch = move.epoch
-                state.held.append(HeldRange(move.span, revision, keys.revision))
+                state.held.append(ServedRange(move.span, revision, keys.revision))
             case Drop(epoch) if state.frozen is not None and state.frozen.move.epoch == epoch:
                 keys.drop_range(state.frozen.move.span)
                 state.frozen = None

@@ -247,11 +247,11 @@ class Tracer:
         )
         self.steps.append(step)
 
-    def record_index_request(self, group: int, name: int) -> None:
+    def record_read_index_request(self, group: int, name: int) -> None:
         self.moment += 1
         self.steps.append(Asked(group, name, self.moment))
 
-    def record_index_reply(self, group: int, note: TellIndex) -> None:
+    def record_read_index_reply(self, group: int, note: TellIndex) -> None:
         self.steps.append(Told(group, note.name, note.index))
 
     def record_read(self, machine: StateMachine, came: int) -> None:

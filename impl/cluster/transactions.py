@@ -13,20 +13,20 @@ from itertools import chain
 
 from .api import Answer, Compare, Delete, KeyValue, Operation, Put, Range, Txn
 from .errors import EtcdError, GrpcCode, RequestError
-from .keys import KeyStore, size_of
-from .range_scan import Source, read_range
+from .key_store import KeyStore, estimate_version_size
+from .range_scan import ScanSource, read_range
 from .spans import Span, intersect, span_of
 
 __all__ = [
     "Request",
-    "build_response",
-    "check_revision",
-    "estimate_keys",
+    "check_revision_readable",
+    "estimate_request_key_count",
+    "execute_planned_request",
     "execute_request",
     "key_span",
     "leaf_operations",
     "plan_request",
-    "validate",
+    "validate_request",
 ]
 
 Request = Range | Put | Delete | Txn
@@ -71,7 +71,7 @@ def key_span(request: Request | Compare) -> Span:
     return min(x[0] for x in spans), max(x[1] for x in spans)
 
 
-def validate(request: Request) -> None:
+def validate_request(request: Request) -> None:
     """Check a request by itself. **Errors** RequestError if it is invalid in every state."""
     _check_well_formed(request, MOST_OPERATIONS)
     if isinstance(request, Txn):
@@ -79,8 +79,8 @@ def validate(request: Request) -> None:
             sum(1 for _ in leaf_operations(request)) > 3 * MOST_OPERATIONS
         ):  # as many as without nesting
             raise EtcdError.MANY_OPERATIONS()
-        _write_set(request.success)
-        _write_set(request.failure)
+        _compute_write_set(request.success)
+        _compute_write_set(request.failure)
 
 
 def _check_well_formed(request: Request | Compare, room: int) -> None:
@@ -101,7 +101,7 @@ def _check_well_formed(request: Request | Compare, room: int) -> None:
             raise EtcdError.LEASE_GIVEN()
 
 
-def _write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
+def _compute_write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
     """Return what a branch may put and delete. **Errors** RequestError if it may change a key
     twice."""
     puts: set[bytes] = set()
@@ -110,7 +110,7 @@ def _write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
         put = {request.key} if isinstance(request, Put) else set[bytes]()
         delete = [key_span(request)] if isinstance(request, Delete) else []
         if isinstance(request, Txn):
-            yes, no = _write_set(request.success), _write_set(request.failure)
+            yes, no = _compute_write_set(request.success), _compute_write_set(request.failure)
             put, delete = yes[0] | no[0], yes[1] + no[1]
         pairs = ((put, deletes), (puts, delete))
         if put & puts or any(a <= k < b for keys, spans in pairs for a, b in spans for k in keys):
@@ -121,10 +121,10 @@ def _write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
 
 
 # -------------------------------------------------------------------------------- on a state
-def estimate_keys(keys: KeyStore, request: Request) -> int:
+def estimate_request_key_count(keys: KeyStore, request: Request) -> int:
     """Return about how many keys a request looks at, at most."""
     return sum(
-        keys.estimate_scan(key_span(x), x.revision if isinstance(x, Range) else 0)
+        keys.estimate_scanned_key_count(key_span(x), x.revision if isinstance(x, Range) else 0)
         if not isinstance(x, Put) and x.range_end
         else 1
         for x in leaf_operations(request)
@@ -144,9 +144,11 @@ def execute_request(
         if request.lease and not granted(request.lease):
             raise EtcdError.NO_LEASE()
         _check_put(keys, request, granted)
-        return _put(keys, request, keys.revision + 1)
+        return _execute_put(keys, request, keys.revision + 1)
     path, _ = plan_request(keys, request, floor, granted)
-    answer = build_response(request, iter(path), partial(_execute_leaf, keys, keys.revision + 1))
+    answer = execute_planned_request(
+        request, iter(path), partial(_execute_leaf, keys, keys.revision + 1)
+    )
     answer["header"] = {"revision": keys.revision}
     return answer
 
@@ -163,12 +165,12 @@ def plan_request(
             _check_put(keys, x, granted)
     for x in chosen:
         if isinstance(x, Range):
-            check_revision(keys, x.revision, floor)
-    _limit_rereading(keys, chosen)
+            check_revision_readable(keys, x.revision, floor)
+    _reject_overlapping_reads(keys, chosen)
     return path, chosen
 
 
-def check_revision(keys: KeyStore, revision: int, floor: int) -> None:
+def check_revision_readable(keys: KeyStore, revision: int, floor: int) -> None:
     """Check that keys can be read at this revision. **Errors** RequestError."""
     if revision > keys.revision:
         raise EtcdError.FUTURE()
@@ -203,7 +205,7 @@ def _check_put(keys: KeyStore, put: Put, granted: Callable[[int], bool]) -> None
         raise EtcdError.NO_LEASE()
 
 
-def _limit_rereading(keys: KeyStore, chosen: list[Request]) -> None:
+def _reject_overlapping_reads(keys: KeyStore, chosen: list[Request]) -> None:
     """Reject heavily overlapping reads, whose response could be hundreds of times the store's
     size."""
     reads = [x for x in chosen if isinstance(x, Range) and not x.count_only]
@@ -221,14 +223,14 @@ def _limit_rereading(keys: KeyStore, chosen: list[Request]) -> None:
         for kv in chain(keys.iterate_range(hull, read.revision), puts.values()):
             key = kv.key
             if any(a <= key < b and (key in puts or keys.get(key, at)) for (a, b), at in shared):
-                size += size_of(kv)
+                size += estimate_version_size(kv)
             if size > REREAD_BYTES:
                 raise RequestError(
                     GrpcCode.INVALID, "the transaction reads the same keys too often; split it"
                 )
 
 
-def build_response(
+def execute_planned_request(
     request: Request, path: Iterator[bool], execute: Callable[[Range | Put | Delete], Answer]
 ) -> Answer:
     """Follow the path from :func:`plan_request`, and execute its operations in order."""
@@ -236,16 +238,16 @@ def build_response(
         return execute(request)
     succeeded = next(path)
     branch = map(unwrap_operation, request.success if succeeded else request.failure)
-    responses = [{NAMES[type(x)]: build_response(x, path, execute)} for x in branch]
+    responses = [{NAMES[type(x)]: execute_planned_request(x, path, execute)} for x in branch]
     return {"header": {}, "succeeded": succeeded, "responses": responses}
 
 
 def _execute_leaf(keys: KeyStore, revision: int, request: Range | Put | Delete) -> Answer:
     match request:
         case Put():
-            return _put(keys, request, revision)
+            return _execute_put(keys, request, revision)
         case Range():
-            return read_range(request, Source(keys, key_span(request), request.revision))
+            return read_range(request, ScanSource(keys, key_span(request), request.revision))
         case Delete():
             found = keys.get_range(key_span(request))
             for kv in found:
@@ -257,7 +259,7 @@ def _execute_leaf(keys: KeyStore, revision: int, request: Range | Put | Delete) 
             }
 
 
-def _put(keys: KeyStore, put: Put, revision: int) -> Answer:
+def _execute_put(keys: KeyStore, put: Put, revision: int) -> Answer:
     old = keys.get(put.key)
     if old is None:
         keys.record_change(KeyValue(put.key, revision, revision, 1, put.value, put.lease))

@@ -18,18 +18,18 @@ from msgspec import Meta
 from .api import Answer, Int, Key, KeyValue, Message
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .replica import Replica
-from .slow_work import SLOW_KEYS, SlowWork, unwrap_outcome
+from .slow_work import SLOW_KEYS, SlowJobQueue, unwrap_outcome
 from .spans import END, Span, intersect, subtract
 from .state_machine import StateMachine
 
 __all__ = [
     "BUDGET_CHANGES",
     "CatchUpBudget",
-    "Cursor",
     "Stream",
     "Watch",
     "WatchCreateRequest",
-    "notify",
+    "WatchCursor",
+    "notify_watches",
 ]
 
 MOST_EVENTS, MOST_BYTES = 1000, 256 << 10
@@ -60,7 +60,7 @@ class Stream(Protocol):
 
 
 @dataclass(slots=True)
-class Cursor:
+class WatchCursor:
     """The ``next`` revision to report for these keys, in this group once it has reached
     ``epoch``."""
 
@@ -93,12 +93,12 @@ class Watch:
     an error."""
 
     asked: WatchCreateRequest
-    cursors: list[Cursor]
+    cursors: list[WatchCursor]
     stream: Stream
     encode: Callable[[Answer], bytes]
     permit: Callable[[], None]
     budget: CatchUpBudget
-    slow_work: SlowWork
+    slow_work: SlowJobQueue
     progress_at: int = 0
     fail: Callable[[RequestError], None] | None = None
     is_waiting: bool = False
@@ -137,28 +137,31 @@ class Watch:
                 if not self.slow_work.jobs:  # an earlier job could change the state first
                     self.is_waiting = True
                     work = partial(self._encode_events, machine, here, changes)
-                    self.slow_work.submit(work, partial(self._resume, machine, here, changes))
+                    self.slow_work.submit(
+                        work,
+                        partial(self._resume_after_background_encoding, machine, here, changes),
+                    )
                 return
-            if not self._advance(
+            if not self._send_events_and_advance_cursors(
                 machine, here, changes, self._encode_events(machine, here, changes)
             ):
                 return
 
-    def _resume(
+    def _resume_after_background_encoding(
         self,
         machine: StateMachine,
-        cursors: list[Cursor],
+        cursors: list[WatchCursor],
         changes: list[KeyValue],
         outcome: EncodedEvents | Exception,
     ) -> None:
         encoded, self.is_waiting = unwrap_outcome(outcome), False
         if self.cursors and not self.stream.closed:
-            self._advance(machine, cursors, changes, encoded)
+            self._send_events_and_advance_cursors(machine, cursors, changes, encoded)
 
-    def _advance(
+    def _send_events_and_advance_cursors(
         self,
         machine: StateMachine,
-        cursors: list[Cursor],
+        cursors: list[WatchCursor],
         changes: list[KeyValue],
         encoded: EncodedEvents,
     ) -> bool:
@@ -174,7 +177,7 @@ class Watch:
             cursor.epoch = cursor.epoch if more else state.epoch
         return more
 
-    def _earliest_revision(self, machine: StateMachine, cursor: Cursor) -> int:
+    def _earliest_revision(self, machine: StateMachine, cursor: WatchCursor) -> int:
         """Return the revision from which this group has the complete history of these keys."""
         spans, floor, frozen = [cursor.span], 0, machine.state.frozen
         if frozen is not None and intersect(cursor.span, frozen.move.span):
@@ -189,7 +192,7 @@ class Watch:
         return max(floor + 1, machine.keys.compacted)
 
     def _encode_events(
-        self, machine: StateMachine, cursors: list[Cursor], changes: list[KeyValue]
+        self, machine: StateMachine, cursors: list[WatchCursor], changes: list[KeyValue]
     ) -> EncodedEvents:
         """Encode the changes that these cursors have not passed. This changes nothing."""
         events: list[Answer] = []
@@ -223,7 +226,7 @@ class Watch:
             return False
         return True
 
-    def _follow_moved_range(self, machine: StateMachine, cursor: Cursor) -> None:
+    def _follow_moved_range(self, machine: StateMachine, cursor: WatchCursor) -> None:
         """Move a cursor to the target group of a frozen range, once all changes here were sent."""
         frozen = machine.state.frozen
         leaving = None if frozen is None else intersect(cursor.span, frozen.move.span)
@@ -231,9 +234,9 @@ class Watch:
             move, start = frozen.move, self.asked.start_revision
             here, there = max(start, machine.keys.revision + 1), max(start, frozen.revision + 1)
             self.cursors.remove(cursor)
-            self.cursors.append(Cursor(leaving, move.target, there, move.epoch))
+            self.cursors.append(WatchCursor(leaving, move.target, there, move.epoch))
             for span in subtract(cursor.span, leaving):
-                self.cursors.append(Cursor(span, cursor.group, here, cursor.epoch))
+                self.cursors.append(WatchCursor(span, cursor.group, here, cursor.epoch))
 
     def catch_up(self, replicas: Mapping[int, Replica], now: int) -> None:
         """Resume a watch that was paused, and periodically send a progress notification."""
@@ -256,7 +259,7 @@ class Watch:
                 self.send_response(told)
 
 
-def notify(watches: Iterable[Watch], machine: StateMachine, first: int) -> None:
+def notify_watches(watches: Iterable[Watch], machine: StateMachine, first: int) -> None:
     """Notify watches of the changes from revision ``first`` on. **Cost** One binary search for a
     watch that is up to date and unaffected."""
     keys, group, epoch = machine.keys, machine.group, machine.state.epoch

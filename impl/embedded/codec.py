@@ -31,7 +31,7 @@ __all__ = [
     "SCALARS",
     "Codec",
     "EncodedAttribute",
-    "find_opaque_base",
+    "find_unencodable_base_class",
     "is_record_class",
     "read_attributes",
 ]
@@ -53,7 +53,7 @@ _FACTORIES = {x.__name__: x for x in (int, float, str, bytes, bool, *_CONTAINERS
 _MUTABLE = frozenset({list, deque, set, bytearray, *_MAPPINGS})
 
 
-def _split_datetime(x: datetime) -> list[Any]:
+def _encode_datetime(x: datetime) -> list[Any]:
     zone: str | float | None = None
     if isinstance(x.tzinfo, timezone):
         zone = x.tzinfo.utcoffset(None).total_seconds()
@@ -64,7 +64,7 @@ def _split_datetime(x: datetime) -> list[Any]:
     return [x.replace(tzinfo=None).isoformat(), x.fold, zone]
 
 
-def _join_datetime(text: str, fold: int, zone: str | float | None) -> datetime:
+def _decode_datetime(text: str, fold: int, zone: str | float | None) -> datetime:
     naive = datetime.fromisoformat(text).replace(fold=fold)
     if isinstance(zone, str):
         return naive.replace(tzinfo=ZoneInfo(zone))
@@ -82,7 +82,7 @@ _ATOMS: dict[type, tuple[Callable[[Any], list[Any]], Callable[..., object]]] = {
     UUID: (lambda x: [str(x)], UUID),
     date: (lambda x: [x.toordinal()], date.fromordinal),
     timedelta: (lambda x: [x.days, x.seconds, x.microseconds], timedelta),
-    datetime: (_split_datetime, _join_datetime),
+    datetime: (_encode_datetime, _decode_datetime),
 }
 """For each type without parts: the functions to and from a list of scalars."""
 _ATOM_READERS = {kind.__name__: read for kind, (_, read) in _ATOMS.items()}
@@ -108,7 +108,7 @@ def is_record_class(kind: object) -> bool:
 
 
 @cache
-def find_opaque_base(kind: Any) -> type | None:
+def find_unencodable_base_class(kind: Any) -> type | None:
     """Return a base class such as dict, whose instances hold data outside their attributes."""
     is_native = 1 << 8  # Py_TPFLAGS_IMMUTABLETYPE, which no class statement sets
     for base in kind.__mro__:
@@ -188,9 +188,11 @@ class Codec:
             try:
                 if type(value) is tuple and SCALARS.issuperset(map(type, value)):
                     return _pack(("tuple", value, None))  # the usual arguments of a call
-                return _pack(value if type(value) in SCALARS else _Writer(self).write(value, 0))
+                return _pack(
+                    value if type(value) in SCALARS else _ValueEncoder(self).write(value, 0)
+                )
             except OverflowError:
-                return _pack(_Writer(self, fast=False).write(value, 0))
+                return _pack(_ValueEncoder(self, fast=False).write(value, 0))
         except UnicodeEncodeError:
             raise EncodingError("a string with a lone surrogate cannot be encoded") from None
         except EncodingError:
@@ -205,25 +207,25 @@ class Codec:
             return tree
         if tree[0] == "tuple" and list not in map(type, tree[1]):
             return tuple(tree[1])
-        return _Reader(self).read(tree)
+        return _ValueDecoder(self).read(tree)
 
     def encode_attributes(self, attributes: dict[str, Any]) -> dict[str, EncodedAttribute]:
         """Encode each attribute of an object, sorted by name. **Errors** EncodingError."""
         try:
-            return _Writer(self).write_attributes(attributes)
+            return _ValueEncoder(self).write_attributes(attributes)
         except OverflowError:
-            return _Writer(self, fast=False).write_attributes(attributes)
+            return _ValueEncoder(self, fast=False).write_attributes(attributes)
 
     def decode_attributes(self, encoded: dict[str, EncodedAttribute]) -> dict[str, Any]:
         """Invert :meth:`encode_attributes`. **Errors** IncompatibleClass."""
-        reader, found = _Reader(self), dict[str, Any]()
+        reader, found = _ValueDecoder(self), dict[str, Any]()
         for name, attribute in encoded.items():
             reader.current = reader.shared[name] = []
             found[name] = reader.read(_unpack(attribute.data))
         return found
 
 
-class _Writer:
+class _ValueEncoder:
     """Converts values to trees of lists and scalars. If it is ``fast``, containers of scalars are
     passed on without a walk, and MessagePack raises OverflowError for a large integer in them."""
 
@@ -272,22 +274,22 @@ class _Writer:
 
     def _write_contents(self, x: Any, kind: type, depth: int) -> list[Any]:
         if kind in _SEQUENCES:
-            return [_SEQUENCES[kind], self._write_all(x, depth), getattr(x, "maxlen", None)]
+            return [_SEQUENCES[kind], self._write_items(x, depth), getattr(x, "maxlen", None)]
         if kind in _MAPPINGS:
-            factory = self._name_factory(getattr(x, "default_factory", None))
-            keys = self._write_all(x, depth)
-            return [_MAPPINGS[kind], keys, self._write_all(x.values(), depth), factory]
+            factory = self._encode_default_factory(getattr(x, "default_factory", None))
+            keys = self._write_items(x, depth)
+            return [_MAPPINGS[kind], keys, self._write_items(x.values(), depth), factory]
         if kind in _SETS:
             outer, self.in_set = self.in_set, True
-            elements = sorted(map(_pack, self._write_all(x, depth)))
+            elements = sorted(map(_pack, self._write_items(x, depth)))
             self.in_set = outer
             return [_SETS[kind], elements]
         if kind in _ATOMS:
             return [kind.__name__, *_ATOMS[kind][0](x)]
-        name = self._name_class(kind)
+        name = self._encode_class_name(kind)
         if isinstance(x, Enum):
             return ["enum", name, self.write(x.value, depth)]
-        if not isinstance(x, tuple) and (base := find_opaque_base(kind)):
+        if not isinstance(x, tuple) and (base := find_unencodable_base_class(kind)):
             raise EncodingError(f"{name} cannot be encoded, because it extends {base.__name__}")
         self.records.add(kind)
         fields = _list_fields(kind)
@@ -298,12 +300,12 @@ class _Writer:
         others = sorted(getattr(x, "__dict__", {}).keys() - fields.keys())
         return ["record", name, values, {n: self.write(getattr(x, n), depth) for n in others}]
 
-    def _write_all(self, items: Iterable[Any], depth: int) -> list[Any]:
+    def _write_items(self, items: Iterable[Any], depth: int) -> list[Any]:
         if self.fast and SCALARS.issuperset(map(type, items)):
             return list(items)
         return [self.write(x, depth) for x in items]
 
-    def _name_factory(self, factory: Any) -> str | None:
+    def _encode_default_factory(self, factory: Any) -> str | None:
         if factory is None:
             return None
         if factory in _FACTORIES.values():
@@ -312,9 +314,9 @@ class _Writer:
             raise EncodingError(
                 "a defaultdict can be encoded only if its factory is a class, such as list or int"
             )
-        return self._name_class(factory)
+        return self._encode_class_name(factory)
 
-    def _name_class(self, kind: type) -> str:
+    def _encode_class_name(self, kind: type) -> str:
         name = kind.__name__
         if self.classes.get(name) is kind:
             return name
@@ -330,7 +332,7 @@ class _Writer:
         )
 
 
-class _Reader:
+class _ValueDecoder:
     """Converts trees back to values. It numbers mutable objects in the writer's order."""
 
     def __init__(self, codec: Codec) -> None:
@@ -351,13 +353,13 @@ class _Reader:
     def _read_contents(self, tag: str, *parts: Any) -> Any:
         kind = _CONTAINERS.get(tag)
         if kind is deque:
-            return deque(self._read_all(parts[0]), parts[1])
+            return deque(self._read_items(parts[0]), parts[1])
         if kind in _SEQUENCES:
-            return kind(self._read_all(parts[0]))
+            return kind(self._read_items(parts[0]))
         if kind in _SETS:
-            return kind(self._read_all(list(map(_unpack, parts[0]))))
+            return kind(self._read_items(list(map(_unpack, parts[0]))))
         if kind in _MAPPINGS:
-            items = dict(zip(self._read_all(parts[0]), self._read_all(parts[1]), strict=True))
+            items = dict(zip(self._read_items(parts[0]), self._read_items(parts[1]), strict=True))
             if parts[2] is not None:
                 return defaultdict(_FACTORIES.get(parts[2]) or self._find_class(parts[2]), items)
             return defaultdict(None, items) if kind is defaultdict else kind(items)
@@ -371,7 +373,7 @@ class _Reader:
                 raise IncompatibleClass(f"{parts[0]} has no member with value {value!r}") from None
         return self._read_record(*parts)
 
-    def _read_all(self, trees: list[Any]) -> list[Any]:
+    def _read_items(self, trees: list[Any]) -> list[Any]:
         return [self.read(x) for x in trees] if list in map(type, trees) else trees
 
     def _find_class(self, name: str) -> Any:

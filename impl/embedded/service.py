@@ -21,8 +21,7 @@ from ..cluster.node import Node
 from ..core import NodeId
 from ..host.transport.address import format_server_name
 from ..raft.configuration import majority
-from .audit import Audit, Check, Report
-from .definition import Definition, Method
+from .consistency_audit import Audit, AuditReport, StartAudit
 from .errors import (
     Diverged,
     EncodingError,
@@ -31,7 +30,8 @@ from .errors import (
     ReplicationError,
     Unavailable,
 )
-from .machine import ObjectMachine, encode_operation
+from .replicated_class import Definition, ReplicatedMethod
+from .state_machine import ObjectMachine, encode_operation
 
 __all__ = ["Callback", "ObjectService", "Request", "Status", "prepare_request"]
 
@@ -71,7 +71,7 @@ class Status:
 class Request:
     """A validated call. ``command`` is None for a query."""
 
-    method: Method
+    method: ReplicatedMethod
     command: Command | None
     arguments: tuple[Any, ...]
     keywords: dict[str, Any]
@@ -115,7 +115,9 @@ class PendingCall:
         self.over, service = True, self.service
         del service.node.tasks[self]
         if isinstance(value, RequestError):
-            self.done(None, service.explain_failure(self.request.method.title, sent=self.sent))
+            self.done(
+                None, service.make_timeout_or_stop_error(self.request.method.title, sent=self.sent)
+            )
         else:
             service.answer(self.request, value, self.done)
 
@@ -124,7 +126,7 @@ class PendingCall:
 
 
 class ObjectService:
-    """Serves calls on a node whose state machine is an :class:`~.machine.ObjectMachine`.
+    """Serves calls on a node whose state machine is an :class:`~.state_machine.ObjectMachine`.
 
     ``describe_peer`` says why a member cannot be reached, if the host knows. A turn of the node
     raises Diverged if an audit goes against this replica.
@@ -195,7 +197,7 @@ class ObjectService:
 
         def finish(failure: RequestError | None) -> None:
             if failure is not None:
-                done(None, self.explain_failure(request.method.title, sent=False))
+                done(None, self.make_timeout_or_stop_error(request.method.title, sent=False))
 
         self.node.start_task(run_query(), finish, deadline - self.node.now)
 
@@ -218,28 +220,28 @@ class ObjectService:
         self.failure = self.failure or failure
         self.node.close()
 
-    def explain_failure(self, title: str, *, sent: bool) -> ReplicationError:
+    def make_timeout_or_stop_error(self, title: str, *, sent: bool) -> ReplicationError:
         """Return the error for a call that has timed out, or whose replica has stopped."""
         if self.failure is not None and not sent:
             return self.failure
-        why = self._describe_quorum() if self.failure is None else str(self.failure)
+        why = self._describe_missing_quorum() if self.failure is None else str(self.failure)
         if sent:
             return OutcomeUnknown(f"{title} may or may not have taken effect: {why}")
         return Unavailable(f"{title} timed out and had no effect: {why}")
 
-    def _describe_quorum(self) -> str:
+    def _describe_missing_quorum(self) -> str:
         node, voters = self.node, self.replica.core.configuration.voters
         if not voters:
             return f"no leader has contacted {self.name}; call add_member on a running replica"
         silent = [n for n in voters if not node.seems_alive(n)]
         reached = f"{self.name} hears from {len(voters) - len(silent)} of {len(voters)} voters"
         parts = [f"{reached}, itself included, and needs {majority(voters)}"]
-        parts += map(self._describe_silence, silent)
+        parts += map(self._describe_unreachable_peer, silent)
         if node.slow_work.is_running:
             parts.append(f"{self.name} is busy with a snapshot of the state")
         return "; ".join(parts)
 
-    def _describe_silence(self, peer: NodeId) -> str:
+    def _describe_unreachable_peer(self, peer: NodeId) -> str:
         why = self.describe_peer(peer) or "no answer"
         return f"{format_server_name(peer)} at {self.node.peers.get(peer, '?')}: {why}"
 
@@ -269,15 +271,15 @@ class ObjectService:
                     break
                 if not silent or node.now + node.tuning.heartbeat_ms >= deadline:
                     error = EtcdError.FEW_MEMBERS()
-                    reasons = [error.text, *map(self._describe_silence, silent)]
+                    reasons = [error.text, *map(self._describe_unreachable_peer, silent)]
                     raise RequestError(error.code, "; ".join(reasons))
-                await node.pause()
+                await node.sleep_before_polling()
             else:
                 return
             sent.append(True)
             await self.replica.write(RemoveMember(member))
             while member != node.me and not node.directory.is_removed(member):
-                await node.pause()
+                await node.sleep_before_polling()
 
         self._change_members("remove_member", remove, done, deadline)
 
@@ -289,14 +291,14 @@ class ObjectService:
         async def run() -> object:
             await self.replica.read_barrier()
             while not self.node.directory.named:
-                await self.node.pause()
+                await self.node.sleep_before_polling()
             return await change(sent)
 
         def finish(result: object) -> None:
             if not isinstance(result, RequestError):
                 done(result, None)
             elif result.code is GrpcCode.UNAVAILABLE:
-                done(None, self.explain_failure(title, sent=bool(sent)))
+                done(None, self.make_timeout_or_stop_error(title, sent=bool(sent)))
             else:
                 done(None, InvalidSettings(f"{title}: {result.text.removeprefix('etcdserver: ')}"))
 
@@ -304,7 +306,7 @@ class ObjectService:
 
     # ------------------------------------------------------------------------------- audits
     @property
-    def is_saved(self) -> bool:
+    def is_state_snapshotted(self) -> bool:
         """Whether a synced snapshot covers every command that this replica has applied."""
         machine, snapshot = self.machine, self.replica.stable.snapshot
         stored = 0 if snapshot is None else snapshot.index
@@ -318,15 +320,15 @@ class ObjectService:
         if machine.audit is not None:
             self._advance_audit(machine.audit)
         elif machine.encoding_error is not None:
-            self._report_problem(str(machine.encoding_error))
+            self._log_problem_once(str(machine.encoding_error))
         if replica.can_compact:
             replica.compact()
         if self._is_audit_due():
-            self._note_audit(machine.commands)
-            check = Check(replica.core.configuration.voters)
+            self._record_last_audit(machine.commands)
+            check = StartAudit(replica.core.configuration.voters)
             self._maintenance.propose(replica, encode_operation(check))
 
-    def _note_audit(self, commands: int) -> None:
+    def _record_last_audit(self, commands: int) -> None:
         self._audited_at, self._audited_commands = self.node.now, commands
 
     def _is_audit_due(self) -> bool:
@@ -346,9 +348,9 @@ class ObjectService:
         machine, me = self.machine, self.node.me
         if audit is not self._audit:
             self._audit = audit
-            self._note_audit(audit.commands)
+            self._record_last_audit(audit.commands)
             if len(self.replica.core.configuration.members) > 1:
-                report = encode_operation(Report(audit.index, me, audit.digests))
+                report = encode_operation(AuditReport(audit.index, me, audit.digests))
                 self._maintenance.propose(self.replica, report)
         if audit.is_confirmed(me):
             machine.confirm(audit)
@@ -365,12 +367,12 @@ class ObjectService:
             )
             # Reports from before the restart may come from a class that has since been corrected.
             is_current = audit.index > self._recovered_index
-            if audit.is_outvoted(me) or (is_current and audit.is_hopeless(me)):
+            if audit.is_outvoted(me) or (is_current and audit.is_majority_impossible(me)):
                 raise Diverged(message)
             if self.node.now > self._audited_at + self.node.tuning.election_ms and is_current:
-                self._report_problem(message)
+                self._log_problem_once(message)
 
-    def _report_problem(self, message: str) -> None:
+    def _log_problem_once(self, message: str) -> None:
         if self._problem is None:
             log.error("%s: %s", self.name, message)
         self._problem = message

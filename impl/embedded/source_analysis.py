@@ -1,7 +1,7 @@
 """Analyse a command's source text for calls that are not deterministic, and for changes.
 
 Both analyses cover the command and the methods that it reaches through ``self``. They do not follow
-other calls, and find nothing without source text; :mod:`.audit` catches what they miss.
+other calls, and find nothing without source text; :mod:`.consistency_audit` catches what they miss.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ import zlib
 from collections.abc import Iterator
 from types import FunctionType, ModuleType
 
-__all__ = ["compute_fingerprint", "find_nondeterministic_call"]
+__all__ = ["compute_code_fingerprint", "find_nondeterministic_call"]
 
 NONDETERMINISTIC = frozenset({
     "time.time", "time.time_ns", "time.monotonic", "time.monotonic_ns", "time.perf_counter",
@@ -23,7 +23,9 @@ NONDETERMINISTIC = frozenset({
 """Functions, by their module or class. All those of ``random`` and ``secrets`` count as well."""
 
 
-def _parse_reachable(kind: type, name: str) -> Iterator[tuple[FunctionType, ast.FunctionDef]]:
+def _parse_reachable_methods(
+    kind: type, name: str
+) -> Iterator[tuple[FunctionType, ast.FunctionDef]]:
     """Yield the syntax tree of each definition of a method, and of the methods that it uses."""
     names = [name]
     for current in names:
@@ -48,11 +50,11 @@ def _parse_reachable(kind: type, name: str) -> Iterator[tuple[FunctionType, ast.
                 break
 
 
-def compute_fingerprint(kind: type, name: str) -> int:
+def compute_code_fingerprint(kind: type, name: str) -> int:
     """Return a checksum of a command's code, or 0 without source text. Comments, docstrings, layout
     and the annotations of parameters do not count."""
     checksum = 0
-    for _, tree in _parse_reachable(kind, name):
+    for _, tree in _parse_reachable_methods(kind, name):
         body = tree.body[1:] if ast.get_docstring(tree) is not None else tree.body
         parts = [*tree.args.defaults, *filter(None, tree.args.kw_defaults), *body]
         checksum = zlib.crc32("\n".join(map(ast.unparse, parts)).encode(), checksum)
@@ -82,7 +84,7 @@ def _is_nondeterministic(called: object) -> bool:
 
 def find_nondeterministic_call(kind: type, name: str) -> tuple[str, str] | None:
     """Return the place and the text of a call that reads a clock or a source of randomness."""
-    for function, tree in _parse_reachable(kind, name):
+    for function, tree in _parse_reachable_methods(kind, name):
         for x in ast.walk(tree):
             if isinstance(x, ast.Call) and _is_nondeterministic(_resolve_global(function, x.func)):
                 code = function.__code__

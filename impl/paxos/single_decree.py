@@ -128,7 +128,7 @@ class Durable:
 
 
 @dataclass(frozen=True, slots=True)
-class Preparing:
+class ProposerInPhase1:
     """A proposer that waits for promises: those received, and the highest vote reported."""
 
     ballot: Ballot
@@ -137,7 +137,7 @@ class Preparing:
 
 
 @dataclass(frozen=True, slots=True)
-class Proposing:
+class ProposerInPhase2:
     """A proposer that waits for votes."""
 
     ballot: Ballot
@@ -157,7 +157,7 @@ class Server:
     members: tuple[NodeId, ...]
     durable: Durable = Durable()
     wanted: Value | None = None
-    leading: Preparing | Proposing | None = None
+    leading: ProposerInPhase1 | ProposerInPhase2 | None = None
     attempts: int = 0
     seen: int = 0
     votes: frozenset[tuple[NodeId, Vote]] = frozenset()
@@ -186,7 +186,7 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
         case Propose(value):
             return propose(s, value)
         case TimerExpired():
-            return retry(s)
+            return retry_with_new_ballot(s)
         case Receive(sender, message):
             return receive(s, sender, message)
         case _:
@@ -225,7 +225,7 @@ def propose(s: Server, value: Value) -> tuple[Server, Effects]:
     return start_ballot(replace(s, wanted=value))
 
 
-def retry(s: Server) -> tuple[Server, Effects]:
+def retry_with_new_ballot(s: Server) -> tuple[Server, Effects]:
     """Start a new ballot, because the last one timed out."""
     if s.chosen is not None or s.wanted is None:
         return s, ()  # an old timer
@@ -239,7 +239,7 @@ def start_ballot(s: Server) -> tuple[Server, Effects]:
     durable = replace(s.durable, round=above + 1)
     ballot = Ballot(above + 1, s.me)
     ticks = RETRY_TICKS << min(s.attempts, MOST_DOUBLINGS)
-    s = replace(s, durable=durable, leading=Preparing(ballot))
+    s = replace(s, durable=durable, leading=ProposerInPhase1(ballot))
     timer = SetTimer(Retry(), ticks, 2 * ticks)
     return s, (Persist(durable), timer, *broadcast(s, Prepare(ballot)))
 
@@ -250,17 +250,17 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
     if sender not in s.members:
         return s, ()
     match s.leading:
-        case Preparing(ballot, promised_by, highest) if ballot == m.ballot:
+        case ProposerInPhase1(ballot, promised_by, highest) if ballot == m.ballot:
             if m.vote is not None and (highest is None or m.vote.ballot > highest.ballot):
                 highest = m.vote
             promised_by |= {sender}
             if len(promised_by) < s.quorum:
-                return replace(s, leading=Preparing(ballot, promised_by, highest)), ()
+                return replace(s, leading=ProposerInPhase1(ballot, promised_by, highest)), ()
             assert s.wanted is not None
             value = s.wanted if highest is None else highest.value
-            s = replace(s, leading=Proposing(ballot, value))
+            s = replace(s, leading=ProposerInPhase2(ballot, value))
             return s, broadcast(s, Accept(ballot, value))
-        case Preparing() | Proposing() | None:
+        case ProposerInPhase1() | ProposerInPhase2() | None:
             return s, ()  # for an older ballot, or beyond the quorum
         case _:
             assert_never(s.leading)

@@ -25,8 +25,8 @@ def read(s: Server, asked: Read) -> tuple[Server, Effects]:
     reads = s.reads
     index = max(s.commit, reads.first)
     if has_valid_lease(s, asked.now):
-        return with_pending(s, Pending(asked.name, index, reads.confirmed)), ()
-    s = with_pending(s, Pending(asked.name, index, reads.round + 1))
+        return add_pending_read(s, Pending(asked.name, index, reads.confirmed)), ()
+    s = add_pending_read(s, Pending(asked.name, index, reads.round + 1))
     if reads.confirmed < reads.round:
         return s, ()
     s, sent = broadcast(begin_round(s, asked.now), anyway=True)
@@ -34,7 +34,7 @@ def read(s: Server, asked: Read) -> tuple[Server, Effects]:
     return s, (*sent, *more)
 
 
-def with_pending(s: Server, new: Pending) -> Server:
+def add_pending_read(s: Server, new: Pending) -> Server:
     return replace(s, reads=replace(s.reads, pending=(*s.reads.pending, new)))
 
 

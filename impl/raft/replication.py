@@ -63,7 +63,7 @@ def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
     for node, p in s.progress:
         new = p
         if node != s.me:
-            new, messages = next_messages(s, p, anyway)
+            new, messages = build_messages_for_follower(s, p, anyway)
             for m in messages:
                 effects.append(Send(node, m))  # noqa: PERF401  # a comprehension costs a call
             changed = changed or new is not p
@@ -73,7 +73,9 @@ def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
     return s, tuple(effects)
 
 
-def next_messages(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message]]:
+def build_messages_for_follower(
+    s: Server, p: Progress, anyway: bool
+) -> tuple[Progress, list[Message]]:
     """Return a follower's new progress and the messages to send to it."""
     if p.flow is Flow.SNAPSHOT or p.next <= s.log.base:
         return chunks(s, lacking(s, p), anyway)
@@ -125,7 +127,7 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
         return broadcast(s, anyway=True)
     if new.match == s.log.last_index:
         return s, ()
-    supplied, messages = next_messages(s, new, anyway=False)
+    supplied, messages = build_messages_for_follower(s, new, anyway=False)
     if supplied is not new:
         s = with_progress(s, sender, supplied)
     return s, tuple([Send(sender, x) for x in messages])

@@ -25,10 +25,10 @@ def compact(s: Server, given: Compact) -> tuple[Server, Effects]:
         return s, ()
     then = next(p for p in reversed(s.configurations) if p.index <= index)
     snapshot = Snapshot(index, s.log.term_at(index), then.configuration, given.data)
-    return with_snapshot(s, snapshot, index - s.config.keep_entries), ()
+    return apply_snapshot_to_log(s, snapshot, index - s.config.keep_entries), ()
 
 
-def with_snapshot(s: Server, snapshot: Snapshot, base: int) -> Server:
+def apply_snapshot_to_log(s: Server, snapshot: Snapshot, base: int) -> Server:
     """Install a snapshot, and keep the log from ``base`` on if it agrees with the snapshot."""
     log = compact_log(s.log, snapshot, base)
     later = tuple(p for p in s.configurations if snapshot.index < p.index <= log.last_index)
@@ -124,7 +124,9 @@ def on_install_snapshot(s: Server, sender: NodeId, m: InstallSnapshot) -> tuple[
         return replace(s, incoming=incoming), (*waits, Send(sender, reply))
     data = b"".join(incoming.parts)
     snapshot = Snapshot(m.last_index, m.last_term, m.configuration, data)
-    s = with_snapshot(replace(s, incoming=None, commit=m.last_index), snapshot, m.last_index)
+    s = apply_snapshot_to_log(
+        replace(s, incoming=None, commit=m.last_index), snapshot, m.last_index
+    )
     reply = AppendReply(s.term, True, m.last_index, None, m.round, s.counts)
     return s, (*waits, Send(sender, reply))
 

@@ -79,7 +79,7 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
         return s, effects
     told: Effects = ()
     if after.role is Role.LEADER:
-        after, more = run_leader_follow_ups(s, after)
+        after, more = react_to_follower_progress(s, after)
         effects += more
     if s.role is Role.LEADER is not after.role:
         after, more = clear_leader_state(after)
@@ -160,7 +160,7 @@ def heartbeat(s: Server, now: int) -> tuple[Server, Effects]:
 
 
 # ------------------------------------------------------------------------- what follows a step
-def run_leader_follow_ups(before: Server, s: Server) -> tuple[Server, Effects]:
+def react_to_follower_progress(before: Server, s: Server) -> tuple[Server, Effects]:
     """Do what follows for a leader from the followers' progress. That may advance the commit index
     again: in a cluster of one, a configuration is committed as soon as it is appended."""
     effects: Effects = ()

@@ -25,7 +25,7 @@ __all__ = [
     "Packet",
     "TimedCluster",
     "World",
-    "set_bit_positions",
+    "iterate_one_bits",
 ]
 
 T = TypeVar("T", bound=Hashable)
@@ -237,7 +237,10 @@ class ClusterSystem:
             core, disk = world[place], world[size + place]
             row = self._rows.get((place, core, disk))
             if row is None:
-                own = [self.cached_outcome(place, core, disk, given) for given in self.inputs(core)]
+                own = [
+                    self.get_cached_step_outcome(place, core, disk, given)
+                    for given in self.inputs(core)
+                ]
                 row = self._rows[place, core, disk] = own, {}
             receipts.append(row[1])
             for out in row[0]:
@@ -246,14 +249,19 @@ class ClusterSystem:
             if may_crash:
                 move, fresh = self.crash_while_idle(place, core, disk)
                 found.append(
-                    (move, self.with_restart(world, place, fresh, disk, world[-3], world[-2]))
+                    (
+                        move,
+                        self.make_world_after_restart(
+                            world, place, fresh, disk, world[-3], world[-2]
+                        ),
+                    )
                 )
         unsent = ~world[-3]
         for i, place in self.arriving(world[-3]):
             known = receipts[place].get(i)
             if known is None:
                 core, disk = world[place], world[size + place]
-                out = self._run_step(place, core, disk, self.receiver_and_input(i)[1])
+                out = self._run_step(place, core, disk, self.get_receiver_and_input(i)[1])
                 idle = out.core == core and out.disks[-1] == disk
                 known = receipts[place][i] = out.sent[-1] if idle else -1, out
             if may_crash or known[0] & unsent:
@@ -269,8 +277,8 @@ class ClusterSystem:
             return self.arriving(sent ^ high) + self.arriving(high)
         return tuple(
             (i, to)
-            for i in set_bit_positions(sent)
-            if (to := self.receiver_and_input(i)[0]) != CLIENTS
+            for i in iterate_one_bits(sent)
+            if (to := self.get_receiver_and_input(i)[0]) != CLIENTS
         )
 
     def clocks(self, world: World) -> tuple[int, ...]:
@@ -293,7 +301,7 @@ class ClusterSystem:
             near = self._near[cores] = max(shown) - min(shown) <= self.timed.skew
         return near
 
-    def receiver_and_input(self, packet: int) -> tuple[int, Hashable]:
+    def get_receiver_and_input(self, packet: int) -> tuple[int, Hashable]:
         """Return the position of a packet's receiver, or ``CLIENTS``, and the input that it
         gets."""
         while len(self._arrivals) <= packet:
@@ -342,10 +350,12 @@ class ClusterSystem:
                     continue  # a timer or a delivery: the same as a crash before it
                 done, lost = world[-3] | out.sent[k], world[-2] | out.lost[k]
                 core = self.moves[out.moves[k]].after
-                new_world = self.with_restart(world, place, core, out.disks[k], done, lost)
+                new_world = self.make_world_after_restart(
+                    world, place, core, out.disks[k], done, lost
+                )
                 found.append((out.moves[k], new_world))
 
-    def with_restart(
+    def make_world_after_restart(
         self, world: World, place: int, core: int, disk: int, sent: int, lost: int
     ) -> World:
         size = self.size
@@ -354,7 +364,9 @@ class ClusterSystem:
         new[-3], new[-2], new[-1] = sent, lost & ~sent, world[-1] + 1
         return tuple(new)
 
-    def cached_outcome(self, place: int, core: int, disk: int, given: Hashable) -> StepOutcome:
+    def get_cached_step_outcome(
+        self, place: int, core: int, disk: int, given: Hashable
+    ) -> StepOutcome:
         key = (place, core, disk, given)
         if key not in self._outcomes:
             self._outcomes[key] = self._run_step(place, core, disk, given)
@@ -397,7 +409,7 @@ class ClusterSystem:
         return StepOutcome(Event(node, given), done, tuple(disks), tuple(sent), lost, tuple(moves))
 
 
-def set_bit_positions(mask: int) -> Iterator[int]:
+def iterate_one_bits(mask: int) -> Iterator[int]:
     """Yield the positions of the set bits, lowest first."""
     while mask:
         low = mask & -mask

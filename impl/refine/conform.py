@@ -22,11 +22,11 @@ from ...model_check.observed.logs.trace_validation import TraceRejected, validat
 from ...spec.lang.model import Model
 from ..host.simulator.faults import FaultProfile
 from ..host.simulator.runs import KINDS, run_of
-from .exhaustive import Deviation, Refinement, conform
+from .exhaustive import Deviation, Refinement, check_refinement
 from .paxos.multi import MultiPaxosCluster
-from .paxos.simulated import checked_kinds
+from .paxos.simulated import list_checked_simulation_kinds
 from .paxos.single_decree import SingleDecreeCluster
-from .raft.chunks import ChunkCluster
+from .raft.chunked_snapshots import ChunkedSnapshotCluster
 from .raft.leases import CheckQuorumLeaseCluster
 from .raft.log import RaftLog
 from .raft.membership import JointCluster, SingleChangeCluster
@@ -68,14 +68,14 @@ def main(runs: int, logs: int, deep: int | None) -> None:
     paxos = check_exhaustively(
         "paxos.single_decree", [SingleDecreeCluster(*size) for size in PAXOS]
     )
-    multi = check_exhaustively("paxos.reconfiguration", multi_paxos_clusters())
+    multi = check_exhaustively("paxos.reconfiguration", build_multi_paxos_clusters())
     exhaustive = check_exhaustively(
         "raft.replication", [ReplicationCluster(*size) for size in RAFT]
     )
-    unused = list(check_features())
+    unused = list(check_raft_features())
     stepwise = check_raft_simulations(runs)
     stepwise_paxos = check_paxos_simulations(runs)
-    replayed = check_logs(logs)
+    replayed = validate_simulated_logs(logs)
     click.echo("\nhow often each action of the specification explained what a program did\n")
     click.echo(f"{'':28}{'exhaustive':>12}{'simulated':>12}{'logs':>12}")
     never = unused
@@ -103,7 +103,7 @@ def main(runs: int, logs: int, deep: int | None) -> None:
     raise SystemExit(12 if never else 0)
 
 
-def feature_clusters() -> dict[str, list[Refinement]]:
+def build_raft_feature_clusters() -> dict[str, list[Refinement]]:
     """Return the clusters that check each of Raft's features against its specification."""
     return {
         "raft.pipelining": [PipeliningCluster(2, 1, 1), PipeliningCluster(3, 1, 1)],
@@ -115,9 +115,9 @@ def feature_clusters() -> dict[str, list[Refinement]]:
         ],
         "raft.snapshots": [SnapshotCluster(2, 2, 1, 1), SnapshotCluster(3, 1, 0, 1)],
         IN_CHUNKS: [
-            ChunkCluster(2, 2, 0, 1),
-            ChunkCluster(3, 1),
-            ChunkCluster(3, 1, 1, candidates=(0,)),
+            ChunkedSnapshotCluster(2, 2, 0, 1),
+            ChunkedSnapshotCluster(3, 1),
+            ChunkedSnapshotCluster(3, 1, 1, candidates=(0,)),
         ],
         "raft.membership_single": [
             SingleChangeCluster((0, 1), [(0, 1, 2)], terms=2, crashes=1),
@@ -146,16 +146,16 @@ SILENT = ("disregard_request_vote", "refuse_as_promised")
 """Actions for which the implementation does nothing, so that they match no step."""
 
 
-def check_features() -> Iterable[str]:
+def check_raft_features() -> Iterable[str]:
     """Explore small clusters with one feature each, and yield the actions never exercised."""
-    for title, clusters in feature_clusters().items():
+    for title, clusters in build_raft_feature_clusters().items():
         taken = check_exhaustively(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
         for action in Specification(clusters[-1].model).actions:
             if not taken[action] and action not in SILENT:
                 yield f"{title} {action}"
 
 
-def multi_paxos_clusters() -> list[MultiPaxosCluster]:
+def build_multi_paxos_clusters() -> list[MultiPaxosCluster]:
     """Return three cases: a replaced group with a crash, two leaders in one slot, and a gap."""
     return [
         MultiPaxosCluster(founders=(0,), groups=((1,),), crashes=1),
@@ -170,7 +170,7 @@ def check_exhaustively(
     """Check every interleaving of some small clusters."""
     taken: Counter[str] = Counter()
     for cluster in clusters:
-        result = conform(cluster, most)
+        result = check_refinement(cluster, most)
         report_result(f"exhaustive  {title}: {cluster.model.name}", result.deviation)
         part = "" if result.complete else f"; the first levels, {result.depth} deep"
         click.echo(
@@ -204,7 +204,7 @@ def check_paxos_simulations(runs: int) -> dict[str, Counter[str]]:
     Each Multi-Paxos step is checked with all of its thousands of messages, so it gets fewer runs.
     """
     taken: dict[str, Counter[str]] = {}
-    for checked in checked_kinds():
+    for checked in list_checked_simulation_kinds():
         steps = 0
         actions = taken.setdefault(checked.specification, Counter())
         some = runs if checked.specification == "paxos.single_decree" else -(-runs // 4)
@@ -220,7 +220,7 @@ def check_paxos_simulations(runs: int) -> dict[str, Counter[str]]:
     return taken
 
 
-def check_logs(logs: int) -> Counter[str]:
+def validate_simulated_logs(logs: int) -> Counter[str]:
     """Validate the logs of simulated runs, in which each server reports its own state."""
     taken: Counter[str] = Counter()
     lines = unseen = 0
@@ -235,7 +235,7 @@ def check_logs(logs: int) -> Counter[str]:
             path = Path(folder) / f"{seed}.ndjson"
             path.write_text(log.text(), encoding="utf-8")
             told = read_logs([path])
-            model = instance_of(cluster, told.head.spec)
+            model = build_model_for_log(cluster, told.head.spec)
             found = validate_trace(model, told.lines, unseen=told.head.unseen)
             if isinstance(found, TraceRejected):
                 click.echo(f"logs        {found.line.place}: {'; '.join(found.why)}")
@@ -249,7 +249,7 @@ def check_logs(logs: int) -> Counter[str]:
     return taken
 
 
-def instance_of(cluster: ReplicationCluster, spec: str) -> Model:
+def build_model_for_log(cluster: ReplicationCluster, spec: str) -> Model:
     """Return the instance of the specification that the log belongs to."""
     assert find_models(spec)[0].model.protocol is cluster.model.protocol
     return cluster.model

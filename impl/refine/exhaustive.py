@@ -35,9 +35,9 @@ from .cluster_system import (
     Packet,
     TimedCluster,
     World,
-    set_bit_positions,
+    iterate_one_bits,
 )
-from .local_steps import LocalSteps, NonLocalAccess
+from .local_steps import NonLocalAccess, SingleServerStepChecker
 from .specification import Action, Specification
 
 __all__ = [
@@ -47,7 +47,7 @@ __all__ = [
     "RefinementWithOwners",
     "TimedRefinement",
     "abstract_messages",
-    "conform",
+    "check_refinement",
 ]
 
 
@@ -130,7 +130,7 @@ class Deviation:
     refused: Action | None
     differences: tuple[str, ...]
 
-    def distance(self) -> tuple[bool, int]:
+    def mismatch_rank(self) -> tuple[bool, int]:
         """Rank how close the claimed steps come. A wrong result is closer than a disabled step, and
         a later disabled step is closer than an earlier one."""
         if self.refused is None:
@@ -170,7 +170,7 @@ class ConformanceResult:
     deviation: Deviation | None = None
 
 
-def conform(
+def check_refinement(
     refinement: Refinement,
     most_worlds: int | None = None,
     locally: bool = True,
@@ -196,13 +196,13 @@ class _RefinementSearch:
         self.worlds = ClusterSystem(refinement)
         owned = refinement if isinstance(refinement, RefinementWithOwners) else None
         self.local_steps = (
-            LocalSteps(self.spec.execution)
+            SingleServerStepChecker(self.spec.execution)
             if owned is None
-            else LocalSteps(self.spec.execution, owned.owner, owned.constants)
+            else SingleServerStepChecker(self.spec.execution, owned.owner, owned.constants)
         )
         self.clocks = refinement.clocks if isinstance(refinement, TimedRefinement) else ""
         self.locally = locally and self.local_steps.usable
-        self.parents: dict[int, int] = {}  # each world's parent; see `pack_parent`
+        self.parents: dict[int, int] = {}  # each world's parent; see `pack_parent_and_move`
         self.known_states: set[int] = set()
         self.servers: InternTable[tuple[int, ...]] = InternTable()
         self.servers_at: dict[int, int] = {}
@@ -238,7 +238,7 @@ class _RefinementSearch:
         while level and result.deviation is None:
             result.depth += 1
             level = list(self.expand_level(level, positions))
-            if self.is_at_limit():
+            if self.is_at_state_limit():
                 break
         else:
             result.complete = result.deviation is None
@@ -262,13 +262,13 @@ class _RefinementSearch:
                 self.result.deviation = self.build_deviation(world, position, move, new)
                 return world, position
             packed = self.worlds.pack(new)
-            self.parents.setdefault(packed, pack_parent(position, move))
+            self.parents.setdefault(packed, pack_parent_and_move(position, move))
             position = list(self.parents).index(packed)
             self.known_states.add(self.abstract_key(new, packed))
             world = new
         return world, position
 
-    def is_at_limit(self) -> bool:
+    def is_at_state_limit(self) -> bool:
         return self.most is not None and len(self.parents) >= self.most
 
     def expand_level(self, level: Iterable[int], positions: Iterator[int]) -> Iterator[int]:
@@ -283,15 +283,15 @@ class _RefinementSearch:
                 number = packed(new)
                 fresh = number not in parents
                 if fresh:
-                    parents[number] = pack_parent(position, move)
+                    parents[number] = pack_parent_and_move(position, move)
                 if move not in fine and not self.check_move(world, move, new):
                     self.result.deviation = self.build_deviation(world, position, move, new)
                     return
                 if fresh:
-                    self.cache_messages(world[-3] | world[-2], new[-3] | new[-2])
+                    self.cache_abstract_messages(world[-3] | world[-2], new[-3] | new[-2])
                     known.add(self.abstract_key(new, number))
                     yield number
-            if self.is_at_limit():
+            if self.is_at_state_limit():
                 return
 
     def check_move(self, world: World, move: int, new: World) -> bool:
@@ -310,7 +310,7 @@ class _RefinementSearch:
         key = (before, after, move)
         if key in self.checked:
             return True
-        for actions in self.candidate_steps(self.worlds.moves[move].event, before, after):
+        for actions in self.list_candidate_spec_steps(self.worlds.moves[move].event, before, after):
             if self.spec.take_steps(self.states[before], actions) == self.states[after]:
                 self.checked.add(key)
                 self.result.taken.update(name for name, _ in actions)
@@ -331,20 +331,22 @@ class _RefinementSearch:
         locally."""
         old, new = self.local_state_id(move.before), self.local_state_id(move.after)
         clocks = self.worlds.clocks(world) if world else None
-        key = (move.event, old, new, self.message_bits(move.packets), clocks)
+        key = (move.event, old, new, self.packets_to_message_bits(move.packets), clocks)
         if key not in self.explained:  # many cores look the same to the specification
-            self.explained[key] = self.explain_locally(move, old, new, world)
+            self.explained[key] = self.find_local_spec_steps(move, old, new, world)
         names = self.explained[key]
         for name in names or ():
             self.result.taken[name] += 1
         return names is not None
 
-    def explain_locally(
+    def find_local_spec_steps(
         self, move: Move, old: int, new: int, world: World | None
     ) -> list[str] | None:
         steps, event = self.local_steps, move.event
         given = event.given
-        sent = frozenset(self.known[i] for i in set_bit_positions(self.message_bits(move.packets)))
+        sent = frozenset(
+            self.known[i] for i in iterate_one_bits(self.packets_to_message_bits(move.packets))
+        )
         with self.spec.execution.universe:
             heard: tuple[Any, ...] = ()
             if isinstance(given, Receive):
@@ -381,7 +383,9 @@ class _RefinementSearch:
         if servers is None:
             servers = self.servers_at[places] = self.servers.intern(self.abstract_view(world)[0])
         restarts = world[-1] if self.restarts else 0
-        return (self.message_bits(world[-3] | world[-2]) << BITS | restarts) << BITS | servers
+        return (
+            self.packets_to_message_bits(world[-3] | world[-2]) << BITS | restarts
+        ) << BITS | servers
 
     def abstract_view(self, world: World) -> tuple[tuple[int, ...], int, int]:
         """Return what the specification sees of a world."""
@@ -390,7 +394,7 @@ class _RefinementSearch:
         if servers is None:
             servers = self.locals_of[cores] = tuple(map(self.local_state_id, cores))
         restarts = world[-1] if self.restarts else 0
-        return servers, self.message_bits(world[-3] | world[-2]), restarts
+        return servers, self.packets_to_message_bits(world[-3] | world[-2]), restarts
 
     def abstract_state_id(self, world: World) -> int:
         """Return the number of the specification state to which a world maps."""
@@ -401,7 +405,7 @@ class _RefinementSearch:
             with self.spec.execution.universe:
                 fields = self.refinement.abstract(
                     [self.locals[x] for x in servers],
-                    [self.known[i] for i in set_bit_positions(key[1])],
+                    [self.known[i] for i in iterate_one_bits(key[1])],
                 )
             snapshot = self.spec.make_state(fields, restarts)
             found = self.abstracts[key] = self.states.intern(snapshot)
@@ -414,17 +418,19 @@ class _RefinementSearch:
             found = self.local_of[core] = self.locals.intern(local)
         return found
 
-    def cache_messages(self, old: int, new: int) -> None:
+    def cache_abstract_messages(self, old: int, new: int) -> None:
         """Compute the messages of a set of packets incrementally, from those of a subset."""
         if new not in self.messages_of:
-            self.messages_of[new] = self.message_bits(old) | self.message_bits(new ^ old)
+            self.messages_of[new] = self.packets_to_message_bits(
+                old
+            ) | self.packets_to_message_bits(new ^ old)
 
-    def message_bits(self, packets: int) -> int:
+    def packets_to_message_bits(self, packets: int) -> int:
         """Map a bit set of packets to the bit set of their messages."""
         found = self.messages_of.get(packets)
         if found is None:
             found = 0
-            for i in set_bit_positions(packets):
+            for i in iterate_one_bits(packets):
                 while len(self.message_of) <= i:
                     packet = self.worlds.packets[len(self.message_of)]
                     bits = 0
@@ -435,11 +441,13 @@ class _RefinementSearch:
             self.messages_of[packets] = found
         return found
 
-    def candidate_steps(self, event: Event, before: int, after: int) -> list[tuple[Action, ...]]:
-        old, new = (self.spec.as_object(self.states[x]) for x in (before, after))
+    def list_candidate_spec_steps(
+        self, event: Event, before: int, after: int
+    ) -> list[tuple[Action, ...]]:
+        old, new = (self.spec.state_to_protocol_object(self.states[x]) for x in (before, after))
         sent = frozenset(
             m
-            for name in (*self.spec.networks, *self.spec.sets)
+            for name in (*self.spec.network_fields, *self.spec.set_fields)
             for m in getattr(new, name)
             if m not in getattr(old, name)
         )
@@ -450,7 +458,7 @@ class _RefinementSearch:
         moves = self.worlds.moves
         events = [moves[move].event]
         before, after = self.abstract_state_id(world), self.abstract_state_id(new)
-        claimed = self.candidate_steps(events[0], before, after)
+        claimed = self.list_candidate_spec_steps(events[0], before, after)
         steps = list(self.parents.values())
         while steps[position] >= 0:
             position, earlier = divmod(steps[position], MOVES)
@@ -458,13 +466,13 @@ class _RefinementSearch:
         events.reverse()
         return min(
             (
-                self.compare_with_steps(tuple(events), before, after, actions)
+                self.build_deviation_for_steps(tuple(events), before, after, actions)
                 for actions in claimed or [()]
             ),
-            key=Deviation.distance,
+            key=Deviation.mismatch_rank,
         )
 
-    def compare_with_steps(
+    def build_deviation_for_steps(
         self, events: tuple[Event, ...], before: int, after: int, actions: tuple[Action, ...]
     ) -> Deviation:
         led = self.spec.take_steps(self.states[before], actions)
@@ -478,6 +486,6 @@ MOVES = 1 << 32
 """A bound on the number of moves."""
 
 
-def pack_parent(position: int, move: int) -> int:
+def pack_parent_and_move(position: int, move: int) -> int:
     """Encode a world's parent position and the move from there as one number."""
     return position * MOVES + move

@@ -22,7 +22,7 @@ from ...spec.lang.protocol import Disabled, restart_hook
 from ...spec.lang.values import Map, Set, elements
 from .specification import Action
 
-__all__ = ["LocalSteps", "NonLocalAccess", "owner_of"]
+__all__ = ["NonLocalAccess", "SingleServerStepChecker", "owner_of"]
 
 K = TypeVar("K")
 V = TypeVar("V")
@@ -33,7 +33,7 @@ class NonLocalAccess(Exception):
     """A step accessed state that does not belong to its server."""
 
 
-class LocalMap(Map[K, V]):
+class SingleServerMap(Map[K, V]):
     """One server's entries of a map. Operations on the whole map are refused."""
 
     __slots__ = ()
@@ -50,7 +50,7 @@ class LocalMap(Map[K, V]):
         return self._entries
 
 
-class Mailbox(Network[M]):
+class SingleServerNetwork(Network[M]):
     """A network that shows only the received packet's messages, and collects those sent."""
 
     __slots__ = ("given", "out")
@@ -79,7 +79,7 @@ class Mailbox(Network[M]):
         raise NonLocalAccess
 
 
-class LocalSet(Set[M]):
+class SingleServerSet(Set[M]):
     """A growing set that shows only the given and the added elements."""
 
     __slots__ = ("given", "out")
@@ -118,7 +118,7 @@ def owner_of(key: Any) -> Any:
     return key[0] if isinstance(key, tuple) else key
 
 
-class LocalSteps:
+class SingleServerStepChecker:
     """Runs the steps of a specification on the state of a single server.
 
     It is ``usable`` if the whole state consists of maps keyed by server, networks that are sets,
@@ -177,15 +177,15 @@ class LocalSteps:
             }
         state = protocol.__new__(protocol)
         for name, keys in self._own[server, shown].items():
-            part = state.__dict__[name] = LocalMap.__new__(LocalMap)
+            part = state.__dict__[name] = SingleServerMap.__new__(SingleServerMap)
             whole, part._entries = fields[name]._entries, {}
             for k in keys:
                 part._entries[k] = whole[k]
         state.__dict__.update(self.constants)
         for name in self.networks:
-            state.__dict__[name] = Mailbox(given)
+            state.__dict__[name] = SingleServerNetwork(given)
         for name in self.sets:
-            state.__dict__[name] = LocalSet(given)
+            state.__dict__[name] = SingleServerSet(given)
         return state
 
     def entries(self, state: Any) -> list[Any]:

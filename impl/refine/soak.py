@@ -23,10 +23,10 @@ from ...model_check.observed.history.linearize import (
 )
 from ...model_check.observed.history.objects import KEY_VALUE
 from ...model_check.observed.history.operation import History, Operation
-from ..host.simulator.decisions import Decision
 from ..host.simulator.faults import Item
 from ..host.simulator.minimise import minimise
 from ..host.simulator.paxos import PaxosProgram
+from ..host.simulator.random_decisions import Decision
 from ..host.simulator.runs import KINDS, Run, run_of
 from ..host.simulator.simulator import Result, Simulator
 

@@ -32,14 +32,14 @@ class Specification:
         return tuple(self.execution.actions)
 
     @property
-    def networks(self) -> tuple[str, ...]:
+    def network_fields(self) -> tuple[str, ...]:
         """The fields that hold messages in flight."""
         return tuple(
             name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Network
         )
 
     @property
-    def sets(self) -> tuple[str, ...]:
+    def set_fields(self) -> tuple[str, ...]:
         """The fields that are sets."""
         return tuple(name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Set)
 
@@ -54,14 +54,14 @@ class Specification:
         with execution.universe:
             return execution.freeze(execution.protocol(**fields), restarts)
 
-    def as_object(self, state: Snapshot) -> Any:
+    def state_to_protocol_object(self, state: Snapshot) -> Any:
         """Return a state as a fresh object of the specification's class."""
         with self.execution.universe:
             return self.execution.thaw(state)
 
     def field_values(self, state: Snapshot) -> Mapping[str, Any]:
         """Return the values of a state's fields."""
-        there = self.as_object(state)
+        there = self.state_to_protocol_object(state)
         return {name: getattr(there, name) for name in self.execution.fields}
 
     def initial_states(self) -> frozenset[Snapshot]:
@@ -77,10 +77,10 @@ class Specification:
         """
         key = (state, action, arguments)
         if key not in self.taken:
-            self.taken[key] = self._take_uncached(*key)
+            self.taken[key] = self._take_step_uncached(*key)
         return self.taken[key]
 
-    def _take_uncached(
+    def _take_step_uncached(
         self, state: Snapshot, action: str, arguments: tuple[Any, ...]
     ) -> Snapshot | None:
         if action not in self.execution.actions and action != "restart":

@@ -125,7 +125,7 @@ class Stepwise:
                 return
         nearest = min(
             (self.compared(before, after, actions) for actions in claimed or [()]),
-            key=Deviation.distance,
+            key=Deviation.mismatch_rank,
         )
         raise Deviates(nearest)
 
@@ -133,7 +133,10 @@ class Stepwise:
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> list[tuple[Action, ...]]:
         """List the sequences of specification steps that an event may be."""
-        old, new = self.spec.as_object(before), self.spec.as_object(after)
+        old, new = (
+            self.spec.state_to_protocol_object(before),
+            self.spec.state_to_protocol_object(after),
+        )
         with self.spec.execution.universe:
             return [tuple(x) for x in self.refinement.explanations(event, old, new, sent)]
 

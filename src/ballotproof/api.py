@@ -77,7 +77,7 @@ def check(
     from .model_check.check import check as examine  # noqa: PLC0415  # likewise
     from .model_check.explore.search import Limits, StopReason  # noqa: PLC0415  # likewise
 
-    _check_limits(timeout=timeout, max_states=max_states)
+    _check_limit_types(timeout=timeout, max_states=max_states)
     if isinstance(properties, str):
         properties = [properties]
     given = {
@@ -185,7 +185,7 @@ def prove(
     __tracebackhide__ = True  # pytest then shows the line of the test, not this one
     from .proving import prove_protocol  # noqa: PLC0415  # keeps the import light
 
-    _check_limits(timeout=timeout)
+    _check_limit_types(timeout=timeout)
     if not isinstance(what, Model) and (not is_class(what, Protocol) or what is Protocol):
         raise UsageError(
             f"{what!r} is neither a protocol nor a model; write prove(Lease) for "
@@ -261,7 +261,7 @@ def _resolve_model(what: Any, given: Mapping[str, Any]) -> Model:
             f"{what!r} is neither a protocol nor a model; write check(Lease, {{Client: 2}}) for "
             "`class Lease(Protocol)` and `class Client(Sort)`"
         )
-    _check_sizes(what, given.get("sizes", {}))
+    _check_size_types(what, given.get("sizes", {}))
     Model(name="as given", protocol=what, span=called_from(), **given)  # checks the types
     sizes = {
         sort: given.get("sizes", {}).get(sort)
@@ -287,7 +287,7 @@ def _parse_resources(threads: object, memory: object, forget_outside: bool) -> R
     return Resources(threads=threads, memory_bytes=size, forget_outside=forget_outside)
 
 
-def _check_limits(**limits: object) -> None:
+def _check_limit_types(**limits: object) -> None:
     """**Errors** UsageError unless each is a number or None."""
     for name, limit in limits.items():
         if not isinstance(limit, Real | None):
@@ -295,7 +295,7 @@ def _check_limits(**limits: object) -> None:
             raise UsageError(f"{name}={limit!r} is no number; write {name}={example}")
 
 
-def _check_sizes(protocol: type[Protocol], given: object) -> None:
+def _check_size_types(protocol: type[Protocol], given: object) -> None:
     """**Errors** UsageError unless sizes are numbers by sort."""
     sorts = {sort.__name__: sort for sort in sorts_of(protocol)}
     if not isinstance(given, Mapping):
@@ -375,7 +375,7 @@ def check_history(
     from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # likewise
     from .model_check.observed.history.weak_consistency import check_consistency  # noqa: PLC0415  # likewise
 
-    _check_limits(timeout=timeout)
+    _check_limit_types(timeout=timeout)
     if model in get_args(Consistency):
         raise UsageError(f'the model is the object here; write consistency="{model}"')
     if not isinstance(model, SharedObject | None) and model not in OBJECTS:

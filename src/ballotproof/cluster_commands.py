@@ -82,7 +82,9 @@ def find_local_servers(folder: str) -> dict[Path, Config]:
 def find_local_members(folder: str) -> dict[Path, Config]:
     """Return the configurations of a local cluster's servers that were not removed."""
     return {
-        file: x for file, x in find_local_servers(folder).items() if not x.removal_marker.exists()
+        file: x
+        for file, x in find_local_servers(folder).items()
+        if not x.removal_marker_path.exists()
     }
 
 
@@ -122,12 +124,12 @@ def serve(
     ballotproof serve --config node1.toml --new  one server, the first time
     ballotproof serve --config node1.toml        every later time
     """
-    from .impl.host.storage.system import explain_unsupported_platform
+    from .impl.host.storage.system_calls import explain_unsupported_platform
 
     if (why := explain_unsupported_platform()) is not None:
         raise click.ClickException(why)
     if config is not None and not (nodes or folder or port or trace):
-        from .impl.host.cluster.serving import run
+        from .impl.host.cluster.server_process import run
 
         run(read_config(make_path(config)), new=new)
     elif nodes is not None and config is None and not new:
@@ -142,7 +144,7 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
     import shlex
     from importlib.util import find_spec
 
-    from .impl.host.cluster.local_cluster import create_local_cluster, supervise
+    from .impl.host.cluster.local_cluster import create_local_cluster, run_server_processes
 
     for name in EXTRA:
         if find_spec(name) is None:
@@ -171,7 +173,7 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
             f"  ballotproof cluster status{where}"
         )
 
-    supervise(
+    run_server_processes(
         find_local_members(folder), make_local_client(folder), click.echo, format_ready_message
     )
 
@@ -184,7 +186,7 @@ def cluster() -> None:
     """
 
 
-def pass_client(command: Command) -> Command:
+def add_client_options(command: Command) -> Command:
     """Add the connection options to a command, and pass it a ``client``; None with ``--data``."""
 
     @click.option("--dir", "folder", default=FOLDER, metavar="FOLDER", help="A local cluster.")
@@ -222,7 +224,7 @@ KEY = click.argument("name", metavar="KEY")
 
 
 @cluster.command()
-@pass_client
+@add_client_options
 def status(client: Client) -> None:
     """Show the members and the leader."""
     from .impl.host.cluster import admin
@@ -234,7 +236,7 @@ def status(client: Client) -> None:
 @click.option(
     "--cluster", "all_members", is_flag=True, help="Ask all members, not only each --url."
 )
-@pass_client
+@add_client_options
 def health(client: Client, all_members: bool) -> int:
     """Check each server; exit code 1 if one fails requests."""
     from .impl.host.cluster import admin
@@ -249,7 +251,7 @@ def health(client: Client, all_members: bool) -> int:
 @cluster.command()
 @KEY
 @click.argument("value")
-@pass_client
+@add_client_options
 def put(client: Client, name: str, value: str) -> None:
     """Write a value."""
     client.ask("kv/put", key=os.fsencode(name), value=os.fsencode(value))
@@ -258,7 +260,7 @@ def put(client: Client, name: str, value: str) -> None:
 @cluster.command()
 @KEY
 @click.option("--serializable", is_flag=True, help="Skip the leader; the value may be stale.")
-@pass_client
+@add_client_options
 def get(client: Client, name: str, serializable: bool) -> int:
     """Print a value; exit code 1 if there is none."""
     from base64 import b64decode
@@ -274,17 +276,17 @@ def get(client: Client, name: str, serializable: bool) -> int:
 @cluster.command()
 @KEY
 @click.option("--prefix", is_flag=True, help="All keys that begin with it.")
-@pass_client
+@add_client_options
 def delete(client: Client, name: str, prefix: bool) -> None:
     """Delete a key, and print how many were deleted."""
     from .impl.host.cluster import admin
 
-    click.echo(admin.delete(client, os.fsencode(name), prefix=prefix))
+    click.echo(admin.delete_keys(client, os.fsencode(name), prefix=prefix))
 
 
 @cluster.command()
 @click.option("--keep", type=click.IntRange(0), default=0, metavar="N", help="Revisions to keep.")
-@pass_client
+@add_client_options
 def compact(client: Client, keep: int) -> None:
     """Discard old versions of keys in all groups, to free space."""
     from .impl.host.cluster import admin
@@ -296,7 +298,7 @@ def compact(client: Client, keep: int) -> None:
 @cluster.command()
 @click.argument("address", metavar="HOST:PORT")
 @click.option("--learner", is_flag=True, help="It gets no vote until it is promoted.")
-@pass_client
+@add_client_options
 def add(client: Client, address: str, learner: bool) -> None:
     """Add the member that servers will reach at this address."""
     added = client.ask("cluster/member/add", peerURLs=[f"https://{address}"], isLearner=learner)
@@ -315,7 +317,7 @@ def parse_member_id(name: str) -> int:
 
 @cluster.command()
 @click.argument("name")
-@pass_client
+@add_client_options
 def promote(client: Client, name: str) -> None:
     """Make a learner a voting member."""
     client.ask("cluster/member/promote", ID=parse_member_id(name))
@@ -323,7 +325,7 @@ def promote(client: Client, name: str) -> None:
 
 @cluster.command()
 @click.argument("name")
-@pass_client
+@add_client_options
 def remove(client: Client, name: str) -> None:
     """Remove a member. Its server exits by itself."""
     client.ask("cluster/member/remove", ID=parse_member_id(name))
@@ -332,48 +334,48 @@ def remove(client: Client, name: str) -> None:
 @cluster.command()
 @click.argument("name")
 @click.argument("address", metavar="HOST:PORT")
-@pass_client
+@add_client_options
 def update(client: Client, name: str, address: str) -> None:
     """Change the address at which servers reach a member."""
     client.ask("cluster/member/update", ID=parse_member_id(name), peerURLs=[f"https://{address}"])
 
 
-def show_ranges(client: Client, verb: str, **request: object) -> None:
+def request_and_print_ranges(client: Client, verb: str, **request: object) -> None:
     from .impl.host.cluster import admin
 
     click.echo(admin.format_ranges(client.ask(f"ranges/{verb}", **request)))
 
 
 @cluster.command()
-@pass_client
+@add_client_options
 def ranges(client: Client) -> None:
     """Show the ranges of keys, and their groups."""
-    show_ranges(client, "list")
+    request_and_print_ranges(client, "list")
 
 
 @cluster.command()
 @KEY
-@pass_client
+@add_client_options
 def split(client: Client, name: str) -> None:
     """Split a range at this key."""
-    show_ranges(client, "split", key=os.fsencode(name))
+    request_and_print_ranges(client, "split", key=os.fsencode(name))
 
 
 @cluster.command()
 @KEY
-@pass_client
+@add_client_options
 def merge(client: Client, name: str) -> None:
     """Merge the two ranges that adjoin at this key."""
-    show_ranges(client, "merge", key=os.fsencode(name))
+    request_and_print_ranges(client, "merge", key=os.fsencode(name))
 
 
 @cluster.command()
 @KEY
 @click.argument("group", type=int)
-@pass_client
+@add_client_options
 def move(client: Client, name: str, group: int) -> None:
     """Move the range with this key to a group, or to a new one."""
-    show_ranges(client, "move", key=os.fsencode(name), group=group)
+    request_and_print_ranges(client, "move", key=os.fsencode(name), group=group)
 
 
 @cluster.command()
@@ -388,7 +390,7 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
     """
     import tempfile
 
-    from .impl.refine.cluster.traces import read_trace, traces_to_logs, write_logs
+    from .impl.refine.cluster.trace_validation import read_trace, traces_to_logs, write_logs
     from .model_check.commands.conform import run_conform
 
     found = traces_to_logs([read_trace(make_path(x)) for x in traces])
@@ -405,14 +407,17 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
     metavar="FOLDER",
     help="Read a stopped server's data folder instead; may be repeated.",
 )
-@pass_client
+@add_client_options
 def backup(client: Client | None, file: str, data: tuple[str, ...]) -> None:
     """Write keys, leases, users and ranges to a new file."""
-    from .impl.host.cluster import admin, disk
+    from .impl.host.cluster import admin, data_directory
 
-    admin.validate_new_file(make_path(file))
+    admin.validate_backup_destination(make_path(file))
     if client is None:
-        content, local = disk.salvage_backup([make_path(x or ".") for x in data]), True
+        content, local = (
+            data_directory.build_backup_from_stores([make_path(x or ".") for x in data]),
+            True,
+        )
     else:
         content, local = admin.fetch_backup(client)
     admin.write_backup(content, make_path(file))
@@ -430,9 +435,9 @@ def backup(client: Client | None, file: str, data: tuple[str, ...]) -> None:
 @report_errors
 def inspect(file: str) -> None:
     """Verify a backup, and show its revision and size."""
-    from .impl.host.cluster import admin, disk
+    from .impl.host.cluster import admin, data_directory
 
-    click.echo(admin.describe_backup(disk.load_backup(make_path(file))))
+    click.echo(admin.describe_backup(data_directory.load_backup(make_path(file))))
 
 
 @cluster.command()
@@ -449,11 +454,11 @@ def inspect(file: str) -> None:
 @report_errors
 def restore(file: str, config: str, bump_revision: int, mark_compacted: bool) -> None:
     """Create the store of one server from a backup."""
-    from .impl.host.cluster import disk
+    from .impl.host.cluster import data_directory
 
     if mark_compacted and not bump_revision:
         raise click.UsageError("--mark-compacted goes with --bump-revision N")
-    disk.restore_backup(read_config(make_path(config)), make_path(file), bump_revision)
+    data_directory.restore_backup(read_config(make_path(config)), make_path(file), bump_revision)
     click.echo(f"Restored. Start it without --new: ballotproof serve --config {config}")
     if not bump_revision:
         click.echo(

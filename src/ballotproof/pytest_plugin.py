@@ -48,7 +48,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     requested = named or any(map(parent.session.isinitpath, file_path.parents))
     if file_path.suffix == ".py":
         if specification_files.is_specification(file_path):
-            return Specification.from_parent(parent, path=file_path)
+            return SpecificationFile.from_parent(parent, path=file_path)
         if requested and specification_files.is_protocol_file_without_models(file_path):
             stash.setdefault(WARNINGS, []).append(
                 f"{file_path.name} has a protocol and no models, so it was not checked; add "
@@ -60,7 +60,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
         if specification_files.is_specification(file_path) or (
             named and file_path.suffix == ".tla"
         ):
-            return TlaModule.from_parent(parent, path=file_path)
+            return TlaModuleFile.from_parent(parent, path=file_path)
     return None
 
 
@@ -89,7 +89,7 @@ def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Non
         terminalreporter.write_line(f"ballotproof: {warning}")
 
 
-class Specification(pytest.File):
+class SpecificationFile(pytest.File):
     """A file with models, proofs or both."""
 
     def collect(self) -> Iterator[pytest.Item]:
@@ -118,7 +118,7 @@ class Specification(pytest.File):
             raise self.CollectError(str(error)) from None
 
 
-class TlaModule(pytest.File):
+class TlaModuleFile(pytest.File):
     """A TLA+ module, which its configuration makes one model."""
 
     def collect(self) -> Iterator[pytest.Item]:

@@ -45,7 +45,6 @@ from .impl.core import (
     SetTimer,
     TimerExpired,
 )
-from .impl.embedded.definition import command, query
 from .impl.embedded.errors import (
     CommandFailed,
     Diverged,
@@ -58,6 +57,7 @@ from .impl.embedded.errors import (
     Stopped,
     Unavailable,
 )
+from .impl.embedded.replicated_class import command, query
 from .impl.raft.config import FIGURE_2, Config
 from .impl.raft.configuration import Configuration
 from .impl.raft.log import Entry, Payload
@@ -86,8 +86,8 @@ _LAZY = {
     "AsyncReplica": "host.embedded.async_replica",
     "Credentials": "host.transport.security",
     "Replica": "host.embedded.replica",
-    "SimulatedCall": "host.simulator.objects",
-    "Simulation": "host.simulator.objects",
+    "SimulatedCall": "host.simulator.replicated_objects",
+    "Simulation": "host.simulator.replicated_objects",
     "Status": "embedded.service",
     "Tuning": "cluster.settings",
 }
@@ -98,7 +98,7 @@ if TYPE_CHECKING:
     from .impl.embedded.service import Status
     from .impl.host.embedded.async_replica import AsyncReplica
     from .impl.host.embedded.replica import Replica
-    from .impl.host.simulator.objects import SimulatedCall, Simulation
+    from .impl.host.simulator.replicated_objects import SimulatedCall, Simulation
     from .impl.host.transport.security import Credentials
 else:
 

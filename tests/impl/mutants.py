@@ -422,7 +422,7 @@ MUTANTS = (
     ),
     Mutant(
         "client-duplicate-applied",
-        "host.simulator.application",
+        "host.simulator.key_value_store",
         "if number > last:",
         "if number:",
         SIM,
@@ -430,7 +430,7 @@ MUTANTS = (
     ),
     Mutant(
         "client-table-not-in-snapshot",
-        "host.simulator.application",
+        "host.simulator.key_value_store",
         "dict(values), dict(sessions)",
         "dict(values), {}",
         SIM,
@@ -667,13 +667,13 @@ def features(mutant: Mutant) -> str | None:
         module(raft + "snapshots").SnapshotCluster(3, 1),
         module(raft + "membership").SingleChangeCluster((0, 1), [(0, 1, 2)], 2, 2),
         module(raft + "membership").JointCluster((0, 1), [(0, 2)]),
-        module(raft + "chunks").ChunkCluster(3, 1, candidates=(0,)),
+        module(raft + "chunked_snapshots").ChunkedSnapshotCluster(3, 1, candidates=(0,)),
         module(raft + "reads").ReadCluster(2, 1, 1, 1),
         module(raft + "leases").CheckQuorumLeaseCluster(2, 1, horizon=1),
         module(raft + "sessions").SessionCluster(2, 1, 2),
     ]
     for cluster in clusters:
-        found = module("refine.exhaustive").conform(cluster, most_worlds=20_000)
+        found = module("refine.exhaustive").check_refinement(cluster, most_worlds=20_000)
         if found.deviation is not None:
             return f"{type(cluster).__name__}: {len(found.deviation.events)} events"
     return None
@@ -690,15 +690,15 @@ def exhaustive(mutant: Mutant) -> str | None:
             window=2,
             commands=2,
         )
-        found = module("refine.exhaustive").conform(cluster, most_worlds=200_000)
+        found = module("refine.exhaustive").check_refinement(cluster, most_worlds=200_000)
         return None if found.deviation is None else f"{len(found.deviation.events)} events"
     if mutant.module.startswith("paxos"):
         divided, begin = module("refine.paxos.single_decree").split_vote_scenario()
-        found = module("refine.exhaustive").conform(divided, 5_000, begin=begin)
+        found = module("refine.exhaustive").check_refinement(divided, 5_000, begin=begin)
         if found.deviation is not None:
             return f"{len(found.deviation.events)} events, the first of them chosen"
-        overheard = module("refine.paxos.single_decree").ClusterWithOutsider
-        found = module("refine.exhaustive").conform(overheard(2, 1, 1), 5_000)
+        overheard = module("refine.paxos.single_decree").ClusterWithNonMember
+        found = module("refine.exhaustive").check_refinement(overheard(2, 1, 1), 5_000)
         if found.deviation is not None:
             return f"{len(found.deviation.events)} events, with a server that is no member"
         cluster = module("refine.paxos.single_decree").SingleDecreeCluster
@@ -710,9 +710,9 @@ def exhaustive(mutant: Mutant) -> str | None:
 
 
 def explored(cluster: Any, sizes: Sequence[tuple[int, ...]]) -> str | None:
-    conform = module("refine.exhaustive").conform
+    check_refinement = module("refine.exhaustive").check_refinement
     for size in sizes:
-        found = conform(cluster(*size), most_worlds=15_000)
+        found = check_refinement(cluster(*size), most_worlds=15_000)
         if found.deviation is not None:
             return f"{len(found.deviation.events)} events, {found.worlds:,} worlds"
     return None
@@ -767,7 +767,7 @@ def storage(mutant: Mutant) -> str | None:
         folder = "tests.impl.host.storage."
         tests, families, names = (
             importlib.import_module(folder + name)
-            for name in ("test_store", "test_file_systems", "test_names")
+            for name in ("test_store", "test_file_systems", "test_file_names")
         )
     finally:
         sys.path.pop(0)
@@ -780,12 +780,12 @@ def storage(mutant: Mutant) -> str | None:
             for i, s in enumerate(tests.SCRIPTS)
         ),
         *(
-            (f"crashes, script {i}", tests.test_every_crash_point, (s, tests.Family.POSIX))
+            (f"crashes, script {i}", tests.test_every_crash_point, (s, tests.FileSystemKind.POSIX))
             for i, s in enumerate(tests.SCRIPTS)
         ),
         *(
             (f"a start after a fault, {f.value}", families.test_every_single_fault, (f,))
-            for f in families.Family
+            for f in families.FileSystemKind
         ),
         ("flipped bits", tests.test_every_flipped_bit_is_refused, (tests.SCRIPTS[0],)),
         ("missing files", tests.test_what_is_missing_is_refused, (tests.SCRIPTS[0],)),

@@ -38,7 +38,7 @@ def test_it_suspects_exactly_when_the_specification_does(seed):
     peer, r = Detector(1, 0), random.Random(seed)
     for now in range(1, 300):
         state = spec.take_step(state, "tick", ())
-        assert spec.as_object(state).suspected() == peer.suspects(now)
+        assert spec.state_to_protocol_object(state).suspected() == peer.suspects(now)
         if now < 250 and r.random() < 0.3 * (seed + 1):
             peer.record_heartbeat(now)
             state = spec.take_step(state, "hear", (patience(peer, now),))

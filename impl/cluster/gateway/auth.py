@@ -11,7 +11,7 @@ from msgspec import Meta
 from ..access import Manage, Password, Permission, Verb, hash_password
 from ..api import ENUMS, Answer, Key, Message, parse_request
 from ..errors import EtcdError, GrpcCode, RequestError
-from .call import RequestContext, Route
+from .request_context import RequestContext, Route
 
 __all__ = ["ROUTES"]
 
@@ -37,7 +37,7 @@ class AuthRequest(Message, frozen=True):
     range_end: Key = b""
 
 
-async def hash_in_background(call: RequestContext, password: str, salt: bytes) -> bytes:
+async def hash_password_in_background(call: RequestContext, password: str, salt: bytes) -> bytes:
     service = call.service
     if service.hashing >= MOST_HASHING:
         raise EtcdError.BUSY()
@@ -49,7 +49,7 @@ async def hash_in_background(call: RequestContext, password: str, salt: bytes) -
     return await call.run_in_background(partial(hash_password, password, salt), on_hashed)
 
 
-async def handle_management(verb: Verb, call: RequestContext) -> Answer:
+async def handle_user_or_role_change(verb: Verb, call: RequestContext) -> Answer:
     x = parse_request(call.body, AuthRequest)
     await call.require_root()
     match verb:
@@ -60,7 +60,9 @@ async def handle_management(verb: Verb, call: RequestContext) -> Answer:
                 )
             salt, secret = call.node.chance.randbytes(16), call.node.chance.randbytes(32)
             digest = (
-                b"" if x.options.no_password else await hash_in_background(call, x.password, salt)
+                b""
+                if x.options.no_password
+                else await hash_password_in_background(call, x.password, salt)
             )
             await call.require_root()  # check again after the wait
             command = Manage(verb, x.name, password=Password(salt, digest, secret))
@@ -83,14 +85,14 @@ async def handle_management(verb: Verb, call: RequestContext) -> Answer:
     return await call.write(command)
 
 
-async def authenticate(call: RequestContext) -> Answer:
+async def handle_authenticate(call: RequestContext) -> Answer:
     """Check a password and issue a token. An unknown name takes as long as a wrong password."""
     asked, node = parse_request(call.body, AuthRequest), call.node
-    await call.catch_up_or_stay_local()
+    await call.catch_up_if_leader_exists()
     if not node.state.access.enabled:
         raise EtcdError.AUTH_OFF()
     user = node.state.access.users.get(asked.name)
-    digest = await hash_in_background(
+    digest = await hash_password_in_background(
         call, asked.password, user.password.salt if user else bytes(16)
     )
     user = node.state.access.users.get(asked.name)  # the password may have changed during the wait
@@ -100,20 +102,20 @@ async def authenticate(call: RequestContext) -> Answer:
     return {"token": node.state.access.issue_token(asked.name, until)}
 
 
-async def handle_status(call: RequestContext) -> Answer:
+async def handle_auth_status(call: RequestContext) -> Answer:
     await call.catch_up()
     access = call.node.state.access
     return {"enabled": access.enabled, "authRevision": access.revision}
 
 
-async def user_get(call: RequestContext) -> Answer:
+async def handle_user_get(call: RequestContext) -> Answer:
     name = parse_request(call.body, AuthRequest).name
     if await call.authenticate() != name:
         await call.require_root()
     return {"roles": call.node.state.access.get_user(name).roles}
 
 
-async def role_get(call: RequestContext) -> Answer:
+async def handle_role_get(call: RequestContext) -> Answer:
     role, user = parse_request(call.body, AuthRequest).role, await call.authenticate()
     access = call.node.state.access
     if not access.is_root(user) and role not in access.get_user(user).roles:
@@ -127,22 +129,22 @@ async def role_get(call: RequestContext) -> Answer:
     }
 
 
-async def list_users(call: RequestContext) -> Answer:
+async def handle_user_list(call: RequestContext) -> Answer:
     await call.require_root()
     return {"users": sorted(call.node.state.access.users)}
 
 
-async def list_roles(call: RequestContext) -> Answer:
+async def handle_role_list(call: RequestContext) -> Answer:
     await call.require_root()
     return {"roles": sorted(call.node.state.access.roles)}
 
 
 ROUTES: dict[str, Route] = {
-    **{f"auth/{verb}": partial(handle_management, verb) for verb in get_args(Verb)},
-    "auth/authenticate": authenticate,
-    "auth/status": handle_status,
-    "auth/user/get": user_get,
-    "auth/user/list": list_users,
-    "auth/role/get": role_get,
-    "auth/role/list": list_roles,
+    **{f"auth/{verb}": partial(handle_user_or_role_change, verb) for verb in get_args(Verb)},
+    "auth/authenticate": handle_authenticate,
+    "auth/status": handle_auth_status,
+    "auth/user/get": handle_user_get,
+    "auth/user/list": handle_user_list,
+    "auth/role/get": handle_role_get,
+    "auth/role/list": handle_role_list,
 }

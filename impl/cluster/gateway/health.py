@@ -5,19 +5,19 @@ from __future__ import annotations
 import msgspec
 
 from ..errors import EtcdError, GrpcCode, RequestError
-from .call import RequestContext, Route
-from .members import wait_until_founded
+from .members import wait_until_bootstrapped
+from .request_context import RequestContext, Route
 
 __all__ = ["ROUTES"]
 
 HEALTHY = b'{"health":"true"}'
 
 
-async def can_read(call: RequestContext) -> bool:
+async def can_read_all_groups(call: RequestContext) -> bool:
     """Whether this server can read every group through its leader."""
     if not await call.try_catch_up():
         return False
-    await wait_until_founded(call)
+    await wait_until_bootstrapped(call)
     for replica in list(call.node.replicas.values())[1:]:
         if not await call.try_read_barrier(replica):
             return False
@@ -28,7 +28,9 @@ async def report_health(call: RequestContext) -> None:
     """Answer 503 if this server fails reads or puts, else 200. Both list all problems."""
     monitor = call.node.health
     monitor.update()
-    readable = not any(x.kind.is_fatal for x in monitor.problems) and await can_read(call)
+    readable = not any(x.kind.is_fatal for x in monitor.problems) and await can_read_all_groups(
+        call
+    )
     monitor.update()
     answer: dict[str, object] = {"health": "true"}
     if not readable:
@@ -44,7 +46,7 @@ async def report_health(call: RequestContext) -> None:
 
 async def report_readiness(call: RequestContext) -> None:
     """Answer 200 if this server can read, also when its store is full."""
-    if not await can_read(call):
+    if not await can_read_all_groups(call):
         raise EtcdError.NO_LEADER()
     call.client.respond(200, HEALTHY)
 

@@ -21,23 +21,23 @@ from ..api import (
     parse_request,
 )
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
-from ..range_scan import Source, scan_range
+from ..range_scan import ScanSource, scan_range
 from ..spans import END, Span, span_of
 from ..state_machine import StateMachine
 from ..transactions import (
     Request,
-    build_response,
-    check_revision,
-    estimate_keys,
+    check_revision_readable,
+    estimate_request_key_count,
+    execute_planned_request,
     key_span,
     leaf_operations,
     plan_request,
-    validate,
+    validate_request,
 )
-from ..watches import Cursor, Watch, WatchCreateRequest
-from .call import RequestContext, Route, send_error
+from ..watches import Watch, WatchCreateRequest, WatchCursor
+from .request_context import RequestContext, Route, send_error
 
-__all__ = ["ROUTES", "check_quota", "split_json_documents", "try_fast_put"]
+__all__ = ["ROUTES", "check_storage_quota", "parse_fast_path_put", "split_json_documents"]
 
 
 def cross_range_error(what: str) -> RequestError:
@@ -56,13 +56,13 @@ def route_span(call: RequestContext, span: Span) -> list[tuple[Span, int]]:
     if not call.counted:
         call.counted = True
         for (start, _), _ in parts:
-            call.node.meter.asked[directory.starts[directory.range_index(start)]] += 1
+            call.node.meter.asked[directory.starts[directory.find_range_index(start)]] += 1
         if sampled:
             call.node.meter.sample_request(span)
     return parts
 
 
-def check_quota(call: RequestContext) -> None:
+def check_storage_quota(call: RequestContext) -> None:
     """Check that the store has room. **Errors** RequestError; RetryRequest if a compaction is about
     to make room. A leader of an earlier version, or with other limits, may never make it."""
     node, chores = call.node, call.service.chores
@@ -93,7 +93,7 @@ async def write_to_group(call: RequestContext, request: Put | Delete | Txn, grou
     return await call.node.replicas[group].write(request)
 
 
-async def prepare_read(
+async def authorise_and_route_read(
     call: RequestContext, request: Request, *, serializable: bool
 ) -> list[tuple[Span, int]]:
     if serializable:
@@ -118,12 +118,12 @@ async def prepare_read(
 
 async def handle_put(call: RequestContext) -> Answer:
     request = parse_request(call.body, Put)
-    validate(request)
-    check_quota(call)
+    validate_request(request)
+    check_storage_quota(call)
     return await write_to_group(call, request, route_span(call, key_span(request))[0][1])
 
 
-def try_fast_put(call: RequestContext) -> Put | None:
+def parse_fast_path_put(call: RequestContext) -> Put | None:
     """Return the request if :func:`handle_put` would only pass it to the first group."""
     node, request = call.node, parse_plain_put(call.body)
     if request is None or not (key := request.key) or not call.service.informed:
@@ -146,22 +146,22 @@ def try_fast_put(call: RequestContext) -> Put | None:
 
 async def handle_range(call: RequestContext) -> Answer:
     request, replicas = parse_request(call.body, Range), call.node.replicas
-    validate(request)
-    parts = await prepare_read(call, request, serializable=request.serializable)
+    validate_request(request)
+    parts = await authorise_and_route_read(call, request, serializable=request.serializable)
     if request.range_end:
         await call.wait_for_read_budget()
     if len(parts) > 1 and request.revision > 0:
         raise cross_range_error("a read at a revision")
     machines = [replicas[group].machine for _, group in parts]
     sources = [
-        Source(m.keys, span, request.revision if request.revision > 0 else m.keys.revision)
+        ScanSource(m.keys, span, request.revision if request.revision > 0 else m.keys.revision)
         for m, (span, _) in zip(machines, parts, strict=True)
     ]
     return await scan_in_slices(call, request, machines, sources)
 
 
 async def scan_in_slices(
-    call: RequestContext, request: Range, machines: list[StateMachine], sources: list[Source]
+    call: RequestContext, request: Range, machines: list[StateMachine], sources: list[ScanSource]
 ) -> Answer:
     """Answer a read from these sources, in as many turns as it needs. **Errors** RequestError;
     RetryRequest if a compaction or a move overtakes it."""
@@ -172,7 +172,7 @@ async def scan_in_slices(
                 floor = machine.earliest_revision(span)
                 if request.revision <= 0 and revision < max(floor, keys.compacted):
                     raise RetryRequest
-                check_revision(keys, revision, floor)
+                check_revision_readable(keys, revision, floor)
             next(scan)
             if scan not in queue:
                 queue.append(scan)
@@ -188,7 +188,7 @@ async def scan_in_slices(
 
 async def handle_delete_range(call: RequestContext) -> Answer:
     request = parse_request(call.body, Delete)
-    validate(request)
+    validate_request(request)
     start, end = key_span(request)
     parts = route_span(call, (start, end))
     if len(parts) == 1:
@@ -204,7 +204,7 @@ async def handle_delete_range(call: RequestContext) -> Answer:
             answers.append(await call.node.replicas[group].write(part))
             start = reach
         except RetryRequest:
-            await call.node.pause()
+            await call.node.sleep_before_polling()
     return {
         "header": {"revision": max(x["header"]["revision"] for x in answers)},
         "deleted": sum(x["deleted"] for x in answers),
@@ -214,15 +214,15 @@ async def handle_delete_range(call: RequestContext) -> Answer:
 
 async def handle_txn(call: RequestContext) -> Answer:
     request = parse_request(call.body, Txn)
-    validate(request)
+    validate_request(request)
     kinds = set(map(type, leaf_operations(request)))
     if Put in kinds:
-        check_quota(call)
+        check_storage_quota(call)
     if writes := bool(kinds & {Put, Delete}):
         parts = route_span(call, key_span(request))
     else:
         reads = {x.serializable for x in leaf_operations(request) if isinstance(x, Range)}
-        parts = await prepare_read(call, request, serializable=reads == {True})
+        parts = await authorise_and_route_read(call, request, serializable=reads == {True})
         await call.wait_for_read_budget()
     if len(parts) > 1:
         if call.fresh:
@@ -242,18 +242,18 @@ async def execute_read_only_txn(call: RequestContext, txn: Txn, machine: StateMa
         return keys.revision, *plan_request(keys, txn, floor, bool)
 
     is_one_read = not txn.compare and sum(1 for _ in leaf_operations(txn)) == 1
-    revision, path, reads = await call.node.compute(
-        0 if is_one_read else estimate_keys(keys, txn), plan
+    revision, path, reads = await call.node.run_large_read(
+        0 if is_one_read else estimate_request_key_count(keys, txn), plan
     )
     answers: list[Answer] = []
     for read in reads:
         assert isinstance(read, Range)
         if read.range_end and not call.service.has_read_budget():
             await call.wait_for_read_budget()
-        source = Source(keys, key_span(read), read.revision if read.revision > 0 else revision)
+        source = ScanSource(keys, key_span(read), read.revision if read.revision > 0 else revision)
         answer = await scan_in_slices(call, read, [machine], [source])
         answers.append(answer | {"header": {"revision": revision}})
-    answer = build_response(txn, iter(path), lambda _: answers.pop(0))
+    answer = execute_planned_request(txn, iter(path), lambda _: answers.pop(0))
     return answer | {"header": {"revision": revision}}
 
 
@@ -273,7 +273,7 @@ async def handle_compaction(call: RequestContext) -> Answer:
     request = parse_request(call.body, Compaction)
     await call.require_root()
     directory = call.node.directory
-    replica = call.node.replicas[directory.owners[directory.range_index(request.key)]]
+    replica = call.node.replicas[directory.owners[directory.find_range_index(request.key)]]
     return await call.service.chores.compact_history(replica, request.revision)
 
 
@@ -336,20 +336,20 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
     if start == end:
         raise RequestError(GrpcCode.INVALID, "mvcc: watcher range is empty")
     while True:
-        parts = await prepare_read(call, keys, serializable=False)
+        parts = await authorise_and_route_read(call, keys, serializable=False)
         machines = [(span, node.replicas[group].machine) for span, group in parts]
         try:
             for span, machine in machines:
                 machine.earliest_revision(span)
             break
         except RetryRequest:
-            await node.pause()
+            await node.sleep_before_polling()
     if asked.start_revision and len(parts) > 1:
         raise cross_range_error("a watch from a revision")
     if len(node.watches) >= node.limits.watches:
         raise EtcdError.BUSY()
     cursors = [
-        Cursor(span, m.group, asked.start_revision or m.keys.revision + 1, m.state.epoch)
+        WatchCursor(span, m.group, asked.start_revision or m.keys.revision + 1, m.state.epoch)
         for span, m in machines
     ]
 

@@ -11,10 +11,10 @@ from typing import Any
 import msgspec
 
 from ..api import Answer, KeyValue, to_json_value
-from ..keys import VERSION_BYTES
-from .call import RequestContext
+from ..key_store import VERSION_BYTES
+from .request_context import RequestContext
 
-__all__ = ["PIECE_BYTES", "encode_in_chunks", "response_size", "send_in_chunks"]
+__all__ = ["PIECE_BYTES", "encode_in_chunks", "estimate_response_size", "send_in_chunks"]
 
 PIECE_BYTES = 256 << 10
 """A response counts as large above this size."""
@@ -23,21 +23,21 @@ SAMPLED_ITEMS, ITEM_BYTES = 1 << 15, 32
 _encode = msgspec.json.Encoder().encode
 
 
-def response_size(x: Any) -> int:
+def estimate_response_size(x: Any) -> int:
     """Return the size of the keys and values in a response, as the store counts it. For a
     long list it is an estimate from a sample."""
     kind = type(x)
     if kind is KeyValue:
         return len(x.key) + len(x.value) + VERSION_BYTES
     if kind is dict:
-        return sum([response_size(v) for v in x.values() if type(v) is not int])
+        return sum([estimate_response_size(v) for v in x.values() if type(v) is not int])
     if kind is not list or not x:
         return 0
     sample = x[:: 1 + len(x) // SAMPLED_ITEMS]
     if type(x[0]) is KeyValue:
         size = sum([len(kv.key) + len(kv.value) for kv in sample]) + VERSION_BYTES * len(sample)
     else:
-        size = sum([len(y) if type(y) is bytes else response_size(y) for y in sample])
+        size = sum([len(y) if type(y) is bytes else estimate_response_size(y) for y in sample])
         size += ITEM_BYTES * len(sample)
     return size * len(x) // len(sample)
 
@@ -72,13 +72,13 @@ async def send_in_chunks(answer: Answer, size: int, call: RequestContext) -> Non
     """Send a large response. **Errors** RequestError, only before anything is sent."""
     client, service, gathered = call.client, call.service, b""
     with service.reserve_send_budget(size, done=call.wrote):
-        await call.throttle(0)
-        for piece in encode_in_chunks(service.with_header(answer)):
+        await call.throttle_sending(0)
+        for piece in encode_in_chunks(service.add_response_header(answer)):
             gathered += piece
             if len(gathered) >= PIECE_BYTES // 8:
                 client.write_chunk(gathered)
                 sent, gathered = max(len(gathered), PIECE_BYTES), b""
-                if not await call.throttle(sent):
+                if not await call.throttle_sending(sent):
                     return
     if gathered:
         client.write_chunk(gathered)

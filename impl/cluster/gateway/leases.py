@@ -6,8 +6,8 @@ from ..api import Answer, Delete, Int, Message, Range, parse_request
 from ..commands import Grant, Release, Renew, Revoke
 from ..errors import EtcdError, GrpcCode, RequestError
 from ..slow_work import sort_in_slices
-from .call import RequestContext, Route
-from .kv import check_quota, split_json_documents
+from .kv import check_storage_quota, split_json_documents
+from .request_context import RequestContext, Route
 
 __all__ = ["ROUTES"]
 
@@ -19,11 +19,11 @@ class LeaseRequest(Message, frozen=True):
     keys: bool = False
 
 
-async def grant(call: RequestContext) -> Answer:
+async def handle_lease_grant(call: RequestContext) -> Answer:
     """Grant a lease. As in etcd, it lasts at least one and a half election timeouts."""
     asked, node = parse_request(call.body, Grant), call.node
     await call.authorise()
-    check_quota(call)
+    check_storage_quota(call)
     if asked.ttl > LONGEST_S:
         raise EtcdError.LONG_LEASE()
     if asked.id:
@@ -55,10 +55,10 @@ async def list_attached_keys(
         return keys
 
     count = sum(len(r.machine.keys.leased.get(lease, ())) for r in replicas)
-    return await call.node.compute(count, list_keys)
+    return await call.node.run_large_read(count, list_keys)
 
 
-async def revoke(call: RequestContext) -> Answer:
+async def handle_lease_revoke(call: RequestContext) -> Answer:
     asked = parse_request(call.body, Revoke)
     await list_attached_keys(call, asked.id, Delete)
     answer = await call.write(asked)
@@ -68,7 +68,7 @@ async def revoke(call: RequestContext) -> Answer:
     return answer
 
 
-async def keep_alive(call: RequestContext) -> None:
+async def handle_lease_keep_alive(call: RequestContext) -> None:
     renewals = [parse_request(x, Renew) for x in split_json_documents(call.body)]
     await call.authorise()
     for answer in [await call.write(x) for x in renewals]:
@@ -76,7 +76,7 @@ async def keep_alive(call: RequestContext) -> None:
     call.client.finish()
 
 
-async def time_to_live(call: RequestContext) -> Answer:
+async def handle_lease_time_to_live(call: RequestContext) -> Answer:
     asked = parse_request(call.body, LeaseRequest)
     await call.authenticate()
     keys = await list_attached_keys(call, asked.id, Range) if asked.keys else []
@@ -89,21 +89,21 @@ async def time_to_live(call: RequestContext) -> Answer:
     return {"ID": asked.id, "TTL": left, "grantedTTL": lease.ttl, "keys": keys}
 
 
-async def list_leases(call: RequestContext) -> Answer:
+async def handle_lease_list(call: RequestContext) -> Answer:
     await call.authenticate()
     leases = call.node.state.leases
-    return await call.node.compute(
+    return await call.node.run_large_read(
         len(leases), lambda: {"leases": [{"ID": name} for name in sort_in_slices(leases)]}
     )
 
 
 ROUTES: dict[str, Route] = {
-    "lease/grant": grant,
-    "lease/keepalive": keep_alive,
-    "lease/revoke": revoke,
-    "lease/timetolive": time_to_live,
-    "lease/leases": list_leases,
-    "kv/lease/revoke": revoke,
-    "kv/lease/timetolive": time_to_live,
-    "kv/lease/leases": list_leases,
+    "lease/grant": handle_lease_grant,
+    "lease/keepalive": handle_lease_keep_alive,
+    "lease/revoke": handle_lease_revoke,
+    "lease/timetolive": handle_lease_time_to_live,
+    "lease/leases": handle_lease_list,
+    "kv/lease/revoke": handle_lease_revoke,
+    "kv/lease/timetolive": handle_lease_time_to_live,
+    "kv/lease/leases": handle_lease_list,
 }

@@ -14,7 +14,7 @@ from ..directory import AddMember, Promote, Readdress, RemoveMember
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..node import Node
 from ..salvage import salvage_machines
-from .call import RequestContext, Route
+from .request_context import RequestContext, Route
 
 __all__ = ["API_VERSION", "ROUTES", "describe_members"]
 
@@ -52,53 +52,53 @@ def describe_members(call: RequestContext) -> list[Answer]:
             "name": format_server_name(n),
             "peerURLs": [f"{scheme}://{member.peer}"],
             "clientURLs": [member.url] if member.url else [],
-            "isLearner": not votes_in_all_groups(node, n),
+            "isLearner": not is_voter_in_all_groups(node, n),
         }
         for n, member in sorted(node.directory.members.items())
     ]
 
 
-def votes_in_all_groups(node: Node, n: int) -> bool:
+def is_voter_in_all_groups(node: Node, n: int) -> bool:
     return all(r.core.configuration.votes(n) for r in node.replicas.values())
 
 
-async def wait_until_founded(call: RequestContext) -> None:
+async def wait_until_bootstrapped(call: RequestContext) -> None:
     await call.wait_until(lambda: call.node.directory.named > 0)
 
 
-async def list_members(call: RequestContext) -> Answer:
+async def handle_member_list(call: RequestContext) -> Answer:
     await call.authorise_locally()
-    await wait_until_founded(call)
+    await wait_until_bootstrapped(call)
     return {"members": describe_members(call)}
 
 
-async def add(call: RequestContext) -> Answer:
+async def handle_member_add(call: RequestContext) -> Answer:
     """Add a member as a learner. Unless it is to remain one, it is promoted after catching up."""
     asked = parse_request(call.body, MemberRequest)
-    await wait_until_founded(call)
+    await wait_until_bootstrapped(call)
     await call.require_root()
     n = (await call.write(AddMember(asked.peer_address(), asked.is_learner)))["node"]
     members = describe_members(call)
     return {"member": next((x for x in members if x["ID"] == n + 1), None), "members": members}
 
 
-async def update(call: RequestContext) -> Answer:
+async def handle_member_update(call: RequestContext) -> Answer:
     asked = parse_request(call.body, MemberRequest)
     await call.require_root()
-    await call.write(Readdress(requested_node_id(call), asked.peer_address()))
+    await call.write(Readdress(parse_requested_node_id(call), asked.peer_address()))
     return {"members": describe_members(call)}
 
 
-async def promote(call: RequestContext) -> Answer:
-    n = requested_node_id(call)
+async def handle_member_promote(call: RequestContext) -> Answer:
+    n = parse_requested_node_id(call)
     await call.require_root()
     await call.write(Promote(n))
-    await call.wait_until(lambda: votes_in_all_groups(call.node, n))
+    await call.wait_until(lambda: is_voter_in_all_groups(call.node, n))
     return {"members": describe_members(call)}
 
 
-async def remove(call: RequestContext) -> Answer:
-    n, node = requested_node_id(call), call.node
+async def handle_member_remove(call: RequestContext) -> Answer:
+    n, node = parse_requested_node_id(call), call.node
     await call.require_root()
     leaving = {n, *(k for k, m in node.directory.members.items() if m.leaving)}
     rest = set(node.first.core.configuration.voters) - leaving
@@ -110,14 +110,14 @@ async def remove(call: RequestContext) -> Answer:
     return {"members": [x for x in describe_members(call) if x["ID"] != n + 1]}
 
 
-def requested_node_id(call: RequestContext) -> int:
+def parse_requested_node_id(call: RequestContext) -> int:
     number = parse_request(call.body, MemberRequest).id
     if number < 1:
         raise EtcdError.NO_MEMBER()
     return number - 1
 
 
-async def status(call: RequestContext) -> Answer:
+async def handle_server_status(call: RequestContext) -> Answer:
     """Report this server's local view. Like ``/metrics``, it needs no user and no leader."""
     node, core = call.node, call.node.first.core
     size = sum(r.machine.keys.size for r in node.replicas.values())
@@ -131,11 +131,11 @@ async def status(call: RequestContext) -> Answer:
         "raftAppliedIndex": node.first.machine.index,
         "errors": problems if led else [EtcdError.NO_LEADER().text, *problems],
         "dbSizeInUse": size,
-        "isLearner": not votes_in_all_groups(node, node.me),
+        "isLearner": not is_voter_in_all_groups(node, node.me),
     }
 
 
-async def transfer_leadership(call: RequestContext) -> Answer:
+async def handle_transfer_leadership(call: RequestContext) -> Answer:
     asked = parse_request(call.body, MemberRequest)
     await call.require_root()
     replica, heir = call.node.replicas.get(asked.group), asked.target_id - 1
@@ -153,7 +153,7 @@ async def stream_backup(call: RequestContext) -> None:
     range is being moved. If a group lacks a leader, stream what this server has, marked
     ``local``."""
     node = call.node
-    await call.catch_up_or_stay_local()
+    await call.catch_up_if_leader_exists()
     epoch, move, local = node.directory.epoch, node.directory.move, not call.fresh
     for replica in list(node.replicas.values()):
         local = local or not await call.try_read_barrier(replica)
@@ -165,20 +165,20 @@ async def stream_backup(call: RequestContext) -> None:
         raise RetryRequest
     with call.service.reserve_send_budget(sum(m.keys.size for m in machines)):
         if local:
-            data = await salvage_backup(call)
+            data = await build_backup_without_quorum(call)
         else:
             data = await call.run_in_background(prepare_backup(call.service.cluster, machines))
         for at in range(0, len(data), BLOB_BYTES):
             blob = data[at : at + BLOB_BYTES]
             rest = len(data) - at - len(blob)
             call.send_to_stream({"remaining_bytes": rest, "blob": blob, "local": local})
-            if not await call.throttle(len(blob)):
+            if not await call.throttle_sending(len(blob)):
                 return
     call.client.finish()
 
 
-async def salvage_backup(call: RequestContext) -> bytes:
-    logs, failures = call.node.list_logs(), list[str]()
+async def build_backup_without_quorum(call: RequestContext) -> bytes:
+    logs, failures = call.node.list_durable_raft_states(), list[str]()
 
     def encode() -> bytes:
         try:
@@ -194,12 +194,12 @@ async def salvage_backup(call: RequestContext) -> bytes:
 
 
 ROUTES: dict[str, Route] = {
-    "cluster/member/list": list_members,
-    "cluster/member/add": add,
-    "cluster/member/update": update,
-    "cluster/member/promote": promote,
-    "cluster/member/remove": remove,
-    "maintenance/status": status,
-    "maintenance/transfer-leadership": transfer_leadership,
+    "cluster/member/list": handle_member_list,
+    "cluster/member/add": handle_member_add,
+    "cluster/member/update": handle_member_update,
+    "cluster/member/promote": handle_member_promote,
+    "cluster/member/remove": handle_member_remove,
+    "maintenance/status": handle_server_status,
+    "maintenance/transfer-leadership": handle_transfer_leadership,
     "maintenance/snapshot": stream_backup,
 }

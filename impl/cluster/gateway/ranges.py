@@ -5,12 +5,12 @@ from __future__ import annotations
 from ..api import Answer, parse_request
 from ..directory import Begin, Merge, Split
 from ..spans import END
-from .call import RequestContext, Route
+from .request_context import RequestContext, Route
 
 __all__ = ["ROUTES"]
 
 
-async def list_ranges(call: RequestContext) -> Answer:
+async def handle_range_list(call: RequestContext) -> Answer:
     await call.authenticate()
     return describe_ranges(call)
 
@@ -38,7 +38,7 @@ async def wait_until_no_move(call: RequestContext) -> None:
     await call.require_root()
 
 
-async def split(call: RequestContext) -> Answer:
+async def handle_range_split(call: RequestContext) -> Answer:
     """Split a range. Both halves stay in their group, so nothing is copied."""
     asked = parse_request(call.body, Split)
     await wait_until_no_move(call)
@@ -52,28 +52,28 @@ async def move_and_wait(call: RequestContext, begin: Begin) -> None:
     await call.wait_until(lambda: mine is None or call.node.directory.move != mine)
 
 
-async def move(call: RequestContext) -> Answer:
+async def handle_range_move(call: RequestContext) -> Answer:
     asked = parse_request(call.body, Begin)
     await wait_until_no_move(call)
     await move_and_wait(call, asked)
     return describe_ranges(call)
 
 
-async def merge(call: RequestContext) -> Answer:
+async def handle_range_merge(call: RequestContext) -> Answer:
     """Merge two ranges, after moving the second to the group of the first."""
     asked = parse_request(call.body, Merge)
     await wait_until_no_move(call)
     directory = call.node.directory
     await move_and_wait(
-        call, Begin(asked.key, directory.owners[directory.range_starting_at(asked.key) - 1])
+        call, Begin(asked.key, directory.owners[directory.find_range_starting_at(asked.key) - 1])
     )
     await call.write(asked)
     return describe_ranges(call)
 
 
 ROUTES: dict[str, Route] = {
-    "ranges/list": list_ranges,
-    "ranges/split": split,
-    "ranges/move": move,
-    "ranges/merge": merge,
+    "ranges/list": handle_range_list,
+    "ranges/split": handle_range_split,
+    "ranges/move": handle_range_move,
+    "ranges/merge": handle_range_merge,
 }

@@ -14,7 +14,7 @@ from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..maintenance import Maintenance
 from ..node import Node
 from . import auth, health, kv, large_responses, leases, members, ranges
-from .call import Client, GatewayState, RequestContext, Route, send_error
+from .request_context import Client, GatewayState, RequestContext, Route, send_error
 
 __all__ = ["PATHS", "Gateway", "send_error"]
 
@@ -26,15 +26,15 @@ PATHS: dict[str, Route] = {
     for version in ("v3", "v3beta")
 } | health.ROUTES
 
-LONG = (members.stream_backup, ranges.move, ranges.merge)
+LONG = (members.stream_backup, ranges.handle_range_move, ranges.handle_range_merge)
 LONG_MS = 600_000
-PROMPT = (members.status, health.report_liveness)
+PROMPT = (members.handle_server_status, health.report_liveness)
 """These routes never wait, and read only numbers, so they are also served during slow work."""
 
 
 class Gateway:
     """Serves a node's requests and starts its background tasks. For the arguments see
-    :class:`.call.GatewayState`."""
+    :class:`.request_context.GatewayState`."""
 
     def __init__(
         self,
@@ -76,7 +76,7 @@ class Gateway:
             or self.waiting_bytes >= limits.waiting_bytes
             or (
                 limits.requests_per_second
-                and self._count_request(address) > limits.requests_per_second
+                and self._count_request_for_rate_limit(address) > limits.requests_per_second
             )
         ):
             send_error(client, EtcdError.BUSY())
@@ -88,7 +88,7 @@ class Gateway:
             )
             if node.tracer is not None:
                 call.came = node.tracer.moment
-            if route is kv.handle_put and (put := kv.try_fast_put(call)) is not None:
+            if route is kv.handle_put and (put := kv.parse_fast_path_put(call)) is not None:
                 putting = PendingPut(self, call, node.now + limits.request_ms)
                 node.tasks[putting] = None
                 node.first.enqueue(put, node.first.machine.state.access.revision, putting)
@@ -99,7 +99,7 @@ class Gateway:
         steps, done = _run_with_retries(route, call), partial(self.finish_request, call)
         self.node.start_task(steps, done, within_ms, uses_state=route not in PROMPT)
 
-    def _count_request(self, address: str) -> int:
+    def _count_request_for_rate_limit(self, address: str) -> int:
         if self._second != self.node.now // 1000:
             self._second, self._counts = self.node.now // 1000, {}
         self._counts[address] = self._counts.get(address, 0) + 1
@@ -107,7 +107,9 @@ class Gateway:
 
     def finish_request(self, call: RequestContext, result: Answer | RequestError | None) -> None:
         if isinstance(result, dict) and (len(result) > 1 or "header" not in result):
-            if (size := large_responses.response_size(result)) > large_responses.PIECE_BYTES:
+            if (
+                size := large_responses.estimate_response_size(result)
+            ) > large_responses.PIECE_BYTES:
                 self.start_task(
                     partial(large_responses.send_in_chunks, result, size), call, LONG_MS
                 )
@@ -136,7 +138,9 @@ class PendingPut(Struct, eq=False):
         if isinstance(value, dict):
             gateway.waiting -= 1
             gateway.waiting_bytes -= len(call.body)
-            call.client.respond(200, call.service.encode_header(value["header"]["revision"]))
+            call.client.respond(
+                200, call.service.encode_header_only_response(value["header"]["revision"])
+            )
         elif isinstance(value, RetryRequest):
             gateway.start_task(kv.handle_put, call, self.deadline - call.node.now)
         else:
@@ -152,7 +156,7 @@ async def _run_with_retries(route: Route, call: RequestContext) -> Answer | None
             return await route(call)
         except RetryRequest:
             if call.fresh:
-                await call.node.pause()
+                await call.node.sleep_before_polling()
         except RequestError:
             raise
         except Exception as error:  # routes change no state, so a bug need not stop the server
@@ -162,6 +166,6 @@ async def _run_with_retries(route: Route, call: RequestContext) -> Answer | None
                 GrpcCode.INTERNAL, f"internal error in ballotproof: {what}"
             ) from error
         if call.node.first.lacks_leader:  # a serializable read needs none
-            await call.node.pause()
+            await call.node.sleep_before_polling()
         else:
             await call.catch_up()

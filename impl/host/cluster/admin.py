@@ -15,19 +15,19 @@ from ...cluster.backup import Backup, read_backup
 from ...cluster.errors import EtcdError
 from ...cluster.spans import ALL, format_key
 from ...cluster.state_machine import StateMachine
-from ..storage.system import explain_unsupported_platform, sync_directory
+from ..storage.system_calls import explain_unsupported_platform, sync_directory
 from .client import UNKNOWN_OUTCOME, Client, RequestFailed
 from .config import Misconfigured
 
 __all__ = [
     "check_health",
     "compact",
-    "delete",
+    "delete_keys",
     "describe_backup",
     "fetch_backup",
     "format_ranges",
     "format_status",
-    "validate_new_file",
+    "validate_backup_destination",
     "write_backup",
 ]
 
@@ -109,7 +109,7 @@ def format_ranges(answer: dict[str, Any]) -> str:
     return _format_table(rows)
 
 
-def delete(client: Client, key: bytes, *, prefix: bool) -> int:
+def delete_keys(client: Client, key: bytes, *, prefix: bool) -> int:
     """Delete a key or a prefix, and return the number of keys deleted. An empty key is rejected,
     also as a prefix."""
     stem = key.rstrip(b"\xff")
@@ -158,7 +158,7 @@ def describe_backup(backup: Backup) -> str:
     return _format_table(rows)
 
 
-def validate_new_file(file: Path) -> None:
+def validate_backup_destination(file: Path) -> None:
     """Check that a backup can be written there. **Errors** Misconfigured."""
     if file.exists():
         raise Misconfigured(f"{file} already exists; name another file")

@@ -81,7 +81,7 @@ class Client:
             if urls:
                 connection.sock.settimeout(min(READ_S, self.timeout_s))
             try:
-                (answer,) = self._exchange(connection, path, request)
+                (answer,) = self._send_and_read_response(connection, path, request)
             except RequestFailed as error:
                 if not urls or error.status not in (0, HTTPStatus.SERVICE_UNAVAILABLE):
                     raise
@@ -91,9 +91,9 @@ class Client:
 
     def stream(self, path: str, **request: object) -> Iterator[dict[str, Any]]:
         """Send a request and yield the parts of a streamed answer. **Errors** RequestFailed."""
-        yield from self._exchange(self.connect(), path, request)
+        yield from self._send_and_read_response(self.connect(), path, request)
 
-    def _exchange(
+    def _send_and_read_response(
         self, connection: http.client.HTTPConnection, path: str, request: object
     ) -> Iterator[dict[str, Any]]:
         headers = {"Authorization": self.token} if self.token else {}

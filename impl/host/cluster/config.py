@@ -92,12 +92,12 @@ class Config:
         return format_server_name(self.me)
 
     @property
-    def removal_marker(self) -> Path:
+    def removal_marker_path(self) -> Path:
         """The empty file that a server creates when it learns that it was removed."""
         return self.data / "removed"
 
     @property
-    def outdated_marker(self) -> Path:
+    def outdated_marker_path(self) -> Path:
         """The file in which a server notes why its data directory must not be served again: it is
         an older copy, or its log has diverged from the cluster's."""
         return self.data / "outdated"

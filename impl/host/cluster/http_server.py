@@ -174,13 +174,13 @@ class Connection(asyncio.Protocol):
         try:
             whole = requests.feed(data)
         except RequestError as failure:
-            self._refuse(failure)
+            self._reject_invalid_request(failure)
             return
         if not requests.between and (begins or whole):
             self.until = time.monotonic() + REQUEST_S
         self.waiting += whole
         if len(self.waiting) > MOST_PIPELINED:
-            self._refuse(EtcdError.BUSY())
+            self._reject_invalid_request(EtcdError.BUSY())
         self.handle_next_request()
         self.web.enforce_buffer_limit(self)
 
@@ -188,7 +188,7 @@ class Connection(asyncio.Protocol):
         if not self.busy:
             self.write(STATUS[100] + b"\r\n")
 
-    def _refuse(self, failure: RequestError) -> None:
+    def _reject_invalid_request(self, failure: RequestError) -> None:
         if self.busy:  # the refusal would pass for the answer to a request that may be done
             self.abort()
             return
@@ -243,9 +243,10 @@ class HttpServer:
         self.held = 0
         self.complaints = RateLimitedLog(log)
         self.deferred: list[tuple[HttpExchange, bytes]] | None = None
-        """While this is a list, complete answers wait in it until :meth:`flush`."""
+        """While this is a list, complete answers wait in it until
+        :meth:`send_deferred_responses`."""
 
-    def flush(self) -> None:
+    def send_deferred_responses(self) -> None:
         deferred, self.deferred, now = self.deferred, None, time.monotonic()
         for exchange, data in deferred or ():
             exchange.finish_response(data, now)
@@ -289,7 +290,7 @@ class HttpServer:
             before, connection.held = connection.held, connection.count_buffered_bytes()
             self.held += connection.held - before
 
-    def sweep_connections(self) -> None:
+    def close_slow_and_idle_connections(self) -> None:
         """Disconnect slow and idle clients, and resume those that have read their answers."""
         now = time.monotonic()
         for x in [x for x in self.connections if x.held or x.waiting or now > x.until]:

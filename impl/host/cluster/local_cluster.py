@@ -16,9 +16,9 @@ from ..transport.demo_certificates import CLIENT, generate_certificates
 from ..transport.sockets import listen
 from .client import Client, RequestFailed
 from .config import Config, Misconfigured, parse_config
-from .disk import create_store
+from .data_directory import create_store
 
-__all__ = ["HOST", "create_local_cluster", "spawn_server", "supervise", "write_configs"]
+__all__ = ["HOST", "create_local_cluster", "run_server_processes", "spawn_server", "write_configs"]
 
 HOST = "127.0.0.1"
 SPARE = 2
@@ -98,7 +98,7 @@ def spawn_server(
         )
 
 
-def supervise(
+def run_server_processes(
     configs: Mapping[Path, Config],
     client: Client,
     say: Callable[[str], None],
@@ -123,13 +123,13 @@ def supervise(
         while running and not signals:
             for file in [x for x, process in running.items() if process.poll() is not None]:
                 name, code = configs[file].name, running.pop(file).returncode
-                if configs[file].outdated_marker.exists():
+                if configs[file].outdated_marker_path.exists():
                     say(f"{name} has ended, because its data is outdated; see {logs[file]}")
                     continue
                 if code > 0 and starting:
                     last = logs[file].read_text(errors="replace").strip().rpartition("\n")[2]
                     raise RequestFailed(last.removeprefix("Error: "))
-                if configs[file].removal_marker.exists():
+                if configs[file].removal_marker_path.exists():
                     say(f"{name} was removed from the cluster, and has ended.")
                 else:
                     say(f"{name} has ended. To start it again: ballotproof serve --config {file}")

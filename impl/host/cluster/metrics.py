@@ -19,7 +19,7 @@ from .counters import BOUNDS_S, Counters, DurationHistogram
 __all__ = ["Metrics"]
 
 
-def _histogram(durations: DurationHistogram, name: str, text: str) -> Metric:
+def _make_histogram_metric(durations: DurationHistogram, name: str, text: str) -> Metric:
     buckets = zip([*map(str, BOUNDS_S), "+Inf"], accumulate(durations.counts), strict=True)
     return HistogramMetricFamily(f"ballotproof_{name}", text, list(buckets), durations.total)
 
@@ -36,8 +36,10 @@ class Metrics(Collector):
 
     def collect(self) -> Iterator[Metric]:
         node, counts = self.gateway.node, self.counts
-        yield _histogram(counts.answers, "request_seconds", "From a request to its answer.")
-        yield _histogram(counts.syncs, "sync_seconds", "Writing and syncing one turn.")
+        yield _make_histogram_metric(
+            counts.answers, "request_seconds", "From a request to its answer."
+        )
+        yield _make_histogram_metric(counts.syncs, "sync_seconds", "Writing and syncing one turn.")
         answers = CounterMetricFamily("ballotproof_requests", "Answers.", labels=["path", "status"])
         for (path, status), n in counts.requests.items():
             answers.add_metric([path, str(status)], n)

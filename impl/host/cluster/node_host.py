@@ -34,9 +34,9 @@ from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit
 from .config import Config
 from .counters import Counters
-from .disk import Disk, persist_records
-from .hints import HintFile, Hints
+from .data_directory import Disk, persist_records
 from .peers import DISK_REPLACED, OUTDATED, REMOVED, PeerConnections
+from .restart_hints import HintFile, RestartHints
 
 __all__ = ["NodeHost", "now_ms"]
 
@@ -101,11 +101,11 @@ class NodeHost(ABC):
 
     @property
     @abstractmethod
-    def waiting_requests(self) -> int:
+    def waiting_request_count(self) -> int:
         """The number of clients' requests that are not answered yet."""
 
     @abstractmethod
-    def _advise_on_divergence(self, group: int) -> str:
+    def _describe_divergence_recovery(self, group: int) -> str:
         """Say which writes of a group only this server has, and how to get at them."""
 
     def _hold_responses(self) -> None:  # noqa: B027 - an optional hook
@@ -168,11 +168,11 @@ class NodeHost(ABC):
         log.warning("%s ends: %s", self.config.name, why)
         if why == REMOVED:
             with suppress(OSError):
-                self.config.removal_marker.touch()
+                self.config.removal_marker_path.touch()
         self._finish(None if why == REMOVED else StorageFailure(why))
 
     def _on_diverged(self, error: LogsDiverged) -> None:
-        why = f"{error}. {self._advise_on_divergence(error.group)}"
+        why = f"{error}. {self._describe_divergence_recovery(error.group)}"
         self._prevent_restart(why)
         self.peers.report_divergence(error.peer)
         log.warning("%s ends: %s", self.config.name, why)
@@ -180,7 +180,7 @@ class NodeHost(ABC):
 
     def _prevent_restart(self, why: str) -> None:
         with suppress(OSError):  # the next start might meet only servers that cannot tell
-            self.config.outdated_marker.write_text(why + "\n", encoding="utf-8")
+            self.config.outdated_marker_path.write_text(why + "\n", encoding="utf-8")
 
     # ------------------------------------------------------------------------------ batches
     def wake(self) -> None:
@@ -191,7 +191,7 @@ class NodeHost(ABC):
     def _process_batch(self) -> None:
         if self.ended.done():
             return
-        node, waiting = self.node, self.waiting_requests
+        node, waiting = self.node, self.waiting_request_count
         crowded = waiting >= CROWD
         if crowded:
             self._hold_responses()
@@ -261,10 +261,10 @@ class NodeHost(ABC):
         self._awake, self._hints_changed = False, True
         if self._hint_timer is None:
             self._save_hints()
-        if self.node.busy:
+        if self.node.has_pending_work:
             self.wake()
         else:
-            self._schedule_wakeup(self.node.due)
+            self._schedule_wakeup(self.node.next_timer_ms)
 
     def _start_slow_job(self, job: Callable[[], None]) -> None:
         run = copy_context().run  # the context has settings such as the precision of decimals
@@ -279,8 +279,11 @@ class NodeHost(ABC):
         node, self._hint_timer = self.node, None
         if self._hints_changed:
             self._hints_changed = False
-            hints = Hints(
-                node.disk, node.list_committed(), node.witness.seen, node.list_term_starts()
+            hints = RestartHints(
+                node.disk,
+                node.list_committed_positions(),
+                node.witness.seen,
+                node.list_term_starts(),
             )
             if self._hint_file.save(hints):
                 self._hint_writes += 1
@@ -321,7 +324,7 @@ class NodeHost(ABC):
                 )
         if self._stop_by is not None:
             handing = [r for r in node.replicas.values() if node.transfer_leadership(r)]
-            if now_ms() > self._stop_by or (self._draining and not self.waiting_requests):
+            if now_ms() > self._stop_by or (self._draining and not self.waiting_request_count):
                 self._finish()
             self._draining = not handing
         self.wake()

@@ -3,7 +3,7 @@
 After the handshake a server announces its address and its disk ID. A server that missed a
 membership change can thus answer a leader that it does not know. And a server that has lost its
 disk, and its promises with it, is rejected by all who knew the old disk. So is one whose logs end
-before what they have seen of it (:mod:`ballotproof.impl.cluster.witness`).
+before what they have seen of it (:mod:`ballotproof.impl.cluster.stale_disk_detection`).
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from msgspec.structs import replace
 from ...cluster.durable_state import LogPosition
 from ...cluster.messages import Letter
 from ...cluster.node import Node
-from ...cluster.state_machine import announced_disks
+from ...cluster.state_machine import find_announced_disk_ids
 from ...core import NodeId
 from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
@@ -105,7 +105,7 @@ class PeerLink(Link):
     ) -> None:
         if version < VERSION:
             raise ConnectionError("it is not upgraded yet")
-        logs = self.peers.node.list_logs()
+        logs = self.peers.node.list_durable_raft_states()
         ends = {group: LogPosition(x.term, x.log.last_index) for group, x in logs.items()}
         writer.write(encode_batch(replace(self.peers.here, ends=ends)))
         writer.write(encode_batch([(0, self.peers.node.make_history_pulse())]))
@@ -142,7 +142,7 @@ class PeerConnections:
         self.wake, self.on_rejected = wake, on_rejected
         self.belonging = ClusterIdentity(config.cluster)
         self.here = Here(str(config.peer), node.disk, describe_bootstrap(node))
-        self.logged_disks = announced_disks(node.first.core.log.entries)
+        self.logged_disks = find_announced_disk_ids(node.first.core.log.entries)
         """The disk IDs in the log. After a restart the directory lacks them until a leader is
         elected, which is too late."""
         self.configured = config.founders
@@ -274,7 +274,7 @@ class PeerReceiver(asyncio.Protocol):
             peers.announced_addresses[self.sender] = self._verify_sender().peer
             echo_heartbeat(self.transport, peers.belonging)
         elif isinstance(frame, Here):
-            self._accept_announcement(frame)
+            self._handle_peer_announcement(frame)
         else:
             raise MalformedFrame(f"it refuses this server: {frame.why}")
 
@@ -292,7 +292,7 @@ class PeerReceiver(asyncio.Protocol):
             raise MalformedFrame(DISK_REPLACED)
         return here
 
-    def _accept_announcement(self, frame: Here) -> None:
+    def _handle_peer_announcement(self, frame: Here) -> None:
         peers, node = self.peers, self.peers.node
         name, me = format_server_name(self.sender), format_server_name(node.me)
         self.here = Here(str(parse_address(frame.peer)), frame.disk)
@@ -304,6 +304,8 @@ class PeerReceiver(asyncio.Protocol):
         here = self._verify_sender()
         if frame.ends is not None:
             cores = {group: replica.core for group, replica in node.replicas.items()}
-            if (loss := node.witness.find_loss(self.sender, frame.ends, cores)) is not None:
+            if (
+                loss := node.witness.describe_lost_data(self.sender, frame.ends, cores)
+            ) is not None:
                 raise MalformedFrame(f"{OUTDATED}: {me} says of {name} that {loss}")
         peers.announced_addresses[self.sender] = here.peer

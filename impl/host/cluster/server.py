@@ -23,7 +23,7 @@ from ..transport.listener import Listener
 from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit
 from .config import Config
-from .disk import Disk
+from .data_directory import Disk
 from .http_server import HttpExchange, HttpServer, OptionalClientCertificates
 from .metrics import Metrics
 from .node_host import NodeHost, now_ms
@@ -60,7 +60,7 @@ class Server(NodeHost):
             await listener.close()
             self._helper.shutdown(cancel_futures=True)
 
-    def _advise_on_divergence(self, group: int) -> str:
+    def _describe_divergence_recovery(self, group: int) -> str:
         revision = self.node.replicas[group].machine.keys.revision
         return (
             f"They are this server's last writes, up to revision {revision}. Save them with "
@@ -69,14 +69,14 @@ class Server(NodeHost):
         )
 
     @property
-    def waiting_requests(self) -> int:
+    def waiting_request_count(self) -> int:
         return self.gateway.waiting
 
     def _hold_responses(self) -> None:
         self.web.deferred = []
 
     def _release_responses(self) -> None:
-        self.web.flush()
+        self.web.send_deferred_responses()
 
     def _run_in_background(self, work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
         def on_done(future: asyncio.Future[bytes]) -> None:
@@ -90,7 +90,7 @@ class Server(NodeHost):
         """Also close idle connections, and log moved ranges and authentication."""
         super()._run_periodic_tasks()
         node = self.node
-        self.web.sweep_connections()
+        self.web.close_slow_and_idle_connections()
         for group, replica in node.replicas.items():
             if replica.machine.state.epoch:
                 self._log_if_changed("range moved", group, epoch=replica.machine.state.epoch)

@@ -17,13 +17,13 @@ from typing import Any, Concatenate, Generic, ParamSpec, Self, TypedDict, TypeVa
 from ...cluster.node import Node
 from ...cluster.settings import Tuning
 from ...core import NodeId
-from ...embedded.definition import Definition
 from ...embedded.errors import InvalidClass, InvalidSettings, ReplicationError, Stopped
-from ...embedded.machine import ObjectMachine, check_logged_calls
+from ...embedded.replicated_class import Definition
 from ...embedded.service import Callback, ObjectService, Request, Status, prepare_request
+from ...embedded.state_machine import ObjectMachine, check_log_is_replayable
 from ...raft.records import Durable
 from ..cluster.config import Config
-from ..cluster.disk import Disk
+from ..cluster.data_directory import Disk
 from ..cluster.node_host import NodeHost, now_ms
 from ..storage.failures import Damaged, StorageFailure
 from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
@@ -73,21 +73,21 @@ class ObjectHost(NodeHost):
             create_machine=partial(ObjectMachine, definition, None),
         )
         super().__init__(config, disk, security, node)
-        self.service = ObjectService(node, self._describe_link)
+        self.service = ObjectService(node, self._describe_link_failure)
 
     @property
-    def waiting_requests(self) -> int:
+    def waiting_request_count(self) -> int:
         return len(self.node.tasks)
 
-    def _advise_on_divergence(self, group: int) -> str:
+    def _describe_divergence_recovery(self, group: int) -> str:
         return (
             f"They are this replica's last commands, up to number {self.service.machine.commands}. "
-            f"To read them, delete {self.config.outdated_marker}, start this replica while the "
-            "others are stopped, and use read_stale. Then replace it with remove_member and "
+            f"To read them, delete {self.config.outdated_marker_path}, start this replica while "
+            "the others are stopped, and use read_stale. Then replace it with remove_member and "
             "add_member"
         )
 
-    def _describe_link(self, peer: NodeId) -> str:
+    def _describe_link_failure(self, peer: NodeId) -> str:
         """Say why a peer is not reached, without its address, which the caller adds."""
         failure = self.peers.links[peer].failure if peer in self.peers.links else ""
         return failure.removeprefix(f"{self.node.peers.get(peer)}: ")
@@ -100,19 +100,19 @@ class ObjectHost(NodeHost):
         elif error is not None:
             failure = Stopped(f"{name} has stopped: {error}")
             failure.__cause__ = error
-        elif self.config.removal_marker.exists():
+        elif self.config.removal_marker_path.exists():
             failure = Stopped(f"{name} was removed from the cluster")
         else:
             failure = Stopped(f"{name} is closed")
         self.service.failure = self.service.failure or failure
         super()._finish(error)
 
-    async def save_state(self) -> None:
+    async def try_snapshot_before_shutdown(self) -> None:
         """Try for a short while to get a snapshot of all commands, so that none is replayed."""
         service, node = self.service, self.node
         service.closing = True
         deadline = now_ms() + 2 * self.config.tuning.election_ms
-        while not (service.is_saved or self.ended.done()) and now_ms() < deadline:
+        while not (service.is_state_snapshotted or self.ended.done()) and now_ms() < deadline:
             if not node.first.has_leader or service.machine.encoding_error:
                 return
             await asyncio.sleep(POLL_S)
@@ -194,15 +194,19 @@ class AsyncReplica(Generic[T]):
             stack.callback(disk.close)
             disk.aside = stack.enter_context(ThreadPoolExecutor(1))
             changed = options.get("replay_changed_commands", False)
-            check_logged_calls(
+            check_log_is_replayable(
                 self.definition, disk.state.groups.get(0, Durable()), changed=changed
             )
             self._host = ObjectHost(self.definition, config, disk, security)
             self._crashed = False
-            self._running = asyncio.create_task(self._run(self._host, sockets, stack.pop_all()))
+            self._running = asyncio.create_task(
+                self._run_host(self._host, sockets, stack.pop_all())
+            )
         await asyncio.sleep(0)
 
-    async def _run(self, host: ObjectHost, sockets: list[socket.socket], stack: ExitStack) -> None:
+    async def _run_host(
+        self, host: ObjectHost, sockets: list[socket.socket], stack: ExitStack
+    ) -> None:
         try:
             with stack:
                 await host.run_node(sockets)
@@ -217,7 +221,7 @@ class AsyncReplica(Generic[T]):
         """Save a snapshot if a quorum is reachable, hand over leadership, and stop."""
         if self._host is not None and self._running is not None:
             try:
-                await self._host.save_state()
+                await self._host.try_snapshot_before_shutdown()
             finally:
                 self._host.stop()
             await asyncio.wait([self._running])

@@ -74,12 +74,14 @@ class Replica(Generic[T]):
         started: Future[None] = Future()
         self._closing, self._process = asyncio.Event(), os.getpid()
         self._thread = threading.Thread(
-            target=lambda: asyncio.run(self._serve(started)), name=self._name, daemon=True
+            target=lambda: asyncio.run(self._run_async_replica(started)),
+            name=self._name,
+            daemon=True,
         )
         self._thread.start()
         started.result()
 
-    async def _serve(self, started: Future[None]) -> None:
+    async def _run_async_replica(self, started: Future[None]) -> None:
         try:
             await self._replica.start()
         except BaseException as error:
@@ -98,7 +100,7 @@ class Replica(Generic[T]):
 
     def close(self) -> None:
         """Save a snapshot if a quorum is reachable, hand over leadership, and stop."""
-        self._check_caller()
+        self._reject_deadlocking_caller()
         with self._lock:
             if self._loop is not None:
                 self._loop.call_soon_threadsafe(self._closing.set)
@@ -108,7 +110,7 @@ class Replica(Generic[T]):
     def wait(self) -> None:
         """Serve the other replicas until this one is closed or removed, or raise what stops it."""
         if self._loop is not None or self._thread is None:
-            self._run(self._replica.wait)
+            self._run_on_event_loop(self._replica.wait)
 
     # -------------------------------------------------------------------------------- calls
     def call(
@@ -117,7 +119,7 @@ class Replica(Generic[T]):
         """Run a command exactly once on every replica, or a linearizable query, and return its
         result."""
         call = BlockedCall(prepare_request(self._replica.definition, method, args, kwargs))
-        self._check_caller()
+        self._reject_deadlocking_caller()
         with self._lock:
             loop = self._require_loop()
             self._calls.append(call)
@@ -141,15 +143,15 @@ class Replica(Generic[T]):
         self, method: Callable[Concatenate[T, P], R], /, *args: P.args, **kwargs: P.kwargs
     ) -> R:
         """Run a query on this replica's state without a quorum. It may miss recent commands."""
-        return self._run(lambda: self._replica.read_stale(method, *args, **kwargs))
+        return self._run_on_event_loop(lambda: self._replica.read_stale(method, *args, **kwargs))
 
     def add_member(self, address: str) -> str:
         """Add a member at ``HOST:PORT`` and return its name. Start it with ``join=True``."""
-        return self._run(lambda: self._replica.add_member(address))
+        return self._run_on_event_loop(lambda: self._replica.add_member(address))
 
     def remove_member(self, name: str) -> None:
         """Remove a member, which then stops."""
-        self._run(lambda: self._replica.remove_member(name))
+        self._run_on_event_loop(lambda: self._replica.remove_member(name))
 
     def status(self) -> Status:
         """Return what this replica knows about the cluster and about itself."""
@@ -157,10 +159,12 @@ class Replica(Generic[T]):
         async def read_status() -> Status:
             return self._replica.status()
 
-        return self._replica.status() if self._loop is None else self._run(read_status)
+        return (
+            self._replica.status() if self._loop is None else self._run_on_event_loop(read_status)
+        )
 
-    def _run(self, work: Callable[[], Coroutine[Any, Any, R]]) -> R:
-        self._check_caller()
+    def _run_on_event_loop(self, work: Callable[[], Coroutine[Any, Any, R]]) -> R:
+        self._reject_deadlocking_caller()
         with self._lock:
             loop = self._require_loop()
             future = asyncio.run_coroutine_threadsafe(work(), loop)
@@ -172,7 +176,7 @@ class Replica(Generic[T]):
             raise Stopped(f"{self._name} {why}")
         return self._loop
 
-    def _check_caller(self) -> None:
+    def _reject_deadlocking_caller(self) -> None:
         """Refuse the callers that would wait forever."""
         if threading.current_thread() is self._thread:
             raise InvalidClass("a command or query cannot use its replica; call the method on self")

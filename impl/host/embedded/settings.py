@@ -12,12 +12,12 @@ from msgspec.structs import replace
 
 from ...cluster.settings import Limits, Tuning
 from ...core import NodeId
-from ...embedded.definition import Definition
 from ...embedded.errors import InvalidSettings
+from ...embedded.replicated_class import Definition
 from ...raft.configuration import Configuration
 from ...raft.records import Durable
 from ..cluster.config import EVERYWHERE, Config, parse_address
-from ..cluster.disk import OBJECT_IDENTITY, Disk, create_store, open_store
+from ..cluster.data_directory import OBJECT_IDENTITY, Disk, create_store, open_store
 from ..transport.address import Address, format_server_name, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import Credentials
@@ -101,7 +101,7 @@ def build_config(
 
 def open_or_create_store(config: Config, *, create: bool) -> Disk:
     """Open the replica's store. **Errors** InvalidSettings, StorageFailure, Damaged."""
-    if config.removal_marker.exists():
+    if config.removal_marker_path.exists():
         raise InvalidSettings(
             f"{config.name} was removed from its cluster; to return, it needs add_member, the "
             "name that this gives it, join=True and an empty directory"

@@ -1,8 +1,8 @@
 """``ballotproof live``, also ``python -m ballotproof.impl.host.live``: minimal servers and a
 client.
 
-The client runs wherever Python does. The server (:mod:`.serving`) is imported only when one is
-started, after checking that the platform supports it.
+The client runs wherever Python does. The server (:mod:`.server_process`) is imported only when one
+is started, after checking that the platform supports it.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from typing import Any
 import click
 
 from ..storage.owner import Owner
-from ..storage.system import explain_unsupported_platform
+from ..storage.system_calls import explain_unsupported_platform
 from ..transport.address import format_server_name, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.demo_certificates import CLIENT, generate_certificates
@@ -86,9 +86,9 @@ def serve(
     why = explain_unsupported_platform()
     if why is not None:
         raise InvalidUsage(f"{why}. put, get and certificates work here")
-    from .serving import run  # noqa: PLC0415 - it cannot be imported everywhere
+    from .server_process import serve_until_signal  # noqa: PLC0415 - it cannot be imported everywhere
 
-    run(me, servers, security, data, owner, file, tick_ms / 1000, new=new)
+    serve_until_signal(me, servers, security, data, owner, file, tick_ms / 1000, new=new)
 
 
 @main.command()

@@ -6,12 +6,12 @@ same name, however often the leader changes.
 
 from __future__ import annotations
 
-from ..simulator.application import KeyValueStore, encode_command
+from ..simulator.key_value_store import KeyValueStore, encode_command
 from ..storage.owner import new_cluster
 from ..transport.cluster_identity import ClusterIdentity
 from .wire import NAME_LENGTH
 
-__all__ = ["make_naming_command", "read_cluster_name"]
+__all__ = ["make_cluster_name_command", "read_cluster_name"]
 
 NAMER = -1
 """The client ID of the naming command. Real clients have IDs from 0 up, so it is unique, and its
@@ -21,7 +21,7 @@ KEY = "cluster".ljust(NAME_LENGTH + 1, ".")
 """The key that holds the name. It is too long for any client to read or write."""
 
 
-def make_naming_command(belonging: ClusterIdentity) -> bytes:
+def make_cluster_name_command(belonging: ClusterIdentity) -> bytes:
     """Return the command that stores the cluster's name, generating one if none is known."""
     name = belonging.name or belonging.heard or new_cluster()
     return encode_command(NAMER, 1, "write", KEY, name)

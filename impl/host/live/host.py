@@ -24,11 +24,11 @@ from ...raft.requests import Accepted, Applied, Propose, Read, ReadReady, Reject
 from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server, Timer
 from ...raft.step import step
-from ..simulator.application import KeyValueStore, decode_command, encode_command
+from ..simulator.key_value_store import KeyValueStore, decode_command, encode_command
 from ..simulator.results import Observed
 from ..transport.address import format_server_name
 from ..transport.cluster_identity import ClusterIdentity
-from .cluster_naming import make_naming_command, read_cluster_name
+from .cluster_naming import make_cluster_name_command, read_cluster_name
 from .disk import Disk, StepRecord
 from .journal import Journal, TimestampedLines
 from .wire import Answer, Call, Packet
@@ -81,7 +81,7 @@ class Host:
         self.core, effects = recovered(me, initial, disk.state.durable, CONFIG)
         if not new:
             journal.write(
-                journal.timestamp_step(self.describe_step(None, self.core, (), crashed=0))
+                journal.timestamp_step(self.build_observed_step(None, self.core, (), crashed=0))
             )
         self.execute_effects(effects, TimestampedLines())
 
@@ -91,7 +91,7 @@ class Host:
         does not jump when the system clock is set, and it stops while the machine sleeps."""
         return int((self.loop.time() - self.began) / self.tick)
 
-    def describe_step(
+    def build_observed_step(
         self, given: Input | None, before: Server, effects: Effects, crashed: int | None = None
     ) -> Observed:
         return Observed(self.now, self.me, given, before, self.core, effects, crashed)
@@ -113,7 +113,7 @@ class Host:
             data = encode_command(call.client, call.number, "write", call.key, call.value)
             self.step_core(Propose(data))
 
-    def forget_client(self, reply: Reply) -> None:
+    def drop_client_calls(self, reply: Reply) -> None:
         """Drop the pending calls of a client that has disconnected."""
         self.writes = {k: r for k, r in self.writes.items() if r != reply}
         self.reads = {k: (c, r) for k, (c, r) in self.reads.items() if r != reply}
@@ -129,7 +129,7 @@ class Host:
         before = self.core
         self.core, effects = step(before, given)
         self.execute_effects(
-            effects, self.journal.timestamp_step(self.describe_step(given, before, effects))
+            effects, self.journal.timestamp_step(self.build_observed_step(given, before, effects))
         )
         self.propose_cluster_name()
 
@@ -143,7 +143,7 @@ class Host:
             and read_cluster_name(self.app) is None
         ):
             self.naming = core.term
-            self.step_core(Propose(make_naming_command(self.belonging)))
+            self.step_core(Propose(make_cluster_name_command(self.belonging)))
 
     def adopt_cluster_name(self, cluster: str) -> None:
         """Record the cluster's name. **Errors** StorageFailure if the store has another one."""

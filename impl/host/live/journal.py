@@ -9,7 +9,7 @@ removed, and the missing lines of the last stored step are added. A step that st
 not in the file had no visible effect.
 
 The file is not synced. After a power failure it may lack lines from before the last step. It is
-then rejected (:class:`IncompleteLog`), because it no longer shows what happened.
+then rejected (:class:`IncompleteTrace`), because it no longer shows what happened.
 """
 
 from __future__ import annotations
@@ -24,14 +24,14 @@ from msgspec import Struct
 
 from ..simulator.results import Observed
 
-__all__ = ["IncompleteLog", "Journal", "LogFormat", "TimestampedLines"]
+__all__ = ["IncompleteTrace", "Journal", "LogFormat", "TimestampedLines"]
 
 Line = Mapping[str, Any]
 
 
 class LogFormat(Protocol):
     """Turns a server's steps into trace lines; for Raft, see
-    :mod:`ballotproof.impl.refine.raft.live`."""
+    :mod:`ballotproof.impl.refine.raft.live_server_log`."""
 
     @property
     def head(self) -> Line: ...
@@ -39,7 +39,7 @@ class LogFormat(Protocol):
     def lines_of(self, x: Observed) -> Sequence[dict[str, Any]]: ...
 
 
-class IncompleteLog(Exception):
+class IncompleteTrace(Exception):
     """The trace lacks lines of this server and cannot be repaired. Continue without a trace, or
     start a new one with a server whose disk is empty."""
 
@@ -53,7 +53,7 @@ class TimestampedLines(Struct, frozen=True):
     lines: tuple[str, ...] = ()
 
 
-def is_same_log(found: Line, head: Line) -> bool:
+def is_compatible_trace_header(found: Line, head: Line) -> bool:
     """Whether a file with the header ``found`` can be continued. An earlier version may have left
     more actions unseen."""
     unseen = found.get("unseen")
@@ -72,7 +72,7 @@ class Journal:
     def __init__(
         self, path: Path | None, lines: LogFormat | None, stored: TimestampedLines
     ) -> None:
-        """**Errors** IncompleteLog; OSError."""
+        """**Errors** IncompleteTrace; OSError."""
         if (path is None) != (lines is None):
             raise ValueError("a file needs lines, and lines need a file")
         self.path, self.lines = path, lines
@@ -93,11 +93,11 @@ class Journal:
         content, first = path.read_bytes(), msgspec.json.encode(head)
         whole = content[: content.rfind(b"\n") + 1]
         found = [self.parse_line(path, i, text) for i, text in enumerate(whole.splitlines(), 1)]
-        if not (is_same_log(found[0], head) if found else first.startswith(content)):
-            raise IncompleteLog(f"{path}:1: this is a log of something else")
+        if not (is_compatible_trace_header(found[0], head) if found else first.startswith(content)):
+            raise IncompleteTrace(f"{path}:1: this is a log of something else")
         last = max((line.get("at", 0) for line in found), default=0)
         if last < stored.before:
-            raise IncompleteLog(
+            raise IncompleteTrace(
                 f"{path}: it ends at {last}, and lacks what this server did up to {stored.before}"
             )
         os.ftruncate(self.file, len(whole))  # only now is it known to be this server's log
@@ -111,7 +111,9 @@ class Journal:
         try:
             return msgspec.json.decode(text, type=dict[str, Any])
         except msgspec.DecodeError as error:
-            raise IncompleteLog(f"{path}:{number}: this is not a valid log line: {error}") from None
+            raise IncompleteTrace(
+                f"{path}:{number}: this is not a valid log line: {error}"
+            ) from None
 
     # ------------------------------------------------------------------------------- a step
     def advance_clock(self, at: int) -> None:

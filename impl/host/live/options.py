@@ -12,7 +12,11 @@ import click
 
 from ..transport.address import Address, parse_peers
 from ..transport.certificate_validation import InvalidCredentials
-from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch, find_certified_clusters
+from ..transport.cluster_identity import (
+    ClusterIdentity,
+    ClusterMismatch,
+    find_cluster_names_in_certificate,
+)
 from ..transport.security import Credentials, TlsContexts
 
 __all__ = [
@@ -140,7 +144,11 @@ def load_tls_options(
 def resolve_cluster_option(cluster: str | None, security: TlsContexts) -> ClusterIdentity:
     """Return the cluster that ``--cluster`` names, or else the one that the certificate names."""
     certificate = security.certificate
-    names = frozenset[str]() if certificate is None else find_certified_clusters(certificate.names)
+    names = (
+        frozenset[str]()
+        if certificate is None
+        else find_cluster_names_in_certificate(certificate.names)
+    )
     try:
         called = ClusterIdentity(cluster)
         called.verify_peer(

@@ -195,7 +195,7 @@ class Server:
                     case other:
                         raise MalformedFrame(f"{type(other).__name__} among calls")
         finally:
-            self.host.forget_client(reply)
+            self.host.drop_client_calls(reply)
 
     def run_or_stop(self, act: Callable[[], None]) -> None:
         """Call into the host. Any error there stops the server."""

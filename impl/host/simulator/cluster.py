@@ -20,7 +20,7 @@ from typing import Any
 import msgspec
 
 from ...cluster.divergence import TermStart
-from ...cluster.durable_state import DurableState, LogPosition, TurnRecord, apply_record
+from ...cluster.durable_state import DurableState, LogPosition, TurnRecord, apply_turn_record
 from ...cluster.gateway.routes import Gateway
 from ...cluster.messages import Letter
 from ...cluster.node import Node, TurnOutput
@@ -167,10 +167,10 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         """Simulate a power failure. A batch that was being synced may or may not survive."""
         process = self.up.pop(n)
         if self.keeps_hints:
-            self.hints[n] = process.node.list_committed()
+            self.hints[n] = process.node.list_committed_positions()
             self.term_starts[n] = process.node.list_term_starts()
         if process.storing is not None and self.chance.random() < 0.5:
-            self._write(n, process.storing)
+            self._persist_records(n, process.storing)
 
     def leader(self, group: int = 0) -> NodeId:
         """Wait until there is a leader, and return the one with the highest term."""
@@ -238,7 +238,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
             )
             if page is not None:
                 self.pages.setdefault(node.me, []).append(page)
-        self._send(node.me, output.early)
+        self._send_messages(node.me, output.early)
         if output.records:
             synced = partial(
                 self._run_on_server,
@@ -252,18 +252,18 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
 
     def _on_persisted(self, process: SimulatedServer, output: TurnOutput) -> None:
         node, process.storing = process.node, None
-        self._write(node.me, output)
-        self._send(node.me, output.late)
+        self._persist_records(node.me, output)
+        self._send_messages(node.me, output.late)
         node.on_records_synced()
-        due = int((node.due - process.ahead) / process.rate)
-        self._wake(process, 0 if node.busy else max(due - self.now, 1))
+        due = int((node.next_timer_ms - process.ahead) / process.rate)
+        self._wake(process, 0 if node.has_pending_work else max(due - self.now, 1))
 
-    def _write(self, n: NodeId, output: TurnOutput) -> None:
+    def _persist_records(self, n: NodeId, output: TurnOutput) -> None:
         if output.records:
-            self.disks[n] = apply_record(self.disks[n], TurnRecord(output.records))
+            self.disks[n] = apply_turn_record(self.disks[n], TurnRecord(output.records))
             self.syncs[n] = self.syncs.get(n, 0) + 1
 
-    def _send(self, sender: NodeId, frames: dict[NodeId, list[Letter]]) -> None:
+    def _send_messages(self, sender: NodeId, frames: dict[NodeId, list[Letter]]) -> None:
         for to, letters in frames.items():
             if self.tap is not None:
                 self.tap(sender, to, letters)

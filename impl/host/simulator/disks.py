@@ -17,9 +17,9 @@ from random import Random
 from typing import Any
 
 from ..storage.failures import Damaged, StorageFailure
-from ..storage.file_systems import Family
+from ..storage.file_systems import FileSystemKind
+from ..storage.in_memory_files import Fault, Image, ModelledFiles, make_disk_image
 from ..storage.kept import Format, Kept
-from ..storage.modelled import Fault, Image, ModelledFiles, make_disk_image
 
 __all__ = ["SimulatedDisk"]
 
@@ -38,7 +38,9 @@ class SimulatedDisk:
     attempts at the last reopening. ``ends`` counts power failures, process exits and failed
     operations."""
 
-    def __init__(self, form: Format[Any, Any], node: int, family: Family = Family.POSIX) -> None:
+    def __init__(
+        self, form: Format[Any, Any], node: int, family: FileSystemKind = FileSystemKind.POSIX
+    ) -> None:
         self.form, self.identity = form, f"server {node}".encode()
         self.ends: Counter[str] = Counter()
         self.files = ModelledFiles(sector_bytes=SECTOR_BYTES, family=family)
@@ -48,11 +50,11 @@ class SimulatedDisk:
         self.refused: list[str] = []
 
     @property
-    def family(self) -> Family:
+    def family(self) -> FileSystemKind:
         return self.files.family
 
     @family.setter
-    def family(self, family: Family) -> None:
+    def family(self, family: FileSystemKind) -> None:
         self.files.family = family
 
     def schedule_fault(self, fault: Fault, operation: int, reading: bool) -> None:
@@ -62,7 +64,7 @@ class SimulatedDisk:
         else:
             self.files.faults[self.files.operations + operation] = fault
 
-    def may_fail(self) -> bool:
+    def has_pending_fault(self) -> bool:
         """Return whether a write fault is still pending."""
         return any(number > self.files.operations for number in self.files.faults)
 
@@ -105,7 +107,7 @@ class SimulatedDisk:
                     raise
                 self.refused.append(str(error))
                 self.ends["failed operations"] += 1
-                content = self.files.after_power_failure(drawn)
+                content = self.files.sample_crash_image(drawn)
 
     def persist(self, records: Sequence[Any]) -> None:
         """Store and sync these records as one group.
@@ -139,7 +141,7 @@ class SimulatedDisk:
         """Crash as in :meth:`crash`, losing the page cache."""
         drawn, before = Random(number), self._write_partially(writing, number)
         self.ends["power failures"] += 1
-        self._reopen_from_image(self.files.after_power_failure(drawn), drawn)
+        self._reopen_from_image(self.files.sample_crash_image(drawn), drawn)
         return self.kept.store.last - before
 
     def simulate_process_kill(self, writing: Sequence[Any], number: int) -> int:
@@ -159,7 +161,7 @@ class SimulatedDisk:
             self.refused.append(str(error))
             self.ends["failed operations"] += 1
             self.ends["power failures"] += 1
-            self._reopen_from_image(self.files.after_power_failure(drawn), drawn)
+            self._reopen_from_image(self.files.sample_crash_image(drawn), drawn)
         return self.kept.store.last - before
 
     def _write_partially(self, writing: Sequence[Any], number: int) -> int:
@@ -182,7 +184,7 @@ class SimulatedDisk:
             self.files.before_change = None
         return before
 
-    def flip_bit(self, number: int) -> bool:
+    def inject_bit_flip(self, number: int) -> bool:
         """Flip one bit while the server is off and all its data is on the disk. Return whether the
         store detects the damage; the disk is then replaced by an empty one."""
         self.refused = []

@@ -1,7 +1,7 @@
 """Fault plans: the faults, client calls and operator requests of a run, chosen before it starts.
 
-A plan and the decisions of :mod:`.decisions` determine a run, so a failing run can be repeated with
-fewer of either.
+A plan and the decisions of :mod:`.random_decisions` determine a run, so a failing run can be
+repeated with fewer of either.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from typing import Any
 from msgspec import Struct
 
 from ...core import NodeId
-from ..storage.file_systems import Family
-from ..storage.modelled import Fault
+from ..storage.file_systems import FileSystemKind
+from ..storage.in_memory_files import Fault
 
 __all__ = [
     "Ask", "Call", "Crash", "Cut", "DiskFails", "FaultProfile", "Item", "Pause", "Plan", "Skew",
@@ -97,7 +97,7 @@ class Volume(Struct, frozen=True, tag=True):
     loses whatever any of the file systems may lose."""
 
     node: NodeId
-    family: Family
+    family: FileSystemKind
 
 
 class Call(Struct, frozen=True, tag=True):
@@ -215,7 +215,7 @@ class FaultProfile(Struct, frozen=True):
             fault = Fault.IO if reading else random.choice(tuple(Fault))
             items.append(DiskFails(at, node, until - at, fault, operation, reading))
         if self.errors:
-            items += [Volume(n, random.choice(tuple(Family))) for n in nodes]
+            items += [Volume(n, random.choice(tuple(FileSystemKind))) for n in nodes]
         return tuple(items)
 
 

@@ -1,8 +1,8 @@
 """A simulated Raft cluster that a person operates: the live cluster of the manual.
 
 A run is determined by its :class:`Script`: a seed, a variant of Raft, and timed commands. The
-caller asks for the :class:`~.frames.Frame` of each tick in an interval. To rewind, it drops the
-later commands and asks for an earlier interval; the run is then repeated from its start.
+caller asks for the :class:`~.animation_frames.Frame` of each tick in an interval. To rewind, it
+drops the later commands and asks for an earlier interval; the run is then repeated from its start.
 
 The timing follows RaftScope (D. Ongaro, https://raft.github.io). **Units** A tick is a millisecond.
 """
@@ -20,11 +20,19 @@ from ...raft.config import Config
 from ...raft.messages import RequestVote
 from ...raft.records import Durable, Record
 from ...raft.server import Effects, Input, Role, Server, Timer
-from .application import decode_command
-from .decisions import RandomDecisions
+from .animation_frames import (
+    CLIENTS,
+    Frame,
+    JournalNotice,
+    MessageView,
+    ServerView,
+    ViolationView,
+    build_message_view,
+)
 from .faults import Call, Crash, Cut, FaultProfile
-from .frames import CLIENTS, Failure, Frame, MessageView, Notice, ServerView, view_message
+from .key_value_store import decode_command
 from .raft_properties import PROPERTIES, MonitoredRaft
+from .random_decisions import RandomDecisions
 from .results import Violation
 from .simulator import (
     MESSAGE,
@@ -84,7 +92,7 @@ class Script(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 # ----------------------------------------------------------------------------------- variants
-class RaftWithoutLogCheck(MonitoredRaft):
+class RaftWithoutUpToDateCheck(MonitoredRaft):
     """A planted bug: voters take every candidate's log for up to date (against section 5.4.1)."""
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
@@ -100,14 +108,14 @@ class RaftWithoutDisk(MonitoredRaft):
         return disk
 
 
-def create_program(variant: Variant) -> MonitoredRaft:
+def create_raft_variant(variant: Variant) -> MonitoredRaft:
     match variant:
         case "paper":
             return MonitoredRaft(SERVERS, PAPER)
         case "pre_vote":
             return MonitoredRaft(SERVERS, replace(PAPER, pre_vote=True, check_quorum=True))
         case "no_log_check":
-            return RaftWithoutLogCheck(SERVERS, PAPER)
+            return RaftWithoutUpToDateCheck(SERVERS, PAPER)
         case "no_disk":
             return RaftWithoutDisk(SERVERS, PAPER)
         case _:
@@ -126,7 +134,7 @@ class InteractiveCluster(Simulator):
     """The simulator, driven by commands instead of a fault plan. It halts at a violation."""
 
     def __init__(self, seed: int, variant: Variant) -> None:
-        self.raft = create_program(variant)
+        self.raft = create_raft_variant(variant)
         super().__init__(self.raft, (), VisibleDelays(seed, PROFILE), PROFILE)
         self.pending: dict[int, tuple[int, int, Event]] = {}
         """The queued events by ID: when each was scheduled, and for when."""
@@ -137,8 +145,8 @@ class InteractiveCluster(Simulator):
         self.blocked_count = 0
         self.partitioned: set[NodeId] = set()
         self.requests = 0
-        self.notices: list[Notice] = []
-        self.failure: Failure | None = None
+        self.notices: list[JournalNotice] = []
+        self.failure: ViolationView | None = None
         self.changed_at = 0
         """The last tick with a command, or with an event other than a cancelled timer."""
         self.begin()
@@ -157,7 +165,7 @@ class InteractiveCluster(Simulator):
         if (sender, to) in self.cuts:
             self.blocked_count += 1
             due = self.time + MIN_DELAY_TICKS
-            view = view_message(-self.blocked_count, sender, to, self.time, due, message)
+            view = build_message_view(-self.blocked_count, sender, to, self.time, due, message)
             self.blocked.append(replace(view, lost=True))
         super().send(sender, to, message)
 
@@ -167,11 +175,11 @@ class InteractiveCluster(Simulator):
 
     def answered(self, client: SimulatedClient, number: int, ok: bool, what: Any) -> None:
         if ok and client.current is not None:
-            self.notices.append(Notice("answered", CLIENTS, client.name))
+            self.notices.append(JournalNotice("answered", CLIENTS, client.name))
         super().answered(client, number, ok, what)
 
     def give_up(self, client: SimulatedClient) -> None:
-        self.notices.append(Notice("abandoned", CLIENTS, client.name))
+        self.notices.append(JournalNotice("abandoned", CLIENTS, client.name))
         client.current = client.operation = None
 
     # ------------------------------------------------------------------------------- operating
@@ -188,11 +196,11 @@ class InteractiveCluster(Simulator):
         events = self.events
         for command in (None, *commands):
             if self.failure is None:
-                self.run_phase(command)
+                self.run_command_and_due_events(command)
         if commands or self.events > events:
             self.changed_at = time
 
-    def run_phase(self, command: Command | None) -> None:
+    def run_command_and_due_events(self, command: Command | None) -> None:
         """Execute a command and the events that are due, and report the changes of role."""
         before = [(host.core.role, host.core.term) for host in self.hosts.values()]
         try:
@@ -200,14 +208,14 @@ class InteractiveCluster(Simulator):
                 self.execute(command)
             self.process_events(self.time)
         except Violation as violation:
-            self.failure = Failure(violation.property_name, str(violation))
+            self.failure = ViolationView(violation.property_name, str(violation))
             if self.raft.offender is not None:
                 self.hosts[self.raft.offender.me].core = self.raft.offender
         for (role, term), host in zip(before, self.hosts.values(), strict=True):
             core = host.core
             stands_again = core.role is Role.CANDIDATE and core.term != term
             if not host.down and (core.role is not role or stands_again):
-                self.notices.append(Notice(core.role.value, host.node, core.term))
+                self.notices.append(JournalNotice(core.role.value, host.node, core.term))
 
     def execute(self, command: Command) -> None:
         """Carry out a command at the current time."""
@@ -235,7 +243,7 @@ class InteractiveCluster(Simulator):
                 self.set_partition(self.partitioned - {host.node})
             case _:
                 return
-        self.notices.append(Notice(command.name, host.node, host.core.term))
+        self.notices.append(JournalNotice(command.name, host.node, host.core.term))
 
     def restart_now(self, host: SimulatedHost) -> None:
         """Bring forward the restart that the simulator scheduled at the crash."""
@@ -248,7 +256,7 @@ class InteractiveCluster(Simulator):
         client = self.callers[self.requests] = SimulatedClient(self.requests)
         client.calls.append(Call(self.time, client.name, "write", "x", client.name))
         client.target = self.raft.nodes.index(node)
-        self.notices.append(Notice("request", node, client.name))
+        self.notices.append(JournalNotice("request", node, client.name))
         self.call(client)
 
     def set_partition(self, side: set[NodeId]) -> None:
@@ -265,10 +273,14 @@ class InteractiveCluster(Simulator):
         """Describe the cluster as it is now."""
         longest = max(host.core.log.last_index for host in self.hosts.values())
         base = max(0, longest - SHOWN_ENTRIES)
-        messages = [self.view_event(i) for i, (*_, e) in self.pending.items() if e[0] in IN_FLIGHT]
+        messages = [
+            self.build_in_flight_message_view(i)
+            for i, (*_, e) in self.pending.items()
+            if e[0] in IN_FLIGHT
+        ]
         return Frame(
             self.time,
-            [self.view_server(host, base) for host in self.hosts.values()],
+            [self.build_server_view(host, base) for host in self.hosts.values()],
             base,
             messages + self.blocked,
             list(self.notices),
@@ -276,7 +288,7 @@ class InteractiveCluster(Simulator):
             self.failure,
         )
 
-    def view_server(self, host: SimulatedHost, log_base: int) -> ServerView:
+    def build_server_view(self, host: SimulatedHost, log_base: int) -> ServerView:
         core: Server = host.core
         timer = self.pending.get(host.timers.get(Timer.ELECTION, 0))
         campaigns = core.role in (Role.CANDIDATE, Role.PRE_CANDIDATE)
@@ -294,11 +306,11 @@ class InteractiveCluster(Simulator):
             host.node in self.partitioned,
         )
 
-    def view_event(self, event_id: int) -> MessageView:
+    def build_in_flight_message_view(self, event_id: int) -> MessageView:
         """Describe a message in flight between two servers, or between a client and a server."""
         sent, due, (code, node, a, b) = self.pending[event_id]
         if code == MESSAGE:
-            return view_message(event_id, a, node, sent, due, b)
+            return build_message_view(event_id, a, node, sent, due, b)
         if code == REQUEST:
             return MessageView(event_id, CLIENTS, node, sent, due, "Request", f"x={b.argument}")
         ok, leader = b
@@ -320,7 +332,7 @@ class Session:
     def compute_frames(self, script: Script, since: int, until: int) -> list[Frame]:
         """Return a frame for each tick from ``since`` to ``until`` in which anything happens,
         beginning with tick 0 if that is included. A frame with a failure is the last of its run."""
-        if not self.can_continue(script, since):
+        if not self.can_continue_last_run(script, since):
             self.done = replace(script, commands=())
             self.cluster = InteractiveCluster(script.seed, script.variant)
         cluster, commands = self.cluster, script.commands
@@ -342,7 +354,7 @@ class Session:
         self.done = replace(script, commands=commands[:executed])
         return list(frames.values())
 
-    def can_continue(self, script: Script, since: int) -> bool:
+    def can_continue_last_run(self, script: Script, since: int) -> bool:
         """Whether the cluster has executed a prefix of this script, and has not passed ``since`` or
         the next command."""
         count, now = len(self.done.commands), self.cluster.time

@@ -25,7 +25,7 @@ from ...paxos.multi.server import (
 )
 from ...paxos.multi.step import step
 from ..storage.kept import Format
-from .application import decode_command
+from .key_value_store import decode_command
 from .simulator import GIVEN, SimulatedHost, Violation
 
 __all__ = ["MultiPaxosProgram"]

@@ -16,7 +16,7 @@ from ...paxos.single_decree import (
     step,
 )
 from ..storage.kept import Format
-from .application import decode_command
+from .key_value_store import decode_command
 from .simulator import SimulatedHost, Violation
 
 __all__ = ["PaxosProgram"]

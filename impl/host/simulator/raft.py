@@ -32,7 +32,7 @@ from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server
 from ...raft.step import step
 from ..storage.kept import Format
-from .application import decode_command
+from .key_value_store import decode_command
 from .simulator import GIVEN, SimulatedHost, Violation
 
 __all__ = ["RaftProgram"]

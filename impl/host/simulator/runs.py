@@ -13,11 +13,11 @@ from msgspec import Struct, structs
 
 from ...paxos.multi.server import Options
 from ...raft.config import FIGURE_2, Config
-from .decisions import Decision, RandomDecisions, RecordedDecisions, ReplayedDecisions
 from .faults import Call, Crash, Cut, DiskFails, FaultProfile, Item, Pause, Plan, SyncFails
 from .multi_paxos import MultiPaxosProgram
 from .paxos import PaxosProgram
 from .raft import RaftProgram
+from .random_decisions import Decision, RandomDecisions, RecordedDecisions, ReplayedDecisions
 from .simulator import Observed, Program, Result, Simulator
 
 __all__ = ["CHANGING", "KINDS", "Kind", "Run", "calm", "run_of"]

@@ -26,8 +26,6 @@ from typing import Any, Protocol
 from ...core import Deliver, NodeId, Persist, ProtocolError, Receive, Send, SetTimer, TimerExpired
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.kept import Format
-from .application import KeyValueStore, encode_command
-from .decisions import RandomDecisions
 from .disks import SimulatedDisk
 from .event_loop import EventLoop
 from .faults import (
@@ -43,6 +41,8 @@ from .faults import (
     SyncFails,
     Volume,
 )
+from .key_value_store import KeyValueStore, encode_command
+from .random_decisions import RandomDecisions
 from .results import DataLoss, Observed, Operation, Result, Violation
 
 __all__ = ["DataLoss", "Observed", "Operation", "Program", "Result", "Simulator", "Violation"]
@@ -179,7 +179,7 @@ class SimulatedHost:
             if queue:
                 queue.append(effect)
             elif kind is Persist:
-                if self.simulator.sync_ticks or self.may_fail():
+                if self.simulator.sync_ticks or self.has_pending_fault():
                     queue.append(effect)
                     self.begin_sync()
                 else:
@@ -204,9 +204,9 @@ class SimulatedHost:
             simulator.program.delivered(self, effect.value)
 
     # --------------------------------------------------------------------------------- disk
-    def may_fail(self) -> bool:
+    def has_pending_fault(self) -> bool:
         """Return whether a storage fault is pending."""
-        return self.fails is not None or (self.store is not None and self.store.may_fail())
+        return self.fails is not None or (self.store is not None and self.store.has_pending_fault())
 
     def begin_sync(self) -> None:
         self.syncing = len(self.queue)
@@ -404,7 +404,7 @@ class Simulator(EventLoop[Event]):
             return 0, True
         number = self.chance.choose_crash_seed(host.node)
         if rot:
-            refused = disk.flip_bit(number)
+            refused = disk.inject_bit_flip(number)
             self.note(
                 "server %d: a bit flips, and is %s", host.node, ("harmless", "noticed")[refused]
             )

@@ -32,7 +32,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-__all__ = ["Family", "PagesAfterFailedSync"]
+__all__ = ["FileSystemKind", "PagesAfterFailedSync"]
 
 
 class PagesAfterFailedSync(Enum):
@@ -43,7 +43,7 @@ class PagesAfterFailedSync(Enum):
     DIRTY = "they keep what was written, and are written with the next sync"
 
 
-class Family(Enum):
+class FileSystemKind(Enum):
     """A file system. ``POSIX`` is the worst case: it loses whatever any of the others may lose."""
 
     POSIX = "POSIX"
@@ -56,21 +56,21 @@ class Family(Enum):
     @property
     def preserves_directory_order(self) -> bool:
         """Whether the unsynced directory changes that survive a crash are always a prefix."""
-        return self in (Family.EXT4, Family.XFS, Family.ZFS)
+        return self in (FileSystemKind.EXT4, FileSystemKind.XFS, FileSystemKind.ZFS)
 
     @property
     def is_readable_after_abort(self) -> bool:
         """Whether it can still be read after it failed to write its own metadata."""
-        return self not in (Family.XFS, Family.ZFS)
+        return self not in (FileSystemKind.XFS, FileSystemKind.ZFS)
 
     def pages_after_failed_sync(self, gone: bool) -> PagesAfterFailedSync:
         """Return the fate of unwritten pages; ``gone`` means that the device did not respond."""
         match self:
-            case Family.POSIX | Family.EXT4 | Family.XFS:
+            case FileSystemKind.POSIX | FileSystemKind.EXT4 | FileSystemKind.XFS:
                 return PagesAfterFailedSync.CLEAN
-            case Family.BTRFS:
+            case FileSystemKind.BTRFS:
                 return PagesAfterFailedSync.DROPPED
-            case Family.ZFS:
+            case FileSystemKind.ZFS:
                 return PagesAfterFailedSync.DIRTY
-            case Family.APFS:
+            case FileSystemKind.APFS:
                 return PagesAfterFailedSync.DROPPED if gone else PagesAfterFailedSync.DIRTY

@@ -15,7 +15,7 @@ from typing import Protocol
 
 from .failures import DiskFull, StorageFailure
 from .mount_warnings import list_durability_warnings
-from .system import (
+from .system_calls import (
     explain_unsupported_platform,
     lock_file,
     make_directory,

@@ -4,9 +4,7 @@ when a store is created, and always atomically: under another name, synced, and 
 from __future__ import annotations
 
 from .failures import Damaged, StorageFailure, StoreMissing
-from .files import Files
-from .frames import decode_frame_at, decode_records, encode_frame, is_torn_write_of
-from .names import (
+from .file_names import (
     DRAFT_IDENTITY,
     IDENTITY,
     SEGMENT,
@@ -14,6 +12,8 @@ from .names import (
     may_be_store_file,
     segment_name,
 )
+from .files import Files
+from .frames import decode_frame_at, decode_records, encode_frame, is_torn_write_of
 from .owner import Owner
 
 __all__ = ["read_identity", "remove_unfinished_store", "verify_owner", "write_identity"]
@@ -89,7 +89,7 @@ def remove_unfinished_store(files: Files) -> None:
     found = {name: files.read(name) for name in names}
     if "identity" in found:
         if decode_frame_at(found["identity"], 0, IDENTITY) is None:
-            raise StorageFailure(describe_name_conflict(files, "identity", b""))
+            raise StorageFailure(describe_file_name_conflict(files, "identity", b""))
         raise StorageFailure(f"there is a store already in {files.place}; open it (without --new)")
     whole = found.get(first) == head
     for name, data in found.items():
@@ -98,7 +98,7 @@ def remove_unfinished_store(files: Files) -> None:
             or (name == "synced" and whole and is_torn_write_of(data, BLANK_SYNCED))
             or (name == DRAFT_IDENTITY and whole and may_be_store_file(name, data))
         ):
-            raise StorageFailure(describe_name_conflict(files, name, data))
+            raise StorageFailure(describe_file_name_conflict(files, name, data))
     if names:
         remove_empty_store(files)
 
@@ -111,7 +111,7 @@ def check_case_collision(files: Files) -> None:
     except FileNotFoundError:
         return
     name = next((x for x in files.names() if x.lower() == "identity"), "identity")
-    raise StorageFailure(describe_name_conflict(files, name, b""))
+    raise StorageFailure(describe_file_name_conflict(files, name, b""))
 
 
 def remove_empty_store(files: Files) -> None:
@@ -131,7 +131,7 @@ def remove_empty_store(files: Files) -> None:
     files.sync_names()
 
 
-def describe_name_conflict(files: Files, name: str, data: bytes) -> str:
+def describe_file_name_conflict(files: Files, name: str, data: bytes) -> str:
     if data and may_be_store_file(name, data):
         return (
             f"{name} in {files.place} is part of a store whose identity is missing, and nothing of "

@@ -1,7 +1,7 @@
 """Warn when the file system or its mount options weaken durability, as far as Linux reports them.
 
 The store runs anyway, but the operator must know. Other systems report nothing in advance; there
-the store only notices unsupported system calls (:mod:`.system`).
+the store only notices unsupported system calls (:mod:`.system_calls`).
 """
 
 from __future__ import annotations

@@ -17,7 +17,7 @@ what was written before.
 - ``identity`` names the owner, and is written last when a store is created. Without it there is no
   store, so a server that has lost its store is not mistaken for a new one and cannot vote twice.
 
-No other file in the directory is read or changed (:mod:`.names`).
+No other file in the directory is read or changed (:mod:`.file_names`).
 
 **Ownership** ``identity`` (bytes) says what is stored, and ``owner`` (:class:`~.owner.Owner`) for
 which server and cluster. Opening fails if either differs. ``create`` and ``open`` take both, here
@@ -57,6 +57,21 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from .failures import Damaged, DiskFull, StorageFailure
+from .file_names import (
+    GROUP,
+    SEGMENT,
+    SNAPSHOT,
+    SYNCED,
+    filter_segment_names,
+    filter_snapshot_names,
+    filter_store_names,
+    may_be_store_file,
+    parse_record_number,
+    segment_copy_name,
+    segment_name,
+    snapshot_draft_name,
+    snapshot_name,
+)
 from .files import Files
 from .frames import (
     HEADER_BYTES,
@@ -75,21 +90,6 @@ from .identity import (
     remove_unfinished_store,
     verify_owner,
     write_identity,
-)
-from .names import (
-    GROUP,
-    SEGMENT,
-    SNAPSHOT,
-    SYNCED,
-    copy_name,
-    draft_name,
-    filter_segment_names,
-    filter_snapshot_names,
-    filter_store_names,
-    may_be_store_file,
-    parse_record_number,
-    segment_name,
-    snapshot_name,
 )
 from .owner import Owner
 
@@ -246,7 +246,7 @@ class Store:
                 self._begin_segment(segment.last + 1, segment.checksum)
                 segment = self._segment
             data, checksum = encode_frame(GROUP, segment.last + 1, self._waiting, segment.checksum)
-            self._write(segment, data)
+            self._write_to_segment(segment, data)
             self.files.sync(segment.name)
             segment.last += len(self._waiting)
             segment.end += len(data)
@@ -274,7 +274,7 @@ class Store:
     def write_snapshot(self, number: int, state: bytes) -> None:
         """Finish what :meth:`begin_snapshot` began. This touches no file that ``append`` and
         ``sync`` use, so it may run in another thread; but only one snapshot at a time."""
-        name, draft = snapshot_name(number), draft_name(number)
+        name, draft = snapshot_name(number), snapshot_draft_name(number)
         try:
             if name in self.files.names():
                 return  # a state after the same records is the same state
@@ -310,7 +310,7 @@ class Store:
         self._failed = str(error)
         return error if isinstance(error, StorageFailure) else StorageFailure(str(error))
 
-    def _write(self, segment: _Segment, data: bytes) -> None:
+    def _write_to_segment(self, segment: _Segment, data: bytes) -> None:
         if not self.reserving:
             self.files.append(segment.name, data)
             return
@@ -424,8 +424,10 @@ class Store:
         records: list[bytes] = []
         while segment.end < len(data):
             group = decode_frame_at(data, segment.end, GROUP)
-            if group is None or not is_next_group(group, segment):
-                later = known_later or synced > segment.last or has_later_group(data, segment)
+            if group is None or not is_next_record_group(group, segment):
+                later = (
+                    known_later or synced > segment.last or has_later_record_group(data, segment)
+                )
                 if later or group is not None:
                     raise Damaged(name, segment.end, "the checksum of a group is wrong")
                 break  # torn
@@ -449,7 +451,7 @@ class Store:
         """Replace a segment with a fresh copy. If the disk has no room for both, overwrite it in
         place. That also makes the kernel write the bytes, but puts them at risk if the disk fails
         again."""
-        copy = copy_name(parse_record_number(name))
+        copy = segment_copy_name(parse_record_number(name))
         try:
             if copy in self.files.names():
                 self._remove_if_store_file(copy)
@@ -467,11 +469,11 @@ class Store:
             self.files.sync_names()
 
 
-def is_next_group(group: Frame, segment: _Segment) -> bool:
+def is_next_record_group(group: Frame, segment: _Segment) -> bool:
     return group.number == segment.last + 1 and group.before == segment.checksum
 
 
-def has_later_group(data: bytes, segment: _Segment) -> bool:
+def has_later_record_group(data: bytes, segment: _Segment) -> bool:
     """Return whether the file has a valid group that comes after the next expected one.
 
     After a power failure, unwritten blocks may hold old data, such as groups of a removed segment

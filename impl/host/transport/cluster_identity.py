@@ -21,7 +21,7 @@ __all__ = [
     "DOMAIN",
     "ClusterIdentity",
     "ClusterMismatch",
-    "find_certified_clusters",
+    "find_cluster_names_in_certificate",
 ]
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", re.ASCII)
@@ -57,7 +57,7 @@ class ClusterIdentity:
         """
         for names in (
             frozenset() if said is None else {said},
-            find_certified_clusters(certificate),
+            find_cluster_names_in_certificate(certificate),
         ):
             if self.name is not None and names and self.name not in names:
                 raise ClusterMismatch(
@@ -65,6 +65,6 @@ class ClusterIdentity:
                 )
 
 
-def find_certified_clusters(names: Iterable[str]) -> frozenset[str]:
+def find_cluster_names_in_certificate(names: Iterable[str]) -> frozenset[str]:
     """Return the clusters that a certificate's DNS names restrict it to; empty if unrestricted."""
     return frozenset(x.removesuffix(DOMAIN) for x in names if x.endswith(DOMAIN))

@@ -52,11 +52,11 @@ class Listener:
     def open(self, sockets: Sequence[socket.socket]) -> None:
         """Start accepting connections on these sockets."""
         self.sockets = sockets
-        self.resume()
+        self.resume_accepting()
 
     async def close(self) -> None:
         """Stop accepting, and close all connections."""
-        self.pause()
+        self.pause_accepting()
         for sock in self.sockets:
             sock.close()
         self.sockets = ()
@@ -65,11 +65,11 @@ class Listener:
             task.cancel()
         await asyncio.gather(*self.connections, return_exceptions=True)
 
-    def resume(self) -> None:
+    def resume_accepting(self) -> None:
         for sock in self.sockets:
             self.loop.add_reader(sock, self.accept, sock)
 
-    def pause(self) -> None:
+    def pause_accepting(self) -> None:
         for sock in self.sockets:
             self.loop.remove_reader(sock)
 
@@ -84,20 +84,20 @@ class Listener:
             self.complaints.warn(
                 "accept", f"{self.name} cannot accept connections: {describe_error(error)}"
             )
-            self.pause()
-            self.loop.call_later(REST_S, self.resume)
+            self.pause_accepting()
+            self.loop.call_later(REST_S, self.resume_accepting)
             return
         sock.setblocking(False)
         task = asyncio.ensure_future(self.handle_connection(sock, peer))
         self.connections.add(task)
         task.add_done_callback(self.on_connection_closed)
         if len(self.connections) == self.most:
-            self.pause()
+            self.pause_accepting()
 
     def on_connection_closed(self, task: asyncio.Task[None]) -> None:
         self.connections.discard(task)
         if len(self.connections) == self.most - 1:
-            self.resume()
+            self.resume_accepting()
 
     async def handle_connection(self, sock: socket.socket, peer: tuple[str, int]) -> None:
         """Serve one connection. Its errors are logged, and do not affect other connections."""

@@ -176,7 +176,7 @@ class Dialer:
     async def resolve(self) -> list[Found]:
         """Resolve the name; if that fails, return the addresses that it had before."""
         with contextlib.suppress(socket.gaierror):
-            return _get_addresses(self.at, socket.AI_NUMERICHOST)
+            return _resolve_addresses(self.at, socket.AI_NUMERICHOST)
         self.take_resolver_answer()
         if self.asked is None:
             loop = asyncio.get_running_loop()
@@ -224,7 +224,7 @@ async def _connect_to_address(row: Found) -> socket.socket:
     return sock
 
 
-def _get_addresses(at: Address, flags: int = 0) -> list[Found]:
+def _resolve_addresses(at: Address, flags: int = 0) -> list[Found]:
     return [*socket.getaddrinfo(at.host, at.port, type=socket.SOCK_STREAM, flags=flags)]
 
 
@@ -233,7 +233,7 @@ def _resolve_in_thread(
 ) -> None:
     found: list[Found] | OSError
     try:
-        found = _get_addresses(at)
+        found = _resolve_addresses(at)
     except OSError as error:
         found = error
     with contextlib.suppress(RuntimeError):  # the loop is already closed

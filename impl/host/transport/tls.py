@@ -75,7 +75,7 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
             self.close()
             self.plain.close()
         elif self.error is not None:
-            self._linger(LINGER_S)
+            self._drain_until_peer_closes(LINGER_S)
 
     def _do_handshake(self) -> None:
         self.session.do_handshake()
@@ -118,9 +118,9 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
             with suppress(ssl.SSLError):  # it would wait for the peer's close_notify
                 self.session.unwrap()
             self.plain.write(self.outgoing.read())
-            self._linger(CLOSE_S)
+            self._drain_until_peer_closes(CLOSE_S)
 
-    def _linger(self, seconds: float) -> None:
+    def _drain_until_peer_closes(self, seconds: float) -> None:
         """Keep reading until the peer closes. Closing a socket with unread data resets the
         connection, and the peer may then lose what we sent (RFC 2525, section 2.17)."""
         if not self.is_closing():

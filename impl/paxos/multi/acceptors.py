@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from ...core import NodeId, Send
 from .learners import learn_from_leader
 from .messages import Accept, Accepted, Chosen, Entry, Prepare, Promise, Slot, Vote
-from .promises import refuse_lower_ballot, yield_to_ballot
+from .promises import abandon_own_lower_ballot, refuse_lower_ballot
 from .server import Effects, Server, election_timer
 
 __all__ = ["on_accept", "on_prepare"]
@@ -22,9 +22,11 @@ def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
     """
     if refused := refuse_lower_ballot(s, sender, m.ballot):
         return s, refused
-    s, effects = yield_to_ballot(s, m.ballot)
+    s, effects = abandon_own_lower_ballot(s, m.ballot)
     s = replace(s, durable=replace(s.durable, promised=m.ballot))
-    promise = Promise(m.ballot, s.last_executed, chosen_since(s, m.start), s.durable.votes)
+    promise = Promise(
+        m.ballot, s.last_executed, list_chosen_entries_since(s, m.start), s.durable.votes
+    )
     return s, (*effects, election_timer(s), Send(sender, promise))
 
 
@@ -32,11 +34,11 @@ def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
     """Phase 2b: vote, unless a higher ballot was promised or the slot is known to be decided."""
     if refused := refuse_lower_ballot(s, sender, m.ballot):
         return s, refused
-    s, effects = yield_to_ballot(s, m.ballot)
+    s, effects = abandon_own_lower_ballot(s, m.ballot)
     s = replace(s, leader=m.ballot.leader)
     effects = (*effects, election_timer(s))
     if m.slot <= s.last_executed:
-        decided = chosen_since(s, m.slot)
+        decided = list_chosen_entries_since(s, m.slot)
         told = (Send(sender, Chosen(m.slot, decided, s.last_executed)),) if decided else ()
         return s, (*effects, *told)
     votes = dict(s.durable.votes)
@@ -48,7 +50,7 @@ def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
     return s, (*effects, Send(sender, Accepted(m.ballot, m.slot)))
 
 
-def chosen_since(s: Server, start: Slot) -> tuple[Entry, ...]:
+def list_chosen_entries_since(s: Server, start: Slot) -> tuple[Entry, ...]:
     """Return the entries chosen from slot ``start`` on; none if they are too many or compacted."""
     behind = start - 1 - s.durable.snapshot.through
     entries = s.durable.chosen[behind:] if behind >= 0 else ()

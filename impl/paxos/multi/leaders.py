@@ -18,13 +18,13 @@ from .server import (
 )
 
 __all__ = [
+    "build_heartbeats",
     "election_timeout",
-    "heartbeat_timeout",
-    "heartbeats",
+    "on_heartbeat_timeout",
     "on_refused",
-    "prepare_new_members",
     "propose",
     "propose_in_free_slots",
+    "send_prepare_to_new_members",
     "step_down",
 ]
 
@@ -52,7 +52,7 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
     return s, (*effects, election_timer(s), heartbeat_timer(s), *asked)
 
 
-def prepare_new_members(before: Server, s: Server) -> Effects:
+def send_prepare_to_new_members(before: Server, s: Server) -> Effects:
     """Ask the members that are new in a group for their promise."""
     if s.leading is None:
         return ()
@@ -100,7 +100,7 @@ def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
     for slot in range(s.last_executed + len(proposals) + 1, s.last_executed + s.options.window + 1):
         if not s.is_quorum(slot, leading.promised_by):
             break
-        entry = next_entry(reported, last, slot, waiting)
+        entry = choose_entry_for_slot(reported, last, slot, waiting)
         if entry is None:
             break
         proposals.append(Proposal(entry))
@@ -112,7 +112,7 @@ def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
     return replace(s, leading=leading), tuple(effects)
 
 
-def next_entry(
+def choose_entry_for_slot(
     reported: dict[Slot, Vote], last: Slot, slot: Slot, waiting: list[Entry]
 ) -> Entry | None:
     """Choose the entry to propose in a slot.
@@ -128,7 +128,7 @@ def next_entry(
     return waiting.pop(0) if waiting else None
 
 
-def heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
+def on_heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
     """Resend the messages that may have been lost."""
     leading = s.leading
     if leading is None:
@@ -138,13 +138,13 @@ def heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
         Send(to, prepare) for to in s.all_members if to not in leading.promised_by
     ]
     if s.is_leader:
-        again += heartbeats(s, leading.ballot)
+        again += build_heartbeats(s, leading.ballot)
     for slot, proposal in enumerate(leading.proposals, s.last_executed + 1):
         accept = Accept(leading.ballot, slot, proposal.entry, s.last_executed)
         again += [Send(to, accept) for to in s.group_for_slot(slot) if to not in proposal.votes]
     return s, (heartbeat_timer(s), *again)
 
 
-def heartbeats(s: Server, ballot: Ballot) -> tuple[Send[Heartbeat], ...]:
+def build_heartbeats(s: Server, ballot: Ballot) -> tuple[Send[Heartbeat], ...]:
     """Build heartbeats, which show that the leader is alive and how far the log is decided."""
     return tuple(Send(to, Heartbeat(ballot, s.last_executed)) for to in s.other_members)

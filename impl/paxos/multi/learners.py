@@ -10,10 +10,17 @@ from ...core import NodeId, Send
 from ..ballot import Ballot
 from .leaders import step_down
 from .messages import Chosen, Entry, Heartbeat, Install, Missing, Slot
-from .promises import refuse_lower_ballot, yield_to_ballot
+from .promises import abandon_own_lower_ballot, refuse_lower_ballot
 from .server import Effects, Server, append_chosen, election_timer
 
-__all__ = ["learn", "learn_from_leader", "on_chosen", "on_heartbeat", "on_install", "on_missing"]
+__all__ = [
+    "learn",
+    "learn_from_leader",
+    "on_chosen",
+    "on_heartbeat",
+    "on_install_snapshot",
+    "on_missing_entries_request",
+]
 
 
 def learn(s: Server, start: Slot, entries: Iterable[Entry]) -> Server:
@@ -26,11 +33,11 @@ def learn(s: Server, start: Slot, entries: Iterable[Entry]) -> Server:
         if slot > s.last_executed + 1:
             break  # there is a gap
         if slot == s.last_executed + 1:
-            s = execute(s, entry)
+            s = execute_next_slot(s, entry)
     return s
 
 
-def execute(s: Server, entry: Entry) -> Server:
+def execute_next_slot(s: Server, entry: Entry) -> Server:
     """Execute the next slot, and drop the leader's bookkeeping for it."""
     leading = s.leading
     if leading is not None:
@@ -52,7 +59,7 @@ def learn_from_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
         vote = votes.get(s.last_executed + 1)
         if vote is None or vote.ballot != ballot:
             break
-        s = execute(s, vote.entry)
+        s = execute_next_slot(s, vote.entry)
     return s
 
 
@@ -60,13 +67,13 @@ def on_heartbeat(s: Server, sender: NodeId, m: Heartbeat) -> tuple[Server, Effec
     """Handle a heartbeat, and ask for any missed entries."""
     if refused := refuse_lower_ballot(s, sender, m.ballot):
         return s, refused
-    s, effects = yield_to_ballot(s, m.ballot)
+    s, effects = abandon_own_lower_ballot(s, m.ballot)
     s = learn_from_leader(replace(s, leader=m.ballot.leader), m.ballot, m.through)
     ask = (Send(sender, Missing(s.last_executed + 1)),) if s.last_executed < m.through else ()
     return s, (*effects, election_timer(s), *ask)
 
 
-def on_missing(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
+def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
     """Send a batch of chosen entries, or the snapshot if they have been compacted."""
     behind = m.start - 1 - s.durable.snapshot.through
     if behind < 0:
@@ -85,7 +92,7 @@ def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:
     return after, ()
 
 
-def on_install(s: Server, m: Install) -> tuple[Server, Effects]:
+def on_install_snapshot(s: Server, m: Install) -> tuple[Server, Effects]:
     """Install a snapshot, and continue after its last slot."""
     snapshot = m.snapshot
     if snapshot.through <= s.last_executed:

@@ -10,7 +10,7 @@ from .leaders import step_down
 from .messages import Refused
 from .server import Effects, Server
 
-__all__ = ["refuse_lower_ballot", "yield_to_ballot"]
+__all__ = ["abandon_own_lower_ballot", "refuse_lower_ballot"]
 
 
 def refuse_lower_ballot(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
@@ -21,7 +21,7 @@ def refuse_lower_ballot(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
     return (Send(sender, Refused(ballot, promised)),)
 
 
-def yield_to_ballot(s: Server, ballot: Ballot) -> tuple[Server, Effects]:
+def abandon_own_lower_ballot(s: Server, ballot: Ballot) -> tuple[Server, Effects]:
     """Give up this server's own ballot if it is lower than the given one."""
     if s.leading is None or s.leading.ballot >= ballot:
         return s, ()

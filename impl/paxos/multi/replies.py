@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ...core import NodeId, Send
-from .learners import execute, learn
+from .learners import execute_next_slot, learn
 from .messages import Accepted, Missing, Promise
 from .server import Effects, Server
 
@@ -56,5 +56,5 @@ def on_accepted(s: Server, sender: NodeId, m: Accepted) -> tuple[Server, Effects
         first = s.leading.proposals[0]
         if not s.is_quorum(s.last_executed + 1, first.votes):
             break
-        s = execute(s, first.entry)
+        s = execute_next_slot(s, first.entry)
     return s, ()

@@ -30,9 +30,9 @@ __all__ = [
     "Timer",
     "append_chosen",
     "apply_record",
+    "compute_groups_after_slot",
     "election_timer",
     "empty_disk",
-    "groups_after",
     "heartbeat_timer",
     "recover",
 ]
@@ -259,10 +259,12 @@ def append_chosen(s: Server, entry: Entry) -> Server:
         chosen=(*s.durable.chosen, entry),
         votes=tuple((at, vote) for at, vote in s.durable.votes if at != slot),
     )
-    return replace(s, durable=durable, groups=groups_after(s.groups, slot, entry, s.options))
+    return replace(
+        s, durable=durable, groups=compute_groups_after_slot(s.groups, slot, entry, s.options)
+    )
 
 
-def groups_after(groups: Groups, slot: Slot, entry: Entry, options: Options) -> Groups:
+def compute_groups_after_slot(groups: Groups, slot: Slot, entry: Entry, options: Options) -> Groups:
     """Return the groups known after a slot is executed, starting with that of the next slot."""
     if isinstance(entry, Reconfigure):
         groups += ((slot + options.window, entry.members),)

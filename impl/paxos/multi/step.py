@@ -14,15 +14,15 @@ from msgspec.structs import replace
 from ...core import Deliver, NodeId, Persist, Receive, TimerExpired
 from .acceptors import on_accept, on_prepare
 from .leaders import (
+    build_heartbeats,
     election_timeout,
-    heartbeat_timeout,
-    heartbeats,
+    on_heartbeat_timeout,
     on_refused,
-    prepare_new_members,
     propose,
     propose_in_free_slots,
+    send_prepare_to_new_members,
 )
-from .learners import on_chosen, on_heartbeat, on_install, on_missing
+from .learners import on_chosen, on_heartbeat, on_install_snapshot, on_missing_entries_request
 from .messages import (
     Accept,
     Accepted,
@@ -50,8 +50,8 @@ from .server import (
     Record,
     Server,
     Timer,
+    compute_groups_after_slot,
     election_timer,
-    groups_after,
 )
 
 __all__ = ["step"]
@@ -62,7 +62,7 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
     after, effects = handle_input(s, given)
     after, proposed = propose_in_free_slots(after)
     news = announce_decisions(s, after) if not proposed else ()
-    effects = (*effects, *prepare_new_members(s, after), *proposed, *news)
+    effects = (*effects, *send_prepare_to_new_members(s, after), *proposed, *news)
     if s.leading is not None and after.leading is None:
         effects = (election_timer(after), *effects)  # it waits for another leader now
     return after, (*persist_changes(s, after), *effects, *deliver_decisions(s, after))
@@ -79,7 +79,7 @@ def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
         case TimerExpired(Timer.ELECTION):
             return election_timeout(s)
         case TimerExpired():
-            return heartbeat_timeout(s)
+            return on_heartbeat_timeout(s)
         case Receive(sender, message):
             return handle_message(s, sender, message)
         case _:
@@ -101,11 +101,11 @@ def handle_message(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effec
         case Heartbeat():
             return on_heartbeat(s, sender, m)
         case Missing():
-            return on_missing(s, sender, m)
+            return on_missing_entries_request(s, sender, m)
         case Chosen():
             return on_chosen(s, sender, m)
         case Install():
-            return on_install(s, m)
+            return on_install_snapshot(s, m)
         case _:
             assert_never(m)
 
@@ -118,7 +118,7 @@ def compact(s: Server, given: Compact) -> Server:
         return s
     groups = old.groups
     for slot, entry in enumerate(entries, old.through + 1):
-        groups = groups_after(groups, slot, entry, s.options)
+        groups = compute_groups_after_slot(groups, slot, entry, s.options)
     snapshot = Snapshot(given.through, groups, given.state)
     chosen = s.durable.chosen[len(entries) :]
     return replace(s, durable=replace(s.durable, snapshot=snapshot, chosen=chosen))
@@ -128,7 +128,7 @@ def announce_decisions(before: Server, s: Server) -> Effects:
     """Send heartbeats when more slots have been decided, unless a proposal already says so."""
     if s.leading is None or s.last_executed == before.last_executed or not s.is_leader:
         return ()
-    return heartbeats(s, s.leading.ballot)
+    return build_heartbeats(s, s.leading.ballot)
 
 
 def persist_changes(before: Server, after: Server) -> Effects:

@@ -21,9 +21,15 @@ import click
 
 from ...cluster.settings import Limits, Tuning
 from ...host.simulator.cluster import Reply, SimulatedCluster, WaitTimedOut
-from .local_reads import LocalReadWorkload
-from .traces import Nonconforming, traces_to_logs, validate_logs
-from .workload import EVERYTHING, REGISTERS, ClientRequest, ConsistencyViolation, Workload
+from .checked_workload import (
+    EVERYTHING,
+    REGISTERS,
+    ClientRequest,
+    ConsistencyViolation,
+    LinearizableWorkload,
+)
+from .local_read_workload import LocalReadWorkload
+from .trace_validation import Nonconforming, traces_to_logs, validate_logs
 
 __all__ = ["SoakRun", "main"]
 
@@ -52,7 +58,7 @@ class SoakRun:
         world.delay, world.sync = (1, chance.choice((1, 8))), (1, chance.choice((3, 15)))
         world.loss = chance.choice((0.0, 0.0, 0.03))
         world.keeps_hints = seed % 4 > 0
-        self.workload, self.nearby = Workload(chance), LocalReadWorkload(chance)
+        self.workload, self.nearby = LinearizableWorkload(chance), LocalReadWorkload(chance)
         self.counts: Counter[str] = Counter()
         self.watches: list[tuple[object, Reply]] = []
         self.most = min(len(world.disks) + 2, 6)
@@ -128,7 +134,7 @@ class SoakRun:
     def send(
         self,
         n: int,
-        of: Workload | LocalReadWorkload,
+        of: LinearizableWorkload | LocalReadWorkload,
         asked: ClientRequest,
         then: Callable[[], None],
     ) -> None:

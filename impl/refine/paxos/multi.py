@@ -24,7 +24,7 @@ from ...paxos.multi import messages, server
 from ...paxos.multi import step as program
 from ..cluster_system import Event, Packet
 from ..specification import Action, Specification
-from .element_assignment import ElementAssignment
+from .value_mapping import ValueToSpecMapping
 
 __all__ = ["MultiPaxosCluster", "SimulatedMultiPaxos"]
 
@@ -250,12 +250,16 @@ class MultiPaxosCluster:
         for slot in self.slot.values():
             executed = after.executed[n, slot]
             if executed is not None and before.executed[n, slot] is None:
-                executions.append(("execute", (n, self.chosen_proposal(after, slot, executed))))
+                executions.append(
+                    ("execute", (n, self.find_chosen_proposal(after, slot, executed)))
+                )
         proposals.sort(key=lambda m: [*self.slot.values()].index(m.slot))
-        for claimed in product(*(self.proposal_actions(m, after) for m in proposals)):
+        for claimed in product(*(self.list_actions_for_proposal(m, after) for m in proposals)):
             yield [*votes, *executions, *starts, *joins, *claimed]
 
-    def proposal_actions(self, m: text.Accept, after: text.Reconfigurable) -> Iterable[Action]:
+    def list_actions_for_proposal(
+        self, m: text.Accept, after: text.Reconfigurable
+    ) -> Iterable[Action]:
         """Yield the actions that a proposal may be, which depends on the reported votes."""
         everybody = max(text.Heard, key=len)
         if any(m.entry == w.entry for w in after.reported(everybody, m.ballot, m.slot)):
@@ -268,7 +272,7 @@ class MultiPaxosCluster:
             case text.Reconfigure(group):
                 yield "reconfigure", (m.ballot, m.slot, group)
 
-    def chosen_proposal(
+    def find_chosen_proposal(
         self, after: text.Reconfigurable, slot: multi.Slot, entry: text.Entry
     ) -> text.Accept:
         """Return the proposal by which an entry was chosen, or else any proposal of that entry."""
@@ -303,7 +307,7 @@ class SimulatedMultiPaxos(MultiPaxosCluster):
             slots=slots,
             window=window,
         )
-        self.command = ElementAssignment(Specification(self.model).elements(multi.Command))
+        self.command = ValueToSpecMapping(Specification(self.model).elements(multi.Command))
 
     def sizes(self) -> dict[type, int]:
         return {**super().sizes(), multi.Command: self.most}

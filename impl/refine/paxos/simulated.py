@@ -18,11 +18,11 @@ from ..stepwise import Stepwise
 from .multi import SimulatedMultiPaxos
 from .single_decree import SimulatedSingleDecree
 
-__all__ = ["CheckedKind", "checked_kinds"]
+__all__ = ["CheckedSimulationKind", "list_checked_simulation_kinds"]
 
 
 @dataclass(frozen=True)
-class CheckedKind:
+class CheckedSimulationKind:
     """One kind of run, with the specification against which it is checked."""
 
     specification: str
@@ -49,15 +49,17 @@ class CheckedKind:
         return checker
 
 
-def checked_kinds() -> Iterator[CheckedKind]:
+def list_checked_simulation_kinds() -> Iterator[CheckedSimulationKind]:
     for kind in KINDS:
         if isinstance(kind.program(), PaxosProgram):
-            yield CheckedKind("paxos.single_decree", kind)
+            yield CheckedSimulationKind("paxos.single_decree", kind)
     first, groups, *_ = (k for k in KINDS if isinstance(k.program(), MultiPaxosProgram))
-    yield CheckedKind("paxos.reconfiguration", first)
-    changing = replace(groups, name="multi-paxos, groups change", program=_reconfiguring_program)
-    yield CheckedKind("paxos.reconfiguration", changing)
+    yield CheckedSimulationKind("paxos.reconfiguration", first)
+    changing = replace(
+        groups, name="multi-paxos, groups change", program=_make_reconfiguring_multi_paxos
+    )
+    yield CheckedSimulationKind("paxos.reconfiguration", changing)
 
 
-def _reconfiguring_program() -> MultiPaxosProgram:
+def _make_reconfiguring_multi_paxos() -> MultiPaxosProgram:
     return MultiPaxosProgram(3, TIGHT, spares=2, stored=True)

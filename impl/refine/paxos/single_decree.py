@@ -22,10 +22,10 @@ from ...core import Deliver, NodeId, Receive, Send, TimerExpired
 from ...paxos import single_decree as program
 from ..cluster_system import CLIENTS, Event, Packet
 from ..specification import Action, Specification
-from .element_assignment import ElementAssignment
+from .value_mapping import ValueToSpecMapping
 
 __all__ = [
-    "ClusterWithOutsider",
+    "ClusterWithNonMember",
     "SimulatedSingleDecree",
     "SingleDecreeCluster",
     "split_vote_scenario",
@@ -185,7 +185,7 @@ class SingleDecreeCluster:
             yield [*found, *(("learn", (b, v)) for v in new)]
 
 
-class ClusterWithOutsider(SingleDecreeCluster):
+class ClusterWithNonMember(SingleDecreeCluster):
     """A cluster plus a non-member that also receives the leaders' requests, and answers them. The
     specification ignores its promises and votes."""
 
@@ -233,7 +233,7 @@ class SimulatedSingleDecree(SingleDecreeCluster):
     def __init__(self, servers: int = 3, rounds: int = 40, values: int = 60) -> None:
         self.most = values
         super().__init__(servers, servers, rounds)
-        self.value = ElementAssignment(Specification(self.model).elements(Value))
+        self.value = ValueToSpecMapping(Specification(self.model).elements(Value))
 
     def sizes(self) -> dict[type, int]:
         return {**super().sizes(), Value: self.most}

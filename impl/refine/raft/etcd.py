@@ -12,7 +12,8 @@ model them. Snapshots, leadership transfers and membership changes have no messa
 Reads are fine, since they are appends without entries. The network must not duplicate messages.
 
 **Requirements on the host** In that specification the commit index survives a crash, but here it is
-volatile (Figure 2). :class:`CommitStoringProgram` is a host that persists it with each record.
+volatile (Figure 2). :class:`RaftWithDurableCommitIndex` is a host that persists it with each
+record.
 
 **Differences in the trace** Servers count from 1, because "0" means nobody. A candidate votes for
 itself, and a leader acknowledges its own entries, by messages to themselves, which follow the lines
@@ -45,7 +46,7 @@ from ...raft.server import Effect, Effects, Input, Role, Server
 from ...raft.step import step
 from ..stepwise import sent_messages
 
-__all__ = ["ETCD", "CommitStoringProgram", "EtcdTrace", "simulate_trace"]
+__all__ = ["ETCD", "EtcdTrace", "RaftWithDurableCommitIndex", "simulate_trace"]
 
 ROLES = {
     Role.FOLLOWER: "StateFollower",
@@ -66,29 +67,29 @@ script sorts the lines as text."""
 
 
 # -------------------------------------------------------------------------------- the host
-class StoredRecord(Record, frozen=True):
+class RecordWithCommitIndex(Record, frozen=True):
     commit: Index = 0
 
 
-class StoredDurable(Durable, frozen=True):
+class DurableWithCommitIndex(Durable, frozen=True):
     commit: Index = 0
 
 
-class CommitStoringProgram(RaftProgram):
+class RaftWithDurableCommitIndex(RaftProgram):
     """A cluster whose hosts persist the commit index with every record, and restore it on a
     restart. The state machine is then given all entries up to that index."""
 
     def blank(self) -> Durable:
-        return StoredDurable()
+        return DurableWithCommitIndex()
 
     def written(self, disk: Durable, record: Record) -> Durable:
-        if not isinstance(record, StoredRecord):
+        if not isinstance(record, RecordWithCommitIndex):
             raise TypeError(f"{record!r} was not made by this host")
-        return StoredDurable(**asdict(written(disk, record)), commit=record.commit)
+        return DurableWithCommitIndex(**asdict(written(disk, record)), commit=record.commit)
 
     def recovered(self, node: NodeId, disk: Durable, lost: bool) -> tuple[Server, Effects]:
         s, effects = super().recovered(node, disk, lost)
-        commit = disk.commit if isinstance(disk, StoredDurable) else 0
+        commit = disk.commit if isinstance(disk, DurableWithCommitIndex) else 0
         if commit <= s.commit:
             return s, effects
         again = enumerate(s.log.between(s.commit, commit), s.commit + 1)
@@ -103,7 +104,7 @@ class CommitStoringProgram(RaftProgram):
             known, rest = asdict(Record(after.term, after.voted_for, counts=after.counts)), effects
         else:
             return after, effects
-        return after, (Persist(StoredRecord(**known, commit=after.commit)), *rest)
+        return after, (Persist(RecordWithCommitIndex(**known, commit=after.commit)), *rest)
 
 
 def trim_committed_append(s: Server, given: Input) -> Input:
@@ -127,7 +128,7 @@ class EtcdTrace:
     **Errors** ValueError for an event that the format cannot express.
     """
 
-    def __init__(self, program: CommitStoringProgram) -> None:
+    def __init__(self, program: RaftWithDurableCommitIndex) -> None:
         config, servers = program.config, len(program.nodes)
         if config.pre_vote or config.check_quorum:
             raise ValueError("the etcd format has no PreVote and no CheckQuorum: turn them off")
@@ -182,7 +183,7 @@ class EtcdTrace:
                 pass
             case _:
                 raise ValueError(f"the etcd format cannot tell of {x.given!r}")
-        appended = list(self.write_appended(before, after))
+        appended = list(self.write_appended_entries(before, after))
         for e in sent_messages(x.effects, x.crashed):
             self.write_send(after, e)
         if len(self.lines) == begun:
@@ -226,7 +227,7 @@ class EtcdTrace:
         ):
             self.write("Commit", after)
 
-    def write_appended(self, before: Server, after: Server) -> Iterator[Index]:
+    def write_appended_entries(self, before: Server, after: Server) -> Iterator[Index]:
         """Write each entry that a leader appended with its own acknowledgement; yield its index."""
         if after.role is not Role.LEADER:
             return
@@ -286,7 +287,7 @@ def to_etcd_message(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
 # --------------------------------------------------------------------------------- command
 ETCD = Kind(
     "raft that a specification of etcd's can check",
-    lambda: CommitStoringProgram(3, Config(pre_vote=False, check_quorum=False)),
+    lambda: RaftWithDurableCommitIndex(3, Config(pre_vote=False, check_quorum=False)),
     FaultProfile(ticks=2000, longest=200, crashes=3, cuts=2, copies=0),
 )
 """Elections, lost messages and crashes, but no duplicates, which the format cannot express."""
@@ -295,7 +296,7 @@ ETCD = Kind(
 def simulate_trace(seed: int, kind: Kind = ETCD) -> EtcdTrace:
     """Trace one simulated run. **Errors** ValueError, also if the run violates a property."""
     program = kind.program()
-    if not isinstance(program, CommitStoringProgram):
+    if not isinstance(program, RaftWithDurableCommitIndex):
         raise ValueError(f"the hosts of {kind.name!r} do not store the commit index")
     trace = EtcdTrace(program)
     result = run_of(seed, kind).run(trace)

@@ -68,14 +68,14 @@ class ServerState(Struct):
     owed: Counter[tuple[Any, ...]] = field(default_factory=Counter)
     """The replies that it still owes for received messages."""
 
-    def compared_fields(self) -> tuple[Any, ...]:
+    def fields_to_compare_with_trace(self) -> tuple[Any, ...]:
         return self.term, self.role, self.vote, len(self.log), self.commit, self.conf
 
 
 SIX = ("term", "role", "vote", "log", "commit", "conf")
 
 
-def reported_fields(e: Event) -> tuple[Any, ...]:
+def get_fields_reported_by_event(e: Event) -> tuple[Any, ...]:
     return e.state.term, e.role, e.state.vote, e.log, e.state.commit, frozenset(e.conf[0])
 
 
@@ -180,7 +180,9 @@ class TraceChecker:
         getattr(self, WHAT[e.name])(n, e)
 
     def check_state_matches(self, n: ServerState, e: Event) -> None:
-        for name, has, shows in zip(SIX, n.compared_fields(), reported_fields(e), strict=True):
+        for name, has, shows in zip(
+            SIX, n.fields_to_compare_with_trace(), get_fields_reported_by_event(e), strict=True
+        ):
             require(
                 has == shows,
                 f"{name} is {format_field(has)}, and the line shows {format_field(shows)}",

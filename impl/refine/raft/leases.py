@@ -5,8 +5,8 @@ whenever the core relies on it, which is while a leader is recent. Clocks advanc
 differ by no more than the specification allows. In a new cluster the first wait is already over.
 
 Only the leader knows when a round began; its messages do not say. So requests are annotated with
-that time, and replies with their request's annotation (:class:`AnnotatedAppend` and
-:class:`AnnotatedReply`), which no core reads. The annotation determines the messages of the
+that time, and replies with their request's annotation (:class:`AppendWithRoundStart` and
+:class:`ReplyWithRoundStart`), which no core reads. The annotation determines the messages of the
 specification: a heartbeat that asks for a promise, and one on behalf of a read.
 
 Rounds that began at the same tick are one round in the specification. A message asks for nothing if
@@ -32,16 +32,16 @@ from ...raft import step as program
 from ...raft.config import FIGURE_2
 from ..cluster_system import Event, Packet
 from ..specification import Action
-from .reads import DiskWithHistory, ReadCluster, ServerWithResponses, record_responses
+from .reads import DiskWithHistory, ReadCluster, ServerWithResponses, record_read_responses
 
-__all__ = ["CheckQuorumLeaseCluster", "HostedServer", "LeaseCluster", "Tick"]
+__all__ = ["CheckQuorumLeaseCluster", "LeaseCluster", "ServerWithClock", "Tick"]
 
 
 class Tick(Struct, frozen=True):
     """The host's clock advances by one tick."""
 
 
-class AnnotatedAppend(messages.AppendEntries, frozen=True):
+class AppendWithRoundStart(messages.AppendEntries, frozen=True):
     """A message of a round. ``sent`` is the round's start time, if the message is to bind its
     receiver. ``reads`` is true if it is on behalf of the term's read."""
 
@@ -49,14 +49,14 @@ class AnnotatedAppend(messages.AppendEntries, frozen=True):
     reads: bool = False
 
 
-class AnnotatedReply(messages.AppendReply, frozen=True):
+class ReplyWithRoundStart(messages.AppendReply, frozen=True):
     """A reply, with the annotation of its request."""
 
     sent: int | None = None
     reads: bool = False
 
 
-class HostedServer(ServerWithResponses, frozen=True):
+class ServerWithClock(ServerWithResponses, frozen=True):
     """A server and its host. ``clock`` counts ticks, and the election timer cannot fire before
     ``waits``.
 
@@ -138,11 +138,11 @@ class LeaseCluster(ReadCluster):
         )
 
     # ----------------------------------------------------------------------------- cluster
-    def clock(self, core: HostedServer) -> int:
+    def clock(self, core: ServerWithClock) -> int:
         return core.clock
 
-    def history_state(self, core: server.Server) -> tuple[Any, ...]:
-        assert isinstance(core, HostedServer)
+    def get_history_variables(self, core: server.Server) -> tuple[Any, ...]:
+        assert isinstance(core, ServerWithClock)
         return core.told, core.clock, core.promised
 
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
@@ -151,13 +151,13 @@ class LeaseCluster(ReadCluster):
         assert isinstance(disk, DiskWithHistory)
         core, effects = restart.recovered(node, self.initial, disk, self.config)
         if disk == self.blank():
-            return HostedServer(**{**asdict(core), "recent": False})
+            return ServerWithClock(**{**asdict(core), "recent": False})
         told, clock, promised = disk.beside
-        s = HostedServer(**asdict(core), told=told, clock=clock, promised=promised)
-        return honour_election_timer(s, effects)
+        s = ServerWithClock(**asdict(core), told=told, clock=clock, promised=promised)
+        return record_election_deadline(s, effects)
 
     def inputs(self, core: server.Server) -> Iterable[Any]:
-        assert isinstance(core, HostedServer)
+        assert isinstance(core, ServerWithClock)
         if core.clock < self.horizon:
             yield Tick()
         leads = core.role is server.Role.LEADER
@@ -177,20 +177,22 @@ class LeaseCluster(ReadCluster):
             yield requests.Read(core.term, core.clock)
 
     def step(self, core: server.Server, given: Any) -> tuple[server.Server, Sequence[Any]]:
-        assert isinstance(core, HostedServer)
+        assert isinstance(core, ServerWithClock)
         if isinstance(given, Tick):
             after = replace(core, clock=core.clock + 1)
-            return after, self.persist_history(core, after, ())
+            return after, self.persist_history_variables(core, after, ())
         if isinstance(given, Receive):
             given = replace(given, now=core.clock)
         s, effects = program.step(core, given)
-        assert isinstance(s, HostedServer)
-        after = self.update_history(core, honour_election_timer(s, effects), given)
-        after = record_responses(after, effects, after.asked)
+        assert isinstance(s, ServerWithClock)
+        after = self.update_history_variables(core, record_election_deadline(s, effects), given)
+        after = record_read_responses(after, effects, after.asked)
         written = [self.annotate_effect(after, given, effect) for effect in effects]
-        return after, self.persist_history(core, after, written)
+        return after, self.persist_history_variables(core, after, written)
 
-    def update_history(self, before: HostedServer, after: HostedServer, given: Any) -> HostedServer:
+    def update_history_variables(
+        self, before: ServerWithClock, after: ServerWithClock, given: Any
+    ) -> ServerWithClock:
         """Update the history variables after a step."""
         leads = server.Role.LEADER
         if after.role is leads and (before.role is not leads or before.term != after.term):
@@ -202,14 +204,16 @@ class LeaseCluster(ReadCluster):
         if after.reads.pending:
             after = replace(after, asked=after.reads.pending[0].round)
         match given:
-            case Receive(_, AnnotatedAppend(term=term, sent=int())) if term == after.term:
+            case Receive(_, AppendWithRoundStart(term=term, sent=int())) if term == after.term:
                 promised = max(after.promised, after.clock + self.wait)
                 after = replace(after, promised=promised)
             case _:
                 pass
         return after
 
-    def annotate_effect(self, s: HostedServer, given: Any, effect: server.Effect) -> server.Effect:
+    def annotate_effect(
+        self, s: ServerWithClock, given: Any, effect: server.Effect
+    ) -> server.Effect:
         """Annotate an effect that sends a message of a round."""
         match effect:
             case Send(to, messages.AppendEntries(round=round_) as m) if round_ > 0:
@@ -218,11 +222,13 @@ class LeaseCluster(ReadCluster):
                 asks = 0 < s.asked <= round_ and answered < s.asked
                 if new or asks:
                     sent = s.began[round_ - 1] if new else None
-                    return Send(to, AnnotatedAppend(**asdict(m), sent=sent, reads=asks))
+                    return Send(to, AppendWithRoundStart(**asdict(m), sent=sent, reads=asks))
             case Send(to, messages.AppendReply(round=round_) as m) if round_ > 0:
-                if isinstance(given, Receive) and isinstance(given.message, AnnotatedAppend):
+                if isinstance(given, Receive) and isinstance(given.message, AppendWithRoundStart):
                     asked = given.message
-                    return Send(to, AnnotatedReply(**asdict(m), sent=asked.sent, reads=asked.reads))
+                    return Send(
+                        to, ReplyWithRoundStart(**asdict(m), sent=asked.sent, reads=asked.reads)
+                    )
             case _:
                 pass
         return effect
@@ -231,28 +237,28 @@ class LeaseCluster(ReadCluster):
     def signs(self, packet: Packet) -> Iterable[Hashable]:
         source, dest = self.server[packet.sender], self.server[packet.to]
         match packet.message:
-            case AnnotatedAppend(term=term, sent=sent, reads=on_behalf):
+            case AppendWithRoundStart(term=term, sent=sent, reads=on_behalf):
                 if sent is not None:
                     yield text.LeaseHeartbeat(source, dest, self.term[term], sent)
                 if on_behalf:
-                    x = self.reads_of(packet.sender)[term - 1]
+                    x = self.get_spec_reads_of_server(packet.sender)[term - 1]
                     yield reads.Heartbeat(source, dest, self.term[term], x)
-            case AnnotatedReply(term=term, sent=sent, reads=on_behalf):
+            case ReplyWithRoundStart(term=term, sent=sent, reads=on_behalf):
                 if sent is not None:
                     yield text.LeaseHeartbeatReply(source, dest, self.term[term], sent)
                 if on_behalf:
-                    x = self.reads_of(packet.to)[term - 1]
+                    x = self.get_spec_reads_of_server(packet.to)[term - 1]
                     yield reads.HeartbeatReply(source, dest, self.term[term], x)
             case _:
                 pass
 
-    def acknowledged_round_start(self, core: HostedServer, node: NodeId) -> int | None:
+    def acknowledged_round_start(self, core: ServerWithClock, node: NodeId) -> int | None:
         """Return the start time of the latest round that this server has acknowledged."""
         round_ = min(core.progress_of(node).round, len(core.began))
         return core.began[round_ - 1] if round_ else None
 
     def local(self, core: server.Server) -> tuple[Any, ...]:
-        assert isinstance(core, HostedServer)
+        assert isinstance(core, ServerWithClock)
         since = [self.acknowledged_round_start(core, n) for n in self.nodes]
         answers = [
             n
@@ -261,7 +267,7 @@ class LeaseCluster(ReadCluster):
         ]
         return (
             *super(ReadCluster, self).local(core),
-            self.read_states(core, core.asked),
+            self.abstract_read_states(core, core.asked),
             core.clock,
             core.promised,
             core.latest,
@@ -350,7 +356,9 @@ HANDLERS: Mapping[type[Any], str] = {
 }
 
 
-def honour_election_timer(s: HostedServer, effects: Iterable[server.Effect]) -> HostedServer:
+def record_election_deadline(
+    s: ServerWithClock, effects: Iterable[server.Effect]
+) -> ServerWithClock:
     """Record the election timer's deadline, so that it cannot fire early while the core relies on
     it."""
     for effect in effects:

@@ -115,20 +115,22 @@ class MembershipCluster(PipeliningCluster, ABC):
         if core.role is not server.Role.LEADER:
             return
         mine = [e.payload for e in core.log.entries if e.term == core.term]
-        asked = sum(isinstance(p, Configuration) and self.was_requested(p) for p in mine)
+        asked = sum(
+            isinstance(p, Configuration) and self.is_requested_configuration(p) for p in mine
+        )
         if asked < self.changes:
             for group in self.groups:
-                yield from self.change_requests(core.configuration, group)
+                yield from self.generate_change_requests(core.configuration, group)
         if core.configuration.joint:
             yield requests.ChangeMembership(())
 
     @abstractmethod
-    def change_requests(
+    def generate_change_requests(
         self, here: Configuration, group: Group
     ) -> Iterator[requests.ChangeMembership]:
         """Yield the requests that change the configuration to a group."""
 
-    def was_requested(self, c: Configuration) -> bool:
+    def is_requested_configuration(self, c: Configuration) -> bool:
         """Whether a configuration is in the log because a change was requested."""
         return True
 
@@ -164,7 +166,7 @@ class SingleChangeCluster(MembershipCluster):
 
     protocol: ClassVar[type[Raft]] = SingleChangeSpec
 
-    def change_requests(
+    def generate_change_requests(
         self, here: Configuration, group: Group
     ) -> Iterator[requests.ChangeMembership]:
         old, new = set(here.voters), set(group)
@@ -177,7 +179,7 @@ class JointCluster(MembershipCluster):
 
     protocol: ClassVar[type[Raft]] = JointChangeSpec
 
-    def change_requests(
+    def generate_change_requests(
         self, here: Configuration, group: Group
     ) -> Iterator[requests.ChangeMembership]:
         old, new = set(here.voters), set(group)
@@ -185,7 +187,7 @@ class JointCluster(MembershipCluster):
             for transition in (requests.Transition.JOINT, requests.Transition.EXPLICIT):
                 yield requests.ChangeMembership(membership_diff(old, new), transition)
 
-    def was_requested(self, c: Configuration) -> bool:
+    def is_requested_configuration(self, c: Configuration) -> bool:
         return c.joint
 
 

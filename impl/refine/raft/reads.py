@@ -132,19 +132,19 @@ class ReadCluster(ReplicationCluster):
         """Run a step, and record at which entry the state machine was read."""
         after, effects = program.step(core, given)
         assert isinstance(after, ServerWithResponses)
-        after = record_responses(after, effects, ROUND)
-        return after, self.persist_history(core, after, effects)
+        after = record_read_responses(after, effects, ROUND)
+        return after, self.persist_history_variables(core, after, effects)
 
-    def history_state(self, core: server.Server) -> tuple[Any, ...]:
+    def get_history_variables(self, core: server.Server) -> tuple[Any, ...]:
         """Return a server's history variables, which survive a crash without being on its disk."""
         assert isinstance(core, ServerWithResponses)
         return core.told
 
-    def persist_history(
+    def persist_history_variables(
         self, before: server.Server, after: server.Server, effects: Iterable[server.Effect]
     ) -> list[server.Effect]:
         """Add the history variables to the step's record, or to a new one if they changed."""
-        kept = self.history_state(after)
+        kept = self.get_history_variables(after)
         found: list[server.Effect] = []
         for effect in effects:
             match effect:
@@ -152,7 +152,9 @@ class ReadCluster(ReplicationCluster):
                     found.append(Persist(RecordWithHistory(**asdict(record), beside=kept)))
                 case _:
                     found.append(effect)
-        if kept != self.history_state(before) and not any(isinstance(x, Persist) for x in found):
+        if kept != self.get_history_variables(before) and not any(
+            isinstance(x, Persist) for x in found
+        ):
             alone = RecordWithHistory(after.term, after.voted_for, counts=after.counts, beside=kept)
             found.insert(0, Persist(alone))
         return found
@@ -168,15 +170,15 @@ class ReadCluster(ReplicationCluster):
         source, dest = self.server[packet.sender], self.server[packet.to]
         match packet.message:
             case messages.AppendEntries(term=term, round=1):
-                x = self.reads_of(packet.sender)[term - 1]
+                x = self.get_spec_reads_of_server(packet.sender)[term - 1]
                 yield text.Heartbeat(source, dest, self.term[term], x)
             case messages.AppendReply(term=term, round=1):
-                x = self.reads_of(packet.to)[term - 1]
+                x = self.get_spec_reads_of_server(packet.to)[term - 1]
                 yield text.HeartbeatReply(source, dest, self.term[term], x)
             case _:
                 pass
 
-    def reads_of(self, node: NodeId) -> Sequence[text.Read]:
+    def get_spec_reads_of_server(self, node: NodeId) -> Sequence[text.Read]:
         """Return a server's reads, by term."""
         i = self.nodes.index(node)
         return self.reads[i * self.terms : (i + 1) * self.terms]
@@ -184,9 +186,9 @@ class ReadCluster(ReplicationCluster):
     def local(self, core: server.Server) -> tuple[Any, ...]:
         """Add the state of each read: its read index, who confirmed it, and where it was
         answered."""
-        return (*super().local(core), self.read_states(core, ROUND))
+        return (*super().local(core), self.abstract_read_states(core, ROUND))
 
-    def read_states(self, core: server.Server, asked: int) -> tuple[Any, ...]:
+    def abstract_read_states(self, core: server.Server, asked: int) -> tuple[Any, ...]:
         assert isinstance(core, ServerWithResponses)
         found: list[Any] = [None] * self.terms
         for x in core.told:
@@ -236,7 +238,7 @@ class ReadCluster(ReplicationCluster):
         self, event: Event, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
         """Yield the steps. A server that loses its leadership abandons its term's read."""
-        read = self.read_in_term(event.node, before.term[self.server[event.node]])
+        read = self.get_spec_read_for_term(event.node, before.term[self.server[event.node]])
         for steps in super().explanations(event, before, after, sent):
             yield steps
             if read is not None:
@@ -248,7 +250,7 @@ class ReadCluster(ReplicationCluster):
         """Yield the steps. A message of a round is two messages, and finally the read may
         complete."""
         ends: list[list[Action]] = [[]]
-        read = self.read_in_term(event.node, before.term[s])
+        read = self.get_spec_read_for_term(event.node, before.term[s])
         if read is not None:
             asks: list[Action] = [
                 ("heartbeat", (s, m.dest, read)) for m in sent if isinstance(m, text.Heartbeat)
@@ -271,20 +273,20 @@ class ReadCluster(ReplicationCluster):
             found.append(("handle_heartbeat" if asked else "handle_heartbeat_reply", (m,)))
         return found
 
-    def read_in_term(self, node: NodeId, term: Term) -> text.Read | None:
+    def get_spec_read_for_term(self, node: NodeId, term: Term) -> text.Read | None:
         """Return a server's read in a term. The first term has none, because nobody leads in it."""
         n = self.term.index(term)
-        return self.reads_of(node)[n - 1] if n > 0 else None
+        return self.get_spec_reads_of_server(node)[n - 1] if n > 0 else None
 
     def first(self, event: Event, s: Server, before: Any) -> list[Action]:
         match event.given:
             case requests.Read(term):
-                return [("read", (s, self.reads_of(event.node)[term - 1]))]
+                return [("read", (s, self.get_spec_reads_of_server(event.node)[term - 1]))]
             case _:
                 return super().first(event, s, before)
 
 
-def record_responses(after: C, effects: Iterable[server.Effect], asked: int) -> C:
+def record_read_responses(after: C, effects: Iterable[server.Effect], asked: int) -> C:
     """Record the response to the read for which the round ``asked`` was begun."""
     for effect in effects:
         match effect:

@@ -41,7 +41,9 @@ class ServerWithStateMachine(server.Server, frozen=True):
     applied: log.Index = 0
 
 
-def count_commands(state: tuple[bytes, ...], command: bytes) -> tuple[tuple[bytes, ...], bytes]:
+def apply_command_to_counter(
+    state: tuple[bytes, ...], command: bytes
+) -> tuple[tuple[bytes, ...], bytes]:
     """The state machine: append a command, and respond with the number of commands."""
     state = (*state, command)
     return state, bytes([len(state)])
@@ -112,7 +114,7 @@ class SessionCluster(ReplicationCluster):
             return core, None
         operation = sessions.decode(entry.payload)
         table, state, outcome = sessions.apply(
-            core.table, core.executed, index, operation, count_commands
+            core.table, core.executed, index, operation, apply_command_to_counter
         )
         core = replace(core, table=table, executed=state)
         match outcome:
@@ -192,12 +194,15 @@ class SessionCluster(ReplicationCluster):
         done = before.executed_to[s]
         for steps in super().undisturbed(event, s, before, after, sent):
             if event.crash is None:
-                yield [*steps, *self.execute_steps(s, after.log[s][done : after.executed_to[s]])]
+                yield [
+                    *steps,
+                    *self.list_execute_actions(s, after.log[s][done : after.executed_to[s]]),
+                ]
             else:
                 for n in range(done, len(before.log[s]) + 1):
-                    yield [*steps, *self.execute_steps(s, before.log[s][done:n])]
+                    yield [*steps, *self.list_execute_actions(s, before.log[s][done:n])]
 
-    def execute_steps(self, s: Server, entries: Iterable[Entry]) -> Iterator[Action]:
+    def list_execute_actions(self, s: Server, entries: Iterable[Entry]) -> Iterator[Action]:
         for entry in entries:
             client = self.clients[1 if entry.value is self.nothing else 0]
             yield "execute", (s, client)

@@ -2,7 +2,7 @@
 
 In the specification a snapshot *is* the entries that it replaces. So the state machine here keeps
 all entries, and its snapshots are lists of them. Entries that stay in the log although a snapshot
-covers them are not modelled. For chunked snapshots see :mod:`.chunks`.
+covers them are not modelled. For chunked snapshots see :mod:`.chunked_snapshots`.
 """
 
 from __future__ import annotations

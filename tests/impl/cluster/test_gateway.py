@@ -63,7 +63,7 @@ def asked_of_etcd(folder, seed, count):
 def test_answers_are_those_that_etcd_gave(way, monkeypatch):
     if way != "as usual":
         monkeypatch.setattr(large_responses, "PIECE_BYTES", 100)
-        monkeypatch.setattr(kv, "try_fast_put", lambda _: None)
+        monkeypatch.setattr(kv, "parse_fast_path_put", lambda _: None)
     exchanges = [json.loads(line) for line in RECORDED.read_text().splitlines()]
     assert len(exchanges) == 600 + len(FIXED)
     assert not (found := differences(exchanges)), "\n".join(found[:8])

@@ -9,11 +9,11 @@ from msgspec import msgpack
 from ballotproof.impl.cluster import maintenance, node, transactions
 from ballotproof.impl.cluster.api import Delete, KeyValue, Put
 from ballotproof.impl.cluster.errors import RetryRequest
-from ballotproof.impl.cluster.gateway import call
-from ballotproof.impl.cluster.keys import KeyStore, SavedKeys
+from ballotproof.impl.cluster.gateway import request_context
+from ballotproof.impl.cluster.key_store import KeyStore, KeyStoreSnapshot
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
-from ballotproof.impl.cluster.state_machine import HeldRange, StateMachine
+from ballotproof.impl.cluster.state_machine import ServedRange, StateMachine
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from ballotproof.impl.raft.messages import InstallSnapshot
 
@@ -56,7 +56,7 @@ def sharded(**options):
 
 
 def test_keys_are_what_a_copy_of_each_revision_says_after_compactions_and_snapshots():
-    chance, keys, past = Random(1), KeyStore(SavedKeys()), {1: {}}
+    chance, keys, past = Random(1), KeyStore(KeyStoreSnapshot()), {1: {}}
     for revision in range(2, 600):
         now = past[revision] = dict(past[revision - 1])
         for key in chance.sample([b"%d" % n for n in range(50)], 2):
@@ -69,7 +69,7 @@ def test_keys_are_what_a_copy_of_each_revision_says_after_compactions_and_snapsh
         if chance.random() < 0.1:
             old, keys = (
                 keys,
-                KeyStore(msgpack.decode(msgpack.encode(keys.to_snapshot()), type=SavedKeys)),
+                KeyStore(msgpack.decode(msgpack.encode(keys.to_snapshot()), type=KeyStoreSnapshot)),
             )
             assert (keys.size, keys.changes, keys.leased) == (old.size, old.changes, old.leased)
         then = chance.randint(max(keys.compacted, 1), revision)
@@ -214,7 +214,7 @@ def test_watches_that_are_passed_over_are_told_what_they_are_when_all_are_fed(se
 
     quick = told()
     monkeypatch.setattr(
-        node, "notify", lambda all_, machine, _: [x.send_new_events(machine) for x in all_]
+        node, "notify_watches", lambda all_, machine, _: [x.send_new_events(machine) for x in all_]
     )
     assert told() == quick
     assert sum(map(len, quick)) > 200
@@ -418,7 +418,7 @@ def test_large_answers_wait_for_their_readers_and_further_ones_are_refused():
 
 
 def test_reads_of_many_keys_take_turns(monkeypatch):
-    monkeypatch.setattr(call, "TURN_BYTES", 1000)
+    monkeypatch.setattr(request_context, "TURN_BYTES", 1000)
     world, times = started(1), set()
     world.call(0, "kv/txn", success=[{"request_put": {"key": b"%d" % n}} for n in range(5)])
     for _ in range(4):
@@ -442,7 +442,9 @@ def test_a_write_waits_for_the_one_before_it_only_briefly():
 def test_a_batch_of_plain_puts_changes_a_machine_as_its_commands_do():
     chance, quick, slow = Random(3), StateMachine(0), StateMachine(0)
     for _ in range(500):
-        quick.state.held = slow.state.held = [HeldRange(chance.choice([SPAN, SPAN, (b"1", b"3")]))]
+        quick.state.held = slow.state.held = [
+            ServedRange(chance.choice([SPAN, SPAN, (b"1", b"3")]))
+        ]
         batch = []
         for key in chance.choices([b"0", b"1", b"2"], k=chance.randint(1, 3)):
             rare = [Put(key), Put(key, prev_kv=True), Put(key, lease=1), Delete(key)]
@@ -453,12 +455,12 @@ def test_a_batch_of_plain_puts_changes_a_machine_as_its_commands_do():
         found = quick._apply_batch(StateMachine.execute_command, [], data)
         assert repr(found) == repr(slow._apply_batch(lambda m, x: m.execute_command(x), [], data))
     assert quick.snapshot() == slow.snapshot()
-    assert StateMachine(0)._try_plain_puts(msgpack.encode([(revision, Put(b"a"))]))
+    assert StateMachine(0)._try_apply_plain_puts(msgpack.encode([(revision, Put(b"a"))]))
 
 
 def test_a_plain_put_changes_a_machine_as_any_put_does():
     chance, quick, slow = Random(2), StateMachine(1), StateMachine(1)
-    quick.state.held = slow.state.held = [HeldRange((b"1", b"3")), HeldRange((b"4", b"6"))]
+    quick.state.held = slow.state.held = [ServedRange((b"1", b"3")), ServedRange((b"4", b"6"))]
     for _ in range(1000):
         key = b"%d" % chance.randrange(7)
         request = chance.choice([Put(key, chance.randbytes(2)), Put(key, lease=1), Delete(key)])

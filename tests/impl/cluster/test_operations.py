@@ -14,7 +14,7 @@ from ballotproof.impl.cluster.durable_state import (
     DurableState,
     LogPosition,
     TurnRecord,
-    apply_record,
+    apply_turn_record,
 )
 from ballotproof.impl.cluster.health import ProblemKind
 from ballotproof.impl.cluster.salvage import choose_latest_logs, salvage_machines
@@ -52,7 +52,7 @@ def restored(backup, bump_revision=0):
     world.crash(0)
     founders = world.disks[0].founders
     records = TurnRecord(restore_records(backup, founders, bump_revision), founders, 1)
-    world.disks[0] = apply_record(DurableState(), records)
+    world.disks[0] = apply_turn_record(DurableState(), records)
     world.start(0)
     return world
 
@@ -150,7 +150,7 @@ def test_logs_that_end_at_any_stages_of_two_moves_give_each_key_once():
         found = [(kv.key, m.group, kv.value) for m in machines for kv in m.keys.get_range(SPAN)]
         written = any(b"Put" in (x.payload or b"") for x in second.log.entries)
         assert sorted(x[:2] for x in found) == [
-            (key, directory.owners[directory.range_index(key)]) for key in (b"a", b"y", b"z")
+            (key, directory.owners[directory.find_range_index(key)]) for key in (b"a", b"y", b"z")
         ]
         assert not written or max(found)[2] == b"1"
 
@@ -172,7 +172,8 @@ def test_every_peer_recognises_an_older_copy_and_none_the_present_one():
         ends = {g: LogPosition(x.term, x.log.last_index) for g, x in disk.groups.items()}
         nodes = [x.node for k, x in world.up.items() if k != n]
         return [
-            x.witness.find_loss(n, ends, {g: r.core for g, r in x.replicas.items()}) for x in nodes
+            x.witness.describe_lost_data(n, ends, {g: r.core for g, r in x.replicas.items()})
+            for x in nodes
         ]
 
     chance, copies = Random(0), dict(world.disks)

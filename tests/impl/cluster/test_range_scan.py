@@ -10,8 +10,8 @@ from msgspec.structs import replace
 from ballotproof.impl.cluster import key_index, range_scan, transactions
 from ballotproof.impl.cluster.api import Delete, KeyValue, Operation, Put, Range, Txn
 from ballotproof.impl.cluster.errors import RequestError
-from ballotproof.impl.cluster.gateway import call
-from ballotproof.impl.cluster.keys import KeyStore, SavedKeys, size_of
+from ballotproof.impl.cluster.gateway import request_context
+from ballotproof.impl.cluster.key_store import KeyStore, KeyStoreSnapshot, estimate_version_size
 from ballotproof.impl.cluster.spans import span_of
 from ballotproof.impl.cluster.state_machine import StateMachine
 
@@ -72,7 +72,9 @@ def change_randomly(chance, machine):
     elif luck < 0.96:
         keys.drop_range((key, key[:1] + b"9"))
     elif luck < 0.98:
-        machine.keys = KeyStore(msgpack.decode(msgpack.encode(keys.to_snapshot()), type=SavedKeys))
+        machine.keys = KeyStore(
+            msgpack.decode(msgpack.encode(keys.to_snapshot()), type=KeyStoreSnapshot)
+        )
     elif keys.compacted < keys.revision:
         keys.compact(chance.randint(max(keys.compacted + 1, 1), keys.revision))
 
@@ -89,7 +91,9 @@ def test_reads_sizes_and_prepared_snapshots_agree_with_the_naive_ones(seed, monk
             keys, request = machine.keys, draw_read(chance, machine.keys)
             assert machine.execute_request(request) == read_naively(keys, request), request
         assert prepared() == snapshot
-        assert keys.history_size == sum(size_of(x) for v in keys.versions.values() for x in v[:-1])
+        assert keys.history_size == sum(
+            estimate_version_size(x) for v in keys.versions.values() for x in v[:-1]
+        )
 
 
 def test_rereading_is_measured_as_with_full_copies(monkeypatch):
@@ -103,7 +107,7 @@ def test_rereading_is_measured_as_with_full_copies(monkeypatch):
             start, end = span_of(read.key, read.range_end)
             found = list_naively(machine.keys, read)
             found += [KeyValue(put.key, version=1)] * (start <= put.key < end)
-            size += sum(size_of(kv) for kv in found if kv.key in seen)
+            size += sum(estimate_version_size(kv) for kv in found if kv.key in seen)
             seen |= {kv.key for kv in found}
         txn = Txn(success=(Operation(request_put=put), *map(Operation, reads)))
         if size:
@@ -134,7 +138,7 @@ def test_a_long_read_gives_way_to_writes_and_sees_one_revision(
     monkeypatch, compacts, value, in_txn
 ):
     monkeypatch.setattr(range_scan, "SLICE_KEYS", 2)
-    monkeypatch.setattr(call, "TURN_BYTES", 1)
+    monkeypatch.setattr(request_context, "TURN_BYTES", 1)
     world = started(1)
 
     def put_all(value):

@@ -15,7 +15,7 @@ from ballotproof.impl.cluster.gateway import large_responses
 from ballotproof.impl.cluster.messages import Forward
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.refine.cluster.soak import DURATION_MS, SoakRun
-from ballotproof.impl.refine.cluster.traces import traces_to_logs, validate_logs
+from ballotproof.impl.refine.cluster.trace_validation import traces_to_logs, validate_logs
 from ballotproof.raft import Simulation
 from tests.impl.embedded.objects import Item, Ledger
 
@@ -316,7 +316,9 @@ def test_a_local_read_between_two_snapshots_reports_the_missing_leader(monkeypat
 
 def run_with_faults(seed, monkeypatch, *, traced):
     """Make much of the work slow in a run of the soak test, which checks what the clients see."""
-    monkeypatch.setattr(state_machine.StateMachine, "may_be_slow", lambda _, x: sum(x) % 7 == 0)
+    monkeypatch.setattr(
+        state_machine.StateMachine, "may_be_slow_to_apply", lambda _, x: sum(x) % 7 == 0
+    )
     monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
     monkeypatch.setattr(replica, "BACKLOG_BYTES", 1)
     monkeypatch.setattr(node, "SLOW_KEYS", 1)
@@ -360,7 +362,7 @@ def test_a_job_that_raises_system_exit_has_an_outcome():
     def leave():
         raise SystemExit
 
-    work = slow_work.SlowWork()
+    work = slow_work.SlowJobQueue()
     work.start_thread = lambda job: job()
     work.submit(leave, slow_work.unwrap_outcome)
     work.start_next(0)
@@ -377,4 +379,4 @@ def test_sorting_in_slices_is_sorting(monkeypatch):
 
 def test_long_lists_of_keys_and_leases_are_large_responses():
     for answer in ({"keys": [b"k"] * 100_000}, {"leases": [{"ID": 1}] * 100_000}):
-        assert large_responses.response_size(answer) > large_responses.PIECE_BYTES
+        assert large_responses.estimate_response_size(answer) > large_responses.PIECE_BYTES

@@ -47,7 +47,7 @@ NODES = st.integers(0, 3)
 @lru_cache(maxsize=4096)
 def judge(spec: Specification, before: Snapshot, after: Snapshot) -> None:
     """Remembered where all holds, for most runs begin as an earlier one did."""
-    old, new = spec.as_object(before), spec.as_object(after)
+    old, new = spec.state_to_protocol_object(before), spec.state_to_protocol_object(after)
     with spec.execution.universe:
         for name, holds in methods_of(type(new), "invariant").items():
             assert holds(new), name
@@ -197,7 +197,7 @@ class Decree(Anything):
 
     def look(self) -> None:
         super().look()
-        there: Any = self.spec.as_object(self.state)
+        there: Any = self.spec.state_to_protocol_object(self.state)
         with self.spec.execution.universe:
             for value in there.learned:
                 assert there.chosen(value)

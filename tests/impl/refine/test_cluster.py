@@ -19,10 +19,14 @@ from ballotproof.impl.detector import Detector
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from ballotproof.impl.raft import check_quorum, reads, sessions, step
 from ballotproof.impl.raft.configuration import Configuration
-from ballotproof.impl.refine.cluster.local_reads import LocalReadWorkload
+from ballotproof.impl.refine.cluster.checked_workload import ConsistencyViolation
+from ballotproof.impl.refine.cluster.local_read_workload import LocalReadWorkload
 from ballotproof.impl.refine.cluster.soak import SoakRun
-from ballotproof.impl.refine.cluster.traces import Nonconforming, traces_to_logs, validate_logs
-from ballotproof.impl.refine.cluster.workload import ConsistencyViolation
+from ballotproof.impl.refine.cluster.trace_validation import (
+    Nonconforming,
+    traces_to_logs,
+    validate_logs,
+)
 from ballotproof.model_check.observed.logs import shared_sequences
 from ballotproof.model_check.observed.logs.shared_collections import ElementOverlay
 from ballotproof.spec.raft.membership import Reconfigurable
@@ -161,7 +165,7 @@ def impatient(self, sender, note, receive=Replica.receive):
     receive(self, sender, replace(note, index=0) if isinstance(note, TellIndex) else note)
 
 
-def under_way(s, new, keep=reads.with_pending):
+def under_way(s, new, keep=reads.add_pending_read):
     return keep(s, replace(new, round=s.reads.confirmed + 1))
 
 
@@ -179,7 +183,7 @@ MISTAKES = {
     "reads ask nobody": (Replica, "read_barrier", at_once, "answer"),
     "a read joins a question under way": (Replica, "read_barrier", joining, "answer"),
     "a follower does not wait for the index": (Replica, "receive", impatient, "answer"),
-    "a round under way confirms": (reads, "with_pending", under_way, "confirmed.s. >= p.round"),
+    "a round under way confirms": (reads, "add_pending_read", under_way, "confirmed.s. >= p.round"),
     "the leader asks nobody": (reads, "has_valid_lease", lambda *_: True, "grant|has_lease"),
     "a lease never ends": (
         reads,

@@ -18,7 +18,12 @@ from ballotproof.impl.host.simulator.raft import RaftProgram
 from ballotproof.impl.host.simulator.runs import KINDS, Kind, run_of
 from ballotproof.impl.raft.config import Config
 from ballotproof.impl.refine.raft import etcd, etcd_rules
-from ballotproof.impl.refine.raft.etcd import ETCD, CommitStoringProgram, EtcdTrace, simulate_trace
+from ballotproof.impl.refine.raft.etcd import (
+    ETCD,
+    EtcdTrace,
+    RaftWithDurableCommitIndex,
+    simulate_trace,
+)
 from ballotproof.impl.refine.raft.etcd_rules import InvalidTrace, check
 
 Line = dict[str, Any]
@@ -73,7 +78,7 @@ def test_the_lines_sorted_as_text_by_their_times_stay_in_order() -> None:
 def test_groups_of_two_and_five_and_one_entry_at_a_time() -> None:
     small = Config(pre_vote=False, check_quorum=False, window=0, most_entries=1, backtrack=False)
     for servers in (2, 5):
-        kind = replace(SHORT, program=partial(CommitStoringProgram, servers, small))
+        kind = replace(SHORT, program=partial(RaftWithDurableCommitIndex, servers, small))
         for seed in range(2):
             assert check(simulate_trace(seed, kind).text())["InitState"] >= servers
 
@@ -269,9 +274,9 @@ def test_other_lines_are_dropped_and_no_lines_are_refused() -> None:
 # ------------------------------------------------------------- what the format cannot tell
 def test_pre_vote_and_copies_and_members_that_come_are_refused() -> None:
     with pytest.raises(ValueError, match="no PreVote"):
-        EtcdTrace(CommitStoringProgram(3, Config(check_quorum=False)))
+        EtcdTrace(RaftWithDurableCommitIndex(3, Config(check_quorum=False)))
     with pytest.raises(ValueError, match="two servers or more"):
-        EtcdTrace(CommitStoringProgram(3, ALIKE, spares=1))
+        EtcdTrace(RaftWithDurableCommitIndex(3, ALIKE, spares=1))
     copies = replace(SHORT, dose=replace(SHORT.dose, copies=300))
     with pytest.raises(ValueError, match="has no copies"):
         simulate_trace(1, copies)
@@ -285,7 +290,7 @@ def test_pre_vote_and_copies_and_members_that_come_are_refused() -> None:
 def test_a_host_that_forgets_the_commit_index_is_noticed() -> None:
     """The specification has it on the disk: the trace of a host that has not, is refused."""
 
-    class Forgets(CommitStoringProgram):
+    class Forgets(RaftWithDurableCommitIndex):
         recovered = RaftProgram.recovered
 
     kind = replace(SHORT, program=lambda: Forgets(3, ALIKE))

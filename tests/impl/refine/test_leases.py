@@ -15,11 +15,11 @@ from ballotproof.impl.raft import step as program
 from ballotproof.impl.raft.messages import AppendReply
 from ballotproof.impl.raft.requests import Read
 from ballotproof.impl.raft.server import Effects, Input, Pending, Role, Server, Timer
-from ballotproof.impl.refine.exhaustive import Deviation, conform
+from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.raft.leases import (
     CheckQuorumLeaseCluster,
-    HostedServer,
     LeaseCluster,
+    ServerWithClock,
     Tick,
 )
 from ballotproof.impl.refine.raft.reads import ServerWithResponses
@@ -47,7 +47,7 @@ Patch = pytest.MonkeyPatch
 def test_every_event_is_steps_of_the_specification(
     size: tuple[int, ...], options: dict[str, int], most: int | None, worlds: int, complete: bool
 ) -> None:
-    found = conform(CheckQuorumLeaseCluster(*size, **options), most)
+    found = check_refinement(CheckQuorumLeaseCluster(*size, **options), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -55,7 +55,7 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def test_without_checks_of_the_quorum_too() -> None:
-    found = conform(LeaseCluster(2, 1, horizon=2))
+    found = check_refinement(LeaseCluster(2, 1, horizon=2))
     assert found.deviation is None, str(found.deviation)
     assert (found.worlds, found.complete) == (7_449, True)
     assert found.never == ("abandon", "refuse_as_promised")
@@ -74,7 +74,7 @@ def test_elections_when_the_lease_is_over() -> None:
     for _ in range(3):
         for node in (2, 1, 0):
             script.give(node, Tick())
-    found = conform(cluster, 20_000, begin=script.events)
+    found = check_refinement(cluster, 20_000, begin=script.events)
     assert found.deviation is None, str(found.deviation)
     assert found.taken["become_leader"] > 1
     assert found.never == ("refuse_as_promised",)
@@ -91,7 +91,7 @@ def test_reads_are_answered_under_a_lease_and_without() -> None:
             seen.update((x.by == (after.me,), x.commit > 0) for x in after.told)
             return after, effects
 
-    conform(Watched(2, 1, horizon=1))
+    check_refinement(Watched(2, 1, horizon=1))
     assert seen == {(True, True), (False, True)}
 
 
@@ -102,8 +102,8 @@ def test_to_judge_by_what_a_server_knows_comes_to_the_same(
     size: tuple[int, ...], options: dict[str, int]
 ) -> None:
     """What a server knows, and the clocks."""
-    quick = conform(LeaseCluster(*size, **options))
-    slow = conform(LeaseCluster(*size, **options), locally=False)
+    quick = check_refinement(LeaseCluster(*size, **options))
+    slow = check_refinement(LeaseCluster(*size, **options), locally=False)
     assert slow.whole == slow.events
     assert quick.whole < quick.events / 50
     for field in ("worlds", "events", "abstract_states", "depth", "complete", "never"):
@@ -112,7 +112,7 @@ def test_to_judge_by_what_a_server_knows_comes_to_the_same(
 
 # -------------------------------------------------------------------------------- mistakes
 def found_in(cluster: LeaseCluster) -> Deviation:
-    found = conform(cluster, 60_000).deviation
+    found = check_refinement(cluster, 60_000).deviation
     assert found is not None
     return found
 
@@ -182,7 +182,7 @@ def test_a_lease_that_is_kept_by_who_leads_no_more(monkeypatch: Patch) -> None:
     class AnybodyIsAsked(CheckQuorumLeaseCluster):
         def inputs(self, core: Server) -> Iterable[Any]:
             yield from super().inputs(core)
-            assert isinstance(core, HostedServer)
+            assert isinstance(core, ServerWithClock)
             if core.role is Role.FOLLOWER and core.term and not core.told:
                 yield Read(core.term, core.clock)
 
@@ -196,7 +196,7 @@ def test_a_lease_before_the_first_commit_of_the_term(monkeypatch: Patch) -> None
     def read(s: Server, asked: Read) -> tuple[Server, Effects]:
         early = replace(s, reads=replace(s.reads, first=0))
         if s.commit < s.reads.first and reads.has_valid_lease(early, asked.now):
-            return reads.with_pending(s, Pending(asked.name, s.commit, s.reads.confirmed)), ()
+            return reads.add_pending_read(s, Pending(asked.name, s.commit, s.reads.confirmed)), ()
         return right(s, asked)
 
     monkeypatch.setattr(program, "read", read)

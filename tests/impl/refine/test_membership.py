@@ -15,7 +15,7 @@ from ballotproof.impl.raft.membership import change_membership
 from ballotproof.impl.raft.messages import AppendReply
 from ballotproof.impl.raft.requests import ChangeMembership
 from ballotproof.impl.raft.server import Effects, Role, Server
-from ballotproof.impl.refine.exhaustive import Deviation, Refinement, conform
+from ballotproof.impl.refine.exhaustive import Deviation, Refinement, check_refinement
 from ballotproof.impl.refine.raft.membership import JointCluster, SingleChangeCluster
 
 Patch = pytest.MonkeyPatch
@@ -52,7 +52,7 @@ LONG = pytest.mark.slow
 def test_every_event_is_steps_of_the_specification(
     cluster: SingleChangeCluster | JointCluster, most: int | None, worlds: int, complete: bool
 ) -> None:
-    found = conform(cluster, most)
+    found = check_refinement(cluster, most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(20)
@@ -63,7 +63,7 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def found_in(cluster: Refinement, most: int = 50_000) -> Deviation:
-    found = conform(cluster, most).deviation
+    found = check_refinement(cluster, most).deviation
     assert found is not None
     return found
 

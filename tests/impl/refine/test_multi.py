@@ -14,7 +14,7 @@ from ballotproof.impl.paxos.multi import acceptors, leaders, replies, server
 from ballotproof.impl.paxos.multi import step as program
 from ballotproof.impl.paxos.multi.messages import Entry, Noop, Promise
 from ballotproof.impl.paxos.multi.server import Effect, Input, Server
-from ballotproof.impl.refine.exhaustive import Deviation, conform
+from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.paxos.multi import MultiPaxosCluster
 
 Effects = Sequence[Effect]
@@ -36,7 +36,7 @@ REPLACED: dict[str, Any] = {"founders": (0,), "groups": ((1,),)}
 def test_every_event_is_steps_of_the_specification(
     bounds: dict[str, Any], worlds: int, events: int
 ) -> None:
-    found = conform(MultiPaxosCluster(**bounds))
+    found = check_refinement(MultiPaxosCluster(**bounds))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert (found.worlds, found.events) == (worlds, events)
@@ -57,14 +57,14 @@ def test_the_first_million_worlds_of_larger_clusters(
     bounds: dict[str, Any], never: tuple[str, ...]
 ) -> None:
     """About a minute each. What some of them never do, others do."""
-    found = conform(MultiPaxosCluster(**bounds), most_worlds=1_000_000)
+    found = check_refinement(MultiPaxosCluster(**bounds), most_worlds=1_000_000)
     assert found.deviation is None, str(found.deviation)
     assert found.never == never
 
 
 # -------------------------------------------------------------------------------- mistakes
 def deviation_of(cluster: MultiPaxosCluster) -> Deviation:
-    found = conform(cluster, most_worlds=200_000)
+    found = check_refinement(cluster, most_worlds=200_000)
     assert found.deviation is not None
     return found.deviation
 
@@ -139,7 +139,7 @@ def test_a_noop_where_a_vote_was_reported_is_refused(monkeypatch: Patch) -> None
     def next_entry(reported: Any, last: int, slot: int, waiting: list[Entry]) -> Entry | None:
         return Noop() if slot <= last else waiting.pop(0) if waiting else None
 
-    monkeypatch.setattr(leaders, "next_entry", next_entry)
+    monkeypatch.setattr(leaders, "choose_entry_for_slot", next_entry)
     wrong = deviation_of(MultiPaxosCluster(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "fill_gap"

@@ -20,7 +20,7 @@ from ballotproof.impl.raft.progress import Progress
 from ballotproof.impl.raft.records import Durable
 from ballotproof.impl.raft.restart import recovered
 from ballotproof.impl.raft.server import Effect, Input, Role, Server, Timer
-from ballotproof.impl.refine.exhaustive import Deviation, conform
+from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 
 Effects = Sequence[Effect]
@@ -39,7 +39,7 @@ Patch = pytest.MonkeyPatch
 def test_every_event_is_steps_of_the_specification(
     servers: int, terms: int, commands: int, crashes: int, worlds: int, events: int
 ) -> None:
-    found = conform(ReplicationCluster(servers, terms, commands, crashes))
+    found = check_refinement(ReplicationCluster(servers, terms, commands, crashes))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert found.never == ()
@@ -51,8 +51,8 @@ def test_every_event_is_steps_of_the_specification(
 def test_to_judge_by_what_a_server_knows_comes_to_the_same(
     size: tuple[int, int, int, int],
 ) -> None:
-    quick = conform(ReplicationCluster(*size))
-    slow = conform(ReplicationCluster(*size), locally=False)
+    quick = check_refinement(ReplicationCluster(*size))
+    slow = check_refinement(ReplicationCluster(*size), locally=False)
     assert slow.whole == slow.events
     for field in ("worlds", "events", "abstract_states", "depth", "complete", "never"):
         assert getattr(quick, field) == getattr(slow, field), field
@@ -70,7 +70,7 @@ def test_to_judge_by_what_a_server_knows_comes_to_the_same(
 def test_three_servers_that_may_crash(
     terms: int, commands: int, most: int | None, worlds: int, complete: bool
 ) -> None:
-    found = conform(ReplicationCluster(3, terms, commands, crashes=1), most)
+    found = check_refinement(ReplicationCluster(3, terms, commands, crashes=1), most)
     assert found.deviation is None, str(found.deviation)
     assert (found.worlds, found.complete) == (worlds, complete)
     assert found.whole == 0
@@ -116,7 +116,7 @@ def test_what_is_not_stored_in_time_is_missed(change: Callable[[Effects], Effect
 
 
 def deviation_of(cluster: ReplicationCluster) -> Deviation:
-    found = conform(cluster, most_worlds=30_000)
+    found = check_refinement(cluster, most_worlds=30_000)
     assert found.deviation is not None
     return found.deviation
 
@@ -209,10 +209,10 @@ def test_a_deviation_tells_the_way_there(monkeypatch: Patch) -> None:
     cluster = ReplicationCluster(3, 2)
     right = deviation_of(cluster).events
     monkeypatch.undo()
-    assert conform(cluster, 1, begin=right[:-1]).deviation is None
+    assert check_refinement(cluster, 1, begin=right[:-1]).deviation is None
     monkeypatch.setattr(configuration, "majority", lambda of: len(of) // 2)
     for n in range(len(right) + 1):
-        found = conform(cluster, 30_000, begin=right[:n]).deviation
+        found = check_refinement(cluster, 30_000, begin=right[:n]).deviation
         assert found is not None
         assert found.events[:n] == right[:n]
         assert len(found.events) == len(right)
@@ -222,7 +222,7 @@ def test_raft_always_truncate(monkeypatch: Patch) -> None:
     """The server itself refuses to delete what is committed; that is reached first."""
     monkeypatch.setattr(Log, "first_conflict", lambda self, n, new: n + 1)
     with pytest.raises(ProtocolError, match="replaces entry 1, which is committed"):
-        conform(ReplicationCluster(2, 1, 1), most_worlds=30_000)
+        check_refinement(ReplicationCluster(2, 1, 1), most_worlds=30_000)
 
 
 def test_raft_append_of_an_old_leader(monkeypatch: Patch) -> None:

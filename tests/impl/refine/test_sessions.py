@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from ballotproof.impl.raft import sessions
 from ballotproof.impl.raft.log import Index
 from ballotproof.impl.raft.sessions import Session, Sessions
-from ballotproof.impl.refine.exhaustive import Deviation, conform
+from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.raft.sessions import SessionCluster
 
 Patch = pytest.MonkeyPatch
@@ -35,7 +35,7 @@ def test_every_event_is_steps_of_the_specification(
     worlds: int,
     complete: bool,
 ) -> None:
-    found = conform(SessionCluster(servers, terms, commands, crashes), most)
+    found = check_refinement(SessionCluster(servers, terms, commands, crashes), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -43,7 +43,7 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def found_in(servers: int, terms: int, commands: int) -> Deviation:
-    found = conform(SessionCluster(servers, terms, commands), 30_000).deviation
+    found = check_refinement(SessionCluster(servers, terms, commands), 30_000).deviation
     assert found is not None
     return found
 

@@ -11,9 +11,9 @@ import pytest
 from ballotproof.impl.core import Persist, Send
 from ballotproof.impl.paxos import single_decree as program
 from ballotproof.impl.refine.cluster_system import Crash, Event
-from ballotproof.impl.refine.exhaustive import Deviation, conform
+from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.paxos.single_decree import (
-    ClusterWithOutsider,
+    ClusterWithNonMember,
     SingleDecreeCluster,
     split_vote_scenario,
 )
@@ -33,7 +33,7 @@ Effects = Sequence[program.Effect]
 def test_every_event_is_a_step_of_the_specification(
     servers: int, proposers: int, rounds: int, crashes: int, worlds: int, events: int
 ) -> None:
-    found = conform(SingleDecreeCluster(servers, proposers, rounds, crashes))
+    found = check_refinement(SingleDecreeCluster(servers, proposers, rounds, crashes))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert found.never == ()
@@ -41,7 +41,7 @@ def test_every_event_is_a_step_of_the_specification(
 
 
 def test_answers_of_a_server_that_is_no_member_are_nothing() -> None:
-    found = conform(ClusterWithOutsider(2, 1, 1))
+    found = check_refinement(ClusterWithNonMember(2, 1, 1))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert found.never == ()
@@ -52,7 +52,7 @@ def test_2_2_a_third_ballot_that_hears_of_two_votes() -> None:
     """What may follow is steps of the specification: the value of the higher ballot is proposed, or
     none. To propose the lower one is not."""
     cluster, begin = split_vote_scenario()
-    found = conform(cluster, 20_000, begin=begin)
+    found = check_refinement(cluster, 20_000, begin=begin)
     assert found.deviation is None, str(found.deviation)
     assert found.worlds >= 20_000
     assert found.never == ()
@@ -66,14 +66,14 @@ def test_p2c_the_value_of_the_lower_ballot(monkeypatch: pytest.MonkeyPatch) -> N
     ) -> tuple[program.Server, program.Effects]:
         s, effects = right(s, sender, m)
         match s.leading:
-            case program.Proposing(program.Ballot(2, 0) as ballot):
+            case program.ProposerInPhase2(program.Ballot(2, 0) as ballot):
                 return s, program.broadcast(s, program.Accept(ballot, b"a")) if effects else ()
             case _:
                 return s, effects
 
     monkeypatch.setattr(program, "on_promise", on_promise)
     cluster, begin = split_vote_scenario()
-    found = conform(cluster, 20_000, begin=begin).deviation
+    found = check_refinement(cluster, 20_000, begin=begin).deviation
     assert found is not None
     assert [name for name, _ in found.claimed] == ["propose"]
     assert found.refused == found.claimed[0]
@@ -90,7 +90,7 @@ def test_a_value_that_is_learned_across_ballots(monkeypatch: pytest.MonkeyPatch)
         return program.learn(s, m.value) if len(by) >= s.quorum else (s, ())
 
     monkeypatch.setattr(program, "on_accepted", on_accepted)
-    found = conform(SingleDecreeCluster(2, 1, 2), 20_000).deviation
+    found = check_refinement(SingleDecreeCluster(2, 1, 2), 20_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "learn"
@@ -98,11 +98,11 @@ def test_a_value_that_is_learned_across_ballots(monkeypatch: pytest.MonkeyPatch)
 
 def test_what_cannot_happen_is_no_beginning() -> None:
     with pytest.raises(ValueError, match="cannot happen"):
-        conform(SingleDecreeCluster(), begin=[Event(2, program.Propose(b"a"))])
+        check_refinement(SingleDecreeCluster(), begin=[Event(2, program.Propose(b"a"))])
 
 
 def test_a_limit_is_said() -> None:
-    found = conform(SingleDecreeCluster(), most_worlds=1_000)
+    found = check_refinement(SingleDecreeCluster(), most_worlds=1_000)
     assert found.deviation is None
     assert not found.complete
     assert found.worlds >= 1_000
@@ -110,7 +110,7 @@ def test_a_limit_is_said() -> None:
 
 # -------------------------------------------------------------------------------- mistakes
 def deviation_of(cluster: SingleDecreeCluster) -> Deviation:
-    found = conform(cluster, most_worlds=200_000)
+    found = check_refinement(cluster, most_worlds=200_000)
     assert found.deviation is not None
     assert not found.complete
     return found.deviation

@@ -17,7 +17,10 @@ from ballotproof.impl.paxos import single_decree
 from ballotproof.impl.paxos.multi import server
 from ballotproof.impl.raft.config import FIGURE_2
 from ballotproof.impl.raft.messages import AppendReply
-from ballotproof.impl.refine.paxos.simulated import CheckedKind, checked_kinds
+from ballotproof.impl.refine.paxos.simulated import (
+    CheckedSimulationKind,
+    list_checked_simulation_kinds,
+)
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 from ballotproof.impl.refine.stepwise import Deviates, Stepwise
 
@@ -80,7 +83,7 @@ def test_a_message_that_nobody_sent() -> None:
 
 
 # ------------------------------------------------------------------------------------- Paxos
-JUDGED = {judged.kind.name: judged for judged in checked_kinds()}
+JUDGED = {judged.kind.name: judged for judged in list_checked_simulation_kinds()}
 DECREE = [x for x in JUDGED.values() if x.specification == "paxos.single_decree"]
 MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration"]
 
@@ -90,7 +93,9 @@ MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration
     [(DECREE, 6, set[str]()), (MULTI, 2, {"fill_gap"})],
     ids=["one", "many"],
 )
-def test_every_step_of_paxos(judged: list[CheckedKind], runs: int, never: set[str]) -> None:
+def test_every_step_of_paxos(
+    judged: list[CheckedSimulationKind], runs: int, never: set[str]
+) -> None:
     """With crashes, lost messages and groups that change; gaps are left to smaller clusters."""
     taken: Counter[str] = Counter()
     for seed in range(runs):
@@ -100,7 +105,7 @@ def test_every_step_of_paxos(judged: list[CheckedKind], runs: int, never: set[st
     assert set(taken) == {*judged[0].make_checker().spec.actions} - never
 
 
-def deviates(judged: CheckedKind) -> Deviates:
+def deviates(judged: CheckedSimulationKind) -> Deviates:
     """Of the first runs, one has to deviate."""
     for seed in range(40):
         try:
@@ -115,10 +120,10 @@ def test_a_value_of_ones_own_against_reported_votes(monkeypatch: pytest.MonkeyPa
 
     def on_promise(s: Any, sender: int, m: Any) -> Any:
         after, effects = right(s, sender, m)
-        if not isinstance(after.leading, single_decree.Proposing) or not effects:
+        if not isinstance(after.leading, single_decree.ProposerInPhase2) or not effects:
             return after, effects
         ballot = after.leading.ballot
-        after = replace(after, leading=single_decree.Proposing(ballot, s.wanted))
+        after = replace(after, leading=single_decree.ProposerInPhase2(ballot, s.wanted))
         return after, single_decree.broadcast(after, single_decree.Accept(ballot, s.wanted))
 
     right = single_decree.on_promise
@@ -140,11 +145,11 @@ def test_a_promise_that_is_sent_before_it_is_stored() -> None:
     kind = DECREE[1].kind
     dose = type(kind.dose)(calls=2, crashes=20, sync=0, longest=50, loss=50, ticks=1500)
     late = type(kind)(kind.name, lambda: Late(5), dose)
-    deviation = deviates(CheckedKind("paxos.single_decree", late)).deviation
+    deviation = deviates(CheckedSimulationKind("paxos.single_decree", late)).deviation
     assert any(event.crash is not None for event in deviation.events)
 
 
 def test_a_quorum_of_another_group(monkeypatch: pytest.MonkeyPatch) -> None:
     """A slot is decided by the group that was there before."""
-    monkeypatch.setattr(server, "groups_after", lambda groups, *_: groups)
+    monkeypatch.setattr(server, "compute_groups_after_slot", lambda groups, *_: groups)
     assert deviates(MULTI[1]).deviation.refused is not None

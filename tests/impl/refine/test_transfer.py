@@ -11,7 +11,7 @@ from ballotproof.impl.raft import step as program
 from ballotproof.impl.raft.messages import TimeoutNow
 from ballotproof.impl.raft.requests import Propose
 from ballotproof.impl.raft.server import Effects, Server
-from ballotproof.impl.refine.exhaustive import conform
+from ballotproof.impl.refine.exhaustive import check_refinement
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 from ballotproof.impl.refine.raft.transfer import PreVoteTransferCluster, TransferCluster
 
@@ -38,7 +38,7 @@ Patch = pytest.MonkeyPatch
 def test_every_event_is_steps_of_the_specification(
     cluster: ReplicationCluster, most: int | None, worlds: int, complete: bool
 ) -> None:
-    found = conform(cluster, most)
+    found = check_refinement(cluster, most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -48,7 +48,7 @@ def test_every_event_is_steps_of_the_specification(
 
 def test_an_order_before_the_successor_has_the_whole_log(monkeypatch: Patch) -> None:
     monkeypatch.setattr(transfer, "is_caught_up", lambda s, node: True)
-    found = conform(TransferCluster(2, 2, 1), 20_000).deviation
+    found = check_refinement(TransferCluster(2, 2, 1), 20_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "timeout_now"
@@ -62,7 +62,7 @@ def test_commands_taken_while_handing_over(monkeypatch: Patch) -> None:
         return replace(after, transfer=s.transfer), effects
 
     monkeypatch.setattr(program, "propose", propose)
-    found = conform(TransferCluster(2, 2, 1), 20_000).deviation
+    found = check_refinement(TransferCluster(2, 2, 1), 20_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "client_request"
@@ -73,7 +73,7 @@ def test_an_old_order_is_carried_out(monkeypatch: Patch) -> None:
         return elections.campaign(s, handed_over=True) if s.term < 3 else (s, ())
 
     monkeypatch.setattr(program, "on_timeout_now", on_timeout_now)
-    found = conform(TransferCluster(2, 3), 30_000).deviation
+    found = check_refinement(TransferCluster(2, 3), 30_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "handle_timeout_now"
@@ -82,6 +82,6 @@ def test_an_old_order_is_carried_out(monkeypatch: Patch) -> None:
 def test_an_election_that_claims_to_be_by_order(monkeypatch: Patch) -> None:
     """Loyalty is set aside by a leader's order, and by nothing else (thesis, 4.2.3)."""
     monkeypatch.setattr(pre_vote, "campaign", lambda s: elections.campaign(s, handed_over=True))
-    found = conform(PreVoteTransferCluster(2, 2), 20_000).deviation
+    found = check_refinement(PreVoteTransferCluster(2, 2), 20_000).deviation
     assert found is not None
     assert any("ordered" in x for x in found.differences), str(found)

@@ -11,9 +11,13 @@ from random import Random
 import msgspec
 
 from ballotproof.impl.host.cluster.client import RequestFailed
-from ballotproof.impl.refine.cluster.local_reads import LocalReadWorkload
-from ballotproof.impl.refine.cluster.traces import read_trace, traces_to_logs, validate_logs
-from ballotproof.impl.refine.cluster.workload import EVERYTHING, Workload
+from ballotproof.impl.refine.cluster.checked_workload import EVERYTHING, LinearizableWorkload
+from ballotproof.impl.refine.cluster.local_read_workload import LocalReadWorkload
+from ballotproof.impl.refine.cluster.trace_validation import (
+    read_trace,
+    traces_to_logs,
+    validate_logs,
+)
 from benchmarks.servers import eventually
 
 MOST_REQUESTS = 2000
@@ -23,7 +27,7 @@ class Clients:
     def __init__(self, cluster, seed):
         self.cluster, self.workload, self.nearby = (
             cluster,
-            Workload(Random(seed)),
+            LinearizableWorkload(Random(seed)),
             LocalReadWorkload(Random(seed)),
         )
         self.lock, self.over = threading.Lock(), threading.Event()

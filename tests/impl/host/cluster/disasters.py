@@ -14,10 +14,10 @@ from pathlib import Path
 
 from ballotproof.cluster_commands import read_config
 from ballotproof.impl.cluster.backup import read_backup
-from ballotproof.impl.host.cluster import admin, disk
+from ballotproof.impl.host.cluster import admin, data_directory
 from ballotproof.impl.host.cluster.client import RequestFailed
-from ballotproof.impl.host.cluster.hints import HintFile
-from ballotproof.impl.refine.cluster.workload import EVERYTHING, ConsistencyViolation
+from ballotproof.impl.host.cluster.restart_hints import HintFile
+from ballotproof.impl.refine.cluster.checked_workload import EVERYTHING, ConsistencyViolation
 from benchmarks.servers import eventually
 
 from .fault_run import OUTDATED, Run
@@ -77,7 +77,7 @@ class DisasterRun(Run):
             self.pause(n, mend)
             eventually(partial(is_stopped, self.processes[n].pid), PATIENCE_S)
             shutil.copytree(self.data(n), copy)
-        last = read_backup(disk.salvage_backup([copy])).groups[0][0]
+        last = read_backup(data_directory.build_backup_from_stores([copy])).groups[0][0]
         eventually(lambda: self.has_seen_beyond(lagging, n, last), PATIENCE_S)
         with ExitStack() as mend:
             self.pause(lagging, mend)
@@ -141,7 +141,11 @@ class DisasterRun(Run):
         else:
             self.kill(survivor)
             offline = outcome == "is restored offline"
-            self.restore(disk.salvage_backup([self.data(survivor)]) if offline else backup)
+            self.restore(
+                data_directory.build_backup_from_stores([self.data(survivor)])
+                if offline
+                else backup
+            )
         self.wait_until_ready(range(3))
 
     def restore(self, backup):
@@ -150,5 +154,5 @@ class DisasterRun(Run):
         for n, config in enumerate(self.founders):
             text = config.read_text().replace('cluster = "', 'cluster = "restored-')
             config.write_text(text.replace('data = "', 'data = "restored-'))
-            disk.restore_backup(read_config(config), file, 1_000_000)
+            data_directory.restore_backup(read_config(config), file, 1_000_000)
             self.start(n)

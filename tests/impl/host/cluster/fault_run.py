@@ -24,12 +24,12 @@ from random import Random
 from ballotproof.cluster_commands import read_config
 from ballotproof.impl.cluster import replica
 from ballotproof.impl.cluster.state_machine import StateMachine
-from ballotproof.impl.host.cluster import disk, node_host, peers, server, serving
+from ballotproof.impl.host.cluster import data_directory, node_host, peers, server, server_process
 from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.host.storage.failures import DiskFull, StorageFailure
 from ballotproof.impl.host.storage.store import Store
 from ballotproof.impl.host.transport.address import Address
-from ballotproof.impl.refine.cluster.workload import REGISTERS
+from ballotproof.impl.refine.cluster.checked_workload import REGISTERS
 from benchmarks.servers import Ours
 from tests.impl.host.cluster.clients import Clients
 from tests.impl.host.live.network import ip
@@ -82,10 +82,10 @@ def serve(namespace, file, log, new, crowd):
     quick_handshakes(setattr)
     if read_config(file).trace is None:
         write_all_snapshots_in_background(file.with_name("snapshots"))
-    StateMachine.may_be_slow = lambda machine, _: machine.index % 5 == 0
+    StateMachine.may_be_slow_to_apply = lambda machine, _: machine.index % 5 == 0
     replica.SLOW_SNAPSHOT_BYTES = 0
     try:
-        serving.run(read_config(file), new=new)
+        server_process.serve_until_signal(read_config(file), new=new)
     except DiskFull:
         sys.exit(FULL)
     except StorageFailure as error:
@@ -107,7 +107,7 @@ def write_all_snapshots_in_background(tally):
             with suppress(OSError):
                 os.write(count, b".")
 
-    disk.LARGE_BYTES, Store.write_snapshot = 0, write_slowly
+    data_directory.LARGE_BYTES, Store.write_snapshot = 0, write_slowly
 
 
 class Run(Ours):

@@ -19,8 +19,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from ballotproof.impl.host.cluster.client import RequestFailed
-from ballotproof.impl.refine.cluster.traces import Nonconforming
-from ballotproof.impl.refine.cluster.workload import ConsistencyViolation
+from ballotproof.impl.refine.cluster.checked_workload import ConsistencyViolation
+from ballotproof.impl.refine.cluster.trace_validation import Nonconforming
 from tests.impl.host.cluster.disasters import DisasterRun
 from tests.impl.host.cluster.fault_run import FORKS, Run, UnexpectedExit
 from tests.impl.host.live.network import Network, ip

@@ -16,7 +16,7 @@ from click.testing import CliRunner
 
 from ballotproof.cluster_commands import read_config
 from ballotproof.impl.host.cluster.config import TABLES, ConfigFile, Misconfigured
-from ballotproof.impl.host.cluster.serving import ServerLifecycle
+from ballotproof.impl.host.cluster.server_process import ServerLifecycle
 from ballotproof.impl.host.storage.failures import StoreMissing
 from ballotproof.model_check.cli import main
 from benchmarks.servers import Ours, free_addresses

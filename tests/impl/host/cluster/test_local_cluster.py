@@ -16,7 +16,7 @@ def supervise_with_a_failing_server(tmp_path, monkeypatch, *, outdated):
     failing, said = list(configs)[2], []
     if outdated:
         configs[failing].data.mkdir(exist_ok=True)
-        configs[failing].outdated_marker.touch()
+        configs[failing].outdated_marker_path.touch()
 
     def spawn(file, log):
         log.write_text("Error: the disk is full\n")
@@ -32,7 +32,7 @@ def supervise_with_a_failing_server(tmp_path, monkeypatch, *, outdated):
     monkeypatch.setattr(local_cluster, "spawn_server", spawn)
     monkeypatch.setattr(local_cluster, "_is_healthy", lambda *_: True)
     monkeypatch.setattr(local_cluster.signal, "signal", lambda *_: None)
-    local_cluster.supervise(configs, None, said.append, lambda _: "ready")
+    local_cluster.run_server_processes(configs, None, said.append, lambda _: "ready")
     return said
 
 

@@ -12,7 +12,7 @@ from click.testing import CliRunner
 
 from ballotproof.impl.host.cluster import client as client_module
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
-from ballotproof.impl.host.cluster.hints import HintFile, Hints
+from ballotproof.impl.host.cluster.restart_hints import HintFile, RestartHints
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.model_check.cli import main
 from benchmarks.servers import eventually
@@ -209,16 +209,16 @@ def test_the_client_passes_over_a_server_that_accepts_and_never_answers(tmp_path
 
 def test_torn_hints_are_ignored_and_a_foreign_file_is_left_alone(tmp_path):
     with closing(HintFile(tmp_path)) as file:
-        assert file.read() == Hints()
-        file.save(Hints(1 << 60))
-        file.save(Hints(7))
-        assert file.read() == Hints(7)
+        assert file.read() == RestartHints()
+        file.save(RestartHints(1 << 60))
+        file.save(RestartHints(7))
+        assert file.read() == RestartHints(7)
     whole = file.path.read_bytes()
     for size in range(whole.index(b"seen")):
         file.path.write_bytes(whole[:size])
-        assert HintFile(tmp_path).read() == Hints()
+        assert HintFile(tmp_path).read() == RestartHints()
     file.path.write_text("mine")
     with closing(HintFile(tmp_path)) as file:
         file.read()
-        file.save(Hints(7))
+        file.save(RestartHints(7))
     assert file.path.read_text() == "mine"

@@ -24,13 +24,13 @@ from ballotproof.cluster_commands import read_config
 from ballotproof.impl.cluster.api import Put
 from ballotproof.impl.cluster.backup import encode_backup
 from ballotproof.impl.cluster.state_machine import StateMachine
-from ballotproof.impl.host.cluster import disk, node_host
+from ballotproof.impl.host.cluster import data_directory, node_host
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
-from ballotproof.impl.host.cluster.serving import JsonLogFormatter
+from ballotproof.impl.host.cluster.server_process import JsonLogFormatter
 from ballotproof.impl.host.live import wire
 from ballotproof.impl.host.storage.failures import StorageFailure
+from ballotproof.impl.host.storage.in_memory_files import ModelledFiles
 from ballotproof.impl.host.storage.kept import Kept
-from ballotproof.impl.host.storage.modelled import ModelledFiles
 from ballotproof.impl.host.transport import frames
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
 from ballotproof.impl.raft.configuration import Configuration
@@ -269,7 +269,7 @@ def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mist
         machine = StateMachine(0)
         machine.execute_request(Put(b"a", value))
         (tmp_path / "backup").write_bytes(encode_backup("old", [machine]))
-        disk.restore_backup(config, tmp_path / "backup")
+        data_directory.restore_backup(config, tmp_path / "backup")
 
     c = Threaded(tmp_path / "new")
     with ExitStack() as stack:
@@ -279,7 +279,7 @@ def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mist
         if mistake == "another backup":
             restore(odd, b"2")
         elif mistake == "no backup":
-            disk.create_store(odd, [])
+            data_directory.create_store(odd, [])
         else:
             restore(replace(odd, founders={n: odd.founders[n] for n in (0, 1)}), b"1")
         c.start(0)
@@ -375,28 +375,28 @@ def test_a_store_of_version_1_is_converted(tmp_path, name):
         int, re.search(rb"raft, s(\d) of (\d)", (data / "identity").read_bytes()).groups()
     )
     config = replace(read_config(Ours(tmp_path, count).files[me - 1]), data=data)
-    with pytest.raises(disk.LegacyStoreFound) as found:
-        disk.open_store(config)
+    with pytest.raises(data_directory.LegacyStoreFound) as found:
+        data_directory.open_store(config)
     durable = found.value.disk.state.durable
-    disk.convert_legacy_store(config, found.value.disk)
-    with closing(disk.open_store(config)) as converted:
+    data_directory.convert_legacy_store(config, found.value.disk)
+    with closing(data_directory.open_store(config)) as converted:
         assert converted.state.groups == {0: durable}
 
 
 def test_a_large_snapshot_is_stored_whole_or_not_at_all_whenever_power_fails(monkeypatch):
-    monkeypatch.setattr(disk, "LARGE_BYTES", 10)
+    monkeypatch.setattr(data_directory, "LARGE_BYTES", 10)
     files, images, chance = ModelledFiles(), [], Random(0)
-    kept = Kept.create(disk.FORM, files, b"")
-    disk.persist_records(kept, [(0, Record(1, 0))])
+    kept = Kept.create(data_directory.FORM, files, b"")
+    data_directory.persist_records(kept, [(0, Record(1, 0))])
     before = kept.state
     files.before_change = lambda _: images.extend(
-        files.after_power_failure(chance) for _ in range(5)
+        files.sample_crash_image(chance) for _ in range(5)
     )
-    disk.persist_records(
+    data_directory.persist_records(
         kept, [(0, Record(2, 1, snapshot=Snapshot(5, 1, Configuration((0,)), bytes(2000))))]
     )
-    images.append(files.after_power_failure(chance))
-    found = [Kept.open(disk.FORM, ModelledFiles(x), b"").state for x in images]
+    images.append(files.sample_crash_image(chance))
+    found = [Kept.open(data_directory.FORM, ModelledFiles(x), b"").state for x in images]
     assert all(x in (before, kept.state) for x in found)
     assert found[-1] == kept.state != before
     assert any(name.endswith(".snapshot") for name in files.names())
@@ -404,23 +404,25 @@ def test_a_large_snapshot_is_stored_whole_or_not_at_all_whenever_power_fails(mon
 
 @pytest.mark.parametrize(("index", "waits"), [(1, False), (5, True)])
 def test_only_a_snapshot_of_what_the_log_has_is_stored_later(monkeypatch, index, waits):
-    def after_power_failure():
-        return Kept.open(disk.FORM, ModelledFiles(files.after_power_failure(Random(0))), b"").state
+    def sample_crash_image():
+        return Kept.open(
+            data_directory.FORM, ModelledFiles(files.sample_crash_image(Random(0))), b""
+        ).state
 
-    monkeypatch.setattr(disk, "LARGE_BYTES", 10)
+    monkeypatch.setattr(data_directory, "LARGE_BYTES", 10)
     files, entry = ModelledFiles(), Entry(1, b"x")
-    kept = Kept.create(disk.FORM, files, b"")
+    kept = Kept.create(data_directory.FORM, files, b"")
     kept.aside = SimpleNamespace(submit=lambda *work: SimpleNamespace(result=partial(*work)))
-    disk.persist_records(kept, [(0, Record(1, 0, 0, (entry,)))])
+    data_directory.persist_records(kept, [(0, Record(1, 0, 0, (entry,)))])
     snapshot = Snapshot(index, 1, Configuration((0,)), bytes(2000))
-    disk.persist_records(
+    data_directory.persist_records(
         kept, [(0, Record(2, 1, snapshot=snapshot, base=index)), (1, Record(7, 2))]
     )
-    disk.persist_records(kept, [(0, Record(2, 1, index, (entry,)))])
-    first, second = after_power_failure().groups.values()
+    data_directory.persist_records(kept, [(0, Record(2, 1, index, (entry,)))])
+    first, second = sample_crash_image().groups.values()
     assert (first.log.last_index, first.snapshot is not None, second.term) == (index + 1, waits, 7)
     kept.wait()
-    assert after_power_failure() == kept.state
+    assert sample_crash_image() == kept.state
 
 
 def test_a_crowd_is_synced_on_another_thread_whose_failure_ends_the_server(tmp_path, monkeypatch):

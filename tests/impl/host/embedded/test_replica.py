@@ -21,9 +21,9 @@ from typing import Any
 import pytest
 from msgspec import Struct
 
-from ballotproof.impl.embedded.audit import Check
-from ballotproof.impl.embedded.machine import encode_operation
-from ballotproof.impl.host.cluster import disk
+from ballotproof.impl.embedded.consistency_audit import StartAudit
+from ballotproof.impl.embedded.state_machine import encode_operation
+from ballotproof.impl.host.cluster import data_directory
 from ballotproof.impl.host.cluster.config import Misconfigured
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
@@ -144,7 +144,9 @@ class Shop:
 def test_an_audit_moves_no_method_to_another_thread_and_keeps_the_context(tmp_path: Path) -> None:
     async def call_and_close(replica: AsyncReplica[Shop]) -> None:
         async with replica:
-            await replica.call(Shop.add_price, encode_operation(Check(())).call)  # like an audit
+            await replica.call(
+                Shop.add_price, encode_operation(StartAudit(())).call
+            )  # like an audit
             while not (replica.status().snapshot_commands or replica.status().problem):
                 await replica.call(Shop.add_price, b"")
             assert replica.status().problem is None
@@ -215,11 +217,11 @@ def test_a_replica_and_a_server_refuse_each_others_directories(tmp_path: Path) -
         replica.call(Ledger.append, Item(0))
     config = replica._replica.config
     with pytest.raises(Misconfigured, match="is not the store of a server"):
-        disk.salvage_backup([config.data])
+        data_directory.build_backup_from_stores([config.data])
     with pytest.raises(StorageFailure, match=r"belongs to .replicated object"):
-        disk.open_store(config)
+        data_directory.open_store(config)
     shutil.rmtree(config.data)
-    disk.create_store(config, [])
+    data_directory.create_store(config, [])
     with pytest.raises(InvalidSettings, match=r"belongs to .cluster"):
         replica.start()
 

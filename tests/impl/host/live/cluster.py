@@ -14,7 +14,7 @@ from ballotproof.impl.host.live.server import Server
 from ballotproof.impl.host.storage.owner import Owner
 from ballotproof.impl.host.transport.address import Address
 from ballotproof.impl.host.transport.security import Credentials, TlsContexts
-from ballotproof.impl.refine.raft.live import LiveLog
+from ballotproof.impl.refine.raft.live_server_log import LiveLog
 
 TICK_S = 0.002
 

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.impl.host.live import serving
+from ballotproof.impl.host.live import server_process
 from ballotproof.impl.host.live.__main__ import main
 from ballotproof.impl.host.live.disk import open_disk
 from ballotproof.impl.host.transport.address import Address, parse_peers
@@ -104,13 +104,13 @@ def test_a_port_in_use_leaves_nothing_behind(tmp_path: Path) -> None:
 def test_told_to_end_while_it_starts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Opening a store may take a while. The server ends as ever, and can be started again; also
     with its log among the files of the store."""
-    real = serving.open_disk
+    real = server_process.open_disk
 
     def late(*arguments: Any, **named: Any) -> Any:
         os.kill(os.getpid(), signal.SIGTERM)
         return real(*arguments, **named)
 
-    monkeypatch.setattr(serving, "open_disk", late)
+    monkeypatch.setattr(server_process, "open_disk", late)
     (port,) = free(1)
     serve = ["serve", "--id=s1", f"--peer=s1=127.0.0.1:{port}", "--data=data", "--insecure"]
     for arguments in (["--new"], []):
@@ -124,7 +124,7 @@ def test_a_log_that_cannot_be_written_is_named(tmp_path: Path) -> None:
     (port,) = free(1)
     peer = f"--peer=s1=127.0.0.1:{port}"
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
-    real = serving.open_disk
+    real = server_process.open_disk
 
     def full(*arguments: Any, **named: Any) -> Any:
         stored = real(*arguments, **named)
@@ -132,7 +132,7 @@ def test_a_log_that_cannot_be_written_is_named(tmp_path: Path) -> None:
         return stored
 
     with pytest.MonkeyPatch.context() as patched:
-        patched.setattr(serving, "open_disk", full)
+        patched.setattr(server_process, "open_disk", full)
         try:
             serve = ["serve", "--id=s1", peer, "--data=data", "--insecure", "--new", "--log=log"]
             code, output = told(*serve)

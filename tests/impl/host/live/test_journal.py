@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 
 from ballotproof.impl.host.live.disk import Disk, StepRecord, open_disk
-from ballotproof.impl.host.live.journal import IncompleteLog, Journal, TimestampedLines
+from ballotproof.impl.host.live.journal import IncompleteTrace, Journal, TimestampedLines
 from ballotproof.impl.host.simulator.simulator import Observed
 from ballotproof.impl.raft.records import Record
-from ballotproof.impl.refine.raft.live import TERMS, LiveLog, TooManyTerms
+from ballotproof.impl.refine.raft.live_server_log import TERMS, LiveLog, TooManyTerms
 from ballotproof.model_check.observed.logs.read import read_logs
 
 
@@ -111,7 +111,7 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
     for altered in (b"", whole[: whole.index(b"\n") + 1]):
         log.write_bytes(altered)
         stored = open_disk(tmp_path / "disk", "s1", new=False)
-        with pytest.raises(IncompleteLog, match="lacks what this server did up to 1"):
+        with pytest.raises(IncompleteTrace, match="lacks what this server did up to 1"):
             Journal(log, Plain(), stored.state.stamp)
         stored.close()
     for altered, said in (
@@ -120,7 +120,7 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
     ):
         log.write_bytes(altered)
         stored = open_disk(tmp_path / "disk", "s1", new=False)
-        with pytest.raises(IncompleteLog, match=said):
+        with pytest.raises(IncompleteTrace, match=said):
             Journal(log, Plain(), stored.state.stamp)
         stored.close()
 
@@ -129,7 +129,7 @@ def test_what_was_done_without_a_log_is_missing_in_it(tmp_path: Path) -> None:
     stored = open_disk(tmp_path / "disk", "s1", new=True)
     journal = Journal(None, None, stored.state.stamp)
     take(stored, journal, 1, stores=True)
-    with pytest.raises(IncompleteLog, match="lacks what this server did"):
+    with pytest.raises(IncompleteTrace, match="lacks what this server did"):
         Journal(tmp_path / "log", Plain(), stored.state.stamp)
     stored.close()
 
@@ -143,7 +143,7 @@ def test_a_log_with_unseen_client_requests_is_continued_and_merged(tmp_path: Pat
         Journal(path, LiveLog(3), TimestampedLines()).close()
     assert read_logs([new]).head.unseen == ["become_leader", "advance_commit"]
     assert set(read_logs([new, old]).head.unseen or ()) == set(unseen)
-    with pytest.raises(IncompleteLog, match="a log of something else"):
+    with pytest.raises(IncompleteTrace, match="a log of something else"):
         Journal(old, LiveLog(5), TimestampedLines())
 
 
@@ -162,6 +162,6 @@ def test_a_file_that_is_no_log_stays_as_it_is(tmp_path: Path, notes: bytes) -> N
     journal.close()
     stored.close()
     (tmp_path / "log").write_bytes(notes)
-    with pytest.raises(IncompleteLog):
+    with pytest.raises(IncompleteTrace):
         started(tmp_path)
     assert (tmp_path / "log").read_bytes() == notes

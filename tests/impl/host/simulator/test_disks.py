@@ -12,17 +12,17 @@ from typing import Any
 
 import pytest
 
-from ballotproof.impl.host.simulator.decisions import RandomDecisions
 from ballotproof.impl.host.simulator.disks import SimulatedDisk
 from ballotproof.impl.host.simulator.faults import Call, DiskFails, FaultProfile
 from ballotproof.impl.host.simulator.raft import RaftProgram
+from ballotproof.impl.host.simulator.random_decisions import RandomDecisions
 from ballotproof.impl.host.simulator.runs import KINDS, Kind, run_of
 from ballotproof.impl.host.simulator.simulator import Simulator
 from ballotproof.impl.host.storage import store
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.frames import HEADER, Frame
+from ballotproof.impl.host.storage.in_memory_files import Fault, ModelledFiles
 from ballotproof.impl.host.storage.kept import Format
-from ballotproof.impl.host.storage.modelled import Fault, ModelledFiles
 from ballotproof.impl.host.storage.store import Store
 from ballotproof.impl.raft.log import Entry
 from ballotproof.impl.raft.records import Durable, Record, written
@@ -99,13 +99,13 @@ def test_every_operation_of_a_group_may_fail(fault: Fault) -> None:
         for number in range(20):
             broken = disk()
             broken.schedule_fault(fault, operation, reading=False)
-            assert broken.may_fail()
+            assert broken.has_pending_fault()
             with pytest.raises(StorageFailure, match=re.escape(fault.value)):
                 broken.persist(GROUP)
             ends[broken.simulate_power_failure(GROUP, number)] += 1
             there = broken.kept.store.last == whole.kept.store.last
             assert broken.kept.state.term == 1 + there
-            assert not broken.may_fail()
+            assert not broken.has_pending_fault()
             broken.persist([Record(3, 1)])
             assert broken.kept.state.term == 3
     assert set(ends) == {0, 1}
@@ -267,7 +267,9 @@ def test_a_store_that_does_not_look_at_checksums(monkeypatch: pytest.MonkeyPatch
     assert noticed > 2
 
 
-@pytest.mark.parametrize("rot", [SimulatedDisk.flip_bit, SimulatedDisk.simulate_power_failure])
+@pytest.mark.parametrize(
+    "rot", [SimulatedDisk.inject_bit_flip, SimulatedDisk.simulate_power_failure]
+)
 def test_the_number_draws_what_happens(rot: Callable[..., Any]) -> None:
     def left(number: int) -> tuple[Any, dict[str, bytes]]:
         disk = SimulatedDisk(RAFT, 1)

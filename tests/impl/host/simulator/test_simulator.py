@@ -15,10 +15,10 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 
 from ballotproof.impl.core import Persist
-from ballotproof.impl.host.simulator.decisions import RandomDecisions
 from ballotproof.impl.host.simulator.faults import Call, Crash, Cut, FaultProfile, Pause, SyncFails
 from ballotproof.impl.host.simulator.minimise import minimise
 from ballotproof.impl.host.simulator.raft import RaftProgram
+from ballotproof.impl.host.simulator.random_decisions import RandomDecisions
 from ballotproof.impl.host.simulator.runs import HASTY, KINDS, Run, run_of
 from ballotproof.impl.host.simulator.simulator import Observed, Simulator
 from ballotproof.impl.raft.server import Role, Server

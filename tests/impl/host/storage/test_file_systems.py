@@ -15,7 +15,12 @@ from random import Random
 import pytest
 
 from ballotproof.impl.host.storage.failures import DiskFull, StorageFailure
-from ballotproof.impl.host.storage.modelled import Family, Fault, Image, ModelledFiles
+from ballotproof.impl.host.storage.in_memory_files import (
+    Fault,
+    FileSystemKind,
+    Image,
+    ModelledFiles,
+)
 from ballotproof.impl.host.storage.store import Recovered, Store
 
 from .test_store import SCRIPTS, SECTOR, Run, opened, record, right, state
@@ -25,7 +30,7 @@ class Killed(BaseException):
     """The process ends here; the machine runs on."""
 
 
-def killed_at(operation: int, family: Family) -> Run:
+def killed_at(operation: int, family: FileSystemKind) -> Run:
     """A script whose process is killed just before a change."""
     left = operation
 
@@ -42,7 +47,7 @@ def killed_at(operation: int, family: Family) -> Run:
     return run
 
 
-def fails_at(operation: int, fault: Fault, family: Family) -> Run:
+def fails_at(operation: int, fault: Fault, family: FileSystemKind) -> Run:
     """A script in which one operation fails, and the host stops."""
     run = Run(SCRIPTS[1], ModelledFiles((), SECTOR, family=family))
     run.files.faults[operation] = fault
@@ -63,7 +68,7 @@ def starts_again(run: Run, drawn: Random) -> str:
     each change that this makes, and after it. What happened, in a word."""
     files = run.files
     left: list[Image] = []
-    files.before_change = lambda _: left.append(files.after_power_failure(drawn))
+    files.before_change = lambda _: left.append(files.sample_crash_image(drawn))
     try:
         if "identity" not in files.names():
             store, count = Store.create(files, b"s1", 150), 0
@@ -73,17 +78,17 @@ def starts_again(run: Run, drawn: Random) -> str:
     except StorageFailure:
         assert files.stopped, "a disk that works is opened"
         files.before_change = None
-        survived(files.after_power_failure(drawn), run, run.acknowledged)
+        survived(files.sample_crash_image(drawn), run, run.acknowledged)
         return "refused"
     files.before_change = None
     for disk in left:
         survived(disk, run, run.acknowledged)
     for _ in range(5):  # whoever was told of a vote was told by this store
-        survived(files.after_power_failure(drawn), run, count)
+        survived(files.sample_crash_image(drawn), run, count)
     store.append(record(count + 1))
     store.sync()
     for _ in range(5):
-        _, _, found = opened(files.after_power_failure(drawn))
+        _, _, found = opened(files.sample_crash_image(drawn))
         assert right(found, count + 1, count + 1) == count + 1
     return "more than was told" if count > run.acknowledged else "opened"
 
@@ -96,8 +101,8 @@ def survived(disk: Image, run: Run, least: int) -> None:
         right(opened(disk)[2], least, run.appended)
 
 
-@pytest.mark.parametrize("family", Family)
-def test_every_single_fault(family: Family) -> None:
+@pytest.mark.parametrize("family", FileSystemKind)
+def test_every_single_fault(family: FileSystemKind) -> None:
     """The host stops, and starts again."""
     ends = Counter[str]()
     for fault in Fault:
@@ -107,9 +112,9 @@ def test_every_single_fault(family: Family) -> None:
     assert set(ends) == {"opened", "refused", "more than was told"}
 
 
-@pytest.mark.parametrize("family", Family)
+@pytest.mark.parametrize("family", FileSystemKind)
 @pytest.mark.parametrize("unheard", [False, True])
-def test_a_process_is_killed_before_each_change(family: Family, unheard: bool) -> None:
+def test_a_process_is_killed_before_each_change(family: FileSystemKind, unheard: bool) -> None:
     """``unheard``: the system fails to write what was not synced, and nobody is told."""
     ends = Counter[str]()
     for operation in range(1, operations() + 1):
@@ -118,13 +123,13 @@ def test_a_process_is_killed_before_each_change(family: Family, unheard: bool) -
             run.files.fail_writeback_silently()
         ends[starts_again(run, Random(operation))] += 1
     assert "refused" not in ends
-    assert ends["more than was told"] > 3 or (unheard and family is Family.BTRFS)
+    assert ends["more than was told"] > 3 or (unheard and family is FileSystemKind.BTRFS)
 
 
 def test_a_pool_that_waited_goes_on_with_what_it_has() -> None:
     """ZFS takes nothing after a failed sync, until it is cleared; then it is all there."""
     for operation in range(1, operations() + 1):
-        run = fails_at(operation, Fault.IO, Family.ZFS)
+        run = fails_at(operation, Fault.IO, FileSystemKind.ZFS)
         if run.files.stopped:
             run.files.clear_zfs_suspension()
         assert starts_again(run, Random(operation)) != "refused"
@@ -134,7 +139,7 @@ def test_what_a_failed_sync_leaves() -> None:
     """The table of :mod:`..storage.file_systems`, by what is read, and what the next sync
     stores."""
     found = {}
-    for family in Family:
+    for family in FileSystemKind:
         for fault in (Fault.IO, Fault.GONE):
             files = ModelledFiles((("log", b"old"),), family=family)
             files.overwrite("log", 0, b"new")
@@ -147,7 +152,7 @@ def test_what_a_failed_sync_leaves() -> None:
                 files.clear_zfs_suspension()
             read = files.read("log")
             files.sync("log")
-            disks = {dict(disk)["log"] for disk in files.after_every_power_failure()}
+            disks = {dict(disk)["log"] for disk in files.enumerate_crash_images()}
             found[family.value, fault.name] = read, disks
     torn = {b"old", b"nld", b"new"}
     assert found == {
@@ -176,8 +181,8 @@ class Full(ModelledFiles):
         raise DiskFull(name)
 
 
-@pytest.mark.parametrize("family", Family)
-def test_a_server_starts_on_a_full_disk(family: Family) -> None:
+@pytest.mark.parametrize("family", FileSystemKind)
+def test_a_server_starts_on_a_full_disk(family: FileSystemKind) -> None:
     """There is no room to write its log anew, so it is written where it is. Power may fail then."""
     files = Full((), SECTOR, family=family)
     run = Run(SCRIPTS[0], files)
@@ -189,7 +194,7 @@ def test_a_server_starts_on_a_full_disk(family: Family) -> None:
     files.overwrite(last, len(files.read(last)), b"BPG1 torn")
     left: list[Image] = []
     drawn = Random(2)
-    files.before_change = lambda _: left.extend(files.after_power_failure(drawn) for _ in range(20))
+    files.before_change = lambda _: left.extend(files.sample_crash_image(drawn) for _ in range(20))
     _, found = Store.open(files, b"s1", 150)
     files.before_change("the end")
     assert right(found, run.appended, run.appended) == run.appended
@@ -198,8 +203,8 @@ def test_a_server_starts_on_a_full_disk(family: Family) -> None:
 
 
 @pytest.mark.parametrize("seeds", [3, pytest.param(60, marks=pytest.mark.slow)])
-@pytest.mark.parametrize("family", Family)
-def test_long_lives(family: Family, seeds: int) -> None:
+@pytest.mark.parametrize("family", FileSystemKind)
+def test_long_lives(family: FileSystemKind, seeds: int) -> None:
     """Servers whose disks fail, whose processes are killed and whose power fails, 150 times each,
     on one disk: none ever forgets what it relied on."""
     for seed in range(seeds):
@@ -227,7 +232,7 @@ def test_long_lives(family: Family, seeds: int) -> None:
             if drawn.random() < 0.3:
                 files.fail_writeback_silently()
             if files.stopped or drawn.random() < 0.3:
-                files = ModelledFiles(files.after_power_failure(drawn), SECTOR, family=family)
+                files = ModelledFiles(files.sample_crash_image(drawn), SECTOR, family=family)
 
 
 def appended_before(found: Recovered, count: int) -> int:

@@ -13,8 +13,8 @@ import pytest
 from ballotproof.impl.host.live.disk import FORM, StoredState
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.files import RealFiles
+from ballotproof.impl.host.storage.in_memory_files import ModelledFiles
 from ballotproof.impl.host.storage.kept import Kept
-from ballotproof.impl.host.storage.modelled import ModelledFiles
 from ballotproof.impl.host.storage.owner import Owner, new_cluster
 from ballotproof.impl.host.storage.store import Store
 
@@ -63,7 +63,7 @@ def test_power_fails_while_a_store_takes_on_its_owner() -> None:
         left = []
 
         def power_fails(_: str) -> None:
-            left.append(files.after_power_failure(drawn))  # noqa: B023
+            left.append(files.sample_crash_image(drawn))  # noqa: B023
 
         files.before_change = power_fails
         store.belongs_to("blue")

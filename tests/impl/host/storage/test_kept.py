@@ -13,8 +13,8 @@ import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged
 from ballotproof.impl.host.storage.files import RealFiles
+from ballotproof.impl.host.storage.in_memory_files import ModelledFiles
 from ballotproof.impl.host.storage.kept import Format, Kept
-from ballotproof.impl.host.storage.modelled import ModelledFiles
 from ballotproof.impl.paxos import single_decree
 from ballotproof.impl.paxos.ballot import Ballot
 from ballotproof.impl.paxos.multi import messages, server

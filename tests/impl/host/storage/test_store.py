@@ -14,9 +14,9 @@ from collections.abc import Iterable, Sequence
 import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged, StorageFailure
-from ballotproof.impl.host.storage.modelled import (
-    Family,
+from ballotproof.impl.host.storage.in_memory_files import (
     Fault,
+    FileSystemKind,
     Image,
     ModelledFiles,
     make_disk_image,
@@ -111,7 +111,9 @@ the store was made."""
 
 
 def crashes(
-    script: Script, drawn: random.Random | None = None, family: Family = Family.POSIX
+    script: Script,
+    drawn: random.Random | None = None,
+    family: FileSystemKind = FileSystemKind.POSIX,
 ) -> list[Left]:
     """All disks that may be left, or some at each instant."""
     found: list[Left] = []
@@ -119,9 +121,9 @@ def crashes(
     def power_fails(_: str) -> None:
         disks: Iterable[Image]
         if drawn is None:
-            disks = files.after_every_power_failure()
+            disks = files.enumerate_crash_images()
         else:
-            disks = [files.after_power_failure(drawn) for _ in range(20)]
+            disks = [files.sample_crash_image(drawn) for _ in range(20)]
         found.extend((disk, run.acknowledged, run.appended, run.made) for disk in disks)
 
     files = ModelledFiles((), SECTOR, power_fails, family)
@@ -134,7 +136,7 @@ def crashes(
 def left_by_opening(disk: Image, drawn: random.Random) -> list[Image]:
     """A disk for each change that recovery makes, as if power failed just before it."""
     left: list[Image] = []
-    files = ModelledFiles(disk, SECTOR, lambda _: left.append(files.after_power_failure(drawn)))
+    files = ModelledFiles(disk, SECTOR, lambda _: left.append(files.sample_crash_image(drawn)))
     Store.open(files, b"s1", 150)
     return left
 
@@ -150,7 +152,7 @@ def survives(disk: Image, acknowledged: int, appended: int, *, made: bool) -> in
     count = right(found, acknowledged, appended)
     store.append(record(count + 1))
     store.sync()
-    again = ModelledFiles(files.after_power_failure(random.Random(count)), SECTOR)
+    again = ModelledFiles(files.sample_crash_image(random.Random(count)), SECTOR)
     _, found = Store.open(again, b"s1")
     assert right(found, count + 1, count + 1) == count + 1
     return 2
@@ -160,9 +162,9 @@ SURVIVED: set[Left] = set()
 """What one family may leave another may leave as well, and it need not be opened twice."""
 
 
-@pytest.mark.parametrize("family", Family)
+@pytest.mark.parametrize("family", FileSystemKind)
 @pytest.mark.parametrize("script", SCRIPTS, ids=lambda s: f"{len(s)}")
-def test_every_crash_point(script: Script, family: Family) -> None:
+def test_every_crash_point(script: Script, family: FileSystemKind) -> None:
     for left in crashes(script, family=family):
         if left not in SURVIVED:
             disk, acknowledged, appended, made = left
@@ -211,9 +213,9 @@ def test_whatever_a_power_failure_may_leave_is_drawn() -> None:
     files.append("log", bytes(range(1, 15)))
     files.truncate("log", 10)
     files.rename("log", "kept")
-    all_of_them = set(files.after_every_power_failure())
+    all_of_them = set(files.enumerate_crash_images())
     drawn = random.Random(5)
-    assert {files.after_power_failure(drawn) for _ in range(20_000)} == all_of_them
+    assert {files.sample_crash_image(drawn) for _ in range(20_000)} == all_of_them
     assert len(all_of_them) > 200
 
 
@@ -325,7 +327,7 @@ def test_a_store_that_failed_takes_nothing_more(fault: Fault) -> None:
         assert files.operations == operation
         seed = random.Random(operation)
         for _ in range(5):
-            _, _, found = opened(files.after_power_failure(seed))
+            _, _, found = opened(files.sample_crash_image(seed))
             right(found, run.acknowledged, run.appended)
 
 
@@ -346,7 +348,7 @@ def test_what_cannot_be_read_is_not_taken_for_missing() -> None:
                 Store.open(broken, b"s1", 150)
             assert broken.has_faulted
             for seed in range(5):
-                again = ModelledFiles(broken.after_power_failure(random.Random(seed)), SECTOR)
+                again = ModelledFiles(broken.sample_crash_image(random.Random(seed)), SECTOR)
                 assert Store.open(again, b"s1", 150)[1] == found
 
 

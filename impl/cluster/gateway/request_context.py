@@ -16,7 +16,7 @@ from ..access import Manage
 from ..api import Answer, encode_response
 from ..commands import Command
 from ..errors import EtcdError, GrpcCode, RequestError
-from ..keys import VERSION_BYTES
+from ..key_store import VERSION_BYTES
 from ..maintenance import Maintenance
 from ..node import Node
 from ..replica import Replica
@@ -100,7 +100,7 @@ class GatewayState:
         finally:
             self.owed -= size
 
-    def with_header(self, answer: Answer) -> Answer:
+    def add_response_header(self, answer: Answer) -> Answer:
         first = self.node.first
         said = answer.pop("header", None)
         header = {
@@ -113,10 +113,10 @@ class GatewayState:
 
     def encode_body(self, answer: Answer) -> bytes:
         if len(answer) == 1 and "header" in answer:  # true for nearly every put
-            return self.encode_header(answer["header"]["revision"])
-        return encode_response(self.with_header(answer))
+            return self.encode_header_only_response(answer["header"]["revision"])
+        return encode_response(self.add_response_header(answer))
 
-    def encode_header(self, revision: int) -> bytes:
+    def encode_header_only_response(self, revision: int) -> bytes:
         """Encode a response that has only a header."""
         if (term := self.node.first.core.term) != self.header_term:
             self.header_term, self.header = term, BARE % (self.cluster_id, self.node.me + 1, term)
@@ -172,7 +172,7 @@ class RequestContext(Struct, eq=False):
             self.fresh = self.service.informed = True
         return self.fresh
 
-    async def catch_up_or_stay_local(self) -> None:
+    async def catch_up_if_leader_exists(self) -> None:
         """Catch up. Without a leader, make do with the users and roles that this server has, unless
         its log has later changes to them. **Errors** RequestError."""
         if not await self.try_catch_up() and not self.service.informed:
@@ -215,7 +215,7 @@ class RequestContext(Struct, eq=False):
         if self.service.informed:
             with suppress(RequestError):
                 return self._check_access(request)
-        await self.catch_up_or_stay_local()
+        await self.catch_up_if_leader_exists()
         if not (self.fresh or self.node.directory.named):
             raise EtcdError.NO_LEADER()  # an empty answer would pass for data
         return self._check_access(request)
@@ -246,7 +246,7 @@ class RequestContext(Struct, eq=False):
 
         result: bytes = await suspend(lambda task: self.service.aside(work, partial(finish, task)))
         if self.node.slow_work.is_running:
-            await self.node.pause()
+            await self.node.sleep_before_polling()
         return result
 
     def write(self, command: Command) -> Awaitable[Answer]:
@@ -257,7 +257,7 @@ class RequestContext(Struct, eq=False):
         self.client.send(self.encode_for_stream(answer))
 
     def encode_for_stream(self, answer: Answer) -> bytes:
-        return encode_response({"result": self.service.with_header(answer)}) + b"\n"
+        return encode_response({"result": self.service.add_response_header(answer)}) + b"\n"
 
     async def wait_for_read_budget(self) -> None:
         """Wait, in first-come order, for a turn that has time for a large read."""
@@ -268,7 +268,7 @@ class RequestContext(Struct, eq=False):
         finally:
             service.readers.remove(me)
 
-    async def throttle(self, sent: int) -> bool:
+    async def throttle_sending(self, sent: int) -> bool:
         """Account for ``sent`` bytes and wait until more may be sent. Return whether the client is
         still connected."""
         client = self.client
@@ -280,7 +280,7 @@ class RequestContext(Struct, eq=False):
 
     async def wait_until(self, condition: Callable[[], bool]) -> None:
         while not condition():
-            await self.node.pause()
+            await self.node.sleep_before_polling()
 
 
 Route = Callable[[RequestContext], Awaitable[Answer | None]]

@@ -28,7 +28,7 @@ from ..cluster_system import Event, Packet
 from ..specification import Action
 from .snapshots import Entries, SnapshotCluster
 
-__all__ = ["ChunkCluster"]
+__all__ = ["ChunkedSnapshotCluster"]
 
 TORN = log.Entry(0, None)
 """An impossible entry, which stands for a byte of another snapshot."""
@@ -43,7 +43,7 @@ class AnnotatedChunk(messages.InstallSnapshot, frozen=True):
     whole: bytes = b""
 
 
-class ChunkCluster(SnapshotCluster):
+class ChunkedSnapshotCluster(SnapshotCluster):
     """Figure 2 with tiny snapshots that are sent byte by byte. Only the ``candidates`` start
     elections and take snapshots."""
 

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from ballotproof.impl.embedded import machine
-from ballotproof.impl.embedded.definition import Definition
-from ballotproof.impl.embedded.machine import ObjectMachine
+from ballotproof.impl.embedded import state_machine
+from ballotproof.impl.embedded.replicated_class import Definition
 from ballotproof.impl.embedded.service import prepare_request
-from ballotproof.impl.host.simulator.objects import ObjectCluster
+from ballotproof.impl.embedded.state_machine import ObjectMachine
+from ballotproof.impl.host.simulator.replicated_objects import ObjectCluster
 from ballotproof.raft import (
     CommandFailed,
     Diverged,
@@ -235,7 +235,7 @@ def test_a_diverged_replica_stops_and_a_restart_repairs_it() -> None:
     cluster.start(2)
     cluster.run(3000)
     assert call_on(cluster, 2, Ledger.read) == [Item(0), Item(1)]
-    assert [x.is_saved for x in cluster.services.values()] == [True] * 3
+    assert [x.is_state_snapshotted for x in cluster.services.values()] == [True] * 3
 
 
 def test_a_state_that_cannot_be_saved_keeps_the_log(caplog: pytest.LogCaptureFixture) -> None:
@@ -298,8 +298,8 @@ def test_a_leader_announces_an_audit_before_it_pauses(monkeypatch: pytest.Monkey
 
 def test_a_query_does_not_encode_a_large_state(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = start_unobserved()
-    call_on(cluster, 0, Ledger.append, Item(0, frozenset({"x" * machine.LARGE_BYTES})))
-    monkeypatch.delattr(ObjectMachine, "_try_encoding")
+    call_on(cluster, 0, Ledger.append, Item(0, frozenset({"x" * state_machine.LARGE_BYTES})))
+    monkeypatch.delattr(ObjectMachine, "_try_encode_state")
     assert len(call_on(cluster, 0, Ledger.read)) == 1
     cluster.run(2000)
     assert len(call_on(cluster, 0, Ledger.read)) == 1

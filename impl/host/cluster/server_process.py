@@ -19,7 +19,7 @@ from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
 from ..transport.security import TlsContexts
 from ..transport.sockets import MOST_CONNECTIONS, listen
 from .config import Config, Misconfigured
-from .disk import (
+from .data_directory import (
     LegacyStoreFound,
     convert_legacy_store,
     create_store,
@@ -104,7 +104,7 @@ class ServerLifecycle:
                 try:
                     disk = open_store(config)
                 except LegacyStoreFound as earlier:
-                    await self._upgrade(earlier, peers)
+                    await self._upgrade_legacy_store(earlier, peers)
                     continue
                 stack.callback(disk.close)
                 if config.trace is not None:
@@ -115,7 +115,9 @@ class ServerLifecycle:
                 await self.server.run(peers, clients)
                 return
 
-    async def _upgrade(self, earlier: LegacyStoreFound, peers: list[socket.socket]) -> None:
+    async def _upgrade_legacy_store(
+        self, earlier: LegacyStoreFound, peers: list[socket.socket]
+    ) -> None:
         if isinstance(self.server, UpgradingServer) and self.server.over:
             convert_legacy_store(self.config, earlier.disk)
             log.info("the store is upgraded")

@@ -27,9 +27,9 @@ from itertools import combinations, pairwise, product
 from random import Random
 
 from .failures import DiskFull, StorageFailure
-from .file_systems import Family, PagesAfterFailedSync
+from .file_systems import FileSystemKind, PagesAfterFailedSync
 
-__all__ = ["Family", "Fault", "Image", "ModelledFiles", "make_disk_image"]
+__all__ = ["Fault", "FileSystemKind", "Image", "ModelledFiles", "make_disk_image"]
 
 Image = tuple[tuple[str, bytes], ...]
 """The contents of a disk: pairs of file name and data, sorted by name."""
@@ -115,7 +115,7 @@ class ModelledFiles:
         image: Image = (),
         sector_bytes: int = 512,
         before_change: Callable[[str], None] | None = None,
-        family: Family = Family.POSIX,
+        family: FileSystemKind = FileSystemKind.POSIX,
     ) -> None:
         self.sector_bytes, self.family = sector_bytes, family
         self.before_change = before_change
@@ -181,7 +181,7 @@ class ModelledFiles:
             if not self.stopped:
                 gone = self.faults.get(self.operations) is Fault.GONE
                 file.mark_sync_failed(self.family.pages_after_failed_sync(gone))
-                self.stopped = self.family is Family.ZFS
+                self.stopped = self.family is FileSystemKind.ZFS
             raise
         file.mark_synced()
 
@@ -217,7 +217,7 @@ class ModelledFiles:
 
     def clear_zfs_suspension(self) -> None:
         """Resume a suspended ZFS pool, which continues with the data in memory."""
-        if self.family is not Family.ZFS:
+        if self.family is not FileSystemKind.ZFS:
             raise ValueError("other file systems must be remounted")
         self.stopped = False
 
@@ -254,7 +254,7 @@ class ModelledFiles:
         file.written.append((offset, data, _WriteState.DIRTY))
 
     # -------------------------------------------------------------------------------- crashes
-    def after_power_failure(self, random: Random) -> Image:
+    def sample_crash_image(self, random: Random) -> Image:
         """Return a random one of the disk images that a power failure can leave."""
         if self.family.preserves_directory_order:
             some = self.renamed[: random.randint(0, len(self.renamed))]
@@ -286,7 +286,7 @@ class ModelledFiles:
                 data += bytes(max(0, offset + len(new) - len(data)))
         return data
 
-    def after_every_power_failure(self) -> Iterator[Image]:
+    def enumerate_crash_images(self) -> Iterator[Image]:
         """Yield every disk image that a power failure can leave, some of them more than once."""
         kept = {
             id(f): sorted(set(self._enumerate_contents_after_crash(f.durable, f.written)))

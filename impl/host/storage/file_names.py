@@ -19,14 +19,14 @@ __all__ = [
     "SEGMENT",
     "SNAPSHOT",
     "SYNCED",
-    "copy_name",
-    "draft_name",
     "filter_segment_names",
     "filter_snapshot_names",
     "filter_store_names",
     "may_be_store_file",
     "parse_record_number",
+    "segment_copy_name",
     "segment_name",
+    "snapshot_draft_name",
     "snapshot_name",
 ]  # fmt: skip
 
@@ -45,11 +45,11 @@ def snapshot_name(number: int) -> str:
     return f"{number:016}.snapshot"
 
 
-def draft_name(number: int) -> str:
+def snapshot_draft_name(number: int) -> str:
     return f"{number:016}.draft"
 
 
-def copy_name(first: int) -> str:
+def segment_copy_name(first: int) -> str:
     """Return the temporary name of a segment that is being rewritten."""
     return f"{first:016}.copy"
 

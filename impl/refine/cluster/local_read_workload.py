@@ -15,7 +15,7 @@ from random import Random
 from typing import Any, get_args
 
 from ....api import Consistency, check_history
-from .workload import ClientRequest, ConsistencyViolation
+from .checked_workload import ClientRequest, ConsistencyViolation
 
 __all__ = ["LocalReadWorkload"]
 

@@ -16,7 +16,6 @@ from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, cast
 from ...cluster.api import Answer
 from ...cluster.settings import Tuning
 from ...core import NodeId
-from ...embedded.definition import Call, Definition, EncodedState
 from ...embedded.errors import (
     Diverged,
     EncodingError,
@@ -26,8 +25,9 @@ from ...embedded.errors import (
     Stopped,
     Unavailable,
 )
-from ...embedded.machine import ObjectMachine
+from ...embedded.replicated_class import Call, Definition, EncodedState
 from ...embedded.service import Callback, ObjectService, prepare_request
+from ...embedded.state_machine import ObjectMachine
 from ..transport.address import format_server_name
 from .cluster import SimulatedCluster, WaitTimedOut
 
@@ -116,7 +116,7 @@ class Simulation(Generic[T]):
         self._history: list[tuple[Call, EncodedState, object]] = []
         self._calls: list[SimulatedCall[Any]] = []
         self._faults, self._injecting = Random(f"faults {seed}"), False
-        create = partial(ObjectMachine, self._definition, self._compare_with_reference)
+        create = partial(ObjectMachine, self._definition, self._compare_with_reference_instance)
         self._cluster = ObjectCluster(replicas, seed, create)
 
     def __enter__(self) -> Self:
@@ -124,15 +124,15 @@ class Simulation(Generic[T]):
 
     def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
         if error is not None:
-            self._add_seed(error)
+            self._add_seed_note_to_error(error)
             return
         try:
             self.settle()
         except Exception as late:
-            self._add_seed(late)
+            self._add_seed_note_to_error(late)
             raise
 
-    def _add_seed(self, error: BaseException) -> None:
+    def _add_seed_note_to_error(self, error: BaseException) -> None:
         faults = "".join(f"\n  {event}" for event in self.events[-10:])
         error.add_note(f"at {self.now:.3f} s of the simulation with seed={self.seed}{faults}")
 
@@ -161,7 +161,9 @@ class Simulation(Generic[T]):
         for name in self.names:
             if self._find_node(name) not in cluster.up:
                 self.restart(name)
-        cluster.run_until(lambda: all(x.finished is not None for x in self._calls), self._limit_ms)
+        cluster.run_until(
+            lambda: all(x.finished is not None for x in self._calls), self._call_timeout_ms
+        )
         self._calls.clear()
 
         def list_removed() -> list[str]:
@@ -184,7 +186,7 @@ class Simulation(Generic[T]):
             self.names.remove(name)
 
     @property
-    def _limit_ms(self) -> int:
+    def _call_timeout_ms(self) -> int:
         return round(1000 * self.timeout) + 2 * TUNING.election_ms
 
     # -------------------------------------------------------------------------------- calls
@@ -199,7 +201,9 @@ class Simulation(Generic[T]):
         """Start a call on a replica, without waiting for it."""
         self._find_node(name)
         request = prepare_request(self._definition, method, args, kwargs)
-        return self._start(name, lambda service, done, until: service.submit(request, done, until))
+        return self._start_call(
+            name, lambda service, done, until: service.submit(request, done, until)
+        )
 
     def call(
         self,
@@ -210,13 +214,15 @@ class Simulation(Generic[T]):
         **kwargs: P.kwargs,
     ) -> R:
         """Make a call on a replica, and run until it has finished."""
-        return self._wait_for(self.submit(name, method, *args, **kwargs))
+        return self._wait_for_call_result(self.submit(name, method, *args, **kwargs))
 
     def add_member(self) -> str:
         """Add a replica, start it, and return its name."""
         address = f"s{len(self._cluster.disks) + 1}.invalid:2380"
-        name: str = self._wait_for(
-            self._start(self.leader(), lambda s, done, until: s.add_member(address, done, until))
+        name: str = self._wait_for_call_result(
+            self._start_call(
+                self.leader(), lambda s, done, until: s.add_member(address, done, until)
+            )
         )
         self.names.append(name)
         self.restart(name)
@@ -226,13 +232,15 @@ class Simulation(Generic[T]):
         """Remove a replica, and stop it."""
         n = self._find_node(name)
         running = [x for x in self.names if self._find_node(x) in self._cluster.up and x != name]
-        self._wait_for(
-            self._start([*running, name][0], lambda s, done, until: s.remove_member(n, done, until))
+        self._wait_for_call_result(
+            self._start_call(
+                [*running, name][0], lambda s, done, until: s.remove_member(n, done, until)
+            )
         )
         self.crash(name)
         self.names.remove(name)
 
-    def _start(
+    def _start_call(
         self, name: str, begin: Callable[[ObjectService, Callback, int], object]
     ) -> SimulatedCall[Any]:
         n, call = self._find_node(name), SimulatedCall[Any](name, self.now)
@@ -250,8 +258,8 @@ class Simulation(Generic[T]):
             finish(None, Stopped(f"{name} has crashed"))
         return call
 
-    def _wait_for(self, call: SimulatedCall[R]) -> R:
-        self._cluster.run_until(lambda: call.finished is not None, self._limit_ms)
+    def _wait_for_call_result(self, call: SimulatedCall[R]) -> R:
+        self._cluster.run_until(lambda: call.finished is not None, self._call_timeout_ms)
         self._cluster.run(0)
         return call.result()
 
@@ -321,7 +329,9 @@ class Simulation(Generic[T]):
         self.events.append(f"{self.now:.3f} s: {text}")
 
     # ------------------------------------------------------------------------------- checks
-    def _compare_with_reference(self, machine: ObjectMachine, call: Call, answer: Answer) -> None:
+    def _compare_with_reference_instance(
+        self, machine: ObjectMachine, call: Call, answer: Answer
+    ) -> None:
         title = f"command {machine.commands}, {self._definition.name}.{call.name}"
         try:
             if machine.commands > len(self._history):

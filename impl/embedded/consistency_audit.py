@@ -1,9 +1,9 @@
 """Compare the replicas' states through the log, as CockroachDB's consistency checker does.
 
-A :class:`Check` in the log makes every replica hash its state at the same index. Each then appends
-a :class:`Report`. A replica keeps the state as a snapshot only if a majority has the same. So a
-command that is not deterministic is detected, and the log still holds everything since the last
-state that was agreed on.
+A :class:`StartAudit` in the log makes every replica hash its state at the same index. Each then
+appends an :class:`AuditReport`. A replica keeps the state as a snapshot only if a majority has the
+same. So a command that is not deterministic is detected, and the log still holds everything since
+the last state that was agreed on.
 """
 
 from __future__ import annotations
@@ -16,21 +16,21 @@ from msgspec import Struct
 
 from ..core import NodeId
 from ..raft.configuration import majority
-from .definition import EncodedState
+from .replicated_class import EncodedState
 
-__all__ = ["Audit", "Check", "Digests", "Report", "compute_digests"]
+__all__ = ["Audit", "AuditReport", "Digests", "StartAudit", "compute_digests"]
 
 Digests = dict[str, tuple[str, bytes]]
 """The layout and the hash of each attribute."""
 
 
-class Check(Struct, frozen=True, array_like=True, tag=1):
+class StartAudit(Struct, frozen=True, array_like=True, tag=1):
     """Start an audit, in which a majority of ``voters`` must agree."""
 
     voters: tuple[NodeId, ...]
 
 
-class Report(Struct, frozen=True, array_like=True, tag=2):
+class AuditReport(Struct, frozen=True, array_like=True, tag=2):
     """A replica's digests for the audit that started at log ``index``."""
 
     index: int
@@ -44,7 +44,7 @@ def compute_digests(state: EncodedState) -> Digests:
     }
 
 
-def _list_differences(a: Digests, b: Digests) -> list[str]:
+def _list_differing_attributes(a: Digests, b: Digests) -> list[str]:
     """List the attributes that differ. During an upgrade, one version of the class may have an
     attribute or a field that the other lacks; those attributes are not compared."""
     return [n for n in a if n in b and a[n][0] == b[n][0] and a[n][1] != b[n][1]]
@@ -65,7 +65,7 @@ class Audit:
     def list_dissenters(self, me: NodeId) -> dict[NodeId, list[str]]:
         """Map each other voter that reported another state to the attributes that differ."""
         others = sorted(self.reports.keys() & set(self.voters) - {me})
-        found = {n: _list_differences(self.digests, self.reports[n]) for n in others}
+        found = {n: _list_differing_attributes(self.digests, self.reports[n]) for n in others}
         return {n: names for n, names in found.items() if names}
 
     def is_confirmed(self, me: NodeId) -> bool:
@@ -77,12 +77,13 @@ class Audit:
         """Whether a majority has one state, and this replica another."""
         return any(
             not any(
-                _list_differences(self.reports[a], self.reports[b]) for a, b in combinations(x, 2)
+                _list_differing_attributes(self.reports[a], self.reports[b])
+                for a, b in combinations(x, 2)
             )
             for x in combinations(self.list_dissenters(me), majority(self.voters))
         )
 
-    def is_hopeless(self, me: NodeId) -> bool:
+    def is_majority_impossible(self, me: NodeId) -> bool:
         """Whether no majority can have this replica's state, and the others can see that too."""
         remaining = len(self.voters) - len(self.list_dissenters(me))
         return me in self.reports and remaining < majority(self.voters)

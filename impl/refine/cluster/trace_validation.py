@@ -18,10 +18,10 @@ from ....spec.lang.errors import UsageError
 from ...cluster.trace import Asked, Event, Step, TracePage
 from ...core import NodeId
 from ...host.transport.address import format_server_name
-from .groups import build_group_log
-from .lines import Line
-from .moves import build_move_logs
-from .sessions import build_session_log
+from .log_lines import Line
+from .raft_group_log import build_group_log
+from .range_move_log import build_move_logs
+from .session_log import build_session_log
 
 __all__ = ["Nonconforming", "read_trace", "traces_to_logs", "validate_logs", "write_logs"]
 
@@ -63,12 +63,16 @@ def drop_unsynced_steps(pages: Sequence[TracePage]) -> Iterator[TracePage]:
                 f"the trace of {format_server_name(page.node)} has a gap, or its disk was changed"
             )
         steps = list(enumerate(page.steps))
-        last = {x.group: n for n, x in steps if is_start(x) or (isinstance(x, Step) and x.early)}
+        last = {
+            x.group: n
+            for n, x in steps
+            if is_server_start_event(x) or (isinstance(x, Step) and x.early)
+        }
         kept = [x for n, x in steps if n <= last.get(x.group, -1) or isinstance(x, Asked)]
         yield replace(page, steps=kept)
 
 
-def is_start(x: Event) -> bool:
+def is_server_start_event(x: Event) -> bool:
     return isinstance(x, Step) and x.founders is not None
 
 
@@ -83,7 +87,9 @@ def traces_to_logs(traces: Sequence[Sequence[TracePage]]) -> dict[str, list[Line
     for page in pages:
         for step in page.steps:
             steps = groups.setdefault(step.group, {}).setdefault(page.node, [])
-            if not steps and (not isinstance(step, Step) or not is_start(step) or step.after.term):
+            if not steps and (
+                not isinstance(step, Step) or not is_server_start_event(step) or step.after.term
+            ):
                 raise UsageError(
                     f"the trace of {format_server_name(page.node)} does not begin with a new store"
                 )

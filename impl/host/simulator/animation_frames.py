@@ -8,7 +8,15 @@ from msgspec.structs import asdict
 from ...core import NodeId
 from ...raft.messages import AppendEntries, Message
 
-__all__ = ["CLIENTS", "Failure", "Frame", "MessageView", "Notice", "ServerView", "view_message"]
+__all__ = [
+    "CLIENTS",
+    "Frame",
+    "JournalNotice",
+    "MessageView",
+    "ServerView",
+    "ViolationView",
+    "build_message_view",
+]
 
 CLIENTS = 0
 """The number that stands for all clients; servers count from 1."""
@@ -46,7 +54,7 @@ class MessageView(Struct):
     lost: bool = False
 
 
-class Notice(Struct):
+class JournalNotice(Struct):
     """An event for the page's journal: a command, a server's new role, or a client's outcome.
     ``number`` is the server's term, or the client's command."""
 
@@ -55,7 +63,7 @@ class Notice(Struct):
     number: int
 
 
-class Failure(Struct):
+class ViolationView(Struct):
     """The violation that ended a run. ``name`` is empty unless it is one of the five properties."""
 
     name: str
@@ -69,12 +77,12 @@ class Frame(Struct):
     servers: list[ServerView]
     log_base: int
     messages: list[MessageView]
-    notices: list[Notice]
+    notices: list[JournalNotice]
     checks: dict[str, int]
-    failure: Failure | None
+    failure: ViolationView | None
 
 
-def view_message(
+def build_message_view(
     event_id: int, source: NodeId, dest: NodeId, sent: int, due: int, message: Message
 ) -> MessageView:
     """Describe a message between two servers."""

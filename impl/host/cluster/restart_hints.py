@@ -1,9 +1,9 @@
 """The file ``hints`` in a data directory: what a server would like to remember, but may forget.
 
 It holds the commit indices, with which a server without a leader can serve reads after a restart,
-how far the other servers have got (:mod:`ballotproof.impl.cluster.witness`), and where the terms
-start (:mod:`ballotproof.impl.cluster.divergence`). Each statement in it stays true for ever, so the
-file is not synced, and is ignored if it is missing or torn.
+how far the other servers have got (:mod:`ballotproof.impl.cluster.stale_disk_detection`), and where
+the terms start (:mod:`ballotproof.impl.cluster.divergence`). Each statement in it stays true for
+ever, so the file is not synced, and is ignored if it is missing or torn.
 """
 
 from __future__ import annotations
@@ -20,12 +20,12 @@ from ...cluster.divergence import TermStart
 from ...cluster.durable_state import LogPosition
 from ...core import NodeId
 
-__all__ = ["HintFile", "Hints"]
+__all__ = ["HintFile", "RestartHints"]
 
 MARK = b"ballotproof hints 1\n"
 
 
-class Hints(Struct, frozen=True):
+class RestartHints(Struct, frozen=True):
     """``disk`` is the ID of the store that the hints belong to."""
 
     disk: int = 0
@@ -43,22 +43,22 @@ class HintFile:
         self._descriptor: int | None = None
         self._written, self._is_ours = b"", False
 
-    def read(self) -> Hints:
+    def read(self) -> RestartHints:
         """Return the stored hints, or empty ones. Call this before :meth:`save`."""
         try:
             content = self.path.read_bytes()
         except OSError as error:
             self._is_ours = isinstance(error, FileNotFoundError)
-            return Hints()
+            return RestartHints()
         self._is_ours = MARK.startswith(content[: len(MARK)].rstrip(b"\0"))
         rest = content.removeprefix(MARK)
         data = rest[8 : 8 + int.from_bytes(rest[4:8])]
         if self._is_ours and zlib.crc32(data).to_bytes(4) == rest[:4]:
             with suppress(msgspec.DecodeError):
-                return msgpack.decode(data, type=Hints)
-        return Hints()
+                return msgpack.decode(data, type=RestartHints)
+        return RestartHints()
 
-    def save(self, hints: Hints) -> bool:
+    def save(self, hints: RestartHints) -> bool:
         """Write the hints if they have changed, and return whether they had. A failure is ignored:
         if the disk is full or broken, the store reports it."""
         data = msgpack.encode(hints)

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from ...cluster.trace import Event, Loaded, Ran, Step
 from ...core import NodeId
 from ...host.transport.address import format_server_name
-from .lines import Line, make_line
+from .log_lines import Line, make_line
 
 __all__ = ["build_session_log"]
 

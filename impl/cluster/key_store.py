@@ -16,7 +16,13 @@ from .errors import EtcdError
 from .key_index import KeyIndex
 from .spans import Span
 
-__all__ = ["VERSION_BYTES", "KeyStore", "SavedKeys", "decode_saved_keys", "size_of"]
+__all__ = [
+    "VERSION_BYTES",
+    "KeyStore",
+    "KeyStoreSnapshot",
+    "decode_key_store_snapshot",
+    "estimate_version_size",
+]
 
 VERSION_BYTES = 256
 ITERATED_KEYS = 256
@@ -24,7 +30,7 @@ ITERATED_KEYS = 256
 _revision = attrgetter("mod_revision")
 
 
-def size_of(kv: KeyValue) -> int:
+def estimate_version_size(kv: KeyValue) -> int:
     """Return a version's size for the quota: its bytes, plus roughly Python's overhead.
 
     A tombstone is free, because the latest one survives every compaction and must not keep a store
@@ -33,7 +39,7 @@ def size_of(kv: KeyValue) -> int:
     return len(kv.key) + len(kv.value) + VERSION_BYTES if kv.version else 0
 
 
-class SavedKeys(Struct, frozen=True):
+class KeyStoreSnapshot(Struct, frozen=True):
     """A snapshot of the store. ``changes`` lists the key of each change that can still be
     watched."""
 
@@ -43,8 +49,8 @@ class SavedKeys(Struct, frozen=True):
     changes: list[bytes] = []
 
 
-class EncodedKeys(Struct, frozen=True):
-    """:class:`SavedKeys` whose versions are not decoded yet."""
+class EncodedKeyStoreSnapshot(Struct, frozen=True):
+    """:class:`KeyStoreSnapshot` whose versions are not decoded yet."""
 
     revision: int = 1
     compacted: int = -1
@@ -52,10 +58,15 @@ class EncodedKeys(Struct, frozen=True):
     changes: list[bytes] = []
 
 
-def decode_saved_keys(data: Raw) -> SavedKeys:
+def decode_key_store_snapshot(data: Raw) -> KeyStoreSnapshot:
     """Decode with one call for each key, because the decoder holds the interpreter's lock."""
-    x, decode = msgpack.decode(data, type=EncodedKeys), msgpack.Decoder(list[KeyValue]).decode
-    return SavedKeys(x.revision, x.compacted, [decode(some) for some in x.versions], x.changes)
+    x, decode = (
+        msgpack.decode(data, type=EncodedKeyStoreSnapshot),
+        msgpack.Decoder(list[KeyValue]).decode,
+    )
+    return KeyStoreSnapshot(
+        x.revision, x.compacted, [decode(some) for some in x.versions], x.changes
+    )
 
 
 class KeyStore:
@@ -64,11 +75,11 @@ class KeyStore:
     **Cost** O(1) for one key; O(log n) for a new or deleted one, and for a span plus the keys read.
     """
 
-    def __init__(self, saved: SavedKeys) -> None:
+    def __init__(self, saved: KeyStoreSnapshot) -> None:
         self.revision, self.compacted = saved.revision, saved.compacted
         self.versions = {x[0].key: list(x) for x in saved.versions}
-        self.size = sum(size_of(kv) for x in saved.versions for kv in x)
-        self.history_size = self.size - sum(size_of(x[-1]) for x in saved.versions)
+        self.size = sum(estimate_version_size(kv) for x in saved.versions for kv in x)
+        self.history_size = self.size - sum(estimate_version_size(x[-1]) for x in saved.versions)
         """The part of ``size`` that a compaction up to the current revision would free."""
         self.scanned = 0
         """The number of keys scanned for spans. It measures work, and is not part of the state."""
@@ -82,9 +93,11 @@ class KeyStore:
         for x in saved.versions:
             self._attach_lease(x[-1])
 
-    def to_snapshot(self) -> SavedKeys:
+    def to_snapshot(self) -> KeyStoreSnapshot:
         changes = [kv.key for kv in self.changes]
-        return SavedKeys(self.revision, self.compacted, list(self.versions.values()), changes)
+        return KeyStoreSnapshot(
+            self.revision, self.compacted, list(self.versions.values()), changes
+        )
 
     def prepare_snapshot(self) -> Callable[[], bytes]:
         """Return a function that encodes the present :meth:`to_snapshot`, and may run on another
@@ -134,9 +147,9 @@ class KeyStore:
         start, end = span
         if end == start + b"\0":
             return [] if (kv := self.get(start, revision)) is None else [kv], end
-        keys, versions = self._live.list_first(span, most), self.versions
+        keys, versions = self._live.list_first_keys(span, most), self.versions
         if 0 < revision < self.revision:
-            keys = sorted(keys + self._deleted.list_first(span, most))[:most]
+            keys = sorted(keys + self._deleted.list_first_keys(span, most))[:most]
             found = [kv for key in keys if (kv := self.get(key, revision)) is not None]
         else:
             found = [versions[key][-1] for key in keys]
@@ -156,7 +169,7 @@ class KeyStore:
             count -= sum([2 * kv.version - 1 for kv in later if start <= kv.key < end])
         return count
 
-    def estimate_scan(self, span: Span, revision: int = 0) -> int:
+    def estimate_scanned_key_count(self, span: Span, revision: int = 0) -> int:
         """Return how many keys a read of the whole span looks at, without reading them."""
         if 0 < revision < self.revision:
             return (
@@ -174,7 +187,7 @@ class KeyStore:
         for kv in self.changes_since(self.compacted + 1, most):
             revision = kv.mod_revision
             if (replaced := self.get(kv.key, revision - 1)) is not None:
-                free_bytes -= size_of(replaced)
+                free_bytes -= estimate_version_size(replaced)
             if free_bytes <= 0:
                 break
         return revision
@@ -219,17 +232,17 @@ class KeyStore:
         versions = self.versions.get(kv.key)
         if versions is None:
             self.versions[kv.key] = [kv]
-            self._index_of(kv).add(kv.key)
+            self._select_live_or_deleted_index(kv).add(kv.key)
         else:
             old = versions[-1]
             self._detach_lease(old)
-            self.history_size += size_of(old)
+            self.history_size += estimate_version_size(old)
             if not (old.version and kv.version):
-                self._index_of(old).remove(kv.key)
-                self._index_of(kv).add(kv.key)
+                self._select_live_or_deleted_index(old).remove(kv.key)
+                self._select_live_or_deleted_index(kv).add(kv.key)
             versions.append(kv)
         self._attach_lease(kv)
-        self.size += size_of(kv)
+        self.size += estimate_version_size(kv)
 
     def compact(self, revision: int) -> None:
         """Discard the versions that only earlier revisions need. **Errors** RequestError."""
@@ -249,7 +262,9 @@ class KeyStore:
                 self._deleted.remove(key)
             elif n:
                 self.versions[key] = versions[n:]  # a new list, for prepare_snapshot
-            sizes = [len(kv.value) for kv in versions[:n] if kv.version]  # as size_of, but faster
+            sizes = [
+                len(kv.value) for kv in versions[:n] if kv.version
+            ]  # as estimate_version_size, but faster
             freed += sum(sizes) + len(sizes) * (len(key) + VERSION_BYTES)
         self.size -= freed
         self.history_size -= freed
@@ -259,16 +274,16 @@ class KeyStore:
     def drop_range(self, span: Span) -> None:
         """Delete these keys with their history."""
         for index in (self._live, self._deleted):
-            for key in index.list_first(span, len(self.versions)):
+            for key in index.list_first_keys(span, len(self.versions)):
                 versions = self.versions.pop(key)
                 index.remove(key)
                 self._detach_lease(versions[-1])
-                self.size -= sum(map(size_of, versions))
-                self.history_size -= sum(map(size_of, versions[:-1]))
+                self.size -= sum(map(estimate_version_size, versions))
+                self.history_size -= sum(map(estimate_version_size, versions[:-1]))
         self.changes = [kv for kv in self.changes if kv.key in self.versions]
         self._count_changes = [kv for kv in self.changes if kv.version <= 1]
 
-    def _index_of(self, latest: KeyValue) -> KeyIndex:
+    def _select_live_or_deleted_index(self, latest: KeyValue) -> KeyIndex:
         return self._live if latest.version else self._deleted
 
     def _attach_lease(self, kv: KeyValue) -> None:

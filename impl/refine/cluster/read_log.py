@@ -16,7 +16,7 @@ from ...core import NodeId
 from ...host.transport.address import format_server_name
 from ...raft.messages import AppendReply, SnapshotReply
 from ...raft.server import Role
-from .lines import Line, make_line
+from .log_lines import Line, make_line
 
 __all__ = ["ReadLogWriter"]
 
@@ -39,7 +39,7 @@ class ReadLogWriter:
         self.offset[node] = self.clock[node] - now
         self.moments[node], self.told[node] = [], []
 
-    def tick_lines(self, node: NodeId, now: int) -> Iterator[Line]:
+    def emit_clock_tick_lines(self, node: NodeId, now: int) -> Iterator[Line]:
         if (now := now + self.offset[node]) != self.clock[node]:
             self.clock[node] = now
             yield make_line("tick", s=format_server_name(node), now=now)
@@ -56,11 +56,11 @@ class ReadLogWriter:
                     self.echoes.add((node, m.term, m.round))
                     yield make_line("echo", s=s, m=self.format_round(m.term, m.round))
         if new.role is Role.LEADER:
-            yield from self.leader_lines(node, old, x)
+            yield from self.emit_leader_lines(node, old, x)
         for name, index in x.ready:
             yield make_line("grant", s=s, p=self.pending.pop((node, name), {}) | {"index": index})
 
-    def leader_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
+    def emit_leader_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
         s, new, term = format_server_name(node), x.after, f"t{x.after.term}"
         if x.received is not None:
             sender, m = x.received
@@ -85,7 +85,7 @@ class ReadLogWriter:
         if new.confirmed > old.confirmed:
             yield make_line("confirm", s=s, m=self.format_round(new.term, new.confirmed))
 
-    def read_lines(self, node: NodeId, x: Asked | Told | Served) -> Iterator[Line]:
+    def emit_read_event_lines(self, node: NodeId, x: Asked | Told | Served) -> Iterator[Line]:
         s, told, moments = format_server_name(node), self.told[node], self.moments[node]
         match x:
             case Asked():

@@ -14,21 +14,21 @@ from pathlib import Path
 import click
 
 from ...core import NodeId, ProtocolError
-from ...refine.raft.live import LiveLog, TooManyTerms
+from ...refine.raft.live_server_log import LiveLog, TooManyTerms
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.owner import Owner
 from ..transport.address import Address, format_server_name
 from ..transport.security import TlsContexts
 from ..transport.sockets import listen
 from .disk import open_disk
-from .journal import IncompleteLog, Journal
+from .journal import IncompleteTrace, Journal
 from .options import CommandFailed, InvalidUsage
 from .server import Server
 
-__all__ = ["run"]
+__all__ = ["serve_until_signal"]
 
 
-def run(
+def serve_until_signal(
     me: NodeId,
     addresses: tuple[Address, ...],
     security: TlsContexts,
@@ -42,7 +42,7 @@ def run(
     """Serve until SIGTERM or SIGINT. **Errors** InvalidUsage, CommandFailed."""
     name = format_server_name(me)
     if log is not None:
-        validate_log_path(log, data, new=new)
+        validate_trace_file_path(log, data, new=new)
     logging.basicConfig(level=logging.INFO, format="%(message)s")
     try:
         # Before the store is made: a port that is taken leaves nothing behind.
@@ -56,13 +56,13 @@ def run(
         finally:
             for sock in sockets:
                 sock.close()
-    except (StorageFailure, Damaged, IncompleteLog, TooManyTerms, OSError) as error:
+    except (StorageFailure, Damaged, IncompleteTrace, TooManyTerms, OSError) as error:
         raise CommandFailed(f"{name} stops: {error}") from None
     except ProtocolError as error:
         raise CommandFailed(f"{name} stops, for a peer broke the protocol: {error}") from None
 
 
-def validate_log_path(log: Path, data: Path, *, new: bool) -> None:
+def validate_trace_file_path(log: Path, data: Path, *, new: bool) -> None:
     """Check that this server can write its trace there. **Errors** InvalidUsage."""
     if new and log.exists() and log.stat().st_size:
         raise InvalidUsage(

@@ -23,9 +23,9 @@ if TYPE_CHECKING or UNIX:
 
 __all__ = [
     "explain_unsupported_platform",
+    "hold_shared_lock",
     "lock_file",
     "make_directory",
-    "share_lock",
     "sync_directory",
     "sync_to_disk",
 ]
@@ -47,7 +47,7 @@ def explain_unsupported_platform() -> str | None:
 
 
 @contextmanager
-def share_lock(path: Path) -> Iterator[None]:
+def hold_shared_lock(path: Path) -> Iterator[None]:
     """Keep the users of :func:`lock_file` out, without creating or changing the file.
 
     **Errors** StorageFailure if one of them holds it; OSError.

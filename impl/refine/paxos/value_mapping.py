@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TypeVar
 
-__all__ = ["ElementAssignment"]
+__all__ = ["ValueToSpecMapping"]
 
 Element = TypeVar("Element")
 
 
-class ElementAssignment(dict[bytes, Element]):
+class ValueToSpecMapping(dict[bytes, Element]):
     """Assigns the next unused element to each new key.
 
-    >>> named = ElementAssignment(["v1", "v2"])
+    >>> named = ValueToSpecMapping(["v1", "v2"])
     >>> named[b"x"], named[b"y"], named[b"x"]
     ('v1', 'v2', 'v1')
 

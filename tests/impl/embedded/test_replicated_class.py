@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 import msgspec
 import pytest
 
-from ballotproof.impl.embedded.definition import Definition
+from ballotproof.impl.embedded.replicated_class import Definition
 from ballotproof.raft import IncompatibleClass, InvalidClass, command, query
 
 
@@ -75,7 +75,7 @@ class HoldsFunction(Base):
 @pytest.mark.parametrize(
     ("kind", "message"),
     [
-        (Clock, r"test_definition.py:\d+: Clock.put calls time.time\(\)"),
+        (Clock, r"test_replicated_class.py:\d+: Clock.put calls time.time\(\)"),
         (Today, r"calls datetime.datetime.now\(\)"),
         (Dice, "calls random.randint"),
         (Token, "calls token_hex"),

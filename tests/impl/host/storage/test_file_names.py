@@ -9,7 +9,7 @@ import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged, StorageFailure
 from ballotproof.impl.host.storage.files import RealFiles
-from ballotproof.impl.host.storage.modelled import Image, ModelledFiles, make_disk_image
+from ballotproof.impl.host.storage.in_memory_files import Image, ModelledFiles, make_disk_image
 from ballotproof.impl.host.storage.store import Store
 
 OTHERS = {
@@ -107,7 +107,7 @@ def test_power_fails_again_and_again_while_a_store_is_made() -> None:
         left: list[Image] = []
 
         def power_fails(_: str) -> None:
-            left.extend(files.after_power_failure(drawn) for _ in range(8))  # noqa: B023
+            left.extend(files.sample_crash_image(drawn) for _ in range(8))  # noqa: B023
 
         for disk in sorted(disks):
             if not any(name == "identity" for name, _ in disk):

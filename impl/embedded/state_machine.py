@@ -20,12 +20,12 @@ from ..cluster.errors import EtcdError
 from ..cluster.state_machine import EntryOutcome, Result, Run, StateMachine, find_commands
 from ..raft import sessions
 from ..raft.records import Durable
-from .audit import Audit, Check, Report, compute_digests
 from .codec import read_attributes
-from .definition import Call, Definition, EncodedState, Method
+from .consistency_audit import Audit, AuditReport, StartAudit, compute_digests
 from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClass
+from .replicated_class import Call, Definition, EncodedState, ReplicatedMethod
 
-__all__ = ["ObjectMachine", "Observer", "check_logged_calls", "encode_operation"]
+__all__ = ["ObjectMachine", "Observer", "check_log_is_replayable", "encode_operation"]
 
 SMALL_BYTES = 1024
 """A state up to this size is compared in full before and after every query."""
@@ -46,7 +46,7 @@ class ObjectSnapshot(Struct, frozen=True, array_like=True):
 
 
 @dataclass(frozen=True, slots=True)
-class Confirmed:
+class ConfirmedSnapshot:
     """The latest snapshot that a majority agreed on."""
 
     index: int
@@ -54,13 +54,13 @@ class Confirmed:
     data: bytes
 
 
-_decode_operation = msgpack.Decoder(Call | Check | Report).decode
+_decode_operation = msgpack.Decoder(Call | StartAudit | AuditReport).decode
 _decode_snapshot = msgpack.Decoder(ObjectSnapshot).decode
 _encode = msgpack.Encoder().encode
-_CHECK_PREFIX = _encode(Check(()))[:-1]
+_CHECK_PREFIX = _encode(StartAudit(()))[:-1]
 
 
-def encode_operation(operation: Call | Check | Report) -> Invoke:
+def encode_operation(operation: Call | StartAudit | AuditReport) -> Invoke:
     return Invoke(_encode(operation))
 
 
@@ -71,7 +71,7 @@ def _describe_exception(error: BaseException) -> str:
         return type(error).__name__
 
 
-def _describe_result(result: Result) -> Answer | str:
+def _replace_exception_with_text(result: Result) -> Answer | str:
     """Replace an exception by its text. MessagePack would encode one that is a dataclass by its
     fields, and fail on some."""
     if isinstance(result, BaseException):
@@ -79,7 +79,7 @@ def _describe_result(result: Result) -> Answer | str:
     return {"error": _describe_exception(result["error"])} if "error" in result else result
 
 
-def check_logged_calls(definition: Definition[Any], disk: Durable, *, changed: bool) -> None:
+def check_log_is_replayable(definition: Definition[Any], disk: Durable, *, changed: bool) -> None:
     """Check that the class can replay the commands after the snapshot. Unless ``changed`` is set,
     their code must be the same as when they were called. **Errors** IncompatibleClass."""
     covered = 0 if disk.snapshot is None else disk.snapshot.index - disk.log.base
@@ -123,7 +123,7 @@ class ObjectMachine(StateMachine):
             raise IncompatibleClass("the snapshot is not that of a replicated object") from None
         super().__init__(group, index, None if saved is None else saved.cluster)
         self.commands = 0 if saved is None else saved.commands
-        self.confirmed = Confirmed(index, self.commands, snapshot or b"")
+        self.confirmed = ConfirmedSnapshot(index, self.commands, snapshot or b"")
         self.audit: Audit | None = None
         self.encoding_error: EncodingError | None = None
         """Why the last audit could not encode the state."""
@@ -141,7 +141,7 @@ class ObjectMachine(StateMachine):
         self.size_bytes = self._base.size_bytes
         self._logged_bytes = 0
         """The arguments since ``size_bytes`` was measured, as an estimate of the state's growth."""
-        self._check: Check | None = None
+        self._check: StartAudit | None = None
         self._queries: Counter[str] = Counter()
 
     # ------------------------------------------------------------------------------ the log
@@ -153,7 +153,7 @@ class ObjectMachine(StateMachine):
             self.follow_up = partial(self._start_audit, check, blank)
         return done
 
-    def may_be_slow(self, data: bytes) -> bool:
+    def may_be_slow_to_apply(self, data: bytes) -> bool:
         """An audit encodes the whole state, which may have grown since it was last measured."""
         return _CHECK_PREFIX in data
 
@@ -170,7 +170,7 @@ class ObjectMachine(StateMachine):
             if self.observer is not None:
                 self.observer(self, operation, answer)
             return answer
-        if isinstance(operation, Check):
+        if isinstance(operation, StartAudit):
             self._check = operation
         elif self.audit is not None and self.audit.index == operation.index:
             self.audit.reports[operation.node] = operation.digests
@@ -186,7 +186,11 @@ class ObjectMachine(StateMachine):
         return self._run_method(method, instance, arguments, keywords)
 
     def _run_method(
-        self, method: Method, instance: object, arguments: Iterable[Any], keywords: dict[str, Any]
+        self,
+        method: ReplicatedMethod,
+        instance: object,
+        arguments: Iterable[Any],
+        keywords: dict[str, Any],
     ) -> Answer:
         try:
             value = method.function(instance, *arguments, **keywords)
@@ -211,10 +215,10 @@ class ObjectMachine(StateMachine):
         """Also keep the results in the session, for a caller whose replica skips this entry by
         installing a snapshot."""
         results, _ = super()._apply_batch(run, results, data)
-        response = _encode(list(map(_describe_result, results)))
+        response = _encode(list(map(_replace_exception_with_text, results)))
         return results, response if len(response) <= RECALL_BYTES else b""
 
-    def recall_results(self, outcome: sessions.Outcome) -> list[Result]:
+    def get_cached_session_results(self, outcome: sessions.Outcome) -> list[Result]:
         if not isinstance(outcome, sessions.Answered) or not outcome.response:
             return []
         results: list[Result] = []
@@ -229,7 +233,7 @@ class ObjectMachine(StateMachine):
 
     # ------------------------------------------------------------------------------ queries
     def run_query(
-        self, method: Method, arguments: tuple[Any, ...], keywords: dict[str, Any]
+        self, method: ReplicatedMethod, arguments: tuple[Any, ...], keywords: dict[str, Any]
     ) -> Answer:
         """Run a query. If it changes the object, undo that and answer with an error.
 
@@ -240,13 +244,13 @@ class ObjectMachine(StateMachine):
         calls = self._queries[method.name] = self._queries[method.name] + 1
         limit = LARGE_BYTES if calls.bit_count() == 1 else SMALL_BYTES
         thorough = self.observer or self.size_bytes + self._logged_bytes <= limit
-        before = self._try_encoding() if thorough else None
-        outline = self._outline_state()
+        before = self._try_encode_state() if thorough else None
+        outline = self._record_attribute_identities()
         answer = self._run_method(method, self.instance, arguments, keywords)
-        after = self._outline_state()
+        after = self._record_attribute_identities()
         changed = [n for n in outline | after if outline.get(n, [0])[:2] != after.get(n, [0])[:2]]
         if before is not None:
-            now = self._try_encoding(keep=False)
+            now = self._try_encode_state(keep=False)
             new = {} if now is None else now.attributes
             changed = [n for n in before.attributes | new if before.attributes.get(n) != new.get(n)]
         if not changed:
@@ -261,14 +265,14 @@ class ObjectMachine(StateMachine):
             )
         }
 
-    def _outline_state(self) -> dict[str, list[object]]:
+    def _record_attribute_identities(self) -> dict[str, list[object]]:
         """Return each attribute's identity and length, and its value to keep the identity valid."""
         return {
             name: [id(x), len(x) if isinstance(x, Sized) else 0, x]
             for name, x in read_attributes(self.instance).items()
         }
 
-    def _try_encoding(self, *, keep: bool = True) -> EncodedState | None:
+    def _try_encode_state(self, *, keep: bool = True) -> EncodedState | None:
         try:
             state = self.definition.encode_state(self.instance)
         except EncodingError:
@@ -278,7 +282,7 @@ class ObjectMachine(StateMachine):
         return state
 
     # ---------------------------------------------------------------------------- snapshots
-    def _start_audit(self, check: Check, blank: object) -> None:
+    def _start_audit(self, check: StartAudit, blank: object) -> None:
         try:
             state = self.definition.encode_state(self.instance)
             if self.definition.codec.validates:  # a snapshot replaces the log, so it must be usable
@@ -295,13 +299,13 @@ class ObjectMachine(StateMachine):
         data = _encode(ObjectSnapshot(super().snapshot(), state, self.commands))
         self.audit = Audit(self.index, self.commands, check.voters, compute_digests(state), data)
 
-    def prepare_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
+    def prepare_snapshot_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
         definition, blank = self.definition, self.definition.create_instance()
         return partial(ObjectMachine, definition, self.observer, self.group, index, snapshot, blank)
 
     def confirm(self, audit: Audit) -> None:
         """Accept the audited state as the snapshot that may replace the log."""
-        self.confirmed = Confirmed(audit.index, audit.commands, audit.snapshot)
+        self.confirmed = ConfirmedSnapshot(audit.index, audit.commands, audit.snapshot)
 
     @property
     def snapshot_index(self) -> int:

@@ -17,8 +17,8 @@ from ...raft import messages as said
 from ...raft.configuration import Configuration
 from ...raft.log import Entry
 from ...raft.server import Role, Timer
-from .lines import COMMANDS, Line, make_line
-from .reads import ReadLogWriter
+from .log_lines import COMMANDS, Line, make_line
+from .read_log import ReadLogWriter
 
 __all__ = ["build_group_log"]
 
@@ -163,7 +163,7 @@ class GroupLogWriter:
                 if x.founders is not None:
                     self.reads.record_start(node, x.now)
                 elif self.timed:
-                    yield from self.reads.tick_lines(node, x.now)
+                    yield from self.reads.emit_clock_tick_lines(node, x.now)
                 yield from self.step_lines(node, x)
             case Fed():
                 v = self.format_entry(x.index, x.entry)["value"]
@@ -173,7 +173,7 @@ class GroupLogWriter:
             case Ran():
                 pass  # it belongs to the session log
             case _:
-                yield from self.reads.read_lines(node, x)
+                yield from self.reads.emit_read_event_lines(node, x)
 
     def step_lines(self, node: NodeId, x: Step) -> list[Line]:
         s, old, new = format_server_name(node), self.known.get(node, CoreSummary()), x.after
@@ -186,7 +186,7 @@ class GroupLogWriter:
             "snapshot": new.snapshot,
         }
         if x.founders is None:
-            lines = [*self.input_lines(node, old, x), *self.follow_up_lines(node, old, x)]
+            lines = [*self.emit_input_lines(node, old, x), *self.emit_follow_up_lines(node, old, x)]
             lines += self.reads.step_lines(node, old, x)
             if not lines and new == old:
                 return []
@@ -205,7 +205,7 @@ class GroupLogWriter:
             network["has"].append(self.format_message(node, to, m))
         return lines
 
-    def input_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
+    def emit_input_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
         """Yield the lines for a step's input. An ignored request counts as lost."""
         s, new = format_server_name(node), x.after
         if x.received is not None:
@@ -236,7 +236,7 @@ class GroupLogWriter:
         if new.term > old.term and new.voted_for == node:
             yield make_line("timeout", s=s, t=f"t{new.term}")
 
-    def follow_up_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
+    def emit_follow_up_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
         """Yield the lines for what the server does next in the same step, in the only valid
         order."""
         s, new = format_server_name(node), x.after

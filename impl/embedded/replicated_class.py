@@ -21,14 +21,14 @@ from .codec import (
     SCALARS,
     Codec,
     EncodedAttribute,
-    find_opaque_base,
+    find_unencodable_base_class,
     is_record_class,
     read_attributes,
 )
 from .errors import EncodingError, IncompatibleClass, InvalidClass
-from .source_analysis import compute_fingerprint, find_nondeterministic_call
+from .source_analysis import compute_code_fingerprint, find_nondeterministic_call
 
-__all__ = ["Call", "Definition", "EncodedState", "Method", "command", "query"]
+__all__ = ["Call", "Definition", "EncodedState", "ReplicatedMethod", "command", "query"]
 
 T = TypeVar("T")
 F = TypeVar("F", bound=Callable[..., Any])
@@ -39,15 +39,15 @@ MARK = "__ballotproof_kind__"
 def command(method: F) -> F:
     """Mark a method that changes the object. Every replica runs it, in the same order, so it must
     depend only on the object and its arguments."""
-    return _mark_method(method, "command")
+    return _mark_as_command_or_query(method, "command")
 
 
 def query(method: F) -> F:
     """Mark a method that only reads the object. It runs on one replica, and is not logged."""
-    return _mark_method(method, "query")
+    return _mark_as_command_or_query(method, "query")
 
 
-def _mark_method(method: F, kind: str) -> F:
+def _mark_as_command_or_query(method: F, kind: str) -> F:
     if not inspect.isfunction(method):
         raise InvalidClass(f"@{kind} marks an ordinary method, not a {type(method).__name__}")
     suspends = inspect.CO_COROUTINE | inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
@@ -80,7 +80,7 @@ class EncodedState(Struct, frozen=True, array_like=True):
 
 
 @dataclass(slots=True)
-class Method:
+class ReplicatedMethod:
     """A command or a query. ``title`` is its name in messages, such as ``Counter.add``."""
 
     name: str
@@ -109,7 +109,7 @@ class Definition(Generic[T]):
         if not isinstance(typing.cast("object", kind), type):
             raise InvalidClass(f"pass the class {type(kind).__name__}, not an instance of it")
         self.kind, self.name = kind, kind.__name__
-        if base := find_opaque_base(typing.cast("Any", kind)):
+        if base := find_unencodable_base_class(typing.cast("Any", kind)):
             raise InvalidClass(
                 f"{self.name} extends {base.__name__}, whose contents no snapshot would save; keep "
                 f"the {base.__name__} in an attribute"
@@ -117,7 +117,7 @@ class Definition(Generic[T]):
         self.codec = Codec(_find_record_classes(kind))
         self.methods = {x.name: x for x in self._find_methods()}
         self._by_function = {x.function: x for x in self.methods.values()}
-        self._defaults = self._find_defaults()
+        self._defaults = self._find_attribute_defaults()
         try:
             inspect.signature(kind).bind()
         except TypeError as error:
@@ -136,25 +136,29 @@ class Definition(Generic[T]):
         if not any(x.is_command for x in self.methods.values()):
             raise InvalidClass(f"{self.name} has no command; mark a method with @command")
 
-    def _find_methods(self) -> Iterator[Method]:
+    def _find_methods(self) -> Iterator[ReplicatedMethod]:
         for name in dir(self.kind):
             members = [vars(base)[name] for base in self.kind.__mro__ if name in vars(base)]
             marks = [getattr(getattr(x, "__func__", x), MARK, None) for x in members]
             mark, title = next(filter(None, marks), None), f"{self.name}.{name}"
             if mark not in ("command", "query"):
                 continue
-            _mark_method(members[0], mark)  # validates an override, which inherits the mark
+            _mark_as_command_or_query(
+                members[0], mark
+            )  # validates an override, which inherits the mark
             if mark == "query":
-                yield Method(name, title, members[0], False, 0)
+                yield ReplicatedMethod(name, title, members[0], False, 0)
             elif found := find_nondeterministic_call(self.kind, name):
                 raise InvalidClass(
                     f"{found[0]}: {title} calls {found[1]}, which differs on each replica; compute "
                     "the value in the caller, and pass it as an argument"
                 )
             else:
-                yield Method(name, title, members[0], True, compute_fingerprint(self.kind, name))
+                yield ReplicatedMethod(
+                    name, title, members[0], True, compute_code_fingerprint(self.kind, name)
+                )
 
-    def _find_defaults(self) -> dict[str, object]:
+    def _find_attribute_defaults(self) -> dict[str, object]:
         """Return the annotated class attributes, which are initial values of the state."""
         defaults: dict[str, object] = {}
         for base in reversed(self.kind.__mro__[:-1]):
@@ -172,7 +176,7 @@ class Definition(Generic[T]):
                     defaults[name] = value
         return defaults
 
-    def find_method(self, function: Callable[..., Any]) -> Method:
+    def find_method(self, function: Callable[..., Any]) -> ReplicatedMethod:
         """Return the method that a caller names as ``Class.method``. **Errors** InvalidClass."""
         if (found := self._by_function.get(function)) is not None:
             return found
@@ -220,7 +224,7 @@ class Definition(Generic[T]):
 
     # -------------------------------------------------------------------------------- calls
     def encode_call(
-        self, method: Method, arguments: tuple[Any, ...], keywords: dict[str, Any]
+        self, method: ReplicatedMethod, arguments: tuple[Any, ...], keywords: dict[str, Any]
     ) -> Call:
         """Encode a command. **Errors** EncodingError, also if it could not be decoded again: such a
         command would stop every replica."""
@@ -238,7 +242,7 @@ class Definition(Generic[T]):
             raise EncodingError(f"{method.title} was not called: {error}") from None
         return call
 
-    def decode_call(self, call: Call) -> tuple[Method, tuple[Any, ...], dict[str, Any]]:
+    def decode_call(self, call: Call) -> tuple[ReplicatedMethod, tuple[Any, ...], dict[str, Any]]:
         """Return the method and the arguments of a logged command. **Errors** IncompatibleClass."""
         method = self.methods.get(call.name)
         if method is None or not method.is_command:

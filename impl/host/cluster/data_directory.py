@@ -13,19 +13,19 @@ from typing import BinaryIO
 from msgspec.structs import replace
 
 from ...cluster.backup import Backup, encode_backup, read_backup, restore_records
-from ...cluster.durable_state import DurableState, TurnRecord, apply_record
+from ...cluster.durable_state import DurableState, TurnRecord, apply_turn_record
 from ...cluster.salvage import choose_latest_logs, salvage_machines
 from ...raft.records import Durable, Record
 from ..live import disk as earlier
 from ..storage.failures import StorageFailure
+from ..storage.file_names import filter_store_names
 from ..storage.files import RealFiles
 from ..storage.identity import read_identity
+from ..storage.in_memory_files import ModelledFiles
 from ..storage.kept import Format, Kept
-from ..storage.modelled import ModelledFiles
-from ..storage.names import filter_store_names
 from ..storage.owner import Owner
 from ..storage.store import Recovered, Store
-from ..storage.system import share_lock
+from ..storage.system_calls import hold_shared_lock
 from .config import Config, Misconfigured
 
 __all__ = [
@@ -33,6 +33,7 @@ __all__ = [
     "OBJECT_IDENTITY",
     "Disk",
     "LegacyStoreFound",
+    "build_backup_from_stores",
     "convert_legacy_store",
     "create_store",
     "load_backup",
@@ -40,11 +41,10 @@ __all__ = [
     "open_trace_file",
     "persist_records",
     "restore_backup",
-    "salvage_backup",
     "validate_trace_path",
 ]
 
-FORM = Format(DurableState(), TurnRecord, apply_record)
+FORM = Format(DurableState(), TurnRecord, apply_turn_record)
 IDENTITY = b"cluster 1"
 OBJECT_IDENTITY = b"replicated object 1"
 """A store of ``ballotproof.raft`` has the same format, but a server would drop its commands."""
@@ -92,12 +92,12 @@ def load_backup(file: Path) -> Backup:
         raise Misconfigured(f"{file}: {error}") from None
 
 
-def salvage_backup(folders: Sequence[Path]) -> bytes:
+def build_backup_from_stores(folders: Sequence[Path]) -> bytes:
     """Return a backup of all that these stopped servers of one cluster have.
 
     **Errors** Misconfigured, StorageFailure, Damaged, OSError.
     """
-    clusters, servers = zip(*map(_read_logs, folders), strict=True)
+    clusters, servers = zip(*map(_read_stopped_server_logs, folders), strict=True)
     names = ", ".join(map(str, folders))
     if len(set(clusters)) > 1:
         raise Misconfigured(f"{names} belong to different clusters: {', '.join(clusters)}")
@@ -107,12 +107,12 @@ def salvage_backup(folders: Sequence[Path]) -> bytes:
         raise StorageFailure(f"{names}: {error}") from None
 
 
-def _read_logs(folder: Path) -> tuple[str, dict[int, Durable]]:
+def _read_stopped_server_logs(folder: Path) -> tuple[str, dict[int, Durable]]:
     """Return a stopped server's cluster and logs. Its directory is only read: recovery runs on a
     copy in memory."""
     if not (folder / "identity").is_file():
         raise Misconfigured(f"there is no store in {folder}; name a server's `data` folder")
-    with share_lock(folder / "lock"):
+    with hold_shared_lock(folder / "lock"):
         names = filter_store_names(sorted(os.listdir(folder)))
         files = ModelledFiles(tuple((name, (folder / name).read_bytes()) for name in names))
     identity, owner = read_identity(files)
@@ -145,9 +145,11 @@ def restore_backup(config: Config, file: Path, bump_revision: int = 0) -> None:
 
 def open_store(config: Config, kind: bytes = IDENTITY) -> Disk:
     """Open an existing store. **Errors** LegacyStoreFound; StorageFailure, Damaged."""
-    if config.outdated_marker.is_file():
-        why = config.outdated_marker.read_text(encoding="utf-8", errors="replace").strip()
-        raise StorageFailure(f"{config.outdated_marker}: {why or 'this store is an older copy'}")
+    if config.outdated_marker_path.is_file():
+        why = config.outdated_marker_path.read_text(encoding="utf-8", errors="replace").strip()
+        raise StorageFailure(
+            f"{config.outdated_marker_path}: {why or 'this store is an older copy'}"
+        )
     with _open_directory(config) as files:
         identity = read_identity(files)[0]
         if kind != IDENTITY or not identity.startswith(f"raft, {config.name} of ".encode()):
@@ -180,7 +182,7 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
         )
         disk.snapshot_bytes = SNAPSHOT_BYTES + 3 * max(old, new)
         if 2 * new >= old:
-            enough = _strip_snapshots(disk.state, records)
+            enough = _drop_redundant_snapshots(disk.state, records)
             disk.rewrite(TurnRecord(records), TurnRecord(enough or []))
             if enough is None:
                 disk.wait()
@@ -189,7 +191,7 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
     disk.sync()
 
 
-def _strip_snapshots(
+def _drop_redundant_snapshots(
     state: DurableState, records: list[tuple[int, Record]]
 ) -> list[tuple[int, Record]] | None:
     """Return the records without their snapshots, if the log already has the entries they cover;
@@ -200,7 +202,7 @@ def _strip_snapshots(
         if x.snapshot is not None and not log.holds(x.snapshot.index, x.snapshot.term):
             return None
         rest.append((group, replace(x, snapshot=None, base=0)))
-        state = apply_record(state, TurnRecord(rest[-1:]))
+        state = apply_turn_record(state, TurnRecord(rest[-1:]))
     return rest
 
 

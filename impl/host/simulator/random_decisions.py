@@ -106,25 +106,27 @@ class ReplayedDecisions(RandomDecisions):
         self.known = {(d.kind, d.sender, d.to, d.number): d.what for d in decisions}
         self.counts: dict[tuple[str, NodeId, NodeId], int] = {}
 
-    def next_recorded(self, kind: str, sender: NodeId, to: NodeId) -> tuple[int, ...] | None:
+    def next_recorded_decision(
+        self, kind: str, sender: NodeId, to: NodeId
+    ) -> tuple[int, ...] | None:
         key = (kind, sender, to)
         number = self.counts[key] = self.counts.get(key, 0) + 1
         return self.known.get((kind, sender, to, number))
 
     def choose_message_delays(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
-        found = self.next_recorded("message", sender, to)
+        found = self.next_recorded_decision("message", sender, to)
         return (1,) if found is None else found
 
     def choose_timeout(self, node: NodeId, least: int, most: int) -> int:
-        found = self.next_recorded("timer", node, node)
+        found = self.next_recorded_decision("timer", node, node)
         return min(most, least + 10 * max(node, 0)) if found is None else found[0]
 
     def choose_surviving_records(self, node: NodeId, records: int) -> int:
-        found = self.next_recorded("survivors", node, node)
+        found = self.next_recorded_decision("survivors", node, node)
         return 0 if found is None else min(found[0], records)
 
     def choose_crash_seed(self, node: NodeId) -> int:
-        found = self.next_recorded("disk", node, node)
+        found = self.next_recorded_decision("disk", node, node)
         return 0 if found is None else found[0]
 
 

@@ -10,7 +10,7 @@ from collections import deque
 from collections.abc import Iterable, Iterator
 
 from ...cluster.trace import CommandEffect
-from .lines import COMMANDS, Line, make_line
+from .log_lines import COMMANDS, Line, make_line
 
 __all__ = ["build_move_logs"]
 
@@ -32,7 +32,7 @@ def build_move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
         }
         head = {"spec": "sharding.handover", "sizes": sizes, "unseen": []}
         first = {"state": {"serves": {"g1, k1": True}}}
-        yield [head, first, *(y for x in order for y in effect_lines(x, names))]
+        yield [head, first, *(y for x in order for y in emit_command_effect_lines(x, names))]
 
 
 def sort_causally(deeds: Iterable[CommandEffect]) -> Iterator[CommandEffect]:
@@ -51,7 +51,7 @@ def sort_causally(deeds: Iterable[CommandEffect]) -> Iterator[CommandEffect]:
                 del left[group]
 
 
-def effect_lines(x: CommandEffect, names: dict[bytes, str]) -> Iterator[Line]:
+def emit_command_effect_lines(x: CommandEffect, names: dict[bytes, str]) -> Iterator[Line]:
     g, move = f"g{x.group + 1}", x.frozen or x.adopted or x.dropped
     values = {k: None if v is None else f"v{v % COMMANDS + 1}" for k, v in x.values if k in names}
     if move is None:

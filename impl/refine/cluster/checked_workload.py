@@ -16,7 +16,13 @@ from typing import Any
 
 from ....api import check_history
 
-__all__ = ["EVERYTHING", "REGISTERS", "ClientRequest", "ConsistencyViolation", "Workload"]
+__all__ = [
+    "EVERYTHING",
+    "REGISTERS",
+    "ClientRequest",
+    "ConsistencyViolation",
+    "LinearizableWorkload",
+]
 
 REGISTERS = "adgkpt"
 EVERYTHING = {"key": b"\0", "range_end": b"\0"}
@@ -47,7 +53,7 @@ class ClientRequest:
         return event
 
 
-class Workload:
+class LinearizableWorkload:
     """The linearizable clients. ``events`` is their history, for ``ballotproof linearize``."""
 
     def __init__(self, chance: Random) -> None:

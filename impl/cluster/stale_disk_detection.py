@@ -17,12 +17,12 @@ from ..core import NodeId
 from ..raft.server import Role, Server
 from .durable_state import LogPosition
 
-__all__ = ["Witness"]
+__all__ = ["PeerDiskTracker"]
 
 NOTHING = LogPosition()
 
 
-class Witness:
+class PeerDiskTracker:
     """What one server knows about the disks of the others.
 
     ``seen`` holds, for each peer and group, a term that it has stored, and the index of a committed
@@ -39,19 +39,19 @@ class Witness:
             old = seen.get(group, NOTHING)
             seen[group] = LogPosition(max(old.term, new.term), max(old.index, new.index))
 
-    def record_followers(self, group: int, core: Server) -> None:
+    def record_follower_progress(self, group: int, core: Server) -> None:
         """Record the committed entries that a leader's followers have acknowledged."""
         for peer, progress in core.progress if core.role is Role.LEADER else ():
             if peer != core.me and progress.match:
                 self.record(peer, {group: LogPosition(core.term, min(progress.match, core.commit))})
 
-    def find_loss(
+    def describe_lost_data(
         self, peer: NodeId, ends: Mapping[int, LogPosition], cores: Mapping[int, Server]
     ) -> str | None:
         """Describe what a peer has lost, if anything. ``ends`` holds its present term and last log
         index for each group, and ``cores`` this server's Raft states."""
         for group, core in cores.items():
-            self.record_followers(group, core)
+            self.record_follower_progress(group, core)
         for group, seen in sorted(self.seen.get(peer, {}).items()):
             end, index, here = ends.get(group, NOTHING), seen.index, cores.get(group)
             if here is not None and here.role is Role.LEADER and here.term == end.term:
