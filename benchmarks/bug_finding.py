@@ -31,12 +31,12 @@ from typing import Any
 from ballotproof.model_check.answers.verdict import Violated
 from ballotproof.model_check.check import check, property_names
 from ballotproof.model_check.compare import base_protocol_of, with_protocol
-from ballotproof.model_check.engine import load_with_properties
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models, shipped_modules
-from ballotproof.model_check.sweep.grid import explain_invalid
+from ballotproof.model_check.sweep.grid import explain_invalid_instance
+from ballotproof.model_check.sweep.incomplete_searches import SwarmSearchedModel
 from ballotproof.model_check.sweep.portfolio import Portfolio
-from ballotproof.model_check.sweep.sampling import SampledProtocol
-from ballotproof.model_check.sweep.strategy import Attempt
+from ballotproof.model_check.sweep.strategy import SearchAttempt
+from ballotproof.model_check.system_loading import load_with_properties
 from ballotproof.spec.lang import Holds, Model
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import constants_of, sorts_of
@@ -88,7 +88,7 @@ def unguided_models(bug: FoundModel) -> list[FoundModel]:
     base = (beside or related)[0]
     made = [f for f in fitting if f.model.protocol is base]
     made = [replace(f, model=_adapt_model(f.model, protocol, bug)) for f in made]
-    return [f for f in made if not explain_invalid(f.model)]
+    return [f for f in made if not explain_invalid_instance(f.model)]
 
 
 def _is_beside(one: type, other: type) -> bool:
@@ -121,7 +121,7 @@ def _adapt_model(model: Model, protocol: Any, bug: FoundModel) -> Model:
             return made
 
 
-def is_due_to_the_bug(failure: Attempt) -> bool:
+def is_due_to_the_bug(failure: SearchAttempt) -> bool:
     """Whether the class that the bug's class extends is free of this counterexample."""
     base = base_protocol_of(failure.model.protocol)
     if base is None or ".broken." not in failure.model.protocol.__module__:
@@ -153,7 +153,7 @@ def is_due_to_the_bug(failure: Attempt) -> bool:
 
 
 def survives_random_search(model: Model) -> bool:
-    return not isinstance(SampledProtocol(model, seed=0).take_turn(CONTROL_S), Violated)
+    return not isinstance(SwarmSearchedModel(model, seed=0).take_turn(CONTROL_S), Violated)
 
 
 def sweep_one(name: str, seconds: float) -> dict[str, Any]:

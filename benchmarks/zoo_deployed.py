@@ -19,8 +19,11 @@ from ballotproof.model_check.answers.counterexample import Behaviour
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import Violated
 from ballotproof.model_check.check import check
-from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
-from ballotproof.model_check.induction.finite_instance import proof_instance
+from ballotproof.model_check.induction.finite_instance import adapt_model_to_proof
+from ballotproof.model_check.induction.proof_obligations import (
+    VerificationConditions,
+    generate_obligations,
+)
 from ballotproof.model_check.induction.proof_reuse import combine_proof_with_variant
 from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.proofs.raft.deployed import PROOFS
@@ -43,7 +46,7 @@ def conditions_with_bug(variant: type[Protocol]) -> VerificationConditions:
     added = methods_of(variant, "invariant").keys() - methods_of(proof.protocol, "invariant").keys()
     proof = replace(proof, candidates=[*proof.candidates, *sorted(added)])
     protocol = combine_proof_with_variant(proof.protocol, proof.of, variant)
-    return conditions_of(replace(proof, protocol=protocol, of=variant, instances=()))
+    return generate_obligations(replace(proof, protocol=protocol, of=variant, instances=()))
 
 
 def first_false_obligation(
@@ -51,7 +54,7 @@ def first_false_obligation(
 ) -> tuple[str, int] | None:
     """Run a behaviour in plain Python, with the proof's ghosts and network. Return the first
     obligation that it refutes, and the number of that step; None if it refutes none."""
-    instance = proof_instance(conditions.proof, model)
+    instance = adapt_model_to_proof(conditions.proof, model)
     if not all(conditions.proof.evaluate_assumptions(instance).values()):
         return None
     execution = Execution(instance)

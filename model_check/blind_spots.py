@@ -16,7 +16,7 @@ from ..spec.lang import quorum
 from ..spec.lang.errors import Span, SpecError, Unsupported
 from ..spec.lang.model import Model
 from ..spec.lang.values import SubsetOf
-from .answers.rendering import render_call
+from .answers.value_formatting import render_call
 from .backends.interpret import Interpreter
 from .explore.property_checks import PropertyChecker
 from .explore.search import Exploration
@@ -41,13 +41,13 @@ def find_blind_spots(
     system: Interpreter, claims: PropertyChecker, found: Exploration
 ) -> Iterator[UnusedCodeWarning]:
     """Yield the warnings for a search that has visited every state."""
-    yield from _warn_of_idle_actions(system, found)
+    yield from _warn_of_no_op_actions(system, found)
     yield from _warn_of_message_absence(system, claims)
     yield from _warn_of_larger_quorums(system, claims, found.expanded)
 
 
 # ------------------------------------------------------------------------------- idle actions
-def _warn_of_idle_actions(system: Interpreter, found: Exploration) -> Iterator[UnusedCodeWarning]:
+def _warn_of_no_op_actions(system: Interpreter, found: Exploration) -> Iterator[UnusedCodeWarning]:
     """Warn of actions that are enabled and write a field, but never change the state.
 
     An action that writes nothing is a deliberate stuttering step, and gets no warning.
@@ -66,13 +66,13 @@ def _warn_of_idle_actions(system: Interpreter, found: Exploration) -> Iterator[U
         if not idle:
             return
     if idle and len(found.expanded) < found.states:
-        idle = {name: idle[name] for name in _confirm_idle_actions(system, found, list(idle))}
+        idle = {name: idle[name] for name in _confirm_no_op_actions(system, found, list(idle))}
     for action in idle.values():
         advice = "what it writes is already there whenever it is enabled; check its guards"
         yield UnusedCodeWarning(f"{action.name} never changes the state", action.span, advice)
 
 
-def _confirm_idle_actions(
+def _confirm_no_op_actions(
     system: Interpreter, found: Exploration, names: Sequence[str]
 ) -> list[str]:
     """Search again with these actions enabled only where they change the state, and return those
@@ -127,16 +127,16 @@ def _warn_of_larger_quorums(
     """Warn of a step or a violation that needs a larger quorum than the listed minimal ones."""
     model, universe = system.model, system.codec.universe
     extended = {
-        sort: partial(_with_supersets, [frozenset(x.index for x in q) for q in listed])
+        sort: partial(_add_superset_quorums, [frozenset(x.index for x in q) for q in listed])
         for sort, listed in universe.elements.items()
-        if issubclass(sort, SubsetOf) and _lists_minimal_sets(model, sort)
+        if issubclass(sort, SubsetOf) and _lists_only_minimal_quorums(model, sort)
     }
     extended = {
         sort: sets
         for sort, sets in extended.items()
         if len(sets(len(universe.elements[sort.base()]))) > len(universe.elements[sort])
     }
-    if not extended or any(map(_is_keyed_by_subsets, (f.sort for f in system.spec.fields))):
+    if not extended or any(map(_is_keyed_by_quorums, (f.sort for f in system.spec.fields))):
         return
     spec = replace(system.spec, refinements=())
     larger = Interpreter(spec, replace(model, quorums={**model.quorums, **extended}))
@@ -170,22 +170,24 @@ def _describe_unexplored_step(larger: Interpreter, step: Transition) -> tuple[st
     return f"with larger quorums, {call} takes a step that was not explored", span
 
 
-def _lists_minimal_sets(model: Model, sort: type[SubsetOf[Any]]) -> bool:
+def _lists_only_minimal_quorums(model: Model, sort: type[SubsetOf[Any]]) -> bool:
     """Return whether a quorum system lists only its minimal sets. An explicit one lists all."""
     system = model.quorums.get(sort, quorum.majority)
     name = getattr(system, "__qualname__", "")
     return getattr(system, "__module__", "") == quorum.__name__ and not name.startswith("explicit")
 
 
-def _with_supersets(listed: Sequence[frozenset[int]], nodes: int) -> tuple[frozenset[int], ...]:
+def _add_superset_quorums(
+    listed: Sequence[frozenset[int]], nodes: int
+) -> tuple[frozenset[int], ...]:
     """Append supersets to the listed sets, which keep their indices so that states stay valid."""
     supersets = [frozenset(range(nodes)), *(q | {x} for q in listed for x in range(nodes))]
     return tuple(dict.fromkeys([*listed, *supersets]))[: len(listed) + MAX_EXTRA_QUORUMS]
 
 
-def _is_keyed_by_subsets(sort: Sort) -> bool:
+def _is_keyed_by_quorums(sort: Sort) -> bool:
     """Return whether a value of this sort has an entry for each quorum."""
     if not isinstance(sort, MapSort):
         return False
     keys = sort.key.items if isinstance(sort.key, TupleSort) else (sort.key,)
-    return any(isinstance(key, SubsetSort) for key in keys) or _is_keyed_by_subsets(sort.value)
+    return any(isinstance(key, SubsetSort) for key in keys) or _is_keyed_by_quorums(sort.value)

@@ -20,8 +20,7 @@ from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
 from .backends.interpret import Interpreter
 from .backends.z3.bounded_model_check import BoundedResult, bounded_model_check
-from .check import run_stages, software_versions
-from .engine import Engine
+from .check import run_check_stages, software_versions
 from .explore.breadth_first import breadth_first
 from .explore.property_checks import PropertyChecker
 from .explore.search import Exploration, Limits, Report, RuntimeErrorFound, StopReason
@@ -30,7 +29,8 @@ from .frontend.read import read
 from .languages.base import LoadedModel
 from .languages.python import LoadedProtocol
 from .native.search.memory_budget import resident_memory_bytes, total_memory_bytes
-from .plan import Plan
+from .search_plan import Plan
+from .system_loading import Engine
 from .validation.circuit import simulate_circuit
 
 __all__ = ["check_bounded", "expectation_within_bound", "unsupported_properties"]
@@ -118,7 +118,7 @@ def check_bounded(
 
     loaded = LoadedProtocol(model, Plan(engine=Engine.INTERPRET, checks_liveness=False))
     loaded.search_name = f"bounded, {shown} {solver_version(using)}"
-    verdict = run_stages(loaded, run_solver)
+    verdict = run_check_stages(loaded, run_solver)
     if not made:
         return verdict
     verdict = _restrict_verdict(verdict, made[0], {solver: solver_version(using)})

@@ -18,11 +18,11 @@ from ..spec.lang.proof import Proof
 from ..spec.lang.protocol import Protocol
 from ..spec.lang.restriction import dropped_properties, restrictions_of
 from ..spec.lang.values import SubsetOf
-from .answers.rendering import render
-from .engine import universe_of
+from .answers.value_formatting import render
 from .frontend.read import read
 from .native.machine.cache import Cache, find_cache_folder, hash_key_parts
 from .native.program.program_cache import package_source_digest
+from .system_loading import universe_of
 
 __all__ = ["CacheKeys", "is_cacheable", "verdict_cache"]
 
@@ -66,7 +66,7 @@ class CacheKeys:
             shown = [render(e.members if isinstance(e, SubsetOf) else e) for e in elements]
             yield f"{sort.__name__} {shown}"
         yield from (f"{name} {render(value)}" for name, value in universe.constants.items())
-        yield from _remaining_fields(model, "protocol", "sizes", "quorums", "constants")
+        yield from _remaining_field_key_parts(model, "protocol", "sizes", "quorums", "constants")
 
     def _proof_key_parts(self, proof: Proof) -> Iterator[str]:
         from importlib.metadata import version  # noqa: PLC0415  # slow, and for proofs only
@@ -79,7 +79,7 @@ class CacheKeys:
         yield from (hash_key_parts(self._model_key_parts(model)) for model in proof.instances)
         if proof.inherits is not None:
             yield hash_key_parts(self._proof_key_parts(proof.inherits))
-        yield from _remaining_fields(proof, "protocol", "of", "instances", "inherits")
+        yield from _remaining_field_key_parts(proof, "protocol", "of", "instances", "inherits")
 
     def _protocol_digest(self, model: Model) -> str:
         """Hash a protocol's IR and source. The IR depends on the model's network and restarts:
@@ -95,7 +95,7 @@ class CacheKeys:
         return self._read[variant]
 
 
-def _remaining_fields(subject: Model | Proof, *done: str) -> Iterator[str]:
+def _remaining_field_key_parts(subject: Model | Proof, *done: str) -> Iterator[str]:
     """Yield every field but those in ``done``, so that a new field cannot be left out of the
     key."""
     for field in fields(subject):

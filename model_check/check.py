@@ -19,7 +19,6 @@ from ..spec.lang.stack import with_deep_stack
 from .answers.counterexample import Behaviour, behaviour_of
 from .answers.evidence import software_versions
 from .answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
-from .engine import Engine, system_of
 from .explore.property_checks import PropertyKind
 from .explore.resources import NO_RESOURCES, Resources
 from .explore.search import (
@@ -34,8 +33,9 @@ from .explore.search import (
 )
 from .explore.system import TemporalOperator
 from .languages.base import ABORTED, LoadedModel, RuntimeErrorReport, discard_checkpoint
-from .models import AnyModel, TlaModel, run_on_suitable_stack
-from .plan import Order, Plan, resolve_plan
+from .search_plan import Order, Plan, resolve_plan
+from .system_loading import Engine, system_of
+from .tla_model import AnyModel, TlaModel, run_with_large_stack_if_tla
 
 __all__ = [
     "Order",
@@ -43,7 +43,7 @@ __all__ = [
     "SimulationSettings",
     "check",
     "property_names",
-    "run_stages",
+    "run_check_stages",
     "sample",
     "simulate",
     "software_versions",
@@ -89,8 +89,8 @@ def check(
         coverage=coverage,
     )
     plan = resolve_plan(model, plan)
-    verdict = run_on_suitable_stack(
-        model, lambda: run_stages(_load(model, plan), _search_all_states)
+    verdict = run_with_large_stack_if_tla(
+        model, lambda: run_check_stages(_load_model(model, plan), _search_all_states)
     )
     evidence = verdict.evidence
     if isinstance(verdict, Holds) and not (evidence.states or evidence.remarks.assumptions_only):
@@ -125,7 +125,9 @@ def simulate(
         report=report,
     )
     plan = resolve_plan(model, plan)
-    return run_on_suitable_stack(model, lambda: run_stages(_load(model, plan), _take_random_walks))
+    return run_with_large_stack_if_tla(
+        model, lambda: run_check_stages(_load_model(model, plan), _take_random_walks)
+    )
 
 
 def sample(
@@ -144,11 +146,11 @@ def sample(
             ) from found
         return None if path is None else behaviour_of(system, path)
 
-    return run_on_suitable_stack(model, take_walk)
+    return run_with_large_stack_if_tla(model, take_walk)
 
 
 # ------------------------------------------------------------------------------------- stages
-def run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
+def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
     """Check the assumptions, search, validate the search, and report. **Errors** Mistake."""
     if (verdict := loaded.check_assumptions()) is not None:
         return verdict
@@ -163,10 +165,10 @@ def run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdi
         raise RuntimeErrorReport(error.error, behaviour) from error
     if found.expanded and not found.halted and found.stopped not in ABORTED:
         with_deep_stack(loaded.validate, found)
-    return _report(loaded, found)
+    return _build_verdict(loaded, found)
 
 
-def _load(model: AnyModel, plan: Plan) -> Loaded:
+def _load_model(model: AnyModel, plan: Plan) -> Loaded:
     if isinstance(model, TlaModel):
         from .languages.tla import LoadedModule  # noqa: PLC0415  # loads one front end only
 
@@ -212,7 +214,7 @@ def _take_random_walks(loaded: Loaded) -> Exploration:
     return loaded.check_walked_states(found)
 
 
-def _report(loaded: Loaded, found: Exploration) -> Verdict:
+def _build_verdict(loaded: Loaded, found: Exploration) -> Verdict:
     evidence = loaded.describe_search(found)
     if not found.findings:
         return Holds(evidence) if found.stopped is None else Unknown(evidence, found.stopped)
@@ -249,7 +251,7 @@ def with_options(
     expect = model.expect
     if properties:
         if isinstance(model, Model):
-            _require_properties(model, properties)
+            _require_known_properties(model, properties)
         model = replace(model, properties=tuple(properties))
         if isinstance(expect, ExpectViolated) and expect.property not in properties:
             expect = None
@@ -265,11 +267,11 @@ def with_options(
     return replace(model, expect=expect)
 
 
-def _require_properties(model: Model, names: Sequence[str]) -> None:
+def _require_known_properties(model: Model, names: Sequence[str]) -> None:
     known = property_names(model)
     for name in names:
         if name not in known:
-            from .answers.suggestions import suggest_name  # noqa: PLC0415  # only for an error
+            from .answers.spelling_suggestions import suggest_name  # noqa: PLC0415  # only for an error
 
             hint = suggest_name(name, known, "it has")
             raise UsageError(f"{model.protocol.__name__} has no property {name}; {hint}")

@@ -1,4 +1,4 @@
-"""Compare two protocols in Python by trace inclusion (:mod:`.inclusion`).
+"""Compare two protocols in Python by trace inclusion (:mod:`.trace_inclusion`).
 
 The interpreter starts the search. For large models native code takes over, and checks each
 inclusion as a refinement whose mapping is the identity on the shared fields.
@@ -25,10 +25,10 @@ from .explore.resources import NO_RESOURCES
 from .explore.search import Limits, RuntimeErrorFound, StopReason
 from .explore.system import State
 from .frontend.read import read
-from .inclusion import Inclusion, SubsetNode, TraceInclusion
 from .ir import nodes as n
 from .languages.python_search import search_natively
 from .passes.inline import inline
+from .trace_inclusion import InclusionResult, SubsetConstructionNode, TraceInclusion
 from .validation.inclusion import validate_trace_inclusion
 
 __all__ = ["ProtocolPair", "base_protocol_of", "with_protocol"]
@@ -115,16 +115,16 @@ class ProtocolPair(TraceInclusion[Interpreter]):
         found = self.pick(state)
         return found if len(self.taken) > 1 else (found,)
 
-    def symmetric_nodes(self, node: State) -> Iterator[SubsetNode]:
+    def symmetric_nodes(self, node: State) -> Iterator[SubsetConstructionNode]:
         """The nodes that are symmetric to this one, and so need not be followed."""
-        if self.symmetric and isinstance(node, SubsetNode):
+        if self.symmetric and isinstance(node, SubsetConstructionNode):
             for there in zip(*map(self.symmetry.orbit, node.there), strict=True):
-                yield SubsetNode(self.project(there[0]), frozenset(there))
+                yield SubsetConstructionNode(self.project(there[0]), frozenset(there))
 
     # -------------------------------------------------------------------------- native code
     def compare_natively(
-        self, gained: Inclusion, lost: Inclusion, until_s: float | None
-    ) -> tuple[Inclusion, Inclusion]:
+        self, gained: InclusionResult, lost: InclusionResult, until_s: float | None
+    ) -> tuple[InclusionResult, InclusionResult]:
         """Decide both directions in native code where possible. There is no refinement mapping to a
         protocol that has more fields."""
         base, mine = self.models
@@ -140,7 +140,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
 
     def check_inclusion_natively(
         self, one: Model, other: Model, until_s: float | None
-    ) -> Inclusion:
+    ) -> InclusionResult:
         """Find a run that ``one`` allows and ``other`` forbids, as a refinement violation."""
         spec, abstract = read(one.protocol, one), read(other.protocol, other)
         mapping = tuple((f.name, n.Field(f.name, f.sort)) for f in abstract.fields)
@@ -167,15 +167,15 @@ class ProtocolPair(TraceInclusion[Interpreter]):
                 resources=NO_RESOURCES,
             )
         except Unsupported:
-            return Inclusion()
+            return InclusionResult()
         except RuntimeErrorFound as mistake:
             raise mistake.error from None
         if found.stopped is StopReason.INTERRUPTED:
             raise KeyboardInterrupt
         if found.findings and (path := found.findings[0].path) is not None:
-            return Inclusion(behaviour_of(system, path))
+            return InclusionResult(behaviour_of(system, path))
         cross_checked = validate_trace_inclusion(system, (one, other), found, symmetry)
-        return Inclusion(None, found.complete, max(0, found.depth - 2), cross_checked)
+        return InclusionResult(None, found.complete, max(0, found.depth - 2), cross_checked)
 
 
 def base_protocol_of(protocol: type[Protocol]) -> type[Protocol] | None:

@@ -7,10 +7,8 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ..spec.lang.errors import UsageError
-from .engine import Engine, system_of
 from .explore.system import State
-from .inclusion import TraceInclusion
-from .models import TlaModel
+from .system_loading import Engine, system_of
 from .tla import syntax as s
 from .tla.errors import TlaError
 from .tla.evaluate.levels import children
@@ -18,6 +16,8 @@ from .tla.evaluate.values import show, values_equal
 from .tla.model import Model, NamedFormula
 from .tla.names import DefinedOperator, Scope, Substitution
 from .tla.system import TlaState, TlaSystem, unwrap
+from .tla_model import TlaModel
+from .trace_inclusion import TraceInclusion
 
 __all__ = ["ModulePair"]
 
@@ -30,8 +30,8 @@ class ModulePair(TraceInclusion[TlaSystem]):
     """
 
     def __init__(self, base: TlaModel, mine: TlaModel) -> None:
-        self.base = self.changed = _load_comparable(base)
-        self.mine = _load_comparable(mine)
+        self.base = self.changed = _load_for_comparison(base)
+        self.mine = _load_for_comparison(mine)
         self.shared = set()
         there, here = self.base.machine.names, self.mine.machine.names
         if lacking := [name for name in there if name not in here]:
@@ -43,10 +43,10 @@ class ModulePair(TraceInclusion[TlaSystem]):
         self.whole = there == here
         self._positions = [here.index(name) for name in there]
         theirs, ours = self.base.machine.model, self.mine.machine.model
-        before = {c.name: _definition_closure(c, theirs) for c in _properties(theirs)}
+        before = {c.name: _definition_closure(c, theirs) for c in _configured_properties(theirs)}
         self.reworded = [
             c.name
-            for c in _properties(ours)
+            for c in _configured_properties(ours)
             if c.name in before and _definition_closure(c, ours) != before[c.name]
         ]
         bounds = [_definition_closure(c, theirs) for c in theirs.constraints]
@@ -65,7 +65,7 @@ class ModulePair(TraceInclusion[TlaSystem]):
     def property_names(self) -> tuple[list[str], list[str]]:
         """Name what the configuration of each module checks."""
         base, mine = (
-            [*(c.name for c in _properties(m)), *["deadlock"] * m.configuration.deadlock]
+            [*(c.name for c in _configured_properties(m)), *["deadlock"] * m.configuration.deadlock]
             for m in (self.base.machine.model, self.mine.machine.model)
         )
         return base, mine
@@ -86,7 +86,7 @@ class ModulePair(TraceInclusion[TlaSystem]):
                     )
 
 
-def _load_comparable(model: TlaModel) -> TlaSystem:
+def _load_for_comparison(model: TlaModel) -> TlaSystem:
     system = system_of(replace(model, symmetry=False), Engine.INTERPRET)
     machine = system.machine
     unsupported = {
@@ -100,7 +100,7 @@ def _load_comparable(model: TlaModel) -> TlaSystem:
     return system
 
 
-def _properties(model: Model) -> list[NamedFormula]:
+def _configured_properties(model: Model) -> list[NamedFormula]:
     return [*model.invariants, *model.properties, *model.postconditions, *model.possible]
 
 

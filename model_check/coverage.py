@@ -25,9 +25,9 @@ from ..spec.lang.values import SubsetOf
 from .backends.coverage_interpreter import CoveragePoint, InstrumentedInterpreter
 from .backends.interpret import Interpreter
 from .backends.prelude import UnexpectedNoneError
-from .engine import Engine, system_of
 from .explore.reachable import ReachableStates
 from .explore.system import State, System, UnusedCodeWarning
+from .system_loading import Engine, system_of
 
 __all__ = [
     "Coverage",
@@ -79,7 +79,7 @@ class Coverage:
 
 
 @contextmanager
-def _reporting_passed_none() -> Generator[None, None, None]:
+def _report_overlooked_none() -> Generator[None, None, None]:
     """Report a None that a search in plain Python has overlooked, as the other engines do."""
     try:
         yield
@@ -87,7 +87,7 @@ def _reporting_passed_none() -> Generator[None, None, None]:
         raise none_used(Span(*error.args)) from None
 
 
-@_reporting_passed_none()
+@_report_overlooked_none()
 def measure_coverage(
     model: Model,
     system: System | None = None,
@@ -116,7 +116,7 @@ def measure_coverage(
     return Coverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
 
 
-@_reporting_passed_none()
+@_report_overlooked_none()
 def measure_full_coverage(model: Model) -> Coverage:
     """Count how often each location is reached when every step of every state is taken once."""
     system = system_of(model, Engine.INTERPRET)

@@ -24,29 +24,40 @@ from .answers.counterexample import Behaviour
 from .answers.verdict import ExitCode, Unknown, Verdict, violations_of
 from .check import check
 from .explore.search import Limits, StopReason
-from .induction.conditions import conditions_of
-from .induction.inference.bounds import first_bounds, larger_bounds, smaller_bounds, with_sizes
-from .induction.inference.concrete import (
+from .induction.inference.concrete_replay import (
     explain_failed_replay,
+    models_covering_actions,
     replay_counterexample,
     replay_violation,
-    witness_models,
 )
-from .induction.inference.instance import DEFINED, Bounds
+from .induction.inference.instance_encoding import DEFINED, InstanceSizes
+from .induction.inference.instance_sizes import (
+    initial_instance_sizes,
+    next_larger_sizes,
+    next_smaller_sizes,
+    sizes_from_solver_model,
+)
 from .induction.inference.lemma import Claim
 from .induction.inference.lemma_source import LemmaWriter
 from .induction.inference.proof_source import ProofSource
 from .induction.inference.search import LemmaSearch, SampledViolationError, SearchLimits
 from .induction.inference.starting_proof import StartingProof
+from .induction.proof_obligations import generate_obligations
 from .induction.prover import ProofStatus, ProverSettings
 from .induction.time_limit import interrupt_after
-from .induction.witnesses import InvariantViolation, VacuityWitnesses, find_witnesses
+from .induction.vacuity_witnesses import InvariantViolation, VacuityWitnesses, find_witnesses
 from .prove import ProofResult, cpu_time_s, prove
 
 if TYPE_CHECKING:
-    from .sweep.sampling import SampledProtocol
+    from .sweep.incomplete_searches import SwarmSearchedModel
 
-__all__ = ["DEFAULT_SECONDS", "QUERY_RESOURCES", "Inference", "Obstacle", "prove_automatically"]
+__all__ = [
+    "DEFAULT_SECONDS",
+    "QUERY_RESOURCES",
+    "InferenceResult",
+    "UnresolvedCti",
+    "prove_automatically",
+]
 
 DEFAULT_SECONDS = 600.0
 GRACE_S = 2.0
@@ -65,7 +76,7 @@ turn takes about a second."""
 
 
 @dataclass(frozen=True, slots=True)
-class Obstacle:
+class UnresolvedCti:
     """A counterexample to induction that no lemma excludes: a step that violates ``claim``."""
 
     claim: str
@@ -75,7 +86,7 @@ class Obstacle:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Inference:
+class InferenceResult:
     """The lemmas that were inferred, and the prover's ``result`` for them.
 
     ``invariants`` are those that the proof started with. ``reason`` says why the search stopped
@@ -87,7 +98,7 @@ class Inference:
     result: ProofResult
     invariants: Collection[str]
     reason: str = ""
-    obstacle: Obstacle | None = None
+    obstacle: UnresolvedCti | None = None
     interrupted: bool = False
     instances: int = 0
     states: int = 0
@@ -109,7 +120,7 @@ def prove_automatically(
     cache: bool = True,
     least: bool = False,
     report: Callable[[str], None] = lambda _: None,
-) -> Inference:
+) -> InferenceResult:
     """Infer the lemmas that a proof lacks and prove it, within a time limit.
 
     About ``states`` reachable states are sampled in each instance. After Ctrl-C the result has what
@@ -119,7 +130,9 @@ def prove_automatically(
     """
     deadline_s = time.monotonic() + (DEFAULT_SECONDS if seconds is None else seconds)
     limits = SearchLimits(deadline_s=deadline_s, states=states or SearchLimits().states)
-    run = _Run(start, replace(settings, deadline_s=deadline_s), limits, report, cache, least)
+    run = _InferenceRun(
+        start, replace(settings, deadline_s=deadline_s), limits, report, cache, least
+    )
     try:
         with interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S):
             return run.run()
@@ -139,7 +152,7 @@ def _find_violation(verdict: Verdict, model: Model) -> InvariantViolation | None
     return None
 
 
-class _Run:
+class _InferenceRun:
     """One attempt at a proof. ``search`` exists once the proof as it was given has failed."""
 
     def __init__(
@@ -154,7 +167,7 @@ class _Run:
         self.start_s, self.start_cpu_s = time.monotonic(), cpu_time_s()
         self.settings, self.limits, self.report = settings, limits, report
         self.cache, self.least = cache, least
-        self.start, self.conditions = start, conditions_of(start.proof)
+        self.start, self.conditions = start, generate_obligations(start.proof)
         steps = [p.name for p in self.conditions.steps if p.name not in self.conditions.goals]
         self.unused = steps if start.inherited else []  # a step invariant is never a hypothesis
         if self.unused:
@@ -168,7 +181,7 @@ class _Run:
         self.search: LemmaSearch | None = None
         self.last: tuple[ProofSource, ProofResult] | None = None
 
-    def run(self) -> Inference:
+    def run(self) -> InferenceResult:
         try:
             if self.start.proof.instances and (settled := self.try_given_lemmas()):
                 return settled
@@ -176,16 +189,17 @@ class _Run:
         except SampledViolationError as found:
             self.report(f"replaying a violation of {found.claim}")
             if (
-                violation := replay_violation(self.shrink(found)) or replay_violation(found)
+                violation := replay_violation(self.shrink_violation(found))
+                or replay_violation(found)
             ) is None:
                 return self.give_up(explain_failed_replay(found))
             if self.has_fixed_quorums and found.instance.subsets:
                 return self.retry_with_own_quorums(violation)
-            return self.refuted(violation)
+            return self.refuted_result(violation)
         except Unsupported as error:
             with suppress(Unsupported):
-                if violation := self.check_models() or self.search_randomly(LAST_TURNS):
-                    return self.refuted(violation)
+                if violation := self.model_check_user_models() or self.search_randomly(LAST_TURNS):
+                    return self.refuted_result(violation)
             if self.last is None and self.start.proof.instances:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
             return self.give_up(f"no lemmas were inferred: {error}")
@@ -195,7 +209,7 @@ class _Run:
         """Whether the protocol is an import of a TLA+ module, which defines its quorums itself."""
         return getattr(sys.modules[self.start.proof.of.__module__], "__file__", "") in SOURCE_MAPS
 
-    def retry_with_own_quorums(self, violation: InvariantViolation) -> Inference:
+    def retry_with_own_quorums(self, violation: InvariantViolation) -> InferenceResult:
         """Report a violation under other quorums only if the module's own have one too."""
         own = self.start.proof.instances[:1]
         sizes = violation.model.sizes
@@ -206,50 +220,54 @@ class _Run:
             for model in resized:
                 model.universe()  # its constants may not fit these sizes
             self.start = replace(self.start, models=[*own, *resized])
-        if real := self.check_models():
-            return self.refuted(real)
+        if real := self.model_check_user_models():
+            return self.refuted_result(real)
         sorts = " and ".join(sort.__name__ for sort in violation.model.quorums)
         return self.give_up(
             f"{', '.join(violation.claims)} needs more facts about {sorts} than the import "
             f"keeps: it fails in `{violation.model.name}`"
         )
 
-    def shrink(self, found: SampledViolationError) -> SampledViolationError:
+    def shrink_violation(self, found: SampledViolationError) -> SampledViolationError:
         """Return a violation in an instance that is as small as the walks can find."""
         assert self.search is not None
-        for bounds in smaller_bounds(found.instance.bounds):
+        for bounds in next_smaller_sizes(found.instance.bounds):
             try:
                 self.search.add_instance(bounds)
             except SampledViolationError as smaller:
-                return self.shrink(smaller)
+                return self.shrink_violation(smaller)
             except TimeoutError:
                 break
         return found
 
-    def try_given_lemmas(self) -> Inference | None:
+    def try_given_lemmas(self) -> InferenceResult | None:
         """Look for a violation in the user's instances, and try the inherited lemmas as they are,
         without those that are seen to be false."""
         turns = FIRST_TURNS if self.conditions.has_sequences else int(bool(self.start.inherited))
         if violation := self.search_randomly(turns):
-            return self.refuted(violation)  # sooner than the solver gives up on a large proof
+            return self.refuted_result(
+                violation
+            )  # sooner than the solver gives up on a large proof
         dropped = list(self.unused)
         while True:
             self.begin_phase("searching the instances")
             source = ProofSource(self.start, dropped=tuple(dropped))
-            found = find_witnesses(conditions_of(source.proof) if dropped else self.conditions)
+            found = find_witnesses(
+                generate_obligations(source.proof) if dropped else self.conditions
+            )
             if found.broken is None or not set(found.broken.claims) <= set(self.optional):
                 break
             dropped += found.broken.claims
         if found.broken is not None:
             claims = tuple(x for x in found.broken.claims if x not in self.optional)
-            return self.refuted(replace(found.broken, claims=claims))
+            return self.refuted_result(replace(found.broken, claims=claims))
         if found.false:
             return self.finish(source, self.unproved_result(found))
         has_lemmas = self.start.inherited or self.optional
         if has_lemmas and not self.prove(source, self.trial_settings).unproved:
             return self.give_up("")
         if self.start.inherited and (violation := self.search_randomly(FIRST_TURNS)):
-            return self.refuted(violation)
+            return self.refuted_result(violation)
         return None
 
     def begin_phase(self, text: str) -> float:
@@ -270,13 +288,13 @@ class _Run:
         return None
 
     @cached_property
-    def random_searches(self) -> Iterator[SampledProtocol]:
-        from .sweep.refutation import schedule_searches  # noqa: PLC0415  # slow to load
+    def random_searches(self) -> Iterator[SwarmSearchedModel]:
+        from .sweep.search_before_proof import schedule_searches  # noqa: PLC0415  # slow to load
 
         restarts = self.start.proof.restarts
         return schedule_searches(self.start.models, self.conditions.goals, restarts=restarts)
 
-    def check_models(self) -> InvariantViolation | None:
+    def model_check_user_models(self) -> InvariantViolation | None:
         """Model-check the user's own models, which finds a deep violation that walks may miss."""
         goals, states = self.conditions.goals, CHECKED_STATES
         for model in sorted(self.start.models, key=lambda m: m.slow) if goals else ():
@@ -293,19 +311,19 @@ class _Run:
     def trial_settings(self) -> ProverSettings:
         return replace(self.settings, thorough=False)
 
-    def infer(self) -> Inference:
+    def infer(self) -> InferenceResult:
         search = self.search = LemmaSearch(self.conditions, self.optional, self.limits, self.report)
-        first, *others = first_bounds(self.conditions)
+        first, *others = initial_instance_sizes(self.conditions)
         search.add_instance(first)
         for bounds in others:
             with suppress(Unsupported):
                 search.add_instance(bounds)
         if not self.start.proof.instances and search.walks:
-            models = witness_models(*list(search.walks.items())[-1])
+            models = models_covering_actions(*list(search.walks.items())[-1])
             self.start = replace(self.start, proof=replace(self.start.proof, instances=models))
         if not (has_lemmas := search.run()):
-            if violation := self.check_models() or self.search_randomly(LAST_TURNS):
-                return self.refuted(violation)
+            if violation := self.model_check_user_models() or self.search_randomly(LAST_TURNS):
+                return self.refuted_result(violation)
             self.add_instance_with_counterexample(search, None, every=True)  # for a violation
         reason = "no lemma of the language excludes a counterexample to induction"
         for _ in range(MAX_ROUNDS if has_lemmas else 0):
@@ -313,7 +331,7 @@ class _Run:
             result = self.prove(source, self.trial_settings)
             broken = result.witnesses.broken
             if broken and not set(broken.claims).isdisjoint(search.goals):
-                return self.refuted(broken)
+                return self.refuted_result(broken)
             if not result.unproved and not broken:
                 break
             if not self.add_instance_with_counterexample(search, result):
@@ -333,7 +351,7 @@ class _Run:
         self, search: LemmaSearch, result: ProofResult | None, *, every: bool = False
     ) -> bool:
         """Add further instances until the lemmas fail on one, and return whether they do."""
-        for bounds in self.further_bounds(search, result):
+        for bounds in self.next_instance_sizes(search, result):
             if all(bounds != x.bounds for x in search.instances):
                 with suppress(Unsupported):
                     before = list(search.claims)
@@ -342,21 +360,25 @@ class _Run:
                         return True
         return False
 
-    def further_bounds(self, search: LemmaSearch, result: ProofResult | None) -> Iterator[Bounds]:
+    def next_instance_sizes(
+        self, search: LemmaSearch, result: ProofResult | None
+    ) -> Iterator[InstanceSizes]:
         """Yield the sizes of the models that the prover has found, and then larger ones."""
         largest = max((x.bounds for x in search.instances), key=lambda x: sum(x.sizes.values()))
         if result is not None:
             if (broken := result.witnesses.broken) is not None:
                 pools = broken.model.universe().elements
-                yield with_sizes(largest, {x.__name__: len(pool) for x, pool in pools.items()})
+                yield sizes_from_solver_model(
+                    largest, {x.__name__: len(pool) for x, pool in pools.items()}
+                )
             for sizes in dict.fromkeys(r.model_sizes for r in result.unproved if r.model_sizes):
-                yield with_sizes(largest, dict(sizes))
-        yield from larger_bounds(largest)
+                yield sizes_from_solver_model(largest, dict(sizes))
+        yield from next_larger_sizes(largest)
 
     def write_lemmas(self, search: LemmaSearch) -> ProofSource:
         protocol = self.start.proof.protocol
         writer = LemmaWriter({*dir(protocol), *(f.name for f in self.conditions.spec.fields)})
-        written = {x: writer.write(x) for x in sorted(search.lemmas, key=lambda x: x.cost)}
+        written = {x: writer.write(x) for x in sorted(search.lemmas, key=lambda x: x.complexity)}
 
         def name_of(claim: Claim) -> str:
             return claim if isinstance(claim, str) else written[claim].name
@@ -388,12 +410,12 @@ class _Run:
         return result
 
     # ------------------------------------------------------------------------------------ results
-    def refuted(self, violation: InvariantViolation) -> Inference:
+    def refuted_result(self, violation: InvariantViolation) -> InferenceResult:
         source = ProofSource(self.start)
         found = VacuityWitnesses(instances=(violation.model.name,), broken=violation)
         return self.finish(source, self.unproved_result(found))
 
-    def give_up(self, reason: str) -> Inference:
+    def give_up(self, reason: str) -> InferenceResult:
         """Return the prover's last result, or the lemmas so far if the search has gone on since."""
         search, obstacle = self.search, None
         is_searching = search is not None and search.obstacle is not None
@@ -402,13 +424,13 @@ class _Run:
             return self.finish(source, result, reason if result.unproved else "")
         source = ProofSource(self.start) if search is None else self.write_lemmas(search)
         if search is not None and is_searching and (cti := search.find_last_counterexample()):
-            ordered = sorted(search.lemmas, key=lambda x: x.cost)
+            ordered = sorted(search.lemmas, key=lambda x: x.complexity)
             names: dict[Claim, str] = {
                 x: y.name for x, y in zip(ordered, source.lemmas, strict=True)
             }
             claim = names.get(cti.claim) or str(cti.claim).strip("/")
             name = claim if cti.step is None else f"{cti.step.action.name}/{claim}"
-            obstacle = Obstacle(claim, name, *replay_counterexample(cti))
+            obstacle = UnresolvedCti(claim, name, *replay_counterexample(cti))
         found = VacuityWitnesses(instances=tuple(m.name for m in self.start.proof.instances))
         return self.finish(source, self.unproved_result(found), reason, obstacle)
 
@@ -420,12 +442,12 @@ class _Run:
         source: ProofSource,
         result: ProofResult,
         reason: str = "",
-        obstacle: Obstacle | None = None,
-    ) -> Inference:
+        obstacle: UnresolvedCti | None = None,
+    ) -> InferenceResult:
         spent_s, cpu_s = time.monotonic() - self.start_s, cpu_time_s() - self.start_cpu_s
         result = replace(result, seconds=spent_s, cpu_s=cpu_s)
         given = self.conditions.invariants_by_name.keys()
-        made = Inference(
+        made = InferenceResult(
             source=source, result=result, invariants=given, reason=reason, obstacle=obstacle
         )
         if (search := self.search) is None:
@@ -433,7 +455,7 @@ class _Run:
         return replace(
             made,
             instances=len(search.instances),
-            states=search.sampled_states,
+            states=search.sample_count,
             counterexamples=search.counterexamples,
             proposed=search.proposed,
         )

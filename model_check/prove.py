@@ -21,17 +21,21 @@ from .backends.fol.fragment import LogicFragment, fragment_of
 from .backends.fol.signature import EncodingOptions
 from .backends.fol.terms import Term
 from .induction.cache import CachedProof, ProofCache
-from .induction.conditions import ProofObligation, VerificationConditions, conditions_of
 from .induction.cores import OnDemand
-from .induction.inheritance import with_inherited_invariants
-from .induction.minimise import MinimalProof, minimise
+from .induction.inherited_invariants import with_inherited_invariants
+from .induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
+from .induction.proof_obligations import (
+    ProofObligation,
+    VerificationConditions,
+    generate_obligations,
+)
+from .induction.proof_scope import ProofScope, scope_of
 from .induction.prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .induction.queries import is_trivially_preserved
 from .induction.ranking import with_rankings
 from .induction.refinement import with_refinements
-from .induction.scope import ProofScope, scope_of
-from .induction.strategies import alternative_styles, first_attempt_style
-from .induction.witnesses import VacuityWitnesses, find_witnesses
+from .induction.strategies import fallback_encodings, first_attempt_encoding
+from .induction.vacuity_witnesses import VacuityWitnesses, find_witnesses
 from .validation.proofs.instances import ValidationSummary, validate_proof
 
 __all__ = ["ProofResult", "cpu_time_s", "prove", "validate_encodings"]
@@ -105,23 +109,26 @@ class ProofResult:
     @cached_property
     def scope(self) -> ProofScope | None:
         """The instances that the proof covers; None unless everything is proved."""
-        closed = self.conditions.goals and self._own_code in (ExitCode.HOLDS, ExitCode.VACUOUS)
+        closed = self.conditions.goals and self._exit_code_ignoring_dropped in (
+            ExitCode.HOLDS,
+            ExitCode.VACUOUS,
+        )
         return scope_of(self.conditions) if closed else None
 
     @property
     def code(self) -> ExitCode:
         """The exit code of the command."""
-        code = self._own_code
+        code = self._exit_code_ignoring_dropped
         passes = code in (ExitCode.HOLDS, ExitCode.VACUOUS)
-        return ExitCode.INCONCLUSIVE if passes and self.dropped else code
+        return ExitCode.INCONCLUSIVE if passes and self.lost_in_import else code
 
     @property
-    def dropped(self) -> tuple[str, ...]:
+    def lost_in_import(self) -> tuple[str, ...]:
         """The properties of a TLA+ module that its import has left out."""
         return dropped_properties(self.conditions.proof.of)
 
     @property
-    def _own_code(self) -> ExitCode:
+    def _exit_code_ignoring_dropped(self) -> ExitCode:
         if self.witnesses.broken:
             return ExitCode.SAFETY
         if self.witnesses.false:
@@ -159,7 +166,9 @@ def prove(
             "leave out --minimise"
         )
     start_s, before_s = time.monotonic(), cpu_time_s()
-    conditions = with_inherited_invariants(with_rankings(with_refinements(conditions_of(proof))))
+    conditions = with_inherited_invariants(
+        with_rankings(with_refinements(generate_obligations(proof)))
+    )
     cells = conditions.select_obligations(selection)
     inherited: dict[str, ObligationResult] = {}
     if proof.inherits is not None and not selection:
@@ -205,7 +214,9 @@ def prove(
         store.write(unwritten)
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
-        minimal = minimise(conditions, results, settings, prover.memory, cores, report)
+        minimal = remove_redundant_lemmas(
+            conditions, results, settings, prover.memory, cores, report
+        )
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):
         validated = validate_encodings(prover, results.values(), found)
@@ -234,7 +245,10 @@ def _inherited_results(
     if parent.code is not ExitCode.HOLDS:
         status = ProofStatus.UNKNOWN
         reason = f"it is inherited from `{parent.conditions.proof.name}`, which is not proved"
-    cells = (conditions.implication(conditions.invariants_by_name[x]) for x in conditions.inherited)
+    cells = (
+        conditions.implication_obligation(conditions.invariants_by_name[x])
+        for x in conditions.inherited
+    )
     return {cell.name: ObligationResult(cell.name, status, reason=reason) for cell in cells}
 
 
@@ -246,7 +260,7 @@ def validate_encodings(
     Styles that encode orders and sealed records in the same way differ only in solver hints, so one
     of them is validated.
     """
-    used = [first_attempt_style(prover.conditions), *(r.known.style for r in results if r.known)]
+    used = [first_attempt_encoding(prover.conditions), *(r.known.style for r in results if r.known)]
     styles: dict[tuple[str, bool], EncodingOptions] = {}
     for style in used:
         styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
@@ -269,7 +283,7 @@ def _obligations_needing_solver(
     for cell in cells:
         status = results[cell.name].status if cell.name in results else None
         if status is ProofStatus.IMPLIED and cell.goal is not None:
-            yield conditions.implication(cell.goal)
+            yield conditions.implication_obligation(cell.goal)
         elif status is not ProofStatus.UNCHANGED:
             yield cell
 
@@ -279,7 +293,7 @@ def _logic_fragment(
 ) -> LogicFragment | None:
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
-    style = alternative_styles(first_attempt_style(prover.conditions))["all unfolded"]
+    style = fallback_encodings(first_attempt_encoding(prover.conditions))["all unfolded"]
     lowering = prover.encoder_for(style if sealed else replace(style, sealed=False))
     formulas: dict[Term, None] = {}
     try:

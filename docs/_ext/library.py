@@ -18,7 +18,7 @@ from spec_text import (
     spec_modules,
 )
 
-from ballotproof.model_check.answers.bounds import bounds_of
+from ballotproof.model_check.answers.instance_bounds import instance_bounds_of
 from ballotproof.spec.lang import AssumptionFails, Deadlocks, Holds, Model, Protocol, Violated
 
 FAMILIES = {
@@ -221,7 +221,7 @@ def id_key(name: str) -> tuple[int, str, int]:
 
 def instance(model: Model) -> list[str]:
     """The bounds of a model, in the words the checker uses."""
-    return [f"`{phrase}`" for phrase in bounds_of(model, model.universe()).phrases()]
+    return [f"`{phrase}`" for phrase in instance_bounds_of(model, model.universe()).phrases()]
 
 
 def expectation(model: Model) -> str:

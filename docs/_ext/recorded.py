@@ -17,13 +17,13 @@ from spec_text import ROOT
 from sphinx.errors import ExtensionError
 
 from ballotproof.model_check.answers.counterexample import Behaviour, Step
-from ballotproof.model_check.answers.document import violations_of
-from ballotproof.model_check.answers.itf import Codec
-from ballotproof.model_check.answers.rendering import render_call
+from ballotproof.model_check.answers.itf import ItfCodec
+from ballotproof.model_check.answers.json_output import violations_of
+from ballotproof.model_check.answers.value_formatting import render_call
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import FoundModel
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.execute import Step as Taken
@@ -76,7 +76,7 @@ def taken(model: Model, text: str) -> Behaviour:
             raise ExtensionError(f"{model.name}: there is no step {number}, {call}")
     back = re.search(r"back to step (\d+)", text)
     loop = int(back[1]) - 1 if back else len(printed) if text.endswith("any more") else None
-    codec = Codec(model.protocol, execution.universe)
+    codec = ItfCodec(model.protocol, execution.universe)
 
     def state(step: Taken) -> dict[str, Any]:
         counter = {"restarts": step.state[-1]} if execution.counts_restarts else {}

@@ -24,13 +24,13 @@ from recorded import counterexample, file_of, taken
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from ballotproof.model_check.answers.itf import Codec, Document
+from ballotproof.model_check.answers.itf import ItfCodec, ItfDocument
 from ballotproof.model_check.answers.player import (
     Explorer,
     build_trace_data,
-    player_element,
     player_script,
     player_style,
+    render_player_html,
 )
 from ballotproof.model_check.answers.player.trace_data import ProtocolData
 from ballotproof.model_check.frontend.discover import FoundModel, find_models
@@ -88,12 +88,12 @@ class Run(OfModel):
 
         name = f"_traces/{self.arguments[0].replace('/', '.')}.itf.json"
         file = Path(self.config.runs_output) / name
-        codec = Codec(model.protocol, model.universe())
+        codec = ItfCodec(model.protocol, model.universe())
         meta = codec.build_meta(model, source=found.source)
         meta.description = verdict[0]
         trace = codec.encode_behaviour(behaviour, meta).encode()
         file.write_bytes(trace)
-        behaviour = codec.decode_behaviour(msgspec.json.decode(trace, type=Document))
+        behaviour = codec.decode_behaviour(msgspec.json.decode(trace, type=ItfDocument))
 
         if "wanted" in self.options:
             verdict = [f"{sentence(model.name)}."]
@@ -104,7 +104,7 @@ class Run(OfModel):
         text = escape("\n".join([*behaviour.text(), "", *verdict]))
         address = "../" * self.env.docname.count("/") + name
         link = f'<p class="where"><a href="{address}" download>this run as a file (ITF)</a></p>'
-        element = player_element(story, f"<pre>{text}</pre>", self.key())
+        element = render_player_html(story, f"<pre>{text}</pre>", self.key())
         start, *content, end = element.split("\n")
         inside = [unindexed("\n".join(content)), *self.parse_notes()]
         return [raw_html(start), *inside, raw_html(end), unindexed(link)]
@@ -134,7 +134,7 @@ class Explore(OfModel):
             "<p>The explorer needs JavaScript. "
             f"<code>ballotproof check {self.arguments[0]}</code> tries all its steps.</p>"
         )
-        return [unindexed(player_element(world, without, self.key()))]
+        return [unindexed(render_player_html(world, without, self.key()))]
 
 
 def raw_html(html: str) -> nodes.Node:

@@ -19,7 +19,7 @@ from functools import lru_cache
 from itertools import chain, count
 from typing import Any, Protocol, runtime_checkable
 
-from ...model_check.answers.difference import differences
+from ...model_check.answers.state_diff import differences
 from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model

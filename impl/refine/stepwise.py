@@ -17,7 +17,7 @@ from collections import Counter, deque
 from collections.abc import Iterable, Sequence
 from typing import Any, Protocol, runtime_checkable
 
-from ...model_check.answers.difference import differences
+from ...model_check.answers.state_diff import differences
 from ..core import NodeId, Persist, Receive, Send
 from ..host.simulator.simulator import Observed
 from .cluster_system import Crash, Event, Packet

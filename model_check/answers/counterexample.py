@@ -15,9 +15,9 @@ from ...spec.lang.errors import Span, shown_path
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
 from ..explore.system import Notation, System, SystemWithCustomNotation
-from .difference import differences, initial_lines
-from .paint import PLAIN, Colouriser
-from .rendering import render, render_call
+from .ansi_colours import PLAIN, Colouriser
+from .state_diff import differences, initial_lines
+from .value_formatting import render, render_call
 
 __all__ = ["Behaviour", "Counterexample", "Step", "ViolatedProperty", "behaviour_of", "notation_of"]
 
@@ -96,7 +96,7 @@ class Behaviour:
     def states(self) -> list[State]:
         return [self.initial, *(step.state for step in self.steps)]
 
-    def variables(self) -> list[State]:
+    def variable_values(self) -> list[State]:
         """Return the values of the variables in each state, whatever an ALIAS shows."""
         return self.states() if self.unaliased is None else list(self.unaliased)
 

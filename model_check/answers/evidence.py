@@ -11,20 +11,20 @@ from ...spec.lang.classes import dataclass
 from ..explore.fingerprint import Fingerprint
 from ..explore.property_checks import PropertyKind
 from ..explore.system import GuardStatistics, UnusedCodeWarning
-from .bounds import Bounds
+from .instance_bounds import InstanceBounds
 
 __all__ = [
     "ActionCoverage",
+    "CheckedProperty",
     "DeadAction",
     "Evidence",
-    "Property",
     "ReportOnlyDetails",
     "software_versions",
 ]
 
 
 @dataclass(frozen=True, slots=True)
-class Property:
+class CheckedProperty:
     """A property that was checked."""
 
     kind: PropertyKind
@@ -112,7 +112,7 @@ class Evidence:
 
     model: str
     protocol: str
-    bounds: Bounds
+    bounds: InstanceBounds
     engine: str
     engine_note: str = ""
     search: str
@@ -134,7 +134,7 @@ class Evidence:
     outside_at_least: bool = False
     complete: bool = False
     levels: tuple[int, ...] = ()
-    properties: tuple[Property, ...] = ()
+    properties: tuple[CheckedProperty, ...] = ()
     actions: tuple[ActionCoverage, ...] = ()
     dead: tuple[DeadAction, ...] = ()
     vacuous: tuple[str, ...] = ()
@@ -156,7 +156,7 @@ class Evidence:
         return self.states / self.seconds if self.seconds > 0 else 0.0
 
     @property
-    def unit(self) -> str:
+    def state_count_unit(self) -> str:
         """What ``states`` counts."""
         return "state" if self.permutations is None else "orbit"
 

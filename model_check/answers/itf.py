@@ -43,16 +43,16 @@ from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
-from ..files import read_text, refuse_large_trace, write_text
 from ..frontend.model_overrides import format_network, parse_network
+from ..text_files import read_text, refuse_large_trace, write_text
 from .counterexample import Behaviour, Step, ViolatedProperty
-from .rendering import is_record, record_fields, render, sort_values
+from .value_formatting import is_record, record_fields, render, sort_values
 
 __all__ = [
     "NONE",
-    "Codec",
-    "Document",
-    "Meta",
+    "ItfCodec",
+    "ItfDocument",
+    "TraceMetadata",
     "behaviour_to_document",
     "decode_integer",
     "model_from_meta",
@@ -73,7 +73,7 @@ class FairnessMeta(msgspec.Struct, omit_defaults=True):
     each: list[str] = []
 
 
-class Meta(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
+class TraceMetadata(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
     """The protocol and instance that a trace belongs to. Other tools write only some fields."""
 
     format: str = msgspec.field(default="")
@@ -106,12 +106,12 @@ class Meta(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
     var_types: dict[str, str] = msgspec.field(default_factory=dict, name="varTypes")
 
 
-class Document(msgspec.Struct, kw_only=True):
+class ItfDocument(msgspec.Struct, kw_only=True):
     """An ITF file whose values are still raw JSON."""
 
     vars: list[str]
     states: Collection[dict[str, Any]]
-    meta: Meta = msgspec.field(name="#meta", default_factory=Meta)
+    meta: TraceMetadata = msgspec.field(name="#meta", default_factory=TraceMetadata)
     params: list[str] = []
     loop: int | None = None
 
@@ -130,7 +130,7 @@ class Document(msgspec.Struct, kw_only=True):
         return msgspec.json.format(self.encode(), indent=1).decode() + "\n"
 
 
-class _LazyDocument(Document, kw_only=True):
+class _LazyDocument(ItfDocument, kw_only=True):
     """A file whose states are not parsed yet."""
 
     states: Collection[dict[str, Any]] = msgspec.field(default=(), name="#unread")
@@ -158,7 +158,7 @@ class _LazyStates(Collection[dict[str, Any]]):
                 raise UsageError(f"states[{index}]: this is no state: {error}") from None
 
 
-def read_document(path: Path) -> Document:
+def read_document(path: Path) -> ItfDocument:
     """Read an ITF file. **Errors** UsageError if it cannot be read or is not ITF."""
     refuse_large_trace([path])
     try:
@@ -171,7 +171,7 @@ def read_document(path: Path) -> Document:
     return found
 
 
-def write_document(document: Document, path: Path) -> None:
+def write_document(document: ItfDocument, path: Path) -> None:
     """Write an ITF file. **Errors** UsageError if it cannot be written."""
     write_text(path, document.text())
 
@@ -182,17 +182,17 @@ def behaviour_to_document(
     source: str,
     claim: ViolatedProperty | None = None,
     **said: Any,
-) -> Document:
+) -> ItfDocument:
     """Encode a behaviour with its instance and the violated property. ``said`` has further fields
-    of :class:`Meta`."""
-    codec = Codec(model.protocol, model.universe())
+    of :class:`TraceMetadata`."""
+    codec = ItfCodec(model.protocol, model.universe())
     meta = msgspec.structs.replace(codec.build_meta(model, source=source), **said)
     if claim is not None:
         meta.claim, meta.kind = claim.name, claim.kind.value
     return codec.encode_behaviour(behaviour, meta)
 
 
-class Codec:
+class ItfCodec:
     """Type-directed conversion between ITF and the values of one protocol and instance."""
 
     def __init__(self, protocol: type[Protocol], universe: Universe) -> None:
@@ -206,7 +206,7 @@ class Codec:
     # --------------------------------------------------------------------------- behaviours
     def build_meta(
         self, model: Model, *, source: str, engine: str = "", seed: int | None = None
-    ) -> Meta:
+    ) -> TraceMetadata:
         """Describe the protocol and instance, for :func:`model_from_meta` to rebuild."""
         quorums, constants = {}, {}
         with self.universe:
@@ -215,7 +215,7 @@ class Codec:
                     quorums[sort.__name__] = [[x.index + x.origin for x in q] for q in members]
             for name, const in constants_of(self.protocol).items():
                 constants[name] = encode(self.universe.constants[name], const.annotation())
-        return Meta(
+        return TraceMetadata(
             source=source,
             model=model.name,
             sizes={
@@ -236,7 +236,7 @@ class Codec:
             tool=f"ballotproof {__version__}",
         )
 
-    def encode_behaviour(self, behaviour: Behaviour, meta: Meta) -> Document:
+    def encode_behaviour(self, behaviour: Behaviour, meta: TraceMetadata) -> ItfDocument:
         """Encode a behaviour as a self-contained document."""
         meta.format, meta.format_description = FORMAT, DESCRIPTION
         meta.var_types = {name: type_name(t) for name, t in self.fields.items()}
@@ -255,13 +255,13 @@ class Codec:
                     "arguments": self._encode_arguments(step),
                 }
                 states.append({"#meta": said} | self._encode_state(step.state))
-        return Document(vars=list(self.fields), states=states, meta=meta, loop=behaviour.loop)
+        return ItfDocument(vars=list(self.fields), states=states, meta=meta, loop=behaviour.loop)
 
     def _encode_arguments(self, step: Step) -> dict[str, Any]:
         types = self.parameter_types(step.action)
         return {n: encode(v, types.get(n)) for n, v in step.arguments.items()}
 
-    def decode_behaviour(self, document: Document) -> Behaviour:
+    def decode_behaviour(self, document: ItfDocument) -> Behaviour:
         """Decode the behaviour of a file. **Errors** UsageError if it does not fit the protocol."""
         if not document.states:
             raise UsageError("the trace has no states")
@@ -348,7 +348,7 @@ class Codec:
 
     def _decode(self, raw: Any, t: Any, where: str) -> Any:
         def type_error() -> UsageError:
-            return UsageError(f"{where}: expected {type_name(t)}, found {_excerpt(raw)}")
+            return UsageError(f"{where}: expected {type_name(t)}, found {_truncate_json(raw)}")
 
         def decode_element(value: Any, kind: Any, place: object) -> Any:
             return self.decode(value, kind, f"{where}[{place}]")
@@ -462,7 +462,7 @@ class Codec:
         for i, (x, n) in enumerate(pairs):
             count = decode_integer(n)
             if count is None or count < 1:
-                raise UsageError(f"{where}[{i}]: expected a count, found {_excerpt(n)}")
+                raise UsageError(f"{where}[{i}]: expected a count, found {_truncate_json(n)}")
             counts[self.decode(x, t, f"{where}[{i}]")] = count
         return counts
 
@@ -491,7 +491,7 @@ class Codec:
         return network
 
 
-def model_from_meta(meta: Meta, protocol: type[Protocol]) -> Model:
+def model_from_meta(meta: TraceMetadata, protocol: type[Protocol]) -> Model:
     """Rebuild the instance of ``protocol`` that a file describes. **Errors** UsageError."""
     sorts = {sort.__name__: sort for sort in sorts_of(protocol)}
     for name in (*meta.sizes, *meta.quorums):
@@ -538,7 +538,7 @@ def _decode_constant(raw: Any, t: Any, name: str, model: Model) -> Any:
     }
     universe = Universe(dict(sizes))
     with universe:
-        return Codec(model.protocol, universe).decode(raw, t, f"#meta.constants.{name}")
+        return ItfCodec(model.protocol, universe).decode(raw, t, f"#meta.constants.{name}")
 
 
 # ---------------------------------------------------------------------------------- encoding
@@ -650,6 +650,6 @@ def type_name(t: Any) -> str:
     return f"{name}[{', '.join(map(type_name, arguments))}]" if arguments else name
 
 
-def _excerpt(raw: Any) -> str:
+def _truncate_json(raw: Any) -> str:
     text = "".join(itertools.islice(msgspec.json.encode(raw).decode(), 61))
     return text if len(text) <= 60 else text[:59] + "…"

@@ -32,16 +32,16 @@ from ...spec.lang.model import Model
 from ...spec.lang.network import BagNetwork, FifoNetwork, Network
 from ...spec.lang.protocol import fields_of, persistence
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, elements
-from ..engine import Engine, system_of
 from ..explore.system import Transition
+from ..system_loading import Engine, system_of
 from .counterexample import Behaviour, State, Step
-from .itf import NONE, Codec, Document, decode_integer
-from .rendering import render
+from .itf import NONE, ItfCodec, ItfDocument, decode_integer
+from .value_formatting import render
 
 __all__ = ["decode_foreign_trace", "is_foreign_trace"]
 
 
-def is_foreign_trace(document: Document) -> bool:
+def is_foreign_trace(document: ItfDocument) -> bool:
     """Whether no step of the trace names its action."""
     if len(document.states) == 1 and "::" in document.meta.source and document.meta.model:
         return False  # one of ours that has no step
@@ -49,7 +49,7 @@ def is_foreign_trace(document: Document) -> bool:
     return bool(document.states) and not any(isinstance(x, dict) and "action" in x for x in said)
 
 
-def decode_foreign_trace(document: Document, model: Model) -> tuple[Model, Behaviour]:
+def decode_foreign_trace(document: ItfDocument, model: Model) -> tuple[Model, Behaviour]:
     """Decode the behaviour, and resize the model to the elements that occur in the trace.
 
     A step that no action explains gets an empty name. A stuttering step that is no action is
@@ -60,8 +60,8 @@ def decode_foreign_trace(document: Document, model: Model) -> tuple[Model, Behav
     values = _ValueConverter(model)
     for raw in document.states:
         values.convert_state(raw)
-    model = values.assign_elements()
-    codec = Codec(model.protocol, model.universe())
+    model = values.map_names_to_sort_elements()
+    codec = ItfCodec(model.protocol, model.universe())
     states = codec.decode_states([values.convert_state(raw) for raw in document.states])
     return model, _infer_actions(model, states, document.loop)
 
@@ -84,8 +84,8 @@ def _natural_sort_key(name: object) -> tuple[Any, ...]:
 @dataclass(slots=True)
 class _ValueConverter:
     """Converts foreign values to our ITF encoding, directed by the field types. A value that does
-    not fit is left for :class:`Codec` to refuse. ``met`` collects the names seen for each sort, and
-    ``names`` maps them to our elements once all are known."""
+    not fit is left for :class:`ItfCodec` to refuse. ``met`` collects the names seen for each sort,
+    and ``names`` maps them to our elements once all are known."""
 
     model: Model
     fields: dict[str, Any] = field(init=False)
@@ -109,7 +109,7 @@ class _ValueConverter:
             if _normalise_name(name) in theirs
         }
 
-    def assign_elements(self) -> Model:
+    def map_names_to_sort_elements(self) -> Model:
         """Map each foreign name to an element, and return the model with sorts of that size."""
         sizes = dict(self.model.sizes)
         for sort, met in self.met.items():
@@ -271,14 +271,14 @@ def _collection_items(raw: Any) -> list[Any]:
             return [
                 x
                 for _, x in sorted(
-                    _function_pairs(raw), key=lambda pair: decode_integer(pair[0]) or 0
+                    _key_value_pairs(raw), key=lambda pair: decode_integer(pair[0]) or 0
                 )
             ]
         raw = raw.get("#tup", raw.get("#set"))
     return raw if isinstance(raw, list) else []
 
 
-def _function_pairs(raw: Any) -> list[tuple[Any, Any]]:
+def _key_value_pairs(raw: Any) -> list[tuple[Any, Any]]:
     """The key-value pairs of a map, a record, or a list (indexed from 1)."""
     match raw:
         case {"#map": list(pairs)}:
@@ -293,7 +293,7 @@ def _function_pairs(raw: Any) -> list[tuple[Any, Any]]:
 
 def _flatten_entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
     """Yield entries whose keys have ``parts`` components, uncurrying nested functions."""
-    for key, x in _function_pairs(raw):
+    for key, x in _key_value_pairs(raw):
         whole = _collection_items(key)
         if parts == 1:
             yield [key], x
@@ -306,7 +306,7 @@ def _flatten_entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
 def _element_counts(raw: Any) -> list[tuple[Any, Any]]:
     """The elements of a bag with their multiplicities; each element of a set counts once."""
     if isinstance(raw, dict) and "#map" in raw:
-        return _function_pairs(raw)
+        return _key_value_pairs(raw)
     return [(x, 1) for x in _collection_items(raw)]
 
 

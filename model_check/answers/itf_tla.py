@@ -10,9 +10,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...spec.lang.errors import UsageError
-from ..models import FoundModule
 from ..tla.evaluate.values import Function, Value, function, sort_values
 from ..tla.notation import forced
+from ..tla_model import FoundModule
 from .counterexample import Behaviour, ViolatedProperty
 
 __all__ = ["decode_value", "encode_behaviour", "encode_value", "format_trace"]
@@ -23,7 +23,7 @@ MOST_NUMBER = 2**53
 def encode_behaviour(behaviour: Behaviour, source: str) -> dict[str, Any]:
     """Return the behaviour as an ITF document. It has the variables, whatever ALIAS shows."""
     calls = ["", *(step.call() for step in behaviour.steps)]
-    states = behaviour.variables()
+    states = behaviour.variable_values()
     document: dict[str, Any] = {
         "#meta": {"format": "ITF", "source": source},
         "vars": list(states[0]),

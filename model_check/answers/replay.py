@@ -16,16 +16,16 @@ from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mistakes import innermost_span
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Disabled
-from ..engine import Engine, system_of
 from ..explore.fairness import fairness_assumptions, fairness_of_lasso
 from ..explore.predicate_liveness import lasso_violates
 from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ..explore.search import Path
 from ..explore.system import Transition
+from ..system_loading import Engine, system_of
+from .ansi_colours import PLAIN, Colouriser
 from .counterexample import Behaviour, State, Step
-from .difference import differences
-from .paint import PLAIN, Colouriser
-from .rendering import render_call
+from .state_diff import differences
+from .value_formatting import render_call
 
 __all__ = ["Replay", "ReplayedState", "replay"]
 
@@ -99,7 +99,7 @@ class _Replayer:
         self.execution = Execution(model)
         self.system = system_of(model, Engine.PYTHON)
         self.claims = PropertyChecker(self.system, model.properties, deadlock=model.deadlock)
-        self.targets = lru_cache(REMEMBERED)(self._targets)
+        self.targets = lru_cache(REMEMBERED)(self._successors_by_action)
         self.of_state = lru_cache(REMEMBERED)(self.claims.check_state)
         self.of_step = lru_cache(REMEMBERED)(self.claims.check_step)
 
@@ -169,7 +169,7 @@ class _Replayer:
             reasons += [f"  {line}" for line in differences(there, self.declared_fields(state))]
         return ReplayedState("initial state", False, tuple(reasons), tuple(broken))
 
-    def _targets(
+    def _successors_by_action(
         self, before: Snapshot, action: str, arguments: tuple[object, ...]
     ) -> list[Snapshot]:
         steps = self.execution.steps_of(action, before)

@@ -11,14 +11,14 @@ from dataclasses import replace
 from typing import Any, assert_never
 
 from ...spec.lang.errors import SpecError, UsageError
-from ..engine import load_with_properties
 from ..explore.ltl_tableau import Always, Atom, Conjunction, Disjunction, Eventually, Ltl
 from ..explore.property_checks import PropertyKind, ViolatedProperty
 from ..explore.system import State, Transition
-from ..models import TlaModel
+from ..system_loading import load_with_properties
 from ..tla.evaluate.values import ModelValue, Value, values_equal
 from ..tla.system import TlaState, TlaSystem, unwrap
-from .itf import Document
+from ..tla_model import TlaModel
+from .itf import ItfDocument
 from .itf_tla import decode_value, encode_value
 from .replay import Replay, ReplayedState
 
@@ -27,7 +27,7 @@ __all__ = ["replay_tla_trace"]
 Values = tuple[Value, ...]
 
 
-def replay_tla_trace(model: TlaModel, document: Document) -> Replay:
+def replay_tla_trace(model: TlaModel, document: ItfDocument) -> Replay:
     """Validate each step of a trace, and check the properties on it. Call it on a large stack.
 
     **Errors** UsageError if the trace does not fit the module; SpecError.
@@ -43,7 +43,7 @@ class _TraceReplayer:
         self.path: list[TlaState] = []
         self.results: list[ReplayedState] = []
 
-    def replay(self, document: Document) -> Replay:
+    def replay(self, document: ItfDocument) -> Replay:
         recorded, loop = list(document.states), document.loop
         if not recorded:
             raise UsageError("the trace has no states")

@@ -10,17 +10,17 @@ from warnings import warn
 from ...spec.lang.errors import UsageError, shown_path
 from ...spec.lang.model import Model
 from ...spec.lang.source import class_ast
-from ..files import write_text
 from ..frontend.discover import SPEC, FoundModel
-from ..models import AnyModel, FoundModule, TlaModel
+from ..text_files import write_text
+from ..tla_model import AnyModel, FoundModule, TlaModel
+from .ansi_colours import PLAIN
 from .counterexample import Behaviour, Counterexample
-from .document import format_first_trace, violations_of
-from .drawing import render_fragment, render_page, render_svg
+from .counterexample_drawing import render_fragment, render_page, render_svg
 from .expectation import outcome_of
-from .paint import PLAIN
+from .json_output import format_first_trace, violations_of
 from .player import TraceData, build_trace_data
-from .summary import ModelResult, format_full_report, format_warnings
 from .terminal import chart_characters_for, width
+from .text_report import ModelResult, format_full_report, format_warnings
 from .verdict import Verdict, headline
 
 __all__ = ["Result"]
@@ -62,7 +62,7 @@ class Result:
 
     def __str__(self) -> str:
         outcome = outcome_of(self.verdict, self.model.expect)
-        examined = ModelResult(self._found_model(), outcome)
+        examined = ModelResult(self._model_with_origin(), outcome)
         return "\n".join(
             format_full_report(
                 examined, PLAIN, width=width(), marks=chart_characters_for(sys.stdout)
@@ -76,12 +76,12 @@ class Result:
         lines = [*unmet, *format_warnings(self.verdict)]
         if lines or not self.ok:  # the headline may say that no property is stated
             warn(
-                "\n".join([f"{self._name}: {self.headline}", *lines]),
+                "\n".join([f"{self._protocol_name}: {self.headline}", *lines]),
                 stacklevel=3,
             )
 
     def __repr__(self) -> str:
-        return f"<{self._name}: {self.headline}>"
+        return f"<{self._protocol_name}: {self.headline}>"
 
     def _repr_html_(self) -> str:
         return render_fragment(self.headline, self._behaviour, str(self), self._trace_data())
@@ -103,7 +103,7 @@ class Result:
                 assert self._behaviour is not None
                 write_text(file, render_svg(self._behaviour))
             case ".json":
-                text = format_first_trace(self._found_model(), self.verdict)
+                text = format_first_trace(self._model_with_origin(), self.verdict)
                 assert text is not None
                 write_text(file, text)
             case _:
@@ -120,7 +120,7 @@ class Result:
         )
 
     @property
-    def _name(self) -> str:
+    def _protocol_name(self) -> str:
         return self.model.name if isinstance(self.model, TlaModel) else self.model.protocol.__name__
 
     @property
@@ -134,7 +134,7 @@ class Result:
         protocol = self.model.protocol if isinstance(self.model, Model) else None
         return build_trace_data(headline(self.verdict), found.behaviour, protocol, found.claim)
 
-    def _found_model(self) -> FoundModel | FoundModule:
+    def _model_with_origin(self) -> FoundModel | FoundModule:
         """Pair the model with the file or module that defines it."""
         if isinstance(self.model, TlaModel):
             return FoundModule(str(self.model.path), self.model)

@@ -15,9 +15,9 @@ from collections.abc import Iterator
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.values import Sort
-from .chart import NOBODY, Chart, Event, Message
 from .counterexample import Behaviour
-from .rendering import render
+from .sequence_chart import NOBODY, Event, Message, SequenceChart
+from .value_formatting import render
 
 __all__ = ["ASCII", "UNICODE", "Marks", "space_time"]
 
@@ -50,7 +50,7 @@ NARROWEST = 9
 
 def space_time(behaviour: Behaviour, *, width: int = 100, marks: Marks = UNICODE) -> list[str]:
     """Draw the chart in lines of at most ``width`` characters; empty if there are no nodes."""
-    chart = Chart.from_behaviour(behaviour)
+    chart = SequenceChart.from_behaviour(behaviour)
     return [] if chart is None else _TextChart(chart, width, marks).lines()
 
 
@@ -58,7 +58,7 @@ def space_time(behaviour: Behaviour, *, width: int = 100, marks: Marks = UNICODE
 class _TextChart:
     """Rows of characters: a gutter with step numbers, the columns, and the steps in words."""
 
-    def __init__(self, chart: Chart, width: int, marks: Marks) -> None:
+    def __init__(self, chart: SequenceChart, width: int, marks: Marks) -> None:
         self.chart = chart
         self.marks = marks
         self.width = width

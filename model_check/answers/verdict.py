@@ -21,20 +21,20 @@ from ...spec.lang.errors import UsageError
 from ..explore.property_checks import PropertyKind
 from ..explore.search import StopReason
 from .counterexample import Counterexample
-from .evidence import ActionCoverage, DeadAction, Evidence, Property
+from .evidence import ActionCoverage, CheckedProperty, DeadAction, Evidence
 from .phrases import count, describe_stop_reason, describe_trace_length
 
 __all__ = [
     "ActionCoverage",
     "AssumptionFalse",
+    "CheckedProperty",
     "DeadAction",
     "Deadlocked",
     "Evidence",
     "ExitCode",
     "FalseAssumptionError",
-    "OtherConfigurationFails",
     "Holds",
-    "Property",
+    "OtherConfigurationFailsError",
     "Unknown",
     "Verdict",
     "Violated",
@@ -86,7 +86,7 @@ class FalseAssumptionError(UsageError):
     """A false assumption stops a command before it has a model to give a verdict on."""
 
 
-class OtherConfigurationFails(UsageError):
+class OtherConfigurationFailsError(UsageError):
     """A TLA+ module fails with other constants, so that it has no proof for every size."""
 
 

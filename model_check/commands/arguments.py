@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 import click
 from click.core import ParameterSource
 
-from .shell import CommandGroup
+from .main_command import CommandGroup
 
 __all__ = [
     "CHECKING",
@@ -31,7 +31,7 @@ __all__ = [
     "Duration",
     "MemorySize",
     "combine_options",
-    "given_options",
+    "explicitly_given_flags",
     "output_file_option",
 ]  # fmt: skip
 F = TypeVar("F", bound=Callable[..., Any])
@@ -43,7 +43,7 @@ def enable_debug(context: click.Context, _: click.Parameter, value: bool) -> Non
         root.debug = True
 
 
-def given_options() -> dict[str, str]:
+def explicitly_given_flags() -> dict[str, str]:
     """Map the name of each parameter that the user gave to the running command to its flag."""
     context = click.get_current_context()
     return {

@@ -22,8 +22,8 @@ from .arguments import (
     TLA_CONSTANTS,
     Duration,
 )
+from .main_command import main
 from .options import Options
-from .shell import main
 
 
 @main.command(short_help="Create a protocol or a variant, with a test.")

@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 
 from ...spec.lang.errors import Unsupported, UsageError
-from ..answers.paint import Colouriser
+from ..answers.ansi_colours import Colouriser
 from ..answers.phrases import count
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, slug_of
@@ -19,13 +19,13 @@ from ..induction.prover import ProverSettings
 from ..prove import ProofResult, Report
 from ..validation.proofs.instances import validate_proof
 
-__all__ = ["CertificateAnswer", "Certifier", "with_inherited_proofs"]
+__all__ = ["CertificateJson", "Certifier", "with_inherited_proofs"]
 
 LONGEST_STEM = 120
 """The name of a user's proof begins with its path; file systems limit the length of a name."""
 
 
-class CertificateAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class CertificateJson(msgspec.Struct, frozen=True, kw_only=True):
     """The certificate of one proof. It is ``verified`` if the checker has accepted it; if not,
     ``reason`` says why, and ``missing`` names the proof obligations that have no refutation."""
 
@@ -71,7 +71,7 @@ class Certifier:
             names, lambda x: slug_of(x)[-LONGEST_STEM:].lstrip("-") or "proof"
         )
         self.directory = CertificateDirectory(path, stems)
-        self.answers: dict[str, CertificateAnswer] = {}
+        self.answers: dict[str, CertificateJson] = {}
         self._names = {id(f.proof): f.identity for f in found}
 
     def certify(self, name: str, p: ProofResult, settings: ProverSettings, report: Report) -> None:
@@ -102,7 +102,7 @@ class Certifier:
         validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
         self.directory.add_certificate(name, made)
         lacking = f"no refutation was found for {count(len(made.missing), 'proof obligation')}"
-        self.answers[name] = CertificateAnswer(
+        self.answers[name] = CertificateJson(
             directory=str(self.directory.path),
             verified=not made.missing,
             obligations=made.obligations,
@@ -113,7 +113,7 @@ class Certifier:
     def record_refusal(self, name: str, reason: str) -> None:
         self.directory.record_failure(name, reason)
         place = str(self.directory.path)
-        self.answers[name] = CertificateAnswer(directory=place, verified=False, reason=reason)
+        self.answers[name] = CertificateJson(directory=place, verified=False, reason=reason)
 
     def report_lines(self, name: str, paint: Colouriser) -> Iterator[str]:
         """Describe the certificate of a proof."""

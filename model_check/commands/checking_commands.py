@@ -28,11 +28,11 @@ from .arguments import (
     TLA_CONSTANTS,
     Duration,
     MemorySize,
-    given_options,
+    explicitly_given_flags,
     output_file_option,
 )
+from .main_command import EXIT_CODES, main
 from .options import Options
-from .shell import EXIT_CODES, main
 
 
 @main.command(epilog=EXIT_CODES, short_help="Model-check every reachable state.")
@@ -145,10 +145,10 @@ def check(**given: Any) -> int:
       ballotproof check Foo.tla --config Small.cfg
     """
     has_module = any(target.lower().endswith(".tla") for target in given["targets"])
-    for name, flag in given_options().items():
+    for name, flag in explicitly_given_flags().items():
         if name in ("config", "replay_module") and not has_module:
             raise click.UsageError(f"{flag} is for TLA+ modules; name Foo.tla, or leave it out")
-    from .run import run_check  # noqa: PLC0415  # keeps --help quick
+    from .run_models import run_check  # noqa: PLC0415  # keeps --help quick
 
     return run_check(Options(**given))
 
@@ -209,7 +209,7 @@ def bound(**given: Any) -> int:
       ballotproof bound broken.paxos_own_value --depth 12
       ballotproof bound Foo.tla --depth 10
     """
-    from .run import run_bound  # noqa: PLC0415  # keeps --help quick
+    from .run_models import run_bound  # noqa: PLC0415  # keeps --help quick
 
     return run_bound(Options(**given))
 
@@ -304,7 +304,7 @@ def simulate(**given: Any) -> int:
     has_module = any(target.lower().endswith(".tla") for target in given["targets"])
     if given["config"] is not None and not has_module:
         raise click.UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
-    from .run import run_simulate  # noqa: PLC0415  # keeps --help quick
+    from .run_models import run_simulate  # noqa: PLC0415  # keeps --help quick
 
     return run_simulate(Options(**given))
 
@@ -330,7 +330,7 @@ def resume(folder: str, **given: Any) -> int:
       ballotproof resume run
       ballotproof resume run --threads 2 --time 1h
     """
-    from .run import run_resume  # noqa: PLC0415  # keeps --help quick
+    from .run_models import run_resume  # noqa: PLC0415  # keeps --help quick
 
     return run_resume(folder, Options(**given))
 

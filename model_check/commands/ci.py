@@ -19,7 +19,7 @@ from msgspec.structs import replace as changed
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError, shown_path
-from ..answers.reports import (
+from ..answers.ci_reports import (
     FORMATS,
     ReportEntry,
     SourceLocation,
@@ -29,7 +29,6 @@ from ..answers.reports import (
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..cache_keys import CacheKeys, is_cacheable, verdict_cache
 from ..explore.resources import count_processors
-from ..files import read_text, write_text
 from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.file_listing import (
     definition_line_of,
@@ -42,6 +41,7 @@ from ..frontend.specification_files import (
     find_specifications,
 )
 from ..frontend.unused_code_warnings import warn_of_unused
+from ..text_files import read_text, write_text
 from .arguments import Duration
 from .options import Options
 from .repository_paths import find_repository_root, relocate_entry
@@ -171,7 +171,7 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
                 questions.append(Job(found, at, name if is_cacheable(subject) else None))
             for reason in describe_unlisted_protocols(file):
                 click.echo(f"warning: {reason}, so it was not checked")
-                mistakes += [unchecked_entry(file, reason)] * options.strict
+                mistakes += [unchecked_protocol_entry(file, reason)] * options.strict
         except BallotproofError as error:
             from .report_entries import make_error_entries  # noqa: PLC0415  # brings the engines
 
@@ -181,11 +181,11 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
     for reason in explain_skipped_files(options.targets, files):
         click.echo(f"warning: {reason}, so it was not checked")
     for file in files_without_models(options.targets, files) if options.strict else ():
-        mistakes.append(unchecked_entry(file, f"{file} has a protocol and no MODELS"))
+        mistakes.append(unchecked_protocol_entry(file, f"{file} has a protocol and no MODELS"))
     return questions, mistakes
 
 
-def unchecked_entry(file: Path, reason: str) -> ReportEntry:
+def unchecked_protocol_entry(file: Path, reason: str) -> ReportEntry:
     """Return the entry with which ``--strict`` fails on a protocol that nothing checks."""
     at = SourceLocation(Path(shown_path(str(file))).as_posix())
     text = f"{reason}; add MODELS = [Model(name=..., protocol=..., sizes=...)]"

@@ -15,7 +15,7 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ..answers.phrases import count
-from ..answers.verdict import ExitCode, FalseAssumptionError, OtherConfigurationFails
+from ..answers.verdict import ExitCode, FalseAssumptionError, OtherConfigurationFailsError
 from ..explore.search import Limits, SimulationSettings
 from ..explore.system import UnusedCodeWarning
 from .options import Options
@@ -28,7 +28,7 @@ __all__ = [
     "print_error",
     "print_warnings",
     "search_limits",
-    "walk_settings",
+    "simulation_settings",
 ]
 
 
@@ -65,7 +65,7 @@ def describe_error(error: BallotproofError) -> tuple[str, ExitCode]:
             return f"error: {error}", ExitCode.SPEC
         case FalseAssumptionError():
             return f"error: {error}", ExitCode.ASSUMPTION
-        case OtherConfigurationFails():
+        case OtherConfigurationFailsError():
             return f"error: {error}", ExitCode.SAFETY
         case UsageError() | Unsupported():
             return f"error: {error}", ExitCode.USAGE
@@ -84,7 +84,7 @@ def search_limits(options: Options) -> Limits:
     return Limits(states=options.max_states, seconds=options.time_s, depth=options.depth)
 
 
-def walk_settings(options: Options) -> SimulationSettings:
+def simulation_settings(options: Options) -> SimulationSettings:
     seed = int.from_bytes(os.urandom(4)) if options.seed is None else options.seed
     number = options.walks or (100 if options.time_s is None else SimulationSettings.MANY)
     return SimulationSettings(seed=seed, number=number, steps=options.steps, first=options.first)

@@ -15,19 +15,19 @@ from ...spec.lang.errors import BallotproofError, UsageError
 from ...spec.lang.model import Model, sorts_of
 from ...spec.lang.protocol import Protocol, fields_of
 from ...spec.lang.restriction import dropped_properties
-from ..answers.bounds import liveness_property_names
-from ..answers.comparison import (
+from ..answers.ansi_colours import PLAIN, Colouriser, colouriser_for
+from ..answers.counterexample import Behaviour
+from ..answers.instance_bounds import liveness_property_names
+from ..answers.progress import Progress
+from ..answers.replay import replay
+from ..answers.variant_comparison import (
     Comparison,
-    Difference,
+    DistinguishingRun,
     InstanceComparison,
-    ProofReuse,
+    ProofReuseResult,
     ProtocolResult,
     summarise_verdict,
 )
-from ..answers.counterexample import Behaviour
-from ..answers.paint import PLAIN, Colouriser, colouriser_for
-from ..answers.progress import Progress
-from ..answers.replay import replay
 from ..answers.verdict import ExitCode, exit_code_of_verdict
 from ..cache_keys import CacheKeys, verdict_cache
 from ..check import RuntimeErrorReport, check, property_names
@@ -35,20 +35,20 @@ from ..compare import ProtocolPair, base_protocol_of, with_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
 from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
-from ..inclusion import Inclusion
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
-from ..models import AnyModel, FoundModule, TlaModel, is_tla, run_on_suitable_stack
 from ..prove import validate_encodings
+from ..tla_model import AnyModel, FoundModule, TlaModel, is_tla, run_with_large_stack_if_tla
+from ..trace_inclusion import InclusionResult
 from .common import describe_error, echo_lines, print_warnings
 from .options import Options
-from .run import apply_options
+from .run_models import apply_options
 from .targets import models_of_target
 from .tla import refuse_misplaced_options
 
 __all__ = ["run_compare"]
 
-Task = Callable[[], InstanceComparison | ProofReuse]
+Task = Callable[[], InstanceComparison | ProofReuseResult]
 
 Failure = tuple[str, int]
 """An error as text and exit code."""
@@ -67,18 +67,18 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     if all(map(is_tla, options.targets)):
         whole, tasks = plan_module_comparison(options, paint)
         if proof_s is not None:
-            whole.proof = ProofReuse(reason="a TLA+ module has no proof to reuse")
+            whole.proof = ProofReuseResult(reason="a TLA+ module has no proof to reuse")
     else:
         whole, tasks = plan_protocol_comparison(options, paint, proof_s)
     progress = Progress(sys.stderr, quiet=options.json)
     progress.start_phase(f"comparing {whole.mine} with {whole.base}")
-    results = list(run_in_parallel([partial(catch_failure, t) for t in tasks], options.jobs))
+    results = list(run_in_parallel([partial(run_catching_errors, t) for t in tasks], options.jobs))
     progress.clear()
     for result in results:
         match result:
             case InstanceComparison():
                 whole.instances.insert(0, result)
-            case ProofReuse():
+            case ProofReuseResult():
                 whole.proof = result
             case (text, code):
                 click.echo(text, err=True)
@@ -92,13 +92,17 @@ def plan_protocol_comparison(
 ) -> tuple[Comparison, list[Task]]:
     """Prepare the comparison of two protocols, of which one may be imported from TLA+."""
     *first, last = options.targets
-    found = [import_comparable(last, options)] if is_tla(last) else variant_instances(last, options)
+    found = (
+        [import_tla_for_comparison(last, options)]
+        if is_tla(last)
+        else variant_instances(last, options)
+    )
     mine = found[0].model.protocol
     print_warnings(warn_of_cross_step_aliases(found[0].model))
     if first and is_tla(first[0]):
-        base = import_comparable(first[0], options).model.protocol
+        base = import_tla_for_comparison(first[0], options).model.protocol
     else:
-        base = nearest_base(mine, first[0]) if first else parent_of(mine, last)
+        base = nearest_base_protocol(mine, first[0]) if first else parent_of(mine, last)
     # Files list their large models last; started first, they leave no processor idle at the end.
     tasks: list[Task] = [
         partial(compare_instance, base, one.model, options, paint) for one in reversed(found)
@@ -109,11 +113,11 @@ def plan_protocol_comparison(
     return Comparison(base=base.__name__, mine=mine.__name__), tasks
 
 
-def import_comparable(target: str, options: Options) -> FoundModel:
+def import_tla_for_comparison(target: str, options: Options) -> FoundModel:
     """Import a module to compare it with Python. **Errors** UsageError unless that is exact."""
     from .tla_import import import_model  # noqa: PLC0415  # loads the parser
 
-    found = import_model(select_module(target, options))
+    found = import_model(select_tla_module(target, options))
     protocol, reason = found.model.protocol, ""
     if dropped := dropped_properties(protocol):
         reason = f"its import leaves out {', '.join(dropped)}"
@@ -127,7 +131,7 @@ def import_comparable(target: str, options: Options) -> FoundModel:
     return found
 
 
-def select_module(target: str, options: Options) -> FoundModule:
+def select_tla_module(target: str, options: Options) -> FoundModule:
     refuse_misplaced_options(options, 1, 0)
     return apply_options(FoundModule(target, TlaModel(Path(target))), options)
 
@@ -138,10 +142,12 @@ def plan_module_comparison(options: Options, paint: Colouriser) -> tuple[Compari
         raise UsageError(
             f"name the module to compare it with: ballotproof compare BASE.tla {options.targets[0]}"
         )
-    base, mine = (select_module(target, options).model for target in options.targets)
+    base, mine = (select_tla_module(target, options).model for target in options.targets)
     names = options.targets if base.name == mine.name else (base.name, mine.name)
     work = partial(compare_modules, base, mine, options, paint)
-    return Comparison(base=names[0], mine=names[1]), [partial(run_on_suitable_stack, mine, work)]
+    return Comparison(base=names[0], mine=names[1]), [
+        partial(run_with_large_stack_if_tla, mine, work)
+    ]
 
 
 def compare_modules(
@@ -164,7 +170,7 @@ def compare_modules(
     )
 
 
-def catch_failure(task: Task) -> InstanceComparison | ProofReuse | Failure:
+def run_catching_errors(task: Task) -> InstanceComparison | ProofReuseResult | Failure:
     try:
         return task()
     except BallotproofError as error:
@@ -189,7 +195,7 @@ def variant_instances(target: str, options: Options) -> list[FoundModel]:
     return found if first.model == found[0].model else [first]
 
 
-def nearest_base(mine: type[Protocol], target: str) -> type[Protocol]:
+def nearest_base_protocol(mine: type[Protocol], target: str) -> type[Protocol]:
     """Among the protocols that a target names, choose the variant's nearest ancestor."""
     there = list(dict.fromkeys(f.model.protocol for f in find_models(target)))
     near = [cls for cls in mine.__mro__ if cls in there]
@@ -278,9 +284,11 @@ def check_every_property(
     return summarise_verdict(verdict, names)
 
 
-def describe_difference(found: Inclusion, other: AnyModel, paint: Colouriser) -> Difference:
+def describe_difference(
+    found: InclusionResult, other: AnyModel, paint: Colouriser
+) -> DistinguishingRun:
     if found.run is None:
-        return Difference(
+        return DistinguishingRun(
             found=False,
             complete=found.complete,
             steps=found.steps,
@@ -288,7 +296,7 @@ def describe_difference(found: Inclusion, other: AnyModel, paint: Colouriser) ->
         )
     text = found.run.text(paint)
     text += explain_rejected_step(other, found.run) if isinstance(other, Model) else ()
-    return Difference(found=True, complete=True, steps=len(found.run.steps), text=text)
+    return DistinguishingRun(found=True, complete=True, steps=len(found.run.steps), text=text)
 
 
 def explain_rejected_step(other: Model, run: Behaviour) -> Iterator[str]:

@@ -13,7 +13,7 @@ from ...spec.lang.execute import Execution
 from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import span_of
-from ..answers.bounds import bounds_of
+from ..answers.instance_bounds import instance_bounds_of
 from ..answers.phrases import count
 from ..answers.verdict import ExitCode
 from ..explore.system import UnusedCodeWarning
@@ -124,7 +124,9 @@ def _format_arguments(arguments: dict[str, object]) -> str:
 
 def _describe_instance(model: Model, head: LogHeader) -> str:
     """Describe the checked instance, and which sizes the log omits. Search bounds do not apply."""
-    bounds = replace(bounds_of(model, model.universe()), constraints=(), fairness=(), only=None)
+    bounds = replace(
+        instance_bounds_of(model, model.universe()), constraints=(), fairness=(), only=None
+    )
     said = "; ".join(bounds.phrases())
     silent = [s.__name__ for s in model.sizes if s.__name__ not in head.sizes]
     if not silent:

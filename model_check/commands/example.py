@@ -9,9 +9,9 @@ from pathlib import Path
 import click
 
 from ...spec.lang.errors import UsageError
-from ..answers.suggestions import suggest_name
-from ..files import write_text
+from ..answers.spelling_suggestions import suggest_name
 from ..frontend.discover import EXAMPLES, example_modules
+from ..text_files import write_text
 
 __all__ = ["run_example"]
 

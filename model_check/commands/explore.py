@@ -13,13 +13,13 @@ from threading import Lock
 import click
 
 from ...spec.lang.errors import SpecError, UsageError
-from ..answers.drawing import wrap_in_page
-from ..answers.player import Explorer, ExplorerData, player_element, player_script, player_style
+from ..answers.counterexample_drawing import wrap_in_page
+from ..answers.player import Explorer, ExplorerData, player_script, player_style, render_player_html
 from ..answers.verdict import ExitCode
-from ..files import write_text
-from ..models import run_on_suitable_stack
+from ..text_files import write_text
+from ..tla_model import run_with_large_stack_if_tla
 from .options import Options
-from .run import apply_options, select_models
+from .run_models import apply_options, select_models
 
 __all__ = ["run_explore"]
 
@@ -36,10 +36,10 @@ def run_explore(options: Options, html: str | None, port: int) -> int:
         names = ", ".join(one.identity for one in found[:4])
         raise UsageError(f"one model at a time can be explored; name one, such as {names}")
     model = apply_options(found[0], options).model
-    explorer = run_on_suitable_stack(model, lambda: Explorer(found[0].identity, model))
+    explorer = run_with_large_stack_if_tla(model, lambda: Explorer(found[0].identity, model))
     if html is None:
         return serve(explorer, port)
-    world = run_on_suitable_stack(model, lambda: explorer.full_page_data(MOST))
+    world = run_with_large_stack_if_tla(model, lambda: explorer.full_page_data(MOST))
     if world is None:
         raise UsageError(
             f"the model has more than {MOST:,} states, too many for a page; leave --html out, or "
@@ -56,7 +56,7 @@ def render_page(world: ExplorerData) -> str:
     quiet = ".ballotproof h1 { color: inherit; font-size: 1.3rem; }"  # nothing is broken yet
     parts = [
         f"<style>{player_style()}{quiet}</style>",
-        player_element(world, without, "step"),
+        render_player_html(world, without, "step"),
         f"<script>{player_script()}</script>",
     ]
     return wrap_in_page(world["title"], "\n".join(parts))
@@ -98,12 +98,14 @@ class RequestHandler(BaseHTTPRequestHandler):
         asked = re.fullmatch(r"/places/(\d{1,9})", self.path)
         with self.lock:
             try:
-                run_on_suitable_stack(self.explorer.model, lambda: self.respond(asked))
+                run_with_large_stack_if_tla(
+                    self.explorer.model, lambda: self.serve_page_or_state(asked)
+                )
             except SpecError as error:
                 click.echo(str(error), err=True)
                 self.send_error(HTTPStatus.UNPROCESSABLE_ENTITY, explain=str(error))
 
-    def respond(self, asked: re.Match[str] | None) -> None:
+    def serve_page_or_state(self, asked: re.Match[str] | None) -> None:
         if self.path == "/":
             self.send_text("text/html; charset=utf-8", render_page(self.explorer.page_data()))
         elif asked is not None and int(asked[1]) < len(self.explorer.states):

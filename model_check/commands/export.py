@@ -9,8 +9,8 @@ from pathlib import Path
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
-from ..answers.document import format_first_trace
 from ..answers.itf import behaviour_to_document
+from ..answers.json_output import format_first_trace
 from ..answers.verdict import AssumptionFalse, ExitCode, exit_code_of_verdict, headline
 from ..check import SimulationSettings, check, sample
 from ..convert.dot import MOST_STATES, export_dot
@@ -18,10 +18,10 @@ from ..convert.latex import export_latex
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel
 from ..frontend.read import read
-from ..models import FoundModule, is_tla, run_on_suitable_stack
+from ..tla_model import FoundModule, is_tla, run_with_large_stack_if_tla
 from .common import echo_lines
 from .options import Options
-from .run import apply_options, select_models
+from .run_models import apply_options, select_models
 from .targets import models_of_target
 from .tla import itf_text
 
@@ -39,7 +39,7 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
         raise UsageError("--steps and --max-states are for --to dot and --to itf")
     first, *others = _find_models(options, to)
     found = apply_options(first, options)
-    texts, notes = render_files(found, to, steps, options)
+    texts, notes = render_export_files(found, to, steps, options)
     files = {folder / name: text for name, text in texts.items()}
     try:
         old = {p: p.read_text("utf-8-sig", "replace") for p in files if p.exists()}
@@ -75,13 +75,13 @@ def _file_stem(found: FoundModel | FoundModule) -> str:
     return found.model.name if isinstance(found, FoundModule) else found.model.protocol.__name__
 
 
-def render_files(
+def render_export_files(
     found: FoundModel | FoundModule, to: str, steps: int | None, options: Options
 ) -> Written:
     name = _file_stem(found)
     if to == "dot":
         draw = partial(export_dot, found.model, steps=steps, most=options.max_states or MOST_STATES)
-        return {f"{name}.dot": run_on_suitable_stack(found.model, draw)}, []
+        return {f"{name}.dot": run_with_large_stack_if_tla(found.model, draw)}, []
     if to == "itf":
         return export_trace(found, steps, options.max_states or SEARCHED)
     assert isinstance(found, FoundModel)

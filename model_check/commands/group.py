@@ -2,10 +2,16 @@
 
 from ...cluster_commands import cluster, serve
 from ...impl_commands import impl, live
-from . import authoring_commands, checking_commands, proofs, validation_commands
-from .shell import main
+from . import authoring_commands, checking_commands, proof_commands, validation_commands
+from .main_command import main
 
-__all__ = ["authoring_commands", "checking_commands", "main", "proofs", "validation_commands"]
+__all__ = [
+    "authoring_commands",
+    "checking_commands",
+    "main",
+    "proof_commands",
+    "validation_commands",
+]
 
 for command in (serve, cluster, live, impl):
     main.add_command(command)

@@ -10,7 +10,6 @@ import msgspec
 
 from ...spec.lang.errors import UsageError
 from ..answers.verdict import ExitCode
-from ..files import write_text
 from ..observed.history.events import to_hashable_value
 from ..observed.history.linearize import Budget, Linearizable, NotLinearizable, Undecided, linearize
 from ..observed.history.objects import OBJECTS, TRANSACTIONS, SharedObject, with_initial_value
@@ -18,6 +17,7 @@ from ..observed.history.picture import picture
 from ..observed.history.read import read_history_file
 from ..observed.history.values import format_value
 from ..observed.history.weak_consistency import check_consistency
+from ..text_files import write_text
 
 __all__ = ["run_linearize"]
 
@@ -64,7 +64,7 @@ def run_linearize(
     match verdict:
         case Linearizable(order):
             click.echo(
-                f"  {_name_guarantee(shared)}: {len(order)} operations in an order that fits"
+                f"  {_guarantee_name(shared)}: {len(order)} operations in an order that fits"
             )
             code = ExitCode.HOLDS
         case NotLinearizable():
@@ -85,7 +85,7 @@ def run_linearize(
     return int(code)
 
 
-def _name_guarantee(shared: SharedObject) -> str:
+def _guarantee_name(shared: SharedObject) -> str:
     return "linearizable" + " (strictly serializable)" * (shared.step is TRANSACTIONS.step)
 
 
@@ -93,7 +93,7 @@ def _describe_violation(found: NotLinearizable, shared: SharedObject) -> list[st
     where = "" if found.key is None else f"key {format_value(found.key)}: "
     client = format_value(found.last.client)
     lines = [
-        f"  not {_name_guarantee(shared)}: {where}client {client} gets {found.last},",
+        f"  not {_guarantee_name(shared)}: {where}client {client} gets {found.last},",
         f"  and no order of the {len(found.history)} operations so far explains that",
         "",
         f"  the longest order that fits, and what the {shared.name} then holds",

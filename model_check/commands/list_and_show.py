@@ -9,16 +9,16 @@ import sys
 import click
 
 from ...spec.lang.errors import UsageError, shown_path
-from ..answers.bounds import bounds_of
+from ..answers.ansi_colours import colouriser_for
 from ..answers.expectation import format_expectation
-from ..answers.paint import colouriser_for
+from ..answers.instance_bounds import instance_bounds_of
 from ..answers.verdict import ExitCode
 from ..check import Order
-from ..engine import Engine
 from ..frontend.discover import SPEC, FoundModel, find_models, shipped_models
+from ..system_loading import Engine
 from .common import echo_lines
 from .options import Options
-from .run import apply_options
+from .run_models import apply_options
 
 __all__ = ["run_list", "run_show"]
 
@@ -31,7 +31,7 @@ def run_list(options: Options) -> int:
         else shipped_models()
     )
     if options.json:
-        from ..answers.document import encode_model_list  # noqa: PLC0415  # slow to load
+        from ..answers.json_output import encode_model_list  # noqa: PLC0415  # slow to load
 
         echo_lines(encode_model_list(found).decode())
         return int(ExitCode.HOLDS)
@@ -72,14 +72,16 @@ def run_show(options: Options) -> int:
     from ..ir.show import show  # noqa: PLC0415  # likewise
 
     made = apply_options(one, options)
-    click.echo(f"# {made.identity}: {bounds_of(made.model, made.model.universe())}", err=True)
+    click.echo(
+        f"# {made.identity}: {instance_bounds_of(made.model, made.model.universe())}", err=True
+    )
     spec = read(made.model.protocol, made.model)
     if options.form == "native":
         from ..languages.python_search import uses_symmetry  # noqa: PLC0415  # only for this form
         from ..native.standalone_program import render_standalone_program  # noqa: PLC0415  # brings the compiler
 
         symmetric = uses_symmetry(made.model, Engine.NATIVE, Order.BREADTH_FIRST)
-        bounds = str(bounds_of(made.model, made.model.universe()))
+        bounds = str(instance_bounds_of(made.model, made.model.universe()))
         text = render_standalone_program(
             f"{made.identity}: {bounds}", spec, made.model, symmetric=symmetric
         )

@@ -12,11 +12,11 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..answers.paint import Colouriser, colouriser_for
+from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
-from ..answers.suggestions import suggest_name
-from ..answers.summary import align_columns
+from ..answers.spelling_suggestions import suggest_name
+from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
 from ..explore.resources import count_processors
@@ -30,7 +30,7 @@ from ..induction.prover import ProverSettings
 from ..induction.worker_pool import run_in_parallel
 from ..prove import ProofResult, cpu_time_s, prove
 from .common import echo_json, echo_lines
-from .proof_runs import attempt_proofs, named_proofs
+from .proof_runs import attempt_proofs, find_target_proofs
 
 __all__ = ["MutateOptions", "run_mutate"]
 
@@ -87,7 +87,9 @@ def run_mutate(options: MutateOptions) -> int:
     codes: list[ExitCode] = []
     results: list[MutationResult] = []
     work = partial(_classify_mutants, options=options, progress=progress)
-    attempts = attempt_proofs(named_proofs(options.targets), work, lambda made: made.code, progress)
+    attempts = attempt_proofs(
+        find_target_proofs(options.targets), work, lambda made: made.code, progress
+    )
     for number, attempt in enumerate(attempts):
         found, made = attempt.found, attempt.made
         codes.append(attempt.code)
@@ -108,9 +110,9 @@ def run_mutate(options: MutateOptions) -> int:
                 )
     code = worst_exit_code(codes)
     if options.json:
-        answer = MutateAnswer(
+        answer = MutateOutputJson(
             exit_code=int(code),
-            proofs=[_json_answer(r) for r in results],
+            proofs=[_mutants_to_json(r) for r in results],
             versions={"z3": z3_version()},
         )
         echo_json(answer)
@@ -231,7 +233,7 @@ def _summary_table(r: MutationResult) -> list[str]:
 
 
 # ----------------------------------------------------------------------------------------- JSON
-class MutantAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class MutantJson(msgspec.Struct, frozen=True, kw_only=True):
     """One mutant. ``also`` are the other actions and properties that use the mutated helper.
     ``claim`` and ``steps`` describe the counterexample that kills it, and ``trace`` has it as ITF;
     ``cell`` is a proof obligation that fails or is open."""
@@ -252,7 +254,7 @@ class MutantAnswer(msgspec.Struct, frozen=True, kw_only=True):
     cell: str | None
 
 
-class ProofMutantsAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ProofMutantsJson(msgspec.Struct, frozen=True, kw_only=True):
     """The mutants of one proof. **Units** ``seconds`` is processor time."""
 
     module: str
@@ -260,28 +262,28 @@ class ProofMutantsAnswer(msgspec.Struct, frozen=True, kw_only=True):
     exit_code: int
     all_mutants: int
     counts: dict[str, int]
-    mutants: list[MutantAnswer]
+    mutants: list[MutantJson]
     seconds: float
 
 
-class MutateAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class MutateOutputJson(msgspec.Struct, frozen=True, kw_only=True):
     """The whole answer of ``ballotproof mutate --json``."""
 
     exit_code: int
-    proofs: list[ProofMutantsAnswer]
+    proofs: list[ProofMutantsJson]
     versions: dict[str, str]
 
 
-def _json_answer(r: MutationResult) -> ProofMutantsAnswer:
+def _mutants_to_json(r: MutationResult) -> ProofMutantsJson:
     counted = Counter(j.outcome.value for j in r.classified)
-    return ProofMutantsAnswer(
+    return ProofMutantsJson(
         module=r.found.module,
         proof=r.found.proof.name,
         exit_code=int(r.code),
         all_mutants=r.every,
         counts={c.value: counted[c.value] for c in MutantOutcome},
         mutants=[
-            MutantAnswer(
+            MutantJson(
                 file=m.location.rpartition(":")[0],
                 line=m.span.line,
                 kind=m.kind.value,

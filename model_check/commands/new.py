@@ -17,9 +17,9 @@ import click
 from ...spec import lang
 from ...spec.lang.errors import UsageError
 from ...spec.lang.protocol import Protocol, methods_of
-from ..answers.suggestions import suggest_name
-from ..files import write_text
+from ..answers.spelling_suggestions import suggest_name
 from ..frontend.discover import find_models
+from ..text_files import write_text
 
 __all__ = ["run_new"]
 
@@ -124,7 +124,7 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         Path(f"test_{module}.py"): test,
     }
     write_new_files(files)
-    proved = next((f"::{x}" for x in extensions_for_variant(own, protocol).values()), "")
+    proved = next((f"::{x}" for x in subclasses_needed_by_models(own, protocol).values()), "")
     others = [action for action in actions if action != changed]
     click.echo(
         f"{' and '.join(map(str, files))} are written. {own} is {protocol.__name__} with "
@@ -172,7 +172,7 @@ def variant_source(name: str, protocol: type[Protocol], action: str) -> str:
     names = {node.id for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)}
     used = [(n, vars(home)[n], home.__name__) for n in sorted(names) if n in vars(home)]
     needed = getattr(sys.modules[protocol.__module__], "FOR_VARIANTS", ())
-    extensions = extensions_for_variant(name, protocol)
+    extensions = subclasses_needed_by_models(name, protocol)
     used += [(x.__name__, x, x.__module__) for x in extensions]
     lines = import_lines(used, protocol)
     also = "".join(f' or model.name == "{x}"' for x in needed)
@@ -201,13 +201,13 @@ def variant_source(name: str, protocol: type[Protocol], action: str) -> str:
             textwrap.indent(source, "    "),
             "",
             "",
-            *(extension_lines(name, extensions, needed) if extensions else own_models),
+            *(generate_extension_variants(name, extensions, needed) if extensions else own_models),
             "",
         ]
     )
 
 
-def extensions_for_variant(name: str, protocol: type[Protocol]) -> dict[type[Protocol], str]:
+def subclasses_needed_by_models(name: str, protocol: type[Protocol]) -> dict[type[Protocol], str]:
     """Return the subclasses that the models in ``FOR_VARIANTS`` check, such as one that adds the
     history which the safety properties need, each with the name of its variant."""
     home = sys.modules[protocol.__module__]
@@ -222,7 +222,7 @@ def extensions_for_variant(name: str, protocol: type[Protocol]) -> dict[type[Pro
     }
 
 
-def extension_lines(
+def generate_extension_variants(
     name: str, extensions: dict[type[Protocol], str], models: Iterable[str]
 ) -> Iterator[str]:
     """Generate the variant of each extension, and the named models for these variants."""

@@ -20,7 +20,7 @@ from ..answers.progress import Progress, format_duration
 from ..answers.verdict import ExitCode, holds_vacuously, verdict_word
 from ..frontend.discover import FoundModel
 from ..induction.worker_pool import can_fork, submit_tasks
-from .run import CommandRun
+from .run_models import CommandRun
 
 __all__ = ["ModelSummary", "check_models"]
 
@@ -60,7 +60,7 @@ def check_models(run: CommandRun, found: Sequence[FoundModel], jobs: int) -> Ite
 def _check_sequentially(run: CommandRun, found: Sequence[FoundModel]) -> Iterator[ModelSummary]:
     for number, one in enumerate(found, start=1):
         run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
-        yield _check_and_capture(run, one)
+        yield _check_capturing_output(run, one)
 
 
 def _check_in_parallel(
@@ -99,7 +99,7 @@ def _check_in_worker(run: CommandRun, here: FoundModel) -> ModelSummary:
     signal.signal(signal.SIGINT, _InterruptHandler.handle_signal)
     _InterruptHandler.busy = True
     try:
-        return _check_and_capture(run, here)
+        return _check_capturing_output(run, here)
     except KeyboardInterrupt:
         return interrupted_summary(here)
     finally:
@@ -124,7 +124,7 @@ def interrupted_summary(found: FoundModel) -> ModelSummary:
     return ModelSummary(found.module, ExitCode.INTERRUPTED, "unknown", 0, 0.0, "", "")
 
 
-def _check_and_capture(run: CommandRun, found: FoundModel) -> ModelSummary:
+def _check_capturing_output(run: CommandRun, found: FoundModel) -> ModelSummary:
     said, mistakes = io.StringIO(), io.StringIO()
     context = click.get_current_context(silent=True)
     if context is not None:

@@ -11,8 +11,8 @@ from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
-from ..induction.proof_reuse import with_lemmas_first
-from ..models import FoundModule, TlaModel, is_tla
+from ..induction.proof_reuse import reorder_bases_lemmas_first
+from ..tla_model import FoundModule, TlaModel, is_tla
 from .common import print_error
 from .options import Options, ProveOptions
 from .targets import resolve_targets
@@ -20,9 +20,9 @@ from .targets import resolve_targets
 __all__ = [
     "ProofAttempt",
     "attempt_proofs",
-    "lookup_with_import",
-    "named_proofs",
-    "selected_proofs",
+    "find_target_proofs",
+    "make_proof_lookup",
+    "select_proofs_skipping_slow",
 ]
 
 T = TypeVar("T")
@@ -39,7 +39,7 @@ class ProofAttempt(Generic[T]):
     error: BallotproofError | None = None
 
 
-def lookup_with_import(options: Options | ProveOptions, *, for_every_size: bool = True) -> Lookup:
+def make_proof_lookup(options: Options | ProveOptions, *, for_every_size: bool = True) -> Lookup:
     """Return a function that finds the proofs of a target, and imports a TLA+ module as one.
 
     **Errors** UsageError for options of TLA+ with another target.
@@ -50,7 +50,9 @@ def lookup_with_import(options: Options | ProveOptions, *, for_every_size: bool 
 
     def lookup(target: str) -> list[FoundProof]:
         if not is_tla(target):
-            return [replace(f, proof=with_lemmas_first(f.proof)) for f in find_proofs(target)]
+            return [
+                replace(f, proof=reorder_bases_lemmas_first(f.proof)) for f in find_proofs(target)
+            ]
         from .tla_import import import_proof  # noqa: PLC0415  # loads the parser
 
         configuration = Path(options.config) if options.config else None
@@ -60,7 +62,7 @@ def lookup_with_import(options: Options | ProveOptions, *, for_every_size: bool 
     return lookup
 
 
-def named_proofs(
+def find_target_proofs(
     targets: Sequence[str], *, slow: bool = False, lookup: Lookup = find_proofs
 ) -> list[FoundProof]:
     """Return each proof that the targets name once. Without targets, return the shipped proofs,
@@ -71,13 +73,13 @@ def named_proofs(
     return list({f.identity: f for some in named for f in some}.values())
 
 
-def selected_proofs(
+def select_proofs_skipping_slow(
     targets: Sequence[str], *, slow: bool, lookup: Lookup = find_proofs
 ) -> tuple[list[FoundProof], int]:
     """Return the named proofs and the number of slow ones omitted. Unless ``slow`` is set, a slow
     proof is omitted if its target also names quick ones. **Errors** UsageError."""
     if not targets:
-        return named_proofs(targets, slow=slow), 0
+        return find_target_proofs(targets, slow=slow), 0
     chosen: dict[str, FoundProof] = {}
     named: set[str] = set()
     for found in resolve_targets(lookup, targets).values():

@@ -11,11 +11,11 @@ from tempfile import TemporaryFile
 import msgspec
 
 from ...spec.lang.errors import UsageError
-from ..answers.paint import Colouriser, colouriser_for
+from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
-from ..answers.summary import align_columns
 from ..answers.terminal import can_encode, width
+from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import count_processors
@@ -24,20 +24,20 @@ from ..frontend.unchecked_code_warnings import (
     warn_of_overwritten_model_list,
     warn_of_unchecked_methods,
 )
-from ..induction.bounded_json import FailedAnswer, encode_trace, failure_answer
-from ..induction.conditions import RefinementPremise
+from ..induction.bounded_json import FailedProofJson, encode_trace, failure_to_json
 from ..induction.cores import NOT_INDUCTIVE
 from ..induction.file_names import unique_file_names
 from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
-from ..induction.minimise import MinimalProof
+from ..induction.lemma_minimisation import MinimalProof
+from ..induction.proof_obligations import RefinementPremise
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
-from ..infer import Inference
+from ..infer import InferenceResult
 from ..prove import ProofResult, prove
-from .certify import CertificateAnswer, Certifier, with_inherited_proofs
+from .certify import CertificateJson, Certifier, with_inherited_proofs
 from .common import echo_json, echo_lines, note_skipped_slow, print_warnings
-from .inferred import InferenceAnswer, Inferrer, StartingProofs, format_inference
+from .lemma_inference import InferenceJson, InferenceRunner, StartingProofFinder, format_inference
 from .options import ProveOptions
-from .proof_runs import ProofAttempt, attempt_proofs, lookup_with_import, selected_proofs
+from .proof_runs import ProofAttempt, attempt_proofs, make_proof_lookup, select_proofs_skipping_slow
 
 __all__ = ["format_headline", "format_proof_report", "run_proofs", "run_prove"]
 
@@ -51,13 +51,15 @@ def run_prove(options: ProveOptions) -> int:
         from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
 
         invalidate_certificates(Path(options.certify), options.targets)
-    starts = StartingProofs(
-        lookup_with_import(options), auto=options.auto, selected=bool(options.cells)
+    starts = StartingProofFinder(
+        make_proof_lookup(options), auto=options.auto, selected=bool(options.cells)
     )
-    found, slow = selected_proofs(options.targets, slow=options.every_model, lookup=starts)
+    found, slow = select_proofs_skipping_slow(
+        options.targets, slow=options.every_model, lookup=starts
+    )
     if options.certify is not None:
         found = with_inherited_proofs(found)
-    inferrer = Inferrer(starts, options, found)
+    inferrer = InferenceRunner(starts, options, found)
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
     if options.minimise and options.cells:
@@ -84,7 +86,7 @@ def run_prove(options: ProveOptions) -> int:
                 echo_lines("")
             inference = inferrer.results.get(attempt.found.identity)
             report = format_proof_report(attempt.found, attempt.made, options, paint, inference)
-            echo_lines([*report, *inferrer.written_lines()])
+            echo_lines([*report, *inferrer.describe_written_file()])
             if certifier is not None:
                 echo_lines(list(certifier.report_lines(attempt.found.identity, paint)))
         attempts.append(attempt)
@@ -94,10 +96,12 @@ def run_prove(options: ProveOptions) -> int:
     if graph is not None:
         write_graphs(graph, [lemma_graph(a.found, a.made) for a in attempts if a.made is not None])
     if options.json:
-        answers = [json_answer(a.found, a.made) for a in attempts if a.made is not None]
+        answers = [proof_to_json(a.found, a.made) for a in attempts if a.made is not None]
         tried = [a for a in attempts if a.made is not None]
         answers = [
-            msgspec.structs.replace(x, exit_code=int(a.code), inference=inferrer.answer(a.found))
+            msgspec.structs.replace(
+                x, exit_code=int(a.code), inference=inferrer.inference_json(a.found)
+            )
             for x, a in zip(answers, tried, strict=True)
         ]
         if certifier is not None:
@@ -108,8 +112,10 @@ def run_prove(options: ProveOptions) -> int:
                 for x, a in zip(answers, tried, strict=True)
             ]
         versions = {"z3": z3_version(), "cvc5": cvc5_version() or "not installed"}
-        errors = [failure_answer(a.found, a.error, a.code) for a in attempts if a.error is not None]
-        made = ProveAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
+        errors = [
+            failure_to_json(a.found, a.error, a.code) for a in attempts if a.error is not None
+        ]
+        made = ProveRunJson(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
         echo_json(made)
     elif len(attempts) > 1:
         echo_lines(["", *proofs_table(attempts, paint)])
@@ -124,7 +130,7 @@ def run_proofs(
     options: ProveOptions,
     progress: Progress,
     certifier: Certifier | None = None,
-    inferrer: Inferrer | None = None,
+    inferrer: InferenceRunner | None = None,
 ) -> Iterator[ProofAttempt[ProofResult]]:
     """Run the proofs one after another. With a ``certifier``, a proof that holds but is not
     certified is inconclusive."""
@@ -222,7 +228,7 @@ def format_proof_report(
     p: ProofResult,
     options: ProveOptions,
     paint: Colouriser,
-    inference: Inference | None = None,
+    inference: InferenceResult | None = None,
 ) -> Iterator[str]:
     """Format the full report of a proof. Inferred lemmas replace the table of what is proved."""
     yield format_headline(one, p, paint)
@@ -269,9 +275,10 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
             what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
         case _ if p.partial and not p.results:
             what = paint("open", "open: no inductive invariant was found")
-        case _ if p.dropped and not (p.unproved or p.partial):
+        case _ if p.lost_in_import and not (p.unproved or p.partial):
             rest = "" if p.scope is None else f"; the rest is proved for {p.scope}"
-            what = paint("open", f"in part: the import leaves out {', '.join(p.dropped)}{rest}")
+            lost = ", ".join(p.lost_in_import)
+            what = paint("open", f"in part: the import leaves out {lost}{rest}")
         case _ if not p.unproved:
             what = paint("open", "in part: the selected proof obligations are proved")
         case _:
@@ -595,7 +602,7 @@ WORDS = {
 
 
 # ----------------------------------------------------------------------------------------- JSON
-class ObligationAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ObligationJson(msgspec.Struct, frozen=True, kw_only=True):
     """One proof obligation. ``work`` is in Z3's resource units; ``seconds`` is processor time."""
 
     name: str
@@ -609,7 +616,7 @@ class ObligationAnswer(msgspec.Struct, frozen=True, kw_only=True):
     stable: tuple[int, int] | None
 
 
-class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """One proof. ``fired`` gives an instance in which each action was taken; ``covers`` is the
     scope of the proof, and ``left_out`` are the properties outside it. ``not_needed`` are the
     lemmas that ``--minimise`` drops, and ``needed`` says what fails without each of the others. The
@@ -622,7 +629,7 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     goals: list[str]
     exit_code: int
     proved: bool
-    conditions: list[ObligationAnswer]
+    conditions: list[ObligationJson]
     fired: dict[str, str]
     false_assumptions: dict[str, str]
     broken: list[str]
@@ -635,9 +642,9 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     needed: dict[str, str] | None
     cross_checked: int
     seconds: float
-    certificate: CertificateAnswer | None = None
+    certificate: CertificateJson | None = None
     """Null without ``--certify``."""
-    inference: InferenceAnswer | None = None
+    inference: InferenceJson | None = None
     """Null unless lemmas were to be inferred."""
     import_states: int = 0
     """The states on which the import of a TLA+ module was compared with the module."""
@@ -645,22 +652,22 @@ class ProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """The assignments of the module's constants to which those states belong."""
 
 
-class ProveAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
     """The whole answer of ``ballotproof prove --json``. ``errors`` are of proofs that could not be
     tried."""
 
     exit_code: int
-    proofs: list[ProofAnswer]
-    errors: list[FailedAnswer]
+    proofs: list[ProofJson]
+    errors: list[FailedProofJson]
     versions: Mapping[str, str]
 
 
-def json_answer(one: FoundProof, p: ProofResult) -> ProofAnswer:
+def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
     """Convert the result of a proof for ``--json``."""
     broken = p.witnesses.broken
     said = f"breaks {violated_invariant_names(p)}"
-    cells = msgspec.convert(list(p.results.values()), list[ObligationAnswer], from_attributes=True)
-    return ProofAnswer(
+    cells = msgspec.convert(list(p.results.values()), list[ObligationJson], from_attributes=True)
+    return ProofJson(
         module=one.module,
         proof=one.proof.name,
         protocol=one.proof.of.__name__,

@@ -14,34 +14,34 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
-from ..answers.paint import colouriser_for
+from ..answers.ansi_colours import colouriser_for
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
 from ..check import RuntimeErrorReport, check, software_versions
-from ..engine import Engine
 from ..explore.search import Limits
 from ..frontend.discover import FoundProof
-from ..induction.bounded import (
-    BoundedProof,
+from ..induction.bounded_json import (
+    BoundedOutputJson,
+    BoundedProofJson,
+    FailedProofJson,
+    InstanceResultJson,
+    failure_to_json,
+    instance_result_to_json,
+)
+from ..induction.check_on_instance import (
     InstanceOutcome,
+    InstanceProofResult,
     ReachabilityLimits,
     check_proof_on_instance,
 )
-from ..induction.bounded_json import (
-    BoundedAnswer,
-    BoundedProofAnswer,
-    FailedAnswer,
-    InstanceAnswer,
-    failure_answer,
-    instance_answer,
-)
-from ..induction.conditions import VerificationConditions, conditions_of
-from ..induction.reachability import InstanceExploration
+from ..induction.cti_reachability import InstanceExploration
+from ..induction.proof_obligations import VerificationConditions, generate_obligations
 from ..induction.worker_pool import run_in_parallel
+from ..system_loading import Engine
 from ..validation.proofs.bounded import validate_finite_instance
 from .common import describe_error, echo_json, note_skipped_slow, print_error
 from .options import Options
-from .proof_runs import lookup_with_import, named_proofs
+from .proof_runs import find_target_proofs, make_proof_lookup
 
 __all__ = ["run_bounded"]
 
@@ -67,19 +67,19 @@ class _InstanceResult:
     proof: str
     code: ExitCode
     text: str
-    answer: InstanceAnswer | FailedAnswer
+    answer: InstanceResultJson | FailedProofJson
 
 
 def run_bounded(options: Options) -> int:
     """``ballotproof prove --bounded``."""
     proofs: list[tuple[FoundProof, VerificationConditions]] = []
-    errors: list[FailedAnswer] = []
-    lookup = lookup_with_import(options, for_every_size=False)
-    for found in named_proofs(options.targets, slow=options.every_model, lookup=lookup):
+    errors: list[FailedProofJson] = []
+    lookup = make_proof_lookup(options, for_every_size=False)
+    for found in find_target_proofs(options.targets, slow=options.every_model, lookup=lookup):
         try:
             proofs.append((found, _build_obligations(found, options)))
         except (SpecError, Unsupported) as error:
-            errors.append(failure_answer(found, error, print_error(error)))
+            errors.append(failure_to_json(found, error, print_error(error)))
     tasks = [
         partial(_check_instance, found, conditions, model, options)
         for found, conditions in proofs
@@ -88,17 +88,21 @@ def run_bounded(options: Options) -> int:
     looked: list[_InstanceResult] = []
     for one in run_in_parallel(tasks, options.jobs):
         looked.append(one)
-        if isinstance(one.answer, FailedAnswer):
+        if isinstance(one.answer, FailedProofJson):
             errors.append(one.answer)
         if not options.json:
-            click.echo(one.text, err=isinstance(one.answer, FailedAnswer))
+            click.echo(one.text, err=isinstance(one.answer, FailedProofJson))
     code = worst_exit_code(
         [*(ExitCode(e.exit_code) for e in errors), *(one.code for one in looked)]
     )
     if options.json:
-        answers = [_json_answer(found, conditions, looked) for found, conditions in proofs]
+        answers = [
+            _bounded_proof_to_json(found, conditions, looked) for found, conditions in proofs
+        ]
         tools = {**software_versions(), options.solver: solver_version(SolverName(options.solver))}
-        echo_json(BoundedAnswer(exit_code=int(code), proofs=answers, errors=errors, versions=tools))
+        echo_json(
+            BoundedOutputJson(exit_code=int(code), proofs=answers, errors=errors, versions=tools)
+        )
     elif options.targets:
         note_skipped_slow(
             sum(len(found.proof.instances) for found, _ in proofs) - len(tasks), "instance"
@@ -113,7 +117,7 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
     if options.candidates:
         proof = replace(proof, candidates=(*proof.candidates, *options.candidates))
     try:
-        conditions = conditions_of(proof)
+        conditions = generate_obligations(proof)
     except SpecError as error:
         if options.candidates and error.code == Diagnostic.PROOF_CANDIDATE.code:
             raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
@@ -157,11 +161,11 @@ def _check_instance(
             validate=validate_finite_instance,
         )
         if made.outcome is InstanceOutcome.INDUCTIVE:
-            _search_beyond_limits(conditions, made)
+            _search_reachable_violations(conditions, made)
     except (SpecError, Unsupported) as error:
         said, code = describe_error(error)
         return _InstanceResult(
-            found.identity, code, said, failure_answer(found, error, code, model)
+            found.identity, code, said, failure_to_json(found, error, code, model)
         )
     code = CODES[made.outcome]
     seconds = time.process_time() - start_s
@@ -172,10 +176,14 @@ def _check_instance(
         text = (
             f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.verdict_qualification}"
         )
-    return _InstanceResult(found.identity, code, text, instance_answer(found, made, code, seconds))
+    return _InstanceResult(
+        found.identity, code, text, instance_result_to_json(found, made, code, seconds)
+    )
 
 
-def _search_beyond_limits(conditions: VerificationConditions, made: BoundedProof) -> None:
+def _search_reachable_violations(
+    conditions: VerificationConditions, made: InstanceProofResult
+) -> None:
     """Search the first reachable states of an instance for violations. Induction starts from
     states within the limits on sequences, ints and bags; this search goes beyond them, and a
     violation or an error that it finds is the verdict.
@@ -198,17 +206,17 @@ def _search_beyond_limits(conditions: VerificationConditions, made: BoundedProof
         )
 
 
-def _json_answer(
+def _bounded_proof_to_json(
     found: FoundProof, conditions: VerificationConditions, looked: list[_InstanceResult]
-) -> BoundedProofAnswer:
+) -> BoundedProofJson:
     own = [one for one in looked if one.proof == found.identity]
-    return BoundedProofAnswer(
+    return BoundedProofJson(
         module=found.module,
         proof=found.proof.name,
         protocol=found.proof.of.__name__,
         goals=list(conditions.goals),
         exit_code=int(worst_exit_code(one.code for one in own)),
-        instances=[one.answer for one in own if isinstance(one.answer, InstanceAnswer)],
+        instances=[one.answer for one in own if isinstance(one.answer, InstanceResultJson)],
     )
 
 

@@ -9,19 +9,19 @@ from pathlib import Path
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
+from ..answers.ansi_colours import colouriser_for
 from ..answers.counterexample import Behaviour
-from ..answers.document import ReplayAnswer, ReplayedAnswer
-from ..answers.itf import Codec, Document, model_from_meta, read_document
+from ..answers.itf import ItfCodec, ItfDocument, model_from_meta, read_document
 from ..answers.itf_foreign import decode_foreign_trace, is_foreign_trace
-from ..answers.paint import colouriser_for
+from ..answers.json_output import ReplayedStateJson, ReplayJson
 from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, exit_code_of_kind, worst_exit_code
 from ..explore.property_checks import PropertyKind
 from ..frontend.discover import FoundModel, find_models, find_protocol, models_for
-from ..models import FoundModule, TlaModel, is_tla, run_on_suitable_stack
+from ..tla_model import FoundModule, TlaModel, is_tla, run_with_large_stack_if_tla
 from .common import echo_lines
 from .options import Options
-from .run import print_chart
+from .run_models import print_chart
 
 __all__ = ["run_replay"]
 
@@ -35,7 +35,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
         raise UsageError("--config and --const are for TLA+ modules; name one with --protocol")
     is_known = protocol is not None or "::" in source or is_tla(source)
     if is_tla(module) and protocol is None:
-        module = str(_locate(module, file))
+        module = str(_locate_recorded_file(module, file))
         is_known = Path(module).is_file()
     if not is_known:
         raise UsageError(
@@ -45,15 +45,15 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     model, behaviour = None, None
     try:
         if is_tla(source):
-            taken = _replay_module(document, _recorded_module(document, module, file, options))
+            taken = _replay_module(document, _tla_model_from_trace(document, module, file, options))
         elif is_tla(module):  # written by `bound`, in the terms of the imported protocol
             from .tla_import import import_model  # noqa: PLC0415  # loads the parser
 
-            settings = _recorded_module(Document(vars=[], states=[]), module, file, options)
+            settings = _tla_model_from_trace(ItfDocument(vars=[], states=[]), module, file, options)
             imported = import_model(FoundModule(module, settings)).model.protocol
             model, behaviour, taken = _replay_document(document, imported)
         else:
-            model, behaviour, taken = _replay_document(document, _named_protocol(source))
+            model, behaviour, taken = _replay_document(document, _resolve_protocol(source))
     except UsageError as error:
         raise UsageError(f"{file}: {error}") from None
     code = worst_exit_code(exit_code_of_kind(b.kind) for b in taken.violations)
@@ -61,7 +61,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
         code = ExitCode.UNEXPECTED
     if options.json:
         states = [
-            ReplayedAnswer(
+            ReplayedStateJson(
                 call=s.call,
                 real=s.real,
                 reasons=list(s.reasons),
@@ -69,7 +69,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
             )
             for s in taken.states
         ]
-        answer = ReplayAnswer(
+        answer = ReplayJson(
             file=file,
             source=source,
             exit_code=int(code),
@@ -100,7 +100,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     return int(code)
 
 
-def _named_protocol(source: str) -> type[Protocol]:
+def _resolve_protocol(source: str) -> type[Protocol]:
     """Return the class that a target names, or else the one protocol that its models check."""
     if "::" in source:
         return find_protocol(source)
@@ -111,16 +111,18 @@ def _named_protocol(source: str) -> type[Protocol]:
     return protocols[0]
 
 
-def _locate(recorded: str, trace: str) -> Path:
+def _locate_recorded_file(recorded: str, trace: str) -> Path:
     """Find a file that a trace names: from the working directory, or else beside the trace."""
     beside = Path(trace).with_name(Path(recorded).name)
     return beside if beside.is_file() and not Path(recorded).is_file() else Path(recorded)
 
 
-def _recorded_module(document: Document, module: str, trace: str, options: Options) -> TlaModel:
+def _tla_model_from_trace(
+    document: ItfDocument, module: str, trace: str, options: Options
+) -> TlaModel:
     """Combine the settings that a trace records with those of the command line."""
     meta = document.meta
-    recorded = _locate(meta.configuration, trace) if meta.configuration else None
+    recorded = _locate_recorded_file(meta.configuration, trace) if meta.configuration else None
     constants = [f"{name} = {value}" for name, value in meta.constants.items() if meta.module]
     return TlaModel(
         Path(module),
@@ -131,14 +133,14 @@ def _recorded_module(document: Document, module: str, trace: str, options: Optio
     )
 
 
-def _replay_module(document: Document, model: TlaModel) -> Replay:
+def _replay_module(document: ItfDocument, model: TlaModel) -> Replay:
     from ..answers.replay_tla import replay_tla_trace  # noqa: PLC0415  # loads the parser
 
-    return run_on_suitable_stack(model, lambda: replay_tla_trace(model, document))
+    return run_with_large_stack_if_tla(model, lambda: replay_tla_trace(model, document))
 
 
 def _replay_document(
-    document: Document, protocol: type[Protocol]
+    document: ItfDocument, protocol: type[Protocol]
 ) -> tuple[Model, Behaviour, Replay]:
     """Replay the behaviour in a file. Other tools do not record the instance, so the first model of
     the protocol in which every step is valid is used, or else the first that the values fit.
@@ -147,7 +149,7 @@ def _replay_document(
     """
     if not is_foreign_trace(document):
         model = model_from_meta(document.meta, protocol)
-        behaviour = Codec(model.protocol, model.universe()).decode_behaviour(document)
+        behaviour = ItfCodec(model.protocol, model.universe()).decode_behaviour(document)
         deadlock = document.meta.kind == PropertyKind.DEADLOCK.value
         return model, behaviour, replay(replace(model, deadlock=deadlock), behaviour)
     shown = protocol.__name__

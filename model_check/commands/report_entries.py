@@ -11,19 +11,19 @@ from msgspec.structs import replace as changed
 
 from ...spec.lang.errors import BallotproofError, Span, SpecError, UsageError, shown_path
 from ...spec.lang.source import span_of
+from ..answers.ansi_colours import PLAIN
+from ..answers.ci_reports import ReportEntry, SourceLocation
 from ..answers.counterexample import Step
-from ..answers.document import violations_of
-from ..answers.paint import PLAIN
-from ..answers.reports import ReportEntry, SourceLocation
-from ..answers.summary import format_full_report
+from ..answers.json_output import violations_of
 from ..answers.terminal import chart_characters_for, width
+from ..answers.text_report import format_full_report
 from ..answers.verdict import ExitCode, headline, holds_vacuously
 from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.specification_files import has_configuration
-from ..models import FoundModule, TlaModel
+from ..tla_model import FoundModule, TlaModel
 from .common import describe_error
 from .options import Options, ProveOptions
-from .run import prepare_check
+from .run_models import prepare_check
 
 __all__ = ["check_for_report", "make_error_entries"]
 

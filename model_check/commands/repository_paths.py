@@ -7,7 +7,7 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from ..answers.reports import ReportEntry, SourceLocation
+from ..answers.ci_reports import ReportEntry, SourceLocation
 
 __all__ = ["find_repository_root", "relocate_entry"]
 

@@ -10,24 +10,24 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.proof import Proof
-from ..answers.paint import Colouriser, colouriser_for
+from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
 from ..frontend.discover import FoundProof, find_proofs
-from ..induction.conditions import VerificationConditions, conditions_of
 from ..induction.finite_instance import ObligationStatus, fastest_solver, try_encode_instance
+from ..induction.inference.compile_subclasses import classes_by_name
 from ..induction.inference.lemma_source import helper_lines
 from ..induction.inference.proof_source import import_lines
 from ..induction.inference.starting_proof import StartingProof
-from ..induction.inference.subclasses import classes_by_name
+from ..induction.proof_obligations import VerificationConditions, generate_obligations
 from ..induction.prover import ObligationResult, ProverSettings
-from ..infer import QUERY_RESOURCES, Inference, prove_automatically
+from ..infer import QUERY_RESOURCES, InferenceResult, prove_automatically
 from ..prove import prove
 from .common import echo_json, echo_lines
-from .inferred import StartingProofs
-from .proof_runs import attempt_proofs, named_proofs
+from .lemma_inference import StartingProofFinder
+from .proof_runs import attempt_proofs, find_target_proofs
 
 __all__ = ["SuggestOptions", "Suggestions", "format_suggestions", "run_suggest", "suggest_lemmas"]
 
@@ -50,10 +50,10 @@ class Suggestions:
 
     failing: list[str]
     place: str
-    inference: Inference | None = None
+    inference: InferenceResult | None = None
 
     @property
-    def broken(self) -> tuple[str, ...]:
+    def violated_properties(self) -> tuple[str, ...]:
         """The properties that a reachable state violates."""
         found = self.inference and self.inference.result.witnesses.broken
         return found.claims if found else ()
@@ -86,7 +86,7 @@ def suggest_lemmas(
 
 def _find_failing_obligations(proof: Proof, settings: ProverSettings) -> Suggestions:
     """Check a proof on its instance, or for every size if no instance can be encoded."""
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     for model in sorted(proof.instances, key=lambda m: m.slow)[:1]:
         if finite := try_encode_instance(conditions, model, fastest_solver()):
             statuses = {c.name: finite.check_obligation(c) for c in conditions.obligations}
@@ -99,16 +99,16 @@ def _find_failing_obligations(proof: Proof, settings: ProverSettings) -> Suggest
 
 def run_suggest(options: SuggestOptions) -> int:
     """Suggest lemmas for everything that the targets name, and return the exit code."""
-    starts = StartingProofs(find_proofs, auto=True)
-    found = named_proofs(options.targets, lookup=starts)
+    starts = StartingProofFinder(find_proofs, auto=True)
+    found = find_target_proofs(options.targets, lookup=starts)
     settings = ProverSettings(resources=options.resources or QUERY_RESOURCES)
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     paint = colouriser_for(sys.stdout)
     codes: list[ExitCode] = []
-    answers: list[ProofSuggestionsAnswer] = []
+    answers: list[ProofSuggestionsJson] = []
 
     def suggest_for(one: FoundProof) -> Suggestions:
-        start = starts.start_of(one) or StartingProof.given(one.proof)
+        start = starts.starting_proof_for(one) or StartingProof.from_user_proof(one.proof)
         return suggest_lemmas(
             start, settings, options.states, lambda x: progress.report_text(lambda: x)
         )
@@ -118,14 +118,16 @@ def run_suggest(options: SuggestOptions) -> int:
         if attempt.made is None:
             continue
         if options.json:
-            answers.append(json_answer(attempt.found, attempt.made))
+            answers.append(suggestions_to_json(attempt.found, attempt.made))
         else:
             echo_lines(
                 [*[""] * bool(number), *format_suggestions(attempt.found, attempt.made, paint)]
             )
     code = worst_exit_code(codes)
     if options.json:
-        whole = SuggestAnswer(exit_code=int(code), proofs=answers, versions={"z3": z3_version()})
+        whole = SuggestOutputJson(
+            exit_code=int(code), proofs=answers, versions={"z3": z3_version()}
+        )
         echo_json(whole)
     return int(code)
 
@@ -146,10 +148,10 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
         yield "  `ballotproof prove` says what is proved for every size"
         return
     fail = "proof obligation fails" if len(made.failing) == 1 else "proof obligations fail"
-    some = _some(made.failing)
+    some = _list_first_names(made.failing)
     yield f"{paint('action', head)}: {len(made.failing)} {fail} in {made.place}: {some}"
-    if made.broken:
-        yield paint("bad", f"  a reachable state violates {', '.join(made.broken)}")
+    if made.violated_properties:
+        yield paint("bad", f"  a reachable state violates {', '.join(made.violated_properties)}")
         yield "  no lemma repairs that; `ballotproof prove --auto` shows the behaviour"
         return
     tried = count(inference.proposed, "candidate")
@@ -157,9 +159,11 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
     if exit_code_of(made) is ExitCode.HOLDS:
         yield paint("good", "with these lemmas every proof obligation is proved for every size")
     elif made.left:
-        yield paint("open", f"no candidates prove {_some(made.left)}; these may help")
+        yield paint("open", f"no candidates prove {_list_first_names(made.left)}; these may help")
     elif made.open:
-        yield paint("open", f"with these lemmas, not proved for every size: {_some(made.open)}")
+        yield paint(
+            "open", f"with these lemmas, not proved for every size: {_list_first_names(made.open)}"
+        )
     else:
         yield paint("open", f"inference stopped: {inference.reason or 'an assumption is false'}")
     if dropped := [x for x in inference.source.dropped if x in inference.invariants]:
@@ -171,12 +175,12 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
     yield from ("", *lines)
 
 
-def _some(names: list[str]) -> str:
+def _list_first_names(names: list[str]) -> str:
     return ", ".join(names[:4]) + (", ..." if len(names) > 4 else "")
 
 
 # ----------------------------------------------------------------------------------------- JSON
-class LemmaAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class SuggestedLemmaJson(msgspec.Struct, frozen=True, kw_only=True):
     """A candidate: ``text`` is the method, with the helpers it calls. ``proved`` says that it holds
     for every size; otherwise it is only known to hold in the sampled states."""
 
@@ -188,7 +192,7 @@ class LemmaAnswer(msgspec.Struct, frozen=True, kw_only=True):
     proved: bool
 
 
-class ProofSuggestionsAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ProofSuggestionsJson(msgspec.Struct, frozen=True, kw_only=True):
     """One proof. ``failing`` are the obligations that fail in its instance, ``left`` those that
     still fail with the lemmas, and ``open`` those that are then not proved for every size."""
 
@@ -201,41 +205,41 @@ class ProofSuggestionsAnswer(msgspec.Struct, frozen=True, kw_only=True):
     broken: list[str]
     states: int
     candidates: int
-    lemmas: list[LemmaAnswer]
+    lemmas: list[SuggestedLemmaJson]
 
 
-class SuggestAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class SuggestOutputJson(msgspec.Struct, frozen=True, kw_only=True):
     """The whole answer of ``ballotproof suggest --json``."""
 
     exit_code: int
-    proofs: list[ProofSuggestionsAnswer]
+    proofs: list[ProofSuggestionsJson]
     versions: dict[str, str]
 
 
-def json_answer(one: FoundProof, made: Suggestions) -> ProofSuggestionsAnswer:
+def suggestions_to_json(one: FoundProof, made: Suggestions) -> ProofSuggestionsJson:
     """Convert the suggestions for ``--json``."""
-    lemmas = [] if made.inference is None else list(_lemma_answers(made, made.inference))
-    return ProofSuggestionsAnswer(
+    lemmas = [] if made.inference is None else list(_lemmas_to_json(made, made.inference))
+    return ProofSuggestionsJson(
         module=one.module,
         proof=one.proof.name,
         exit_code=int(exit_code_of(made)),
         failing=made.failing,
         left=made.left,
         open=made.open,
-        broken=list(made.broken),
+        broken=list(made.violated_properties),
         states=made.inference.states if made.inference else 0,
         candidates=made.inference.proposed if made.inference else 0,
         lemmas=lemmas,
     )
 
 
-def _lemma_answers(made: Suggestions, inference: Inference) -> Iterator[LemmaAnswer]:
+def _lemmas_to_json(made: Suggestions, inference: InferenceResult) -> Iterator[SuggestedLemmaJson]:
     result = inference.result
     proved = established_invariants(result.conditions, result.results) if result.results else ()
     for lemma in inference.source.lemmas:
         users = (r.name for r in result.results.values() if lemma.name in r.lemmas)
         helpers = [line for helper in lemma.helpers for line in helper_lines(helper)]
-        yield LemmaAnswer(
+        yield SuggestedLemmaJson(
             name=lemma.name,
             claim=lemma.expression,
             text="\n".join([*helpers, *lemma.method_lines()]),

@@ -16,10 +16,10 @@ import click
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..answers.paint import Colouriser, colouriser_for
+from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
-from ..answers.summary import align_columns
+from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..bound import unsupported_properties
 from ..explore.resources import count_processors
@@ -40,7 +40,7 @@ from .options import Options, ProveOptions
 from .parallel_models import ModelSummary, check_models
 from .proof_runs import ProofAttempt
 from .prove import format_headline, format_proof_report, run_proofs
-from .run import prepare_bound, prepare_check, select_python_models
+from .run_models import prepare_bound, prepare_check, select_python_models
 
 __all__ = ["run_survey"]
 

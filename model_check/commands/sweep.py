@@ -12,12 +12,12 @@ from typing import Literal
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
-from ..answers.bounds import liveness_property_names
-from ..answers.paint import colouriser_for
+from ..answers.ansi_colours import colouriser_for
+from ..answers.instance_bounds import liveness_property_names
 from ..answers.phrases import count
 from ..answers.progress import Progress
-from ..answers.summary import ModelResult, align_columns, format_full_report
 from ..answers.terminal import width
+from ..answers.text_report import ModelResult, align_columns, format_full_report
 from ..answers.verdict import ExitCode, Unknown, Verdict, Violated, headline
 from ..check import property_names, with_options
 from ..explore.search import StopReason
@@ -27,10 +27,10 @@ from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
 from ..sweep.grid import Axis, Grid, GridPoint, safety_property_names
 from ..sweep.known_bugs import uncovered_known_bugs
 from ..sweep.portfolio import Portfolio
-from ..sweep.strategy import Attempt
+from ..sweep.strategy import SearchAttempt
 from .common import echo_json, echo_lines, print_warnings
 from .options import Options
-from .run import diagram_characters, select_python_models
+from .run_models import diagram_characters, select_python_models
 
 __all__ = ["run_sweep"]
 
@@ -69,7 +69,7 @@ def run_sweep(
     if failure is None:
         missed = uncovered_known_bugs(grid.model.protocol, swept.verified_models())
     else:
-        again = repeating_command(failure, options, networks, restarts, seed)
+        again = format_reproduction_command(failure, options, networks, restarts, seed)
     print_warnings(warn_of_cross_step_aliases(grid.model))
     if options.json:
         echo_json(json_document(swept, missed, again))
@@ -85,7 +85,7 @@ def run_sweep(
         )
     )
     if failure.strategy == "random":
-        echo_lines(["", f"instance: {shlex.join(instance_arguments(failure))}"])
+        echo_lines(["", f"instance: {shlex.join(command_line_for_instance(failure))}"])
     echo_lines(["", f"again: {again}"])
     return code
 
@@ -122,7 +122,7 @@ def parse_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
     return Axis(kind, name, int(low), None if high == "" else int(high or low))
 
 
-def instance_arguments(attempt: Attempt) -> Iterator[str]:
+def command_line_for_instance(attempt: SearchAttempt) -> Iterator[str]:
     """Yield the target and the options that select the instance of an attempt."""
     changed = attempt.overrides
     yield attempt.origin.identity
@@ -134,11 +134,11 @@ def instance_arguments(attempt: Attempt) -> Iterator[str]:
         yield from ("--network", changed.network)
 
 
-def repeating_command(
-    failure: Attempt, options: Options, networks: Sequence[str], restarts: str, seed: int
+def format_reproduction_command(
+    failure: SearchAttempt, options: Options, networks: Sequence[str], restarts: str, seed: int
 ) -> str:
     """Return a command that finds the same failure."""
-    words, names = ["check", *instance_arguments(failure)], options.properties
+    words, names = ["check", *command_line_for_instance(failure)], options.properties
     if failure.strategy == "random":
         flags = {"--size": options.sizes, "--const": options.constants, "--network": networks}
         flags |= {"--restarts": [restarts] * bool(restarts), "--seed": [str(seed)] * bool(seed)}
@@ -183,7 +183,7 @@ def format_table(portfolio: Portfolio) -> Iterator[str]:
     yield ""
 
 
-def describe_coverage(attempt: Attempt) -> str:
+def describe_coverage(attempt: SearchAttempt) -> str:
     """Say how much of its instance a search has seen."""
     verdict, seen = attempt.verdict, attempt.verdict.evidence
     if attempt.strategy == "random" and isinstance(verdict, Unknown):
@@ -237,7 +237,7 @@ def _count_properties(number: int) -> str:
     return f"{number} safety {'property' if number == 1 else 'properties'}"
 
 
-def describe_required_instance(grid: Grid, known: Model) -> str:
+def describe_known_bug_instance(grid: Grid, known: Model) -> str:
     said = [f"{sort.__name__}={size}" for sort, size in known.sizes.items()]
     said += [f"{a.name}={known.constants[a.name]}" for a in grid.axes if a.name in known.constants]
     said += [count(known.restarts, "restart")] * bool(known.restarts)
@@ -251,16 +251,16 @@ def uncovered_bug_warnings(grid: Grid, missed: Sequence[FoundModel]) -> Iterator
         yield "warning: these known bugs appear only in instances that were not covered:"
         widest = max(len(found.module) for found in missed)
         yield from (
-            f"  {found.module:{widest}}  {describe_required_instance(grid, found.model)}"
+            f"  {found.module:{widest}}  {describe_known_bug_instance(grid, found.model)}"
             for found in missed
         )
 
 
-def encode_attempt(attempt: Attempt) -> dict[str, object]:
+def encode_attempt(attempt: SearchAttempt) -> dict[str, object]:
     seen = attempt.verdict.evidence
     return {
         "strategy": attempt.strategy,
-        "instance": list(instance_arguments(attempt)),
+        "instance": list(command_line_for_instance(attempt)),
         "exhaustive": seen.complete,
         "result": describe_coverage(attempt) + attempt.note,
         "seconds": seen.seconds,
@@ -268,7 +268,7 @@ def encode_attempt(attempt: Attempt) -> dict[str, object]:
     }
 
 
-def encode_failure(failure: Attempt, again: str) -> dict[str, object]:
+def encode_failure(failure: SearchAttempt, again: str) -> dict[str, object]:
     violation = failure.verdict.violations[0] if isinstance(failure.verdict, Violated) else None
     return encode_attempt(failure) | {
         "property": violation and violation.name,
@@ -304,7 +304,7 @@ def json_document(portfolio: Portfolio, missed: Sequence[FoundModel], again: str
         ],
         "skipped": [encode_point(point) | {"reason": why} for point, why in swept.skipped.items()],
         "not_covered": {
-            found.module: describe_required_instance(grid, found.model) for found in missed
+            found.module: describe_known_bug_instance(grid, found.model) for found in missed
         },
         "searches": [encode_attempt(a) for a in portfolio.attempts() if a.strategy != "exhaustive"],
         "notes": portfolio.notes(),

@@ -9,7 +9,7 @@ import click
 from ...spec.lang.errors import UsageError
 from ..answers.counterexample import Behaviour, ViolatedProperty
 from ..answers.verdict import ExitCode, Verdict, violations_of
-from ..models import FoundModule
+from ..tla_model import FoundModule
 from .common import echo_lines
 from .options import Options
 
@@ -60,7 +60,7 @@ def write_counterexample_files(found: FoundModule, verdict: Verdict, options: Op
     if first is None or first.behaviour is None or not (options.itf or options.replay_module):
         return
     behaviour = first.behaviour
-    from ..files import write_text  # noqa: PLC0415  # only on request
+    from ..text_files import write_text  # noqa: PLC0415  # only on request
     from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # likewise
     from ..tla.replay_module import build_replay_module  # noqa: PLC0415  # likewise
 

@@ -24,7 +24,7 @@ from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, dropped_properties, restrict
-from ..answers.verdict import AssumptionFalse, FalseAssumptionError, OtherConfigurationFails
+from ..answers.verdict import AssumptionFalse, FalseAssumptionError, OtherConfigurationFailsError
 from ..check import check
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
@@ -36,11 +36,11 @@ from ..convert.from_tla.cross_check import (
 )
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
-from ..models import FoundModule, TlaModel
 from ..tla import model as tla
 from ..tla.errors import TlaError
 from ..tla.large_stack import with_large_stack
 from ..tla.names import DefinedOperator
+from ..tla_model import FoundModule, TlaModel
 
 __all__ = ["import_model", "import_proof"]
 
@@ -53,14 +53,16 @@ def import_model(found: FoundModule) -> FoundModel:
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
     FalseAssumptionError if an ASSUME is false.
     """
-    return FoundModel(found.module, _import(found)[0])
+    return FoundModel(found.module, _import_module_as_model(found)[0])
 
 
-def _import(found: FoundModule, *, careful: bool = False) -> tuple[Model, translator.ImportResult]:
-    source, translation = _translate(found.model, careful=careful)
+def _import_module_as_model(
+    found: FoundModule, *, careful: bool = False
+) -> tuple[Model, translator.ImportResult]:
+    source, translation = _translate_to_python(found.model, careful=careful)
     for warning in () if careful else translation.warnings:
         click.echo(f"warning: {warning}", err=True)
-    main, *others = _load(translation.text, source)
+    main, *others = _load_translated_models(translation.text, source)
     view = None if source.view is None else source.view.name
     omitted = [x.claim for x in translation.left if x.claim != view]
     # A property with a premise on the initial state becomes a subclass, which is not checked here.
@@ -84,14 +86,14 @@ def _import(found: FoundModule, *, careful: bool = False) -> tuple[Model, transl
 def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundProof:
     """State that the invariants of a module are inductive.
 
-    **Errors** as :func:`import_model`; with ``for_every_size``, also OtherConfigurationFails and
-    those of :func:`cross_check_import`.
+    **Errors** as :func:`import_model`; with ``for_every_size``, also OtherConfigurationFailsError
+    and those of :func:`cross_check_import`.
     """
-    model, translation = _import(found)
+    model, translation = _import_module_as_model(found)
     try:
         done = _cross_check(found.model, translation, model) if for_every_size else CrossChecked()
     except (ImportDisagrees, TlaError):
-        model, translation = _import(found, careful=True)
+        model, translation = _import_module_as_model(found, careful=True)
         done = _cross_check(found.model, translation, model)
     protocol = model.protocol
     if for_every_size:  # the configuration asks for these too, but induction does not prove them
@@ -113,7 +115,7 @@ def _cross_check(
         words = ["ballotproof", "check", str(module.path), "--no-symmetry"]
         words += ["--config", str(module.configuration)] if module.configuration else []
         words += [x for given in (*kept, *fails.constants) for x in ("--const", given)]
-        raise OtherConfigurationFails(
+        raise OtherConfigurationFailsError(
             f"{module.path} has no proof for every size, because with "
             f"{', '.join(fails.constants)}: {fails.failure}\n`{shlex.join(words)}` shows it; "
             "if that configuration is not meant, exclude it with an ASSUME"
@@ -124,7 +126,9 @@ def _cross_check(
     return done
 
 
-def _translate(model: TlaModel, *, careful: bool) -> tuple[tla.Model, translator.ImportResult]:
+def _translate_to_python(
+    model: TlaModel, *, careful: bool
+) -> tuple[tla.Model, translator.ImportResult]:
     verdict = check(replace(model, symmetry=False), limits=Limits(states=1))
     if isinstance(verdict, AssumptionFalse):
         raise FalseAssumptionError(
@@ -139,7 +143,7 @@ def _translate(model: TlaModel, *, careful: bool) -> tuple[tla.Model, translator
     return with_large_stack(translate)
 
 
-def _load(text: str, source: tla.Model) -> list[Model]:
+def _load_translated_models(text: str, source: tla.Model) -> list[Model]:
     """Load the models of a translation. Its file stays, since the front end reads it again."""
     folder = Path(tempfile.mkdtemp(prefix="imported_")).resolve()
     atexit.register(shutil.rmtree, folder, ignore_errors=True)

@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
 from ..answers.expectation import outcome_of
-from ..answers.summary import ModelResult
+from ..answers.text_report import ModelResult
 from ..answers.verdict import Holds
 
 if TYPE_CHECKING:
-    from ..answers.document import ModelAnswer
+    from ..answers.json_output import ModelResultJson
     from ..explore.system import UnusedCodeWarning
 
-__all__ = ["add_warnings", "find_unaltered_variants"]
+__all__ = ["find_unaltered_variants", "results_to_json_with_warnings"]
 
 COMPARISON_S = 20.0
 """A variant is compared with its base for this long, plus three times as long as its check took."""
@@ -39,7 +39,7 @@ def find_unaltered_variants(results: Sequence[ModelResult]) -> dict[int, UnusedC
     for checked in variants.values():
         held = [(model, holds.evidence) for _, model, holds in checked if holds is not None]
         if len(held) == len(checked):
-            from ..unaltered import warn_of_unaltered_steps  # noqa: PLC0415  # only for a variant
+            from ..unaltered_variant_warning import warn_of_unaltered_steps  # noqa: PLC0415  # only for a variant
 
             first, seconds = checked[0][0], COMPARISON_S + 3 * sum(x.seconds for _, x in held)
             models = [model for model, _ in sorted(held, key=lambda x: x[1].states)]
@@ -53,14 +53,14 @@ def _is_users_variant(protocol: type[Protocol]) -> bool:
     return extends and not protocol.__module__.startswith("ballotproof.spec.")
 
 
-def add_warnings(
-    answers: Sequence[ModelAnswer],
+def results_to_json_with_warnings(
+    answers: Sequence[ModelResultJson],
     results: Sequence[ModelResult],
     warnings: Mapping[int, UnusedCodeWarning],
     strict: bool,
-) -> list[ModelAnswer]:
+) -> list[ModelResultJson]:
     """Return the JSON answers of the results, with the warnings added."""
-    from ..answers.document import model_answer  # noqa: PLC0415  # slow to load
+    from ..answers.json_output import model_result_to_json  # noqa: PLC0415  # slow to load
 
     made = list(answers)
     for number, warning in warnings.items():
@@ -69,5 +69,5 @@ def add_warnings(
         verdict = result.outcome.verdict
         evidence = replace(verdict.evidence, warnings=(*verdict.evidence.warnings, warning))
         outcome = outcome_of(verdict.with_evidence(evidence), None, strict=strict)
-        made[number] = model_answer(result.found, outcome)
+        made[number] = model_result_to_json(result.found, outcome)
     return made

@@ -8,7 +8,7 @@ from __future__ import annotations
 import click
 
 from .arguments import DEBUG, POSITIVE, Duration, output_file_option
-from .shell import main
+from .main_command import main
 
 CONSISTENCY = (
     "linearizable",

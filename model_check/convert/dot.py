@@ -12,10 +12,10 @@ from collections.abc import Iterable, Sequence
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.counterexample import notation_of
-from ..engine import load_with_properties
 from ..explore.reachable import DiscoveredState, ReachableStates, filter_by_step_constraint
 from ..explore.system import State, Transition
-from ..models import AnyModel
+from ..system_loading import load_with_properties
+from ..tla_model import AnyModel
 
 __all__ = ["MOST_STATES", "export_dot"]
 

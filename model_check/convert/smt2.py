@@ -10,7 +10,7 @@ from __future__ import annotations
 from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
 from ..backends.fol.signature import EncodingOptions
-from ..induction.conditions import conditions_of
+from ..induction.proof_obligations import generate_obligations
 from ..induction.queries import QueryEncoder, is_trivially_preserved
 
 __all__ = ["export_smt2"]
@@ -19,7 +19,7 @@ __all__ = ["export_smt2"]
 def export_smt2(proof: Proof) -> str:
     """Return the script. **Errors** SpecError; Unsupported for a construct without a first-order
     form; UsageError if the protocol has no invariant."""
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     if not conditions.invariants and not conditions.steps:
         raise UsageError(f"{proof.of.__name__} has no invariant to ask about; add an @invariant")
     lowering = QueryEncoder(

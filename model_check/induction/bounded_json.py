@@ -12,37 +12,37 @@ import msgspec
 
 from ...spec.lang.errors import BallotproofError
 from ...spec.lang.model import Model
-from ..answers.bounds import bounds_of
 from ..answers.counterexample import Behaviour, Counterexample, ViolatedProperty
-from ..answers.document import (
-    BoundsAnswer,
-    ErrorAnswer,
-    ViolationAnswer,
-    bounds_answer,
-    error_answer,
-    violation_answer,
-)
+from ..answers.instance_bounds import instance_bounds_of
 from ..answers.itf import behaviour_to_document
+from ..answers.json_output import (
+    BoundsJson,
+    ErrorJson,
+    ViolationJson,
+    bounds_to_json,
+    error_to_json,
+    violation_to_json,
+)
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof
-from .bounded import BoundedProof, DiagnosedCti
-from .conditions import ProofObligation
-from .matrix import ObligationMatrix
-from .reachability import InstanceExploration, Reachability
+from .check_on_instance import DiagnosedCti, InstanceProofResult
+from .cti_reachability import InstanceExploration, Reachability
+from .obligation_matrix import ObligationMatrix
+from .proof_obligations import ProofObligation
 from .vacuity import VacuityReport
 
 __all__ = [
-    "BoundedAnswer",
-    "BoundedProofAnswer",
-    "FailedAnswer",
-    "InstanceAnswer",
+    "BoundedOutputJson",
+    "BoundedProofJson",
+    "FailedProofJson",
+    "InstanceResultJson",
     "encode_trace",
-    "failure_answer",
-    "instance_answer",
+    "failure_to_json",
+    "instance_result_to_json",
 ]  # fmt: skip
 
 
-class ConditionAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ObligationStatusJson(msgspec.Struct, frozen=True, kw_only=True):
     """One proof obligation. ``status`` is ``holds``, ``fails`` or ``unknown``. ``unchanged`` is
     true if it holds because the action writes nothing that the property reads."""
 
@@ -54,7 +54,7 @@ class ConditionAnswer(msgspec.Struct, frozen=True, kw_only=True):
     unchanged: bool
 
 
-class ReachabilityAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ReachabilityJson(msgspec.Struct, frozen=True, kw_only=True):
     """Whether the first state of a counterexample to induction is reachable.
 
     If ``reached``, ``trace`` is a shortest path to it, as an ITF document. Otherwise no behaviour
@@ -72,7 +72,7 @@ class ReachabilityAnswer(msgspec.Struct, frozen=True, kw_only=True):
     trace: msgspec.Raw | None
 
 
-class CtiAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class CtiJson(msgspec.Struct, frozen=True, kw_only=True):
     """A counterexample to induction.
 
     ``trace`` is an ITF document with the state, and with the step unless the property is about that
@@ -85,13 +85,13 @@ class CtiAnswer(msgspec.Struct, frozen=True, kw_only=True):
     condition: str
     initial: bool
     claim: ViolatedProperty | None
-    error: ErrorAnswer | None
+    error: ErrorJson | None
     trace: msgspec.Raw
-    reach: ReachabilityAnswer | None
+    reach: ReachabilityJson | None
     excluded_by: list[str]
 
 
-class VacuityAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class VacuityJson(msgspec.Struct, frozen=True, kw_only=True):
     """Why the result on an instance is vacuous. ``open`` lists the actions for which the solver
     could not decide whether they can be enabled."""
 
@@ -102,7 +102,7 @@ class VacuityAnswer(msgspec.Struct, frozen=True, kw_only=True):
     no_initial_state: bool
 
 
-class ExplorationAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class ExplorationJson(msgspec.Struct, frozen=True, kw_only=True):
     """The result of the possibly incomplete state-space search of an instance.
 
     ``broken`` is a property that is violated in a reachable state. ``error`` is a run-time error
@@ -113,13 +113,13 @@ class ExplorationAnswer(msgspec.Struct, frozen=True, kw_only=True):
     states: int
     steps: int
     complete: bool
-    broken: ViolationAnswer | None
-    error: ErrorAnswer | None
+    broken: ViolationJson | None
+    error: ErrorJson | None
     error_trace: msgspec.Raw | None
     candidates: Mapping[str, int | None]
 
 
-class InstanceAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class InstanceResultJson(msgspec.Struct, frozen=True, kw_only=True):
     """The result on one instance.
 
     ``verdict`` is the last line of the text output. ``not_shown`` lists the failing obligations
@@ -127,21 +127,21 @@ class InstanceAnswer(msgspec.Struct, frozen=True, kw_only=True):
     """
 
     model: str
-    bounds: BoundsAnswer
+    bounds: BoundsJson
     verdict: str
     exit_code: int
-    conditions: list[ConditionAnswer]
-    ctis: list[CtiAnswer]
+    conditions: list[ObligationStatusJson]
+    ctis: list[CtiJson]
     not_shown: list[str]
-    vacuity: VacuityAnswer | None
-    seen: ExplorationAnswer | None
+    vacuity: VacuityJson | None
+    seen: ExplorationJson | None
     seconds: float
     limits: tuple[str, ...] = ()
     """Limits on the pre-states that were considered, in addition to the bounds of the model."""
     cross_checked: int = 0
 
 
-class BoundedProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class BoundedProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """The results of one proof on its instances."""
 
     module: str
@@ -149,10 +149,10 @@ class BoundedProofAnswer(msgspec.Struct, frozen=True, kw_only=True):
     protocol: str
     goals: list[str]
     exit_code: int
-    instances: list[InstanceAnswer]
+    instances: list[InstanceResultJson]
 
 
-class FailedAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class FailedProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """A proof that could not be checked, and why. ``model`` is null unless the error belongs to one
     instance."""
 
@@ -160,15 +160,15 @@ class FailedAnswer(msgspec.Struct, frozen=True, kw_only=True):
     proof: str
     model: str | None
     exit_code: int
-    error: ErrorAnswer
+    error: ErrorJson
 
 
-class BoundedAnswer(msgspec.Struct, frozen=True, kw_only=True):
+class BoundedOutputJson(msgspec.Struct, frozen=True, kw_only=True):
     """The top-level document of ``ballotproof prove --bounded --json``."""
 
     exit_code: int
-    proofs: list[BoundedProofAnswer]
-    errors: list[FailedAnswer]
+    proofs: list[BoundedProofJson]
+    errors: list[FailedProofJson]
     versions: Mapping[str, str]
 
 
@@ -188,43 +188,43 @@ def encode_trace(
     return msgspec.Raw(made.encode())
 
 
-def failure_answer(
+def failure_to_json(
     one: FoundProof, error: BallotproofError, code: ExitCode, model: Model | None = None
-) -> FailedAnswer:
+) -> FailedProofJson:
     """Describe the error that prevented checking a proof, or one of its instances."""
-    return FailedAnswer(
+    return FailedProofJson(
         module=one.module,
         proof=one.proof.name,
         model=None if model is None else model.name,
         exit_code=int(code),
-        error=error_answer(error),
+        error=error_to_json(error),
     )
 
 
-def instance_answer(
-    one: FoundProof, made: BoundedProof, code: ExitCode, seconds: float
-) -> InstanceAnswer:
+def instance_result_to_json(
+    one: FoundProof, made: InstanceProofResult, code: ExitCode, seconds: float
+) -> InstanceResultJson:
     """Convert the result of a proof on one instance to its JSON form."""
-    encoder = _InstanceEncoder(one, made)
-    return InstanceAnswer(
+    encoder = _InstanceJsonEncoder(one, made)
+    return InstanceResultJson(
         model=made.model.name,
-        bounds=bounds_answer(bounds_of(made.model, made.model.universe())),
+        bounds=bounds_to_json(instance_bounds_of(made.model, made.model.universe())),
         verdict=made.outcome.value,
         exit_code=int(code),
-        conditions=list(_obligation_answers(made.matrix)),
-        ctis=[encoder.cti_answer(j) for j in made.diagnosed],
+        conditions=list(_obligations_to_json(made.matrix)),
+        ctis=[encoder.cti_to_json(j) for j in made.diagnosed],
         not_shown=[c.name for c in made.omitted_failures],
-        vacuity=None if made.vacuity is None else _vacuity_answer(made.vacuity),
-        seen=None if made.seen is None else encoder.exploration_answer(made.seen),
+        vacuity=None if made.vacuity is None else _vacuity_to_json(made.vacuity),
+        seen=None if made.seen is None else encoder.exploration_to_json(made.seen),
         seconds=seconds,
         limits=made.limits,
         cross_checked=made.cross_checked,
     )
 
 
-def _obligation_answers(matrix: ObligationMatrix) -> Iterable[ConditionAnswer]:
+def _obligations_to_json(matrix: ObligationMatrix) -> Iterable[ObligationStatusJson]:
     for cell in matrix.cells:
-        yield ConditionAnswer(
+        yield ObligationStatusJson(
             name=cell.name,
             part=cell.part.value,
             action=None if cell.action is None else cell.action.name,
@@ -234,8 +234,8 @@ def _obligation_answers(matrix: ObligationMatrix) -> Iterable[ConditionAnswer]:
         )
 
 
-def _vacuity_answer(found: VacuityReport) -> VacuityAnswer:
-    return VacuityAnswer(
+def _vacuity_to_json(found: VacuityReport) -> VacuityJson:
+    return VacuityJson(
         false_assumptions=list(found.laws),
         contradiction=found.contradiction,
         dead=list(found.dead),
@@ -244,31 +244,31 @@ def _vacuity_answer(found: VacuityReport) -> VacuityAnswer:
     )
 
 
-class _InstanceEncoder:
+class _InstanceJsonEncoder:
     """Converts the counterexamples and search results of one instance to their JSON form."""
 
-    def __init__(self, one: FoundProof, made: BoundedProof) -> None:
+    def __init__(self, one: FoundProof, made: InstanceProofResult) -> None:
         self.source = one.source
         self.model = made.model
 
-    def cti_answer(self, j: DiagnosedCti) -> CtiAnswer:
+    def cti_to_json(self, j: DiagnosedCti) -> CtiJson:
         cti = j.cti
         initial = cti.state is None
         start = "an initial state" if initial else "a state with the invariant"
-        return CtiAnswer(
+        return CtiJson(
             condition=cti.cell.name,
             initial=initial,
             claim=cti.claim,
-            error=None if cti.mistake is None else error_answer(cti.mistake),
+            error=None if cti.mistake is None else error_to_json(cti.mistake),
             trace=self.encode_behaviour(cti.behaviour, _cti_title(cti.cell, start), cti.claim),
-            reach=None if j.reach is None else self.reachability_answer(j.reach),
+            reach=None if j.reach is None else self.reachability_to_json(j.reach),
             excluded_by=list(j.excluded),
         )
 
-    def reachability_answer(self, reach: Reachability) -> ReachabilityAnswer:
+    def reachability_to_json(self, reach: Reachability) -> ReachabilityJson:
         way = reach.way
         said = "the path to the first state of a counterexample to induction"
-        return ReachabilityAnswer(
+        return ReachabilityJson(
             reached=way is not None,
             never=reach.never,
             steps=reach.steps,
@@ -278,23 +278,23 @@ class _InstanceEncoder:
             trace=None if way is None else self.encode_behaviour(way, said),
         )
 
-    def exploration_answer(self, seen: InstanceExploration) -> ExplorationAnswer:
+    def exploration_to_json(self, seen: InstanceExploration) -> ExplorationJson:
         way = None if seen.mistake is None else seen.mistake.behaviour
         said = "the next step reads an undefined value"
-        return ExplorationAnswer(
+        return ExplorationJson(
             states=seen.states,
             steps=seen.steps,
             complete=seen.complete,
-            broken=None if seen.broken is None else self.counterexample_answer(seen.broken),
-            error=None if seen.mistake is None else error_answer(seen.mistake),
+            broken=None if seen.broken is None else self.counterexample_to_json(seen.broken),
+            error=None if seen.mistake is None else error_to_json(seen.mistake),
             error_trace=None if way is None else self.encode_behaviour(way, said),
             candidates=seen.candidates,
         )
 
-    def counterexample_answer(self, found: Counterexample) -> ViolationAnswer:
+    def counterexample_to_json(self, found: Counterexample) -> ViolationJson:
         assert found.behaviour is not None
         way = self.encode_behaviour(found.behaviour, found.verdict_lines()[0], found.claim)
-        return violation_answer(found, way)
+        return violation_to_json(found, way)
 
     def encode_behaviour(
         self, behaviour: Behaviour, said: str, claim: ViolatedProperty | None = None

@@ -22,9 +22,16 @@ from ..backends.fol.signature import EncodingOptions
 from ..backends.fol.solver import z3_version
 from ..ir import nodes as n
 from ..native.machine.cache import Cache, find_cache_folder, hash_key_parts
-from .conditions import ProofObligation, VerificationConditions
+from .proof_obligations import ProofObligation, VerificationConditions
 
-__all__ = ["CachedProof", "CachedProofs", "JsonCache", "ProofCache", "query_digest", "universe_key"]
+__all__ = [
+    "CachedProof",
+    "CachedProofs",
+    "JsonCache",
+    "ProofCache",
+    "instance_cache_key",
+    "query_digest",
+]
 
 T = TypeVar("T")
 
@@ -92,7 +99,7 @@ class ProofCache:
         self._kept.put(self._name, memory)
 
 
-def universe_key(model: Model) -> str:
+def instance_cache_key(model: Model) -> str:
     """Serialise the elements, quorums and constants of an instance, for use in a cache key."""
     universe = model.universe()
     pools = sorted((s.__name__, tuple(map(repr, p))) for s, p in universe.elements.items())

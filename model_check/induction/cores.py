@@ -15,15 +15,15 @@ from dataclasses import replace
 from ...spec.lang.model import Model
 from ..backends.z3.solver import SolverName, solver_version
 from ..native.machine.cache import hash_key_parts
-from .cache import JsonCache, universe_key
-from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .cache import JsonCache, instance_cache_key
 from .finite_instance import (
     FiniteInstance,
     ObligationStatus,
+    adapt_model_to_proof,
     fastest_solver,
-    proof_instance,
     try_encode_instance,
 )
+from .proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = ["Cores", "NotInductive", "OnDemand", "cores", "cores_on"]
 
@@ -162,9 +162,9 @@ def _cached_cores(
 
 def _instance_key(conditions: VerificationConditions, model: Model) -> str:
     """Serialise everything that determines an instance, for use in a cache key."""
-    instance = proof_instance(conditions.proof, model)
+    instance = adapt_model_to_proof(conditions.proof, model)
     return repr(
-        (universe_key(instance), instance.lengths, instance.integers, str(instance.network))
+        (instance_cache_key(instance), instance.lengths, instance.integers, str(instance.network))
     )
 
 

@@ -14,10 +14,10 @@ from dataclasses import replace
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, SpecError, Unsupported
 from ...spec.lang.execute import Snapshot
+from ..answers.ansi_colours import PLAIN, Colouriser
 from ..answers.counterexample import Behaviour, Step, ViolatedProperty
-from ..answers.difference import differences, initial_lines
-from ..answers.explanation import describe_violated_property
-from ..answers.paint import PLAIN, Colouriser
+from ..answers.state_diff import differences, initial_lines
+from ..answers.violation_explanation import describe_violated_property
 from ..backends.codec import State, Value
 from ..backends.plain_python import PlainPythonSystem
 from ..backends.z3.circuit import FALSE, TRUE, Literal
@@ -26,8 +26,8 @@ from ..explore.property_checks import PropertyKind
 from ..explore.system import Transition
 from ..ir.sorts import BagSort, BoolSort, MapSort, SetSort, Sort
 from ..passes.strict_quantifiers import fallible_quantifiers, has_order_dependent_loop
-from .conditions import ObligationKind, ProofObligation
 from .finite_instance import FiniteInstance, ObligationStatus, SolverCounterexample
+from .proof_obligations import ObligationKind, ProofObligation
 
 __all__ = ["Cti", "replay_cti", "shrink_counterexample"]
 
@@ -86,10 +86,10 @@ def shrink_counterexample(finite: FiniteInstance, cell: ProofObligation) -> Solv
     first = finite.read_counterexample(cell)
     if first.before is None:
         return first
-    return _Shrinker(finite, cell, first).run()
+    return _CtiShrinker(finite, cell, first).run()
 
 
-class _Shrinker:
+class _CtiShrinker:
     """Simplifies a counterexample for as long as it remains one.
 
     Each decision is added as a clause guarded by the activation literal ``here``, so that every

@@ -15,7 +15,7 @@ from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, SetSort, Sort
 
-__all__ = ["TRUE", "FormulaBuilder", "Variables", "bind", "in_next_state", "quantify"]
+__all__ = ["TRUE", "FormulaBuilder", "Variables", "in_next_state", "quantify", "wrap_in_let"]
 
 TRUE = n.Literal(True, BOOL)
 
@@ -39,7 +39,7 @@ def in_next_state(e: n.Expr) -> n.Expr:
     return walk.map_children(in_next_state, e)
 
 
-def bind(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
+def wrap_in_let(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
     """Put local definitions in front of a formula."""
     for x, value in reversed(bound):
         body = n.Bind(x.name, value, body, BOOL)
@@ -65,7 +65,7 @@ class FormulaBuilder:
     def __init__(self) -> None:
         self._numbers = itertools.count()
 
-    def variable(self, name: str, sort: Sort) -> n.Var:
+    def fresh_variable(self, name: str, sort: Sort) -> n.Var:
         """Return a variable whose name no Python identifier and no other variable has."""
         return n.Var(f"{name}#{next(self._numbers)}", sort)
 
@@ -101,11 +101,11 @@ class FormulaBuilder:
                     return walk.map_children(lambda x: copy(x, scope), e)
 
         def extend(scope: Mapping[str, str], names: Iterable[str]) -> Mapping[str, str]:
-            return {**scope, **{x: self.variable(x, BOOL).name for x in names}}
+            return {**scope, **{x: self.fresh_variable(x, BOOL).name for x in names}}
 
         return copy(e, {name: x.name for name, x in variables.items()})
 
-    def over_steps(
+    def quantify_over_steps(
         self,
         op: n.Op,
         action: n.Action,
@@ -119,17 +119,19 @@ class FormulaBuilder:
         """
         guarded = [i for i, s in enumerate(action.body) if any(walk.guards_of([s]))]
         guards = action.body[: max(guarded, default=-1) + 1]
-        return self._execute(op, replace(action, body=guards), given, lambda xs, _: body(xs))
+        return self._execute_symbolically(
+            op, replace(action, body=guards), given, lambda xs, _: body(xs)
+        )
 
-    def is_initial(self, spec: n.Spec) -> n.Expr:
+    def initial_state_formula(self, spec: n.Spec) -> n.Expr:
         """Build the formula that the state is initial. **Errors** Unsupported for most loops."""
 
         def has_these_values(_: Variables, fields: Variables) -> n.Expr:
             return n.And(tuple(n.Eq(n.Field(f.name, f.sort), fields[f.name]) for f in spec.fields))
 
-        return self._execute(n.Op.ANY, spec.init, {}, has_these_values)
+        return self._execute_symbolically(n.Op.ANY, spec.init, {}, has_these_values)
 
-    def leads_to(
+    def transition_formula(
         self, action: n.Action, given: Variables, old: Variables, new: Variables
     ) -> n.Expr:
         """Build the formula that some step of an action leads from the fields ``old`` to ``new``.
@@ -138,9 +140,9 @@ class FormulaBuilder:
         def has_these_values(_: Variables, fields: Variables) -> n.Expr:
             return n.And(tuple(n.Eq(new[name], fields[name]) for name in new))
 
-        return self._execute(n.Op.ANY, action, given, has_these_values, old)
+        return self._execute_symbolically(n.Op.ANY, action, given, has_these_values, old)
 
-    def _execute(
+    def _execute_symbolically(
         self,
         op: n.Op,
         action: n.Action,
@@ -151,7 +153,7 @@ class FormulaBuilder:
         """Quantify over the steps; ``finish`` gets the arguments and the assigned fields.
         ``start`` has the fields that are not read from the state."""
         chosen = [p for p in action.parameters if p.name not in given]
-        arguments = {**given, **{p.name: self.variable(p.name, p.sort) for p in chosen}}
+        arguments = {**given, **{p.name: self.fresh_variable(p.name, p.sort) for p in chosen}}
 
         def guard(condition: n.Expr, rest: n.Expr) -> n.Expr:
             return n.And((condition, rest)) if op is n.Op.ANY else n.Implies(condition, rest)
@@ -171,20 +173,20 @@ class FormulaBuilder:
                     drawn = n.Generator(x.name, s.sort, domain, None)
                     return n.Fold(op, run(rest, names, fields), (drawn,), BOOL)
                 case n.Let():
-                    x = self.variable(s.name, s.value.sort)
+                    x = self.fresh_variable(s.name, s.value.sort)
                     value = self.instantiate(s.value, names, fields)
                     return n.Bind(x.name, value, run(rest, {**names, s.name: x}, fields), BOOL)
                 case n.Assign():
-                    x = self.variable(s.field, s.value.sort)
+                    x = self.fresh_variable(s.field, s.value.sort)
                     value = self.instantiate(s.value, names, fields)
                     return n.Bind(x.name, value, run(rest, names, {**fields, s.field: x}), BOOL)
                 case n.Branch() if start and _only_assigns([s]):
                     bound, names, fields = self._join_branches(s, names, fields)
-                    return bind(bound, run(rest, names, fields))
+                    return wrap_in_let(bound, run(rest, names, fields))
                 case n.Branch():
                     then, orelse = (run((*b, *rest), names, fields) for b in (s.then, s.orelse))
                     return n.If(self.instantiate(s.test, names, fields), then, orelse, BOOL)
-                case n.Loop() if (assignments := self._as_whole_maps(s)) is not None:
+                case n.Loop() if (assignments := self._loop_to_map_assignments(s)) is not None:
                     return run((*assignments, *rest), names, fields)
                 case _ if start or action.name == "init":
                     raise Unsupported(
@@ -219,7 +221,10 @@ class FormulaBuilder:
                 sides = [value_after((*b, *rest), of, names, fields) for b in (x.then, x.orelse)]
                 return n.If(self.instantiate(x.test, names, fields), sides[0], sides[1], of.sort)
             assert isinstance(x, n.Let | n.Assign)
-            value, made = self.instantiate(x.value, names, fields), self.variable("v", x.value.sort)
+            value, made = (
+                self.instantiate(x.value, names, fields),
+                self.fresh_variable("v", x.value.sort),
+            )
             if isinstance(x, n.Let):
                 names = {**names, x.name: made}
             else:
@@ -236,14 +241,14 @@ class FormulaBuilder:
             ),
             *(n.Field(x.field, x.value.sort) for x in inside if isinstance(x, n.Assign)),
         ]
-        joined = {of: self.variable(of.name, of.sort) for of in results}
+        joined = {of: self.fresh_variable(of.name, of.sort) for of in results}
         return (
             [(x, value_after([s], of, names, fields)) for of, x in joined.items()],
             {**names, **{of.name: x for of, x in joined.items() if isinstance(of, n.Var)}},
             {**fields, **{of.name: x for of, x in joined.items() if isinstance(of, n.Field)}},
         )
 
-    def _as_whole_maps(self, loop: n.Loop) -> list[n.Assign] | None:
+    def _loop_to_map_assignments(self, loop: n.Loop) -> list[n.Assign] | None:
         """Rewrite ``for x in Sort: self.f[..., x] = e`` as one assignment to each map. Return None
         for any other loop, and for one that reads a field that it writes."""
         written = walk.fields_written(loop.body)
@@ -258,7 +263,9 @@ class FormulaBuilder:
             if put.of != n.Field(s.field, put.sort) or x not in parts or reads & written:
                 return None
             place = parts.index(x)
-            keys = [x if i == place else self.variable("key", e.sort) for i, e in enumerate(parts)]
+            keys = [
+                x if i == place else self.fresh_variable("key", e.sort) for i, e in enumerate(parts)
+            ]
             is_written = n.And(tuple(map(n.Eq, keys, parts)))
             key = n.Tuple(tuple(keys), put.key.sort) if isinstance(put.key, n.Tuple) else x
             value = n.If(is_written, put.value, n.Get(put.of, key, put.value.sort), put.value.sort)

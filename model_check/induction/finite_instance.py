@@ -32,7 +32,7 @@ from ..backends.z3.solver import SatAnswer, SolverName, create_solver
 from ..backends.z3.unconstrained_states import UnconstrainedStateFactory, ValueEnumerator
 from ..ir import nodes as n
 from ..passes.strict_quantifiers import has_order_dependent_loop
-from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = [
     "EncodedAction",
@@ -40,8 +40,8 @@ __all__ = [
     "ObligationStatus",
     "ParameterChoice",
     "SolverCounterexample",
+    "adapt_model_to_proof",
     "fastest_solver",
-    "proof_instance",
     "try_encode_instance",
 ]
 
@@ -94,7 +94,7 @@ class SolverCounterexample:
     arguments: tuple[Value, ...]
 
 
-def proof_instance(proof: Proof, model: Model) -> Model:
+def adapt_model_to_proof(proof: Proof, model: Model) -> Model:
     """Adapt a model to a proof: use the proof's protocol, network and restarts."""
     return replace(
         model,
@@ -128,7 +128,7 @@ class FiniteInstance:
     ) -> None:
         self.conditions = conditions
         self.spec = conditions.spec
-        self.model = proof_instance(conditions.proof, model)
+        self.model = adapt_model_to_proof(conditions.proof, model)
         self.codec = Codec(self.spec, self.model)
         self.circuit = Circuit()
         self.evaluator = ActionEncoder(self.spec, self.codec, self.circuit)
@@ -258,7 +258,7 @@ class FiniteInstance:
         self, cell: ProofObligation, names: Iterable[str] | None = None
     ) -> dict[str, Literal]:
         """Return the hypotheses of an obligation by name: those in ``names``, or all."""
-        if self.conditions.is_initial(cell):
+        if self.conditions.is_initiation(cell):
             return {}
         chosen = self.hypotheses if names is None else names
         return {x: self.hypotheses[x] for x in chosen}
@@ -311,7 +311,7 @@ class FiniteInstance:
     def read_counterexample(self, cell: ProofObligation) -> SolverCounterexample:
         """Decode the solver's model. Call this directly after the obligation failed."""
         true = self.solver.is_true
-        if self.conditions.is_initial(cell):
+        if self.conditions.is_initiation(cell):
             return SolverCounterexample(cell, None, ())
         before = self.free.decode_state(self.before, true)
         if cell.action is None or cell.part is ObligationKind.DEFINED:

@@ -3,7 +3,7 @@
 An edge leads from a lemma to a property if some proof obligation of the property was proved with
 that lemma. It is labelled with the actions of those obligations. A cycle is not a circular
 argument, because an edge relates the pre-state of a step to its post-state. The lemmas that the
-solver used are not always a minimal set; :mod:`.minimise` computes one.
+solver used are not always a minimal set; :mod:`.lemma_minimisation` computes one.
 
 **Order** Properties are sorted topologically. Within a cycle, the first in the source comes first,
 and edges back to it are drawn dashed.
@@ -17,7 +17,7 @@ from html import escape
 
 import msgspec
 
-from .conditions import VerificationConditions
+from .proof_obligations import VerificationConditions
 
 __all__ = ["DEFINED", "LemmaGraph", "render_dot", "render_svg", "render_text"]
 
@@ -48,7 +48,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         """Build the graph from each obligation's lemmas, primed or not; None means unproved."""
         made: dict[str, tuple[str, ...]] = {}
         for name, found in lemmas.items():
-            claim = _property_of(name)
+            claim = _property_of_obligation(name)
             if f"any state/{claim}" in lemmas and name != f"any state/{claim}":
                 continue
             used = dict.fromkeys(x.removesuffix("'") for x in found or ())
@@ -59,7 +59,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         every = [*conditions.proof_order, *steps]
         claims = [x for x in every if x not in conditions.goals]
         claims += [x for x in conditions.goals if x in every]
-        if any(_property_of(name) == conditions.definedness_label for name in made):
+        if any(_property_of_obligation(name) == conditions.definedness_label for name in made):
             claims.append(conditions.definedness_label)
         return cls(proof=proof, goals=conditions.goals, claims=tuple(claims), conditions=made)
 
@@ -71,7 +71,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         for name, lemmas in self.conditions.items():
             row, _, _ = name.partition("/")
             for lemma in lemmas:
-                made.setdefault((lemma, _property_of(name)), []).append(row)
+                made.setdefault((lemma, _property_of_obligation(name)), []).append(row)
         place = {x: i for i, x in enumerate(self.claims)}
         order = sorted(made, key=lambda a: (place[a[1]], place[a[0]]))
         return {arrow: tuple(made[arrow]) for arrow in order}
@@ -133,7 +133,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         return _reduce_crossings(layers, arrows)
 
 
-def _property_of(condition: str) -> str:
+def _property_of_obligation(condition: str) -> str:
     """Return the property in an obligation's name: ``agreement`` in ``accept/agreement``."""
     return condition.partition("/")[2]
 

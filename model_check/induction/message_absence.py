@@ -82,7 +82,7 @@ class _MonotonicityAnalysis:
             match s:
                 case n.Require(condition=e) | n.Choose(domain=e):
                     if self.direction_of(e, scope).falls:
-                        yield from self.offending_conjuncts(e, scope)
+                        yield from self.non_monotonic_conjuncts(e, scope)
                 case n.Let():
                     scope[s.name] = self.direction_of(s.value, scope)
                     if _may_fail_without_message(s.value, scope[s.name]):
@@ -96,16 +96,18 @@ class _MonotonicityAnalysis:
                         yield s.test
                     yield from self.analyse_block(s.then, scope)
                     yield from self.analyse_block(s.orelse, scope)
-                    scope |= self.assigned_locals(s, scope)
+                    scope |= self.directions_of_assigned_locals(s, scope)
                 case n.Loop():
                     if self.direction_of(s.domain, scope):
                         yield s.domain
-                    scope |= self.assigned_locals(s, scope)
+                    scope |= self.directions_of_assigned_locals(s, scope)
                     yield from self.analyse_block(s.body, scope)
                 case n.Perform() | n.Return():
                     raise AssertionError("helpers must be inlined first")
 
-    def assigned_locals(self, s: n.Branch | n.Loop, scope: Locals) -> dict[str, ChangeDirection]:
+    def directions_of_assigned_locals(
+        self, s: n.Branch | n.Loop, scope: Locals
+    ) -> dict[str, ChangeDirection]:
         """Return the change directions of the locals that a branch or loop assigns.
 
         If nothing inside depends on messages, each keeps its direction, since it may have kept its
@@ -134,12 +136,12 @@ class _MonotonicityAnalysis:
                             yield e
                             break
 
-    def offending_conjuncts(self, e: n.Expr, scope: Locals) -> Iterator[n.Expr]:
+    def non_monotonic_conjuncts(self, e: n.Expr, scope: Locals) -> Iterator[n.Expr]:
         """Yield the conjuncts of a guard that may become false when messages are added."""
         if isinstance(e, n.And):
             for part in e.parts:
                 if self.direction_of(part, scope).falls:
-                    yield from self.offending_conjuncts(part, scope)
+                    yield from self.non_monotonic_conjuncts(part, scope)
         else:
             yield e
 

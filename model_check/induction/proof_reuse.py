@@ -20,21 +20,26 @@ from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof, properties_except
 from ...spec.lang.protocol import Protocol
-from ..answers.comparison import ProofReuse
+from ..answers.variant_comparison import ProofReuseResult
 from ..frontend.discover import PROOFS, shipped_proofs
 from ..ir import nodes as n
 from .cache import ProofCache
-from .conditions import ProofObligation, VerificationConditions, conditions_of, read_specification
+from .proof_obligations import (
+    ProofObligation,
+    VerificationConditions,
+    generate_obligations,
+    read_specification,
+)
 from .prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .strategies import FIRST_TRY_RESOURCES, Strategy
-from .witnesses import VacuityWitnesses, find_witnesses
+from .vacuity_witnesses import VacuityWitnesses, find_witnesses
 
 __all__ = [
     "check_proof_on_variant",
     "combine_proof_with_variant",
     "find_proof",
-    "with_hints_of",
-    "with_lemmas_first",
+    "inherit_solver_hints",
+    "reorder_bases_lemmas_first",
 ]
 
 ROUNDS = (
@@ -57,14 +62,14 @@ def find_proof(protocol: type[Protocol]) -> Proof | None:
     for proof in proofs:
         if protocol in proof.of.__bases__:
             try:
-                conditions_of(replace(proof, of=protocol, goals=None))
+                generate_obligations(replace(proof, of=protocol, goals=None))
             except (SpecError, Unsupported):
                 continue  # it adds more than ghost state
             return proof
     return None
 
 
-def with_lemmas_first(proof: Proof) -> Proof:
+def reorder_bases_lemmas_first(proof: Proof) -> Proof:
     """Return the proof ``class P(Variant, Lemmas)`` as ``class P(Lemmas, Variant)`` if it adds
     nothing, and an action of the variant hides the one that updates the ghost fields."""
     proof.check()
@@ -84,18 +89,18 @@ def with_lemmas_first(proof: Proof) -> Proof:
             if known := next(
                 (f.proof for f in shipped_proofs() if f.proof.protocol is bases[1]), None
             ):
-                swapped = with_hints_of(known, swapped)
-            conditions_of(swapped)
+                swapped = inherit_solver_hints(known, swapped)
+            generate_obligations(swapped)
             return swapped
     return proof
 
 
-def with_hints_of(known: Proof, proof: Proof) -> Proof:
+def inherit_solver_hints(known: Proof, proof: Proof) -> Proof:
     """Give a proof the solver hints of one whose lemmas it inherits, as far as they apply.
 
     **Errors** SpecError when the proof cannot be read.
     """
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     names = {"defined", *conditions.invariants_by_name, *(p.name for p in conditions.steps)}
     rows = {"", "any state", "init", *names, *(a.name for a in conditions.spec.actions)}
     hints = {
@@ -119,7 +124,7 @@ def check_proof_on_variant(
     validate: Callable[[Prover, Collection[ObligationResult], VacuityWitnesses], object],
     *,
     cache: bool = True,
-) -> ProofReuse:
+) -> ProofReuseResult:
     """Check the proof of ``base`` on a variant of it, in about ``seconds`` of CPU time.
 
     If the solver completes the proof, ``validate`` compares its formulas with plain Python.
@@ -127,18 +132,20 @@ def check_proof_on_variant(
     mine = variant.protocol
     proof = find_proof(base)
     if proof is None:
-        return ProofReuse(reason=f"{base.__name__} has none.")
+        return ProofReuseResult(reason=f"{base.__name__} has none.")
     try:
-        before = conditions_of(proof)
+        before = generate_obligations(proof)
         protocol = combine_proof_with_variant(proof.protocol, base, mine)
         instances = [_instance_of_combined_proof(proof, protocol, variant)]
         goals = properties_except(mine, *proof.candidates) if proof.candidates else None
-        after = conditions_of(
+        after = generate_obligations(
             replace(proof, protocol=protocol, of=mine, instances=instances, goals=goals)
         )
     except (SpecError, Unsupported) as error:
         said = getattr(error, "message", error)
-        return ProofReuse(reason=f"{proof.protocol.__name__} does not fit {mine.__name__}: {said}")
+        return ProofReuseResult(
+            reason=f"{proof.protocol.__name__} does not fit {mine.__name__}: {said}"
+        )
     left_out = {p.name for p in before.spec.properties} - {p.name for p in before.steps}
     steps = tuple(p for p in after.steps if p.name not in left_out)
     after = replace(after, goals=before.goals, steps=steps)
@@ -157,7 +164,7 @@ def check_proof_on_variant(
     rest = [cell.name for cell in cells if cell.name not in proved]
     if proved and not rest:
         validate(prover, results.values(), find_witnesses(after))
-    return ProofReuse(
+    return ProofReuseResult(
         name=proof.protocol.__name__
         + " (without its rankings)" * bool(proof.rankings)
         + " (without its refinements)" * bool(proof.refinements),

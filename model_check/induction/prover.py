@@ -30,21 +30,21 @@ from ..backends.fol.solver import (
 )
 from ..backends.fol.terms import Term, conjuncts, negate
 from .cache import CachedProof, CachedProofs, query_digest
-from .conditions import ANY_STATE, ObligationKind, ProofObligation, VerificationConditions
 from .cores import NOT_INDUCTIVE, NotInductive, OnDemand
 from .file_names import unique_file_names
+from .proof_obligations import ANY_STATE, ObligationKind, ProofObligation, VerificationConditions
 from .queries import Query, QueryEncoder, is_trivially_preserved
 from .strategies import (
     FIRST_TRY_RESOURCES,
     LemmaHint,
     Strategy,
     abstracting_strategies,
-    alternative_styles,
     assumes_own_invariant,
+    default_encoding,
     escalating_strategies,
-    first_attempt_style,
+    fallback_encodings,
+    first_attempt_encoding,
     guess_lemma_sets,
-    main_style,
     model_based_strategy,
 )
 
@@ -176,7 +176,7 @@ class Prover:
                     if before is None or before.status is not ProofStatus.IMPLIED:
                         lemmas = implied[cell.property_name].lemmas
                         new.append(ObligationResult(cell.name, ProofStatus.IMPLIED, lemmas=lemmas))
-                elif before is None or not self.may_assume(cell, before.lemmas):
+                elif before is None or not self.is_non_circular(cell, before.lemmas):
                     waiting.append(cell)
             for result in chain(new, self._prove_all(waiting)):
                 if result.status.holds or not self._in_haste:
@@ -187,7 +187,7 @@ class Prover:
         order = [*(r.name for r in implied.values()), *(cell.name for cell in cells)]
         return {name: found[name] for name in order}
 
-    def may_assume(self, cell: ProofObligation, lemmas: Iterable[str]) -> bool:
+    def is_non_circular(self, cell: ProofObligation, lemmas: Iterable[str]) -> bool:
         """Return whether a proof from these lemmas is not circular, given the known
         implications."""
         primed = set(lemmas) - self.conditions.invariants_by_name.keys()
@@ -238,7 +238,7 @@ class Prover:
                 among = [x for x in among if x in reasons]
             if not among:
                 continue
-            cell = self.conditions.implication(p)
+            cell = self.conditions.implication_obligation(p)
             known = self.trivial_or_cached_result(cell)
             if known is None or not set(known.lemmas) <= set(among):
                 known = self.prove_obligation(cell, among)
@@ -255,11 +255,11 @@ class Prover:
         """Return whether ``name`` is ``claim``, or is implied by invariants that depend on it."""
         return name == claim or any(self.depends_on(x, claim) for x in self._implied.get(name, ()))
 
-    def proof_rank(self, name: str) -> int:
+    def proof_position(self, name: str) -> int:
         """Return an invariant's position in the proof order; an implied one has that of its last
         premise."""
         if name in self._implied:
-            return max(map(self.proof_rank, self._implied[name]), default=0)
+            return max(map(self.proof_position, self._implied[name]), default=0)
         return self.conditions.proof_order[name]
 
     def post_state_hypotheses(self, cell: ProofObligation) -> list[str]:
@@ -272,7 +272,9 @@ class Prover:
         if cell.part is not ObligationKind.CONSECUTION:
             return []
         here = self.conditions.proof_order[cell.property_name]
-        return [f"{x}'" for x in self.conditions.invariants_by_name if self.proof_rank(x) < here]
+        return [
+            f"{x}'" for x in self.conditions.invariants_by_name if self.proof_position(x) < here
+        ]
 
     # --------------------------------------------------------------------------- one obligation
     def trivial_or_cached_result(self, cell: ProofObligation) -> ObligationResult | None:
@@ -287,7 +289,7 @@ class Prover:
         for known in self.memory.get(cell.name, ()):
             if self.settings.solver != "z3" and known.confirmed != (cvc5_version() or ""):
                 continue
-            if not self.may_assume(cell, known.lemmas):
+            if not self.is_non_circular(cell, known.lemmas):
                 continue
             how = (known.style, known.split)
             if query_digest(self.conditions, cell, known.lemmas, how) == known.digest:
@@ -342,7 +344,7 @@ class Prover:
     def is_syntactically_preserved(self, cell: ProofObligation) -> bool:
         """Return whether the invariant is the same formula in the post-state as in the
         pre-state."""
-        return not self.encoder_for(first_attempt_style(self.conditions)).queries(cell, ())
+        return not self.encoder_for(first_attempt_encoding(self.conditions)).queries(cell, ())
 
     def strategies(
         self, cell: ProofObligation, among: Sequence[str] | None = None
@@ -354,7 +356,7 @@ class Prover:
 
         **Errors** NotInductive when the obligation fails on the finite instance.
         """
-        main = main_style(self.conditions)
+        main = default_encoding(self.conditions)
         most = self.settings.resources
         named = self.source_hints(cell, among)
         for h in self.cached_hints(cell, among):
@@ -398,7 +400,7 @@ class Prover:
         """Yield MBQI from the first hint and from all invariants, and then from all hypotheses in
         the form that may refute the obligation. It seldom ends on the indices of a sequence."""
         if not self.conditions.has_sequences:
-            main = main_style(self.conditions)
+            main = default_encoding(self.conditions)
             for hint in (*hints[:1], self.heuristic_hints(cell)[-1]):
                 style = replace(main, by_premises=True)
                 yield Strategy(f"{hint.name}, by premises", hint.lemmas, style, limit, models=True)
@@ -409,7 +411,7 @@ class Prover:
         self, cell: ProofObligation, named: Sequence[LemmaHint]
     ) -> Iterator[Strategy]:
         """Yield the strategies that prove nearly every obligation, from the author's own lemmas."""
-        first, most = first_attempt_style(self.conditions), self.settings.resources
+        first, most = first_attempt_encoding(self.conditions), self.settings.resources
         small, ample = min(most, FIRST_TRY_RESOURCES // 4), min(most, 3 * FIRST_TRY_RESOURCES // 2)
         written = [h for h in named if h.name == "lemmas of the text"]
         yield from escalating_strategies(first, written or named[:1], [small], styles=0)
@@ -423,7 +425,7 @@ class Prover:
         self, cell: ProofObligation, among: Sequence[str]
     ) -> Iterator[Strategy]:
         """Yield cheap strategies for an implication; most invariants are not implied by others."""
-        first, most = first_attempt_style(self.conditions), self.settings.resources
+        first, most = first_attempt_encoding(self.conditions), self.settings.resources
         small = min(most, FIRST_TRY_RESOURCES // 4)
         hints = [h for h in self.exact_source_hints(cell, among) if h.lemmas]
         yield from escalating_strategies(first, hints, [small], styles=0)
@@ -432,7 +434,7 @@ class Prover:
             yield Strategy(
                 f"{h.name}, all unfolded",
                 h.lemmas,
-                alternative_styles(first)["all unfolded"],
+                fallback_encodings(first)["all unfolded"],
                 small,
             )
         if cell.name in self.conditions.proof.lemmas:  # the author says that it is implied
@@ -661,7 +663,7 @@ class Prover:
 
         These encodings may omit axioms, so a model that cvc5 finds is not a counterexample.
         """
-        main = main_style(self.conditions)
+        main = default_encoding(self.conditions)
         for laws, shut, options in CVC5_STYLES:
             style = replace(main, named=False, laws=laws, closed=shut)
             lowering = self.encoder_for(style)
@@ -702,7 +704,10 @@ class Prover:
         """Return a file name that is unique to the obligation, even where file names ignore
         case."""
         conditions = self.conditions
-        every = (*conditions.obligations, *map(conditions.implication, conditions.invariants))
+        every = (
+            *conditions.obligations,
+            *map(conditions.implication_obligation, conditions.invariants),
+        )
         return unique_file_names([c.name for c in every], lambda x: re.sub("[/ ]", "-", x))[
             cell.name
         ]

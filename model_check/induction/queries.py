@@ -22,7 +22,7 @@ from ..backends.fol.terms import Term
 from ..ir import nodes as n
 from ..ir import walk
 from ..passes.abstract_records import RecordAbstraction
-from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = ["Query", "QueryEncoder", "is_trivially_preserved"]
 
@@ -63,7 +63,9 @@ class QueryEncoder:
         self.conditions = conditions
         self.style = style
         self.signature = Signature(style)
-        self.seal = conditions.seal if style.sealed else RecordAbstraction(frozenset())
+        self.seal = (
+            conditions.record_abstraction if style.sealed else RecordAbstraction(frozenset())
+        )
         fields = tuple(map(self.seal, conditions.spec.fields))
         self.evaluator = SymbolicEvaluator(replace(conditions.spec, fields=fields), self.signature)
         self.before: Fields = self.evaluator.symbolic_state()
@@ -82,7 +84,7 @@ class QueryEncoder:
 
     def prepare(self, x: Body) -> Body:
         """Return an action or a property with quorums for counts, and sealed records if any."""
-        return self.seal(self.conditions.thresholds(x))
+        return self.seal(self.conditions.threshold_quorum_pass(x))
 
     def _memoised(self, key: tuple[object, ...], make: Callable[..., R], *given: object) -> R:
         """Return ``make(*given)``, cached by ``key``: many strategies use the same formulas."""

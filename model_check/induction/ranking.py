@@ -43,7 +43,7 @@ later pair of states is a step of it, and following that step lowers the rank: a
 
 Strong fairness implies weak fairness, and is used as such. Fairness cannot be contradictory: every
 finite behaviour has a fair continuation (machine closure; Abadi and Lamport, "An Old-Fashioned
-Recipe for Real Time", 1994). A premise that never holds is left to :mod:`.witnesses`.
+Recipe for Real Time", 1994). A premise that never holds is left to :mod:`.vacuity_witnesses`.
 
 Each premise is a generated step invariant, so the prover, its cache and certificates treat it like
 any other. :mod:`..validation.proofs.rankings` evaluates the same rule in plain Python.
@@ -59,10 +59,10 @@ from ...spec.lang.errors import Unsupported
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, INT, Sort, TupleSort
-from .conditions import ANY_STATE, VerificationConditions, is_premise_hint
 from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify
+from .proof_obligations import ANY_STATE, VerificationConditions, is_premise_hint
 from .ranking_arguments import read_rankings
-from .ranking_ir import HelpfulAction, Method, Premise, PremiseKind, RankingArgument
+from .ranking_ir import HelpfulAction, InlinedMethod, Premise, PremiseKind, RankingArgument
 
 __all__ = ["RankingFormulas", "with_rankings"]
 
@@ -96,7 +96,9 @@ class RankingFormulas:
     def __init__(self, spec: n.Spec, argument: RankingArgument) -> None:
         self.spec, self.argument, self.goal = spec, argument, argument.goal
         self.builder = FormulaBuilder()
-        self.parameters = [self.builder.variable(p.name, p.sort) for p in self.goal.parameters]
+        self.parameters = [
+            self.builder.fresh_variable(p.name, p.sort) for p in self.goal.parameters
+        ]
 
     # ------------------------------------------------------------------------------- premises
     def premises(self) -> Iterator[Premise]:
@@ -105,31 +107,39 @@ class RankingFormulas:
         argument, rank = self.argument, self.argument.rank
         if argument.pending is not None:
             begins = n.Implies(self.premise(), n.Or((self.conclusion(), self.pending())))
-            yield self._name(PremiseKind.BECOMES_PENDING, begins, argument.pending, ANY_STATE)
+            yield self._make_premise(
+                PremiseKind.BECOMES_PENDING, begins, argument.pending, ANY_STATE
+            )
         some_helps = n.Or(tuple(map(self.is_helpful, argument.helpful)))
         # The model checker evaluates the whole property in every state, so it must be defined.
-        progress = n.Bind("#", self._property(), n.Implies(self.is_waiting(), some_helps), BOOL)
-        yield self._name(PremiseKind.CAN_PROGRESS, progress, rank, ANY_STATE)
+        progress = n.Bind(
+            "#", self._instantiate_property(), n.Implies(self.is_waiting(), some_helps), BOOL
+        )
+        yield self._make_premise(PremiseKind.CAN_PROGRESS, progress, rank, ANY_STATE)
         if self.pending() != TRUE:
-            stays = self._while_waiting(in_next_state(self.pending()))
-            yield self._name(PremiseKind.STAYS_PENDING, stays, argument.pending or rank)
-        never_rises = self._while_waiting(self.compare_ranks(strictly=False))
-        yield self._name(PremiseKind.RANK_NEVER_RISES, never_rises, rank)
+            stays = self._require_while_waiting(in_next_state(self.pending()))
+            yield self._make_premise(PremiseKind.STAYS_PENDING, stays, argument.pending or rank)
+        never_rises = self._require_while_waiting(self.compare_ranks(strictly=False))
+        yield self._make_premise(PremiseKind.RANK_NEVER_RISES, never_rises, rank)
         for helpful in argument.helpful:
-            kept = self._quantify_helpful(n.Op.ALL, helpful, partial(self._helps_next, helpful))
-            stays = self._while_waiting(n.Or((self.compare_ranks(strictly=True), kept)))
-            yield self._name(PremiseKind.STAYS_HELPFUL, stays, helpful.condition, None, helpful)
+            kept = self._quantify_helpful(
+                n.Op.ALL, helpful, partial(self._is_helpful_after_step, helpful)
+            )
+            stays = self._require_while_waiting(n.Or((self.compare_ranks(strictly=True), kept)))
+            yield self._make_premise(
+                PremiseKind.STAYS_HELPFUL, stays, helpful.condition, None, helpful
+            )
             for action in helpful.actions:
-                lowers = self._while_waiting(self._lowers_rank(helpful, action))
-                yield self._name(
+                lowers = self._require_while_waiting(self._lowers_rank(helpful, action))
+                yield self._make_premise(
                     PremiseKind.LOWERS_RANK, lowers, helpful.condition, action, helpful
                 )
 
-    def _name(
+    def _make_premise(
         self,
         kind: PremiseKind,
         formula: n.Expr,
-        source: Method,
+        source: InlinedMethod,
         action: n.Action | None = None,
         helpful: HelpfulAction | None = None,
     ) -> Premise:
@@ -150,7 +160,7 @@ class RankingFormulas:
         )
         return Premise(kind, self.argument, closed, action, helpful)
 
-    def _while_waiting(self, formula: n.Expr) -> n.Expr:
+    def _require_while_waiting(self, formula: n.Expr) -> n.Expr:
         """Require a formula of the steps that the rule is about."""
         if self.goal.kind is n.PropertyKind.EVENTUALLY_ALWAYS:
             return formula
@@ -165,17 +175,19 @@ class RankingFormulas:
                     f"{s.span}: the helpful action {action.name} assigns its parameter {s.name}; "
                     "use a new name"
                 )
-        holds = self._call(helpful.condition, [arguments[x] for x in helpful.fairness.each])
+        holds = self._instantiate_method(
+            helpful.condition, [arguments[x] for x in helpful.fairness.each]
+        )
         return n.Implies(holds, self.compare_ranks(strictly=True))
 
     # --------------------------------------------------------------------------- the property
-    def _property(self) -> n.Expr:
+    def _instantiate_property(self) -> n.Expr:
         names = (p.name for p in self.goal.parameters)
         return self.builder.instantiate(
             self.goal.value, dict(zip(names, self.parameters, strict=True))
         )
 
-    def _call(self, method: Method, each: Sequence[n.Var] = ()) -> n.Expr:
+    def _instantiate_method(self, method: InlinedMethod, each: Sequence[n.Var] = ()) -> n.Expr:
         names = (p.name for p in method.parameters)
         arguments = dict(zip(names, (*self.parameters, *each), strict=True))
         return self.builder.instantiate(method.value, arguments)
@@ -183,19 +195,23 @@ class RankingFormulas:
     def premise(self) -> n.Expr:
         """P: the states from which the conclusion must follow."""
         if self.goal.kind is n.PropertyKind.LEADS_TO:
-            return n.Item(self._property(), 0, BOOL)
+            return n.Item(self._instantiate_property(), 0, BOOL)
         is_eventually = self.goal.kind is n.PropertyKind.EVENTUALLY
-        return self.builder.is_initial(self.spec) if is_eventually else TRUE
+        return self.builder.initial_state_formula(self.spec) if is_eventually else TRUE
 
     def conclusion(self) -> n.Expr:
         """Q: what must come true."""
         is_pair = self.goal.kind is n.PropertyKind.LEADS_TO
-        return n.Item(self._property(), 1, BOOL) if is_pair else self._property()
+        return (
+            n.Item(self._instantiate_property(), 1, BOOL)
+            if is_pair
+            else self._instantiate_property()
+        )
 
     def pending(self) -> n.Expr:
         """The condition that holds from the premise until the conclusion."""
         if self.argument.pending is not None:
-            return self._call(self.argument.pending)
+            return self._instantiate_method(self.argument.pending)
         return self.premise() if self.goal.kind is n.PropertyKind.LEADS_TO else TRUE
 
     def is_waiting(self) -> n.Expr:
@@ -214,19 +230,22 @@ class RankingFormulas:
 
         def of_step(arguments: Variables) -> n.Expr:
             each = [arguments[x] for x in helpful.fairness.each]
-            parts = self._call(helpful.condition, each), body(each)
+            parts = self._instantiate_method(helpful.condition, each), body(each)
             return n.And(parts) if op is n.Op.ANY else n.Implies(*parts)
 
-        cases = tuple(self.builder.over_steps(op, a, of_step) for a in helpful.actions)
+        cases = tuple(self.builder.quantify_over_steps(op, a, of_step) for a in helpful.actions)
         return n.Or(cases) if op is n.Op.ANY else n.And(cases)
 
-    def _helps_next(self, helpful: HelpfulAction, each: Sequence[n.Var]) -> n.Expr:
+    def _is_helpful_after_step(self, helpful: HelpfulAction, each: Sequence[n.Var]) -> n.Expr:
         """H(x) holds after the step."""
         given = dict(zip(helpful.fairness.each, each, strict=True))
         enabled = (
-            self.builder.over_steps(n.Op.ANY, a, lambda _: TRUE, given) for a in helpful.actions
+            self.builder.quantify_over_steps(n.Op.ANY, a, lambda _: TRUE, given)
+            for a in helpful.actions
         )
-        return in_next_state(n.And((n.Or(tuple(enabled)), self._call(helpful.condition, each))))
+        return in_next_state(
+            n.And((n.Or(tuple(enabled)), self._instantiate_method(helpful.condition, each)))
+        )
 
     # ------------------------------------------------------------------------------- the rank
     def compare_ranks(self, *, strictly: bool) -> n.Expr:
@@ -234,35 +253,39 @@ class RankingFormulas:
         further = self.argument.rank.parameters[len(self.parameters) :]
 
         def compare_all(op: n.Op, *, strictly: bool) -> n.Expr:
-            point = [self.builder.variable(p.name, p.sort) for p in further]
-            return quantify(op, point, self._compare_at(point, strictly=strictly))
+            point = [self.builder.fresh_variable(p.name, p.sort) for p in further]
+            return quantify(op, point, self._compare_lexicographically(point, strictly=strictly))
 
         if not strictly:
             return compare_all(n.Op.ALL, strictly=False)
         falls = compare_all(n.Op.ANY, strictly=True)
         return n.And((compare_all(n.Op.ALL, strictly=False), falls)) if further else falls
 
-    def _compare_at(self, point: Sequence[n.Var], *, strictly: bool) -> n.Expr:
+    def _compare_lexicographically(self, point: Sequence[n.Var], *, strictly: bool) -> n.Expr:
         """Compare the ranks lexicographically, for one value of the further parameters."""
         rank = self.argument.rank
-        old, new = (self.builder.variable("rank", rank.result) for _ in range(2))
+        old, new = (self.builder.fresh_variable("rank", rank.result) for _ in range(2))
         result: n.Expr = n.Literal(not strictly, BOOL)
-        pairs = zip(_components(new), _components(old), strict=True)
+        pairs = zip(_rank_components(new), _rank_components(old), strict=True)
         for a, b in reversed(list(pairs)):
-            at_most, below = _compare(a, b, a.sort)
+            at_most, below = _compare_rank_component(a, b, a.sort)
             result = n.And((at_most, n.Or((below, result))))
-        result = n.Bind(new.name, in_next_state(self._call(rank, point)), result, BOOL)
-        return n.Bind(old.name, self._call(rank, point), result, BOOL)
+        result = n.Bind(
+            new.name, in_next_state(self._instantiate_method(rank, point)), result, BOOL
+        )
+        return n.Bind(old.name, self._instantiate_method(rank, point), result, BOOL)
 
 
-def _components(rank: n.Expr) -> list[n.Expr]:
+def _rank_components(rank: n.Expr) -> list[n.Expr]:
     """Flatten nested tuples, most significant component first."""
     if not isinstance(rank.sort, TupleSort):
         return [rank]
-    return [x for i, of in enumerate(rank.sort.items) for x in _components(n.Item(rank, i, of))]
+    return [
+        x for i, of in enumerate(rank.sort.items) for x in _rank_components(n.Item(rank, i, of))
+    ]
 
 
-def _compare(new: n.Expr, old: n.Expr, sort: Sort) -> tuple[n.Expr, n.Expr]:
+def _compare_rank_component(new: n.Expr, old: n.Expr, sort: Sort) -> tuple[n.Expr, n.Expr]:
     """Return the formulas that a component does not rise, and that, given this, it falls."""
     if sort == BOOL:
         return n.Implies(new, old), n.And((old, n.Not(new)))

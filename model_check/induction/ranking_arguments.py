@@ -19,9 +19,9 @@ from ..ir import nodes as n
 from ..ir.sorts import BOOL, INT, SetSort, Sort, SubsetSort, TupleSort
 from ..passes.inline import inline
 from ..passes.substitute_sort import substitute_sort
-from .conditions import model_of, read_specification
 from .ghosts import is_same_property
-from .ranking_ir import HelpfulAction, Method, RankingArgument
+from .proof_obligations import read_specification, unsized_model_of
+from .ranking_ir import HelpfulAction, InlinedMethod, RankingArgument
 
 __all__ = ["read_method", "read_rankings"]
 
@@ -54,7 +54,7 @@ class _RankingReader:
         rank = self.read_method("rank", ranking.rank)
         points = [p for p in rank.parameters[len(goal.parameters) :] if is_enumerable(p.sort)]
         self.check_parameters("rank", rank, [(*goal.parameters, *points)])
-        if not _is_rank(rank.result):
+        if not _is_valid_rank_sort(rank.result):
             raise self.error(
                 "rank",
                 f"has a rank of type {rank.result}, which has no well-founded order",
@@ -112,7 +112,7 @@ class _RankingReader:
         return HelpfulAction(name, fairness, fair, condition)
 
     def check_parameters(
-        self, argument: str, method: Method, signatures: Sequence[Sequence[n.Parameter]]
+        self, argument: str, method: InlinedMethod, signatures: Sequence[Sequence[n.Parameter]]
     ) -> int:
         """Return the index of the first signature whose types the method has."""
         for i, signature in enumerate(signatures):
@@ -126,14 +126,14 @@ class _RankingReader:
             f"write `def {method.name}({wanted})`",
         )
 
-    def read_condition(self, argument: str, given: Callable[..., Any]) -> Method:
+    def read_condition(self, argument: str, given: Callable[..., Any]) -> InlinedMethod:
         method = self.read_method(argument, given)
         if method.result != BOOL:
             problem = f"names {method.name}, which returns {method.result}"
             raise self.error(argument, problem, "return a bool")
         return method
 
-    def read_method(self, argument: str, given: Callable[..., Any]) -> Method:
+    def read_method(self, argument: str, given: Callable[..., Any]) -> InlinedMethod:
         protocol, name = self.proof.protocol, _name_of(given)
         method = read_method(self.proof, self.spec, name)
         if method is None:
@@ -145,14 +145,14 @@ class _RankingReader:
         return method
 
 
-def read_method(proof: Proof, spec: n.Spec, name: str) -> Method | None:
+def read_method(proof: Proof, spec: n.Spec, name: str) -> InlinedMethod | None:
     """Translate a method of the proof's class, with its helpers inlined. Return None unless there
     is one of that name that returns a value."""
     method = inspect.getattr_static(proof.protocol, name, None)
     if not inspect.isfunction(method):
         return None
     functions = tuple(
-        translate_single_helper(proof.protocol, model_of(proof, proof.protocol), method)
+        translate_single_helper(proof.protocol, unsized_model_of(proof, proof.protocol), method)
     )
     for sort in () if proof.quorums_intersect else spec.sorts:
         if isinstance(sort, SubsetSort):
@@ -165,14 +165,14 @@ def read_method(proof: Proof, spec: n.Spec, name: str) -> Method | None:
     caller = n.Property(name, n.PropertyKind.EVENTUALLY, (n.Return(call),), "", parameters)
     alone = replace(spec, functions=functions, properties=(caller,))
     value = inline(replace(alone, actions=(), refinements=())).properties[0].value
-    return Method(name, parameters, value, function.result, function.doc, function.span)
+    return InlinedMethod(name, parameters, value, function.result, function.doc, function.span)
 
 
 def _name_of(given: object) -> str:
     return getattr(given, "__name__", repr(given))
 
 
-def _is_rank(sort: Sort) -> bool:
+def _is_valid_rank_sort(sort: Sort) -> bool:
     if isinstance(sort, TupleSort):
-        return all(map(_is_rank, sort.items))
+        return all(map(_is_valid_rank_sort, sort.items))
     return sort in (BOOL, INT) or isinstance(sort, SetSort)

@@ -10,11 +10,11 @@ from ...spec.lang.fairness import Fairness
 from ..ir import nodes as n
 from ..ir.sorts import Sort
 
-__all__ = ["HelpfulAction", "Method", "Premise", "PremiseKind", "RankingArgument"]
+__all__ = ["HelpfulAction", "InlinedMethod", "Premise", "PremiseKind", "RankingArgument"]
 
 
 @dataclass(frozen=True, slots=True)
-class Method:
+class InlinedMethod:
     """A method of the proof's class as one expression, in which its ``parameters`` are free."""
 
     name: str
@@ -32,7 +32,7 @@ class HelpfulAction:
     name: str
     fairness: Fairness
     actions: tuple[n.Action, ...]
-    condition: Method
+    condition: InlinedMethod
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,8 +40,8 @@ class RankingArgument:
     """A :class:`Ranking` in IR. ``goal`` is the liveness property."""
 
     goal: n.Property
-    rank: Method
-    pending: Method | None
+    rank: InlinedMethod
+    pending: InlinedMethod | None
     helpful: tuple[HelpfulAction, ...]
 
 

@@ -29,16 +29,16 @@ from ..frontend.faults import RESTARTS
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import Sort, TupleSort
-from .conditions import (
+from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify, wrap_in_let
+from .proof_obligations import (
     ANY_STATE,
     RefinementPremise,
     VerificationConditions,
     read_specification,
     refinement_premise_names,
 )
-from .enabledness import TRUE, FormulaBuilder, Variables, bind, in_next_state, quantify
 from .ranking_arguments import read_method
-from .ranking_ir import Method
+from .ranking_ir import InlinedMethod
 
 __all__ = ["with_refinements"]
 
@@ -60,7 +60,7 @@ def with_refinements(conditions: VerificationConditions) -> VerificationConditio
                 problem=f"has no action {min(unknown)} on that side of its refinements",
                 fix="write `abstract_steps={Concrete.action: [Abstract.action]}`",
             )
-    witnesses: dict[str, Method] = {}
+    witnesses: dict[str, InlinedMethod] = {}
     for action, given in proof.witnesses.items():
         method = read_method(proof, conditions.spec, given.__name__)
         if action.__name__ not in abstract_actions:
@@ -71,7 +71,7 @@ def with_refinements(conditions: VerificationConditions) -> VerificationConditio
             raise _witness_error(conditions, problem, f"define it in {proof.protocol.__name__}")
         witnesses[action.__name__] = method
     return conditions.with_premises(
-        [x for r in found for x in _Simulation(conditions, r, witnesses).premises()]
+        [x for r in found for x in _ForwardSimulation(conditions, r, witnesses).premises()]
     )
 
 
@@ -105,14 +105,14 @@ def _find_refinement(conditions: VerificationConditions, name: str) -> n.Refinem
     return found
 
 
-class _Simulation:
+class _ForwardSimulation:
     """The formulas of one refinement mapping."""
 
     def __init__(
         self,
         conditions: VerificationConditions,
         refinement: n.Refinement,
-        witnesses: Mapping[str, Method],
+        witnesses: Mapping[str, InlinedMethod],
     ) -> None:
         self.conditions, self.refinement, self.witnesses = conditions, refinement, witnesses
         self.builder = FormulaBuilder()
@@ -125,8 +125,12 @@ class _Simulation:
             kind = n.PropertyKind.STEP_INVARIANT
             return n.Property(name, kind, (n.Return(e),), r.doc, given, span=r.span)
 
-        starts = self.with_image(lambda image: self.is_step(r.abstract.init, {}, image, ()))
-        initial = as_property(initial_name, n.Implies(self.builder.is_initial(spec), starts))
+        starts = self.bind_abstract_state(
+            lambda image: self.abstract_step_formula(r.abstract.init, {}, image, ())
+        )
+        initial = as_property(
+            initial_name, n.Implies(self.builder.initial_state_formula(spec), starts)
+        )
         yield RefinementPremise(r, initial, ANY_STATE)
         read = walk.fields_read((*r.bindings, *(n.Let(*pair) for pair in r.mapping)))
         hints = self.conditions.proof.abstract_steps
@@ -137,40 +141,48 @@ class _Simulation:
             a.name: as_property(step_name, TRUE)
             if read.isdisjoint(walk.fields_written(a.body))
             else as_property(
-                step_name, self.simulates(a.parameters, likely.get(a.name, ())), a.parameters
+                step_name,
+                self.step_simulation_formula(a.parameters, likely.get(a.name, ())),
+                a.parameters,
             )
             for a in spec.actions
         }
-        yield RefinementPremise(r, as_property(step_name, self.simulates((), ())), None, by_action)
+        yield RefinementPremise(
+            r, as_property(step_name, self.step_simulation_formula((), ())), None, by_action
+        )
 
-    def with_image(self, body: Callable[[Variables], n.Expr], *, after: bool = False) -> n.Expr:
+    def bind_abstract_state(
+        self, body: Callable[[Variables], n.Expr], *, after: bool = False
+    ) -> n.Expr:
         """Build a formula about the abstract fields, before the step or ``after`` it."""
         builder = self.builder
         names: dict[str, n.Var] = {}
         bound: list[tuple[n.Var, n.Expr]] = []
         for let in self.refinement.bindings:
             value = builder.instantiate(let.value, names)
-            names[let.name] = builder.variable(let.name, value.sort)
+            names[let.name] = builder.fresh_variable(let.name, value.sort)
             bound.append((names[let.name], value))
-        image = {x: builder.variable(x, e.sort) for x, e in self.refinement.mapping}
+        image = {x: builder.fresh_variable(x, e.sort) for x, e in self.refinement.mapping}
         bound += [(image[x], builder.instantiate(e, names)) for x, e in self.refinement.mapping]
-        return bind([(x, in_next_state(e) if after else e) for x, e in bound], body(image))
+        return wrap_in_let([(x, in_next_state(e) if after else e) for x, e in bound], body(image))
 
-    def simulates(self, concrete: Sequence[n.Parameter], likely: Collection[str]) -> n.Expr:
+    def step_simulation_formula(
+        self, concrete: Sequence[n.Parameter], likely: Collection[str]
+    ) -> n.Expr:
         """The image of a step with these parameters stutters, or is a step of an abstract action:
         of a ``likely`` one, if there are any."""
         every = self.refinement.abstract.actions
         actions = [a for a in every if a.name in likely] or every
 
         def relate(old: Variables, new: Variables) -> n.Expr:
-            steps = (self.is_step(a, old, new, concrete) for a in actions)
+            steps = (self.abstract_step_formula(a, old, new, concrete) for a in actions)
             return n.Or((n.And(tuple(n.Eq(new[x], old[x]) for x in new)), *steps))
 
-        return self.with_image(
-            lambda old: self.with_image(lambda new: relate(old, new), after=True)
+        return self.bind_abstract_state(
+            lambda old: self.bind_abstract_state(lambda new: relate(old, new), after=True)
         )
 
-    def is_step(
+    def abstract_step_formula(
         self, action: n.Action, old: Variables, new: Variables, concrete: Sequence[n.Parameter]
     ) -> n.Expr:
         """Some step of an abstract action leads from ``old`` to ``new``."""
@@ -180,36 +192,38 @@ class _Simulation:
         }
         witness = self.witnesses.get(action.name)
         if witness is None or action is self.refinement.abstract.init:
-            return self.builder.leads_to(action, given, old, new)
-        supplied = self.supplied_parameters(action, witness)
-        earlier = _names(action.parameters[: -len(supplied)])
-        if not _names(witness.parameters) <= earlier | _names(concrete):
-            return self.builder.leads_to(action, given, old, new)  # it is for another action
+            return self.builder.transition_formula(action, given, old, new)
+        supplied = self.witness_parameters(action, witness)
+        earlier = _names_and_sorts(action.parameters[: -len(supplied)])
+        if not _names_and_sorts(witness.parameters) <= earlier | _names_and_sorts(concrete):
+            return self.builder.transition_formula(
+                action, given, old, new
+            )  # it is for another action
         own = {p.name: n.Var(p.name, p.sort) for p in witness.parameters}
         free = {
-            x: self.builder.variable(x, v.sort)
+            x: self.builder.fresh_variable(x, v.sort)
             for x, v in own.items()
-            if (x, v.sort) not in _names(concrete)
+            if (x, v.sort) not in _names_and_sorts(concrete)
         }
         given |= free
-        whole = self.builder.variable(witness.name, witness.result)
+        whole = self.builder.fresh_variable(witness.name, witness.result)
         bound = [(whole, in_next_state(self.builder.instantiate(witness.value, own | free)))]
         for i, p in enumerate(supplied):
-            given[p.name] = self.builder.variable(p.name, p.sort)
+            given[p.name] = self.builder.fresh_variable(p.name, p.sort)
             bound.append((given[p.name], n.Item(whole, i, p.sort) if len(supplied) > 1 else whole))
-        step = self.builder.leads_to(action, given, old, new)
-        return quantify(n.Op.ANY, free.values(), bind(bound, step))
+        step = self.builder.transition_formula(action, given, old, new)
+        return quantify(n.Op.ANY, free.values(), wrap_in_let(bound, step))
 
-    def supplied_parameters(self, action: n.Action, witness: Method) -> Sequence[n.Parameter]:
+    def witness_parameters(self, action: n.Action, witness: InlinedMethod) -> Sequence[n.Parameter]:
         """Return the last parameters of an abstract action, whose values a witness returns."""
         concrete = [p for a in self.conditions.spec.actions for p in a.parameters]
         for i in range(len(action.parameters)):
             first, last = action.parameters[:i], action.parameters[i:]
             sorts = tuple(p.sort for p in last)
             result = sorts[0] if len(sorts) == 1 else TupleSort(sorts)
-            if witness.result == result and _names(witness.parameters) <= _names(
-                (*first, *concrete)
-            ):
+            if witness.result == result and _names_and_sorts(
+                witness.parameters
+            ) <= _names_and_sorts((*first, *concrete)):
                 return last
         signature = ", ".join(f"{p.name}: {p.sort}" for p in action.parameters)
         raise _witness_error(
@@ -220,5 +234,5 @@ class _Simulation:
         )
 
 
-def _names(parameters: Sequence[n.Parameter]) -> set[tuple[str, Sort]]:
+def _names_and_sorts(parameters: Sequence[n.Parameter]) -> set[tuple[str, Sort]]:
     return {(p.name, p.sort) for p in parameters}

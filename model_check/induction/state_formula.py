@@ -35,9 +35,9 @@ from ..ir.sorts import (
 __all__ = [
     "ModelWithNamedElements",
     "add_element_constants",
-    "name_elements",
     "state_predicate",
     "value_expression",
+    "with_element_constants",
 ]
 
 
@@ -51,7 +51,7 @@ class ModelWithNamedElements(Model):
         return made
 
 
-def name_elements(model: Model) -> ModelWithNamedElements:
+def with_element_constants(model: Model) -> ModelWithNamedElements:
     """Return the same instance with a constant bound to each element."""
     fields = {name: getattr(model, name) for name in model.__dataclass_fields__}
     return ModelWithNamedElements(**fields)

@@ -14,19 +14,19 @@ from dataclasses import replace
 from ...spec.lang.classes import dataclass
 from ..backends.fol.signature import EncodingOptions
 from ..ir import walk
-from .conditions import ObligationKind, ProofObligation, VerificationConditions
+from .proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = [
     "FIRST_TRY_RESOURCES",
     "LemmaHint",
     "Strategy",
     "abstracting_strategies",
-    "alternative_styles",
     "assumes_own_invariant",
+    "default_encoding",
     "escalating_strategies",
-    "first_attempt_style",
+    "fallback_encodings",
+    "first_attempt_encoding",
     "guess_lemma_sets",
-    "main_style",
     "model_based_strategy",
 ]
 
@@ -58,17 +58,17 @@ class Strategy:
     models: bool = False
 
 
-def main_style(conditions: VerificationConditions) -> EncodingOptions:
+def default_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the encoding style that works best overall."""
     return EncodingOptions(order=conditions.proof.order, integers="looked up", named=True)
 
 
-def first_attempt_style(conditions: VerificationConditions) -> EncodingOptions:
+def first_attempt_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the main style with records sealed where possible, which is faster but proves less."""
-    return replace(main_style(conditions), sealed=bool(conditions.seal.records))
+    return replace(default_encoding(conditions), sealed=bool(conditions.record_abstraction.records))
 
 
-def alternative_styles(main: EncodingOptions) -> dict[str, EncodingOptions]:
+def fallback_encodings(main: EncodingOptions) -> dict[str, EncodingOptions]:
     """Return the fallback encoding styles, by the label that reports show for each."""
     other = "axioms" if main.order == "int" else "int"
     return {
@@ -98,7 +98,7 @@ def escalating_strategies(
     for limit in limits:
         for lemmas, name in sets.items():
             yield Strategy(name, lemmas, main, limit)
-        for said, style in list(alternative_styles(main).items())[:styles]:
+        for said, style in list(fallback_encodings(main).items())[:styles]:
             for lemmas, name in sets.items():
                 yield Strategy(f"{name}, {said}", lemmas, style, limit)
         if styles is None:

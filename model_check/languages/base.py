@@ -9,13 +9,13 @@ from typing import Generic, TypeVar
 
 from ...spec.lang.errors import SpecError
 from ..answers.counterexample import Behaviour
-from ..answers.evidence import ActionCoverage, Evidence, Property
+from ..answers.evidence import ActionCoverage, CheckedProperty, Evidence
 from ..answers.verdict import AssumptionFalse, Verdict, Violation
 from ..explore.breadth_first import Orbit, breadth_first
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import Exploration, Finding, Limits, Report, StopReason
 from ..explore.system import System
-from ..plan import Order, Plan
+from ..search_plan import Order, Plan
 
 __all__ = ["ABORTED", "LoadedModel", "RuntimeErrorReport", "discard_checkpoint"]
 
@@ -170,7 +170,7 @@ class LoadedModel(ABC, Generic[S]):
             unjudged=() if found.long_run else self.claims.liveness,
         )
 
-    def list_checked_properties(self, *, with_liveness: bool) -> tuple[Property, ...]:
+    def list_checked_properties(self, *, with_liveness: bool) -> tuple[CheckedProperty, ...]:
         """Return the properties by kind, and within a kind in the order of the specification."""
         claims = self.claims
         kinds = {
@@ -181,7 +181,7 @@ class LoadedModel(ABC, Generic[S]):
             PropertyKind.LIVENESS: claims.liveness if with_liveness else (),
             PropertyKind.DEADLOCK: ("no deadlock",) if claims.deadlock else (),
         }
-        return tuple(Property(kind, name) for kind, names in kinds.items() for name in names)
+        return tuple(CheckedProperty(kind, name) for kind, names in kinds.items() for name in names)
 
 
 def discard_checkpoint(plan: Plan, found: Exploration) -> None:

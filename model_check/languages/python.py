@@ -14,17 +14,17 @@ from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.network import BagNetwork
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import class_span, span_of
-from ..answers.bounds import bounds_of, liveness_property_names
 from ..answers.counterexample import Counterexample, behaviour_of
 from ..answers.evidence import DeadAction, Evidence, software_versions
-from ..answers.explanation import describe_violated_property, docstring_summary
+from ..answers.instance_bounds import instance_bounds_of, liveness_property_names
 from ..answers.verdict import Verdict, Violation
-from ..engine import Engine, system_of, universe_of
+from ..answers.violation_explanation import describe_violated_property, docstring_summary
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import Exploration, Finding, StopReason
 from ..explore.system import PythonSystem, State, UnusedCodeWarning
 from ..frontend.unused_code_warnings import warn_of_unused
-from ..plan import Plan, refuse_fingerprints_for_liveness
+from ..search_plan import Plan, refuse_fingerprints_for_liveness
+from ..system_loading import Engine, system_of, universe_of
 from .base import ABORTED
 from .python_search import SearchableProtocol
 
@@ -60,7 +60,7 @@ class LoadedProtocol(SearchableProtocol):
         laws = evaluate_assumptions(model.protocol, self.universe)
         self._false_assumptions = [name for name, true in laws.items() if not true]
         ignored = () if model.assume else self._false_assumptions
-        self._bounds = bounds_of(model, self.universe, ignored)
+        self._bounds = instance_bounds_of(model, self.universe, ignored)
         self._cross_checked = 0
         self._coverage: Coverage | None = None
         self._growing: tuple[str, ...] | None = None  # not computed yet

@@ -5,8 +5,8 @@ from __future__ import annotations
 from ...spec.lang.errors import InternalError
 from ...spec.lang.model import Model
 from ..answers.counterexample import ViolatedProperty, behaviour_of
-from ..answers.rendering import render, render_call
 from ..answers.replay import replay
+from ..answers.value_formatting import render, render_call
 from ..explore.fairness import FairnessStatus, fairness_assumptions, fairness_of_lasso
 from ..explore.predicate_liveness import index_of_violating_state
 from ..explore.search import Finding, Path

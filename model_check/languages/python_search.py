@@ -11,15 +11,15 @@ from ...spec.lang.errors import InternalError, Unsupported, UsageError
 from ...spec.lang.model import Holds as ExpectHolds
 from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
-from ..answers.bounds import liveness_property_names
-from ..engine import Engine
+from ..answers.instance_bounds import liveness_property_names
 from ..explore.breadth_first import breadth_first
 from ..explore.engine_takeover import search_with_takeover
 from ..explore.property_checks import PropertyChecker
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Limits, Report
 from ..explore.system import PythonSystem, State, System
-from ..plan import Order
+from ..search_plan import Order
+from ..system_loading import Engine
 from .base import LoadedModel
 
 if TYPE_CHECKING:

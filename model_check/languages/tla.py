@@ -10,16 +10,21 @@ from dataclasses import replace
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ..answers.counterexample import Counterexample, ViolatedProperty, behaviour_of
-from ..answers.evidence import DeadAction, Evidence, Property, ReportOnlyDetails, software_versions
+from ..answers.evidence import (
+    CheckedProperty,
+    DeadAction,
+    Evidence,
+    ReportOnlyDetails,
+    software_versions,
+)
 from ..answers.verdict import Holds, Unknown, Verdict, Violation
-from ..engine import Engine
 from ..explore.engine_takeover import search_if_small
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Finding, LimitReached, Limits, Path, StopReason
 from ..explore.system import State, UnusedCodeWarning
-from ..models import TlaModel
-from ..plan import Order, Plan, refuse_fingerprints_for_liveness
+from ..search_plan import Order, Plan, refuse_fingerprints_for_liveness
+from ..system_loading import Engine
 from ..tla.assumptions import (
     Assumption,
     find_false_assumption,
@@ -36,6 +41,7 @@ from ..tla.postconditions import check_postconditions
 from ..tla.side_effects import find_helper_call
 from ..tla.system import TlaSystem, unwrap
 from ..tla.temporal import tautology_error
+from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
 from .tla_bounds import bounds_of_module
 
@@ -630,20 +636,24 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 message = f"{claim.name} cuts off every step: only initial states were explored"
                 yield UnusedCodeWarning(message, claim.at, "widen it, or no step is checked")
 
-    def list_checked_properties(self, *, with_liveness: bool) -> tuple[Property, ...]:
-        checked = [Property(PropertyKind.INVARIANT, claim.name) for claim in self.model.invariants]
+    def list_checked_properties(self, *, with_liveness: bool) -> tuple[CheckedProperty, ...]:
+        checked = [
+            CheckedProperty(PropertyKind.INVARIANT, claim.name) for claim in self.model.invariants
+        ]
         for name, parts in self.system.parts.items():
             kinds = {
                 PropertyKind.INVARIANT: parts.invariants,
                 PropertyKind.STEP_INVARIANT: parts.steps,
                 PropertyKind.LIVENESS: with_liveness and parts.long_run,
             }
-            checked += [Property(kind, name) for kind, is_checked in kinds.items() if is_checked]
+            checked += [
+                CheckedProperty(kind, name) for kind, is_checked in kinds.items() if is_checked
+            ]
         if self.plan.walks is None:
             final = (*self.model.postconditions, *self.model.possible)
-            checked += [Property(PropertyKind.REACHABLE, claim.name) for claim in final]
+            checked += [CheckedProperty(PropertyKind.REACHABLE, claim.name) for claim in final]
         if self.deadlock:
-            checked.append(Property(PropertyKind.DEADLOCK, "no deadlock"))
+            checked.append(CheckedProperty(PropertyKind.DEADLOCK, "no deadlock"))
         return tuple(checked)
 
 

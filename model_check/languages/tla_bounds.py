@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..answers.bounds import Bounds
+from ..answers.instance_bounds import InstanceBounds
 from ..tla import syntax as s
 from ..tla.errors import TlaError
 from ..tla.evaluate.evaluator import Evaluator
@@ -16,14 +16,14 @@ LONGEST_CONSTANT = 60
 """The value of a constant is cut to this many characters."""
 
 
-def bounds_of_module(machine: Evaluator, *, trusts_symmetry: bool = False) -> Bounds:
+def bounds_of_module(machine: Evaluator, *, trusts_symmetry: bool = False) -> InstanceBounds:
     """Return the bounds. A constant that is the model value of its own name is left out."""
     model = machine.model
     shown = {c.name: _show_constant(machine, c) for c in model.root.constants.values()}
     constants = [(name, text) for name, text in shown.items() if text != name]
     if trusts_symmetry:
         constants.append(("SYMMETRY", "trusted"))
-    return Bounds(
+    return InstanceBounds(
         sizes=(),
         constants=tuple(constants),
         constraints=tuple(c.name for c in (*model.constraints, *model.action_constraints)),

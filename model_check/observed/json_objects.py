@@ -12,7 +12,7 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..files import decoding_error, read_byte_lines
+from ..text_files import decoding_error, read_byte_lines
 
 __all__ = ["JsonObjectReader"]
 

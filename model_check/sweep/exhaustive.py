@@ -19,15 +19,15 @@ from ..answers.verdict import ExitCode, Holds, Unknown, Verdict
 from ..check import check
 from ..compare import MOST_PERMUTATIONS, base_protocol_of
 from ..coverage import find_smallest_covering_instance, measure_coverage, uncovered_in_own_file
-from ..engine import Engine, system_of
 from ..explore.reachable import ReachableStates
 from ..explore.search import Limits, StopReason
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides
-from .grid import Grid, GridPoint, explain_invalid
-from .strategy import FIRST_TURN_S, TURN_GROWTH, Announce, Attempt, Strategy, is_violation
+from ..system_loading import Engine, system_of
+from .grid import Grid, GridPoint, explain_invalid_instance
+from .strategy import FIRST_TURN_S, TURN_GROWTH, Announce, SearchAttempt, Strategy, is_violation
 
-__all__ = ["GridSearch", "WrittenModels", "is_instructive_failure"]
+__all__ = ["DeclaredModelSearch", "GridSearch", "is_deliberately_failing_model"]
 
 INTERPRETER_STATE_LIMIT = 5_000
 """A larger instance waits until the small ones are done, and is then searched in native code."""
@@ -40,13 +40,13 @@ COVERAGE_S = 1.0
 """The effort that is spent on finding the axes that the lines of a variant need."""
 
 
-def is_instructive_failure(model: Model, first: Model) -> bool:
+def is_deliberately_failing_model(model: Model, first: Model) -> bool:
     """Whether a model is expected to fail, in a file whose first model is not."""
     holding = expected.Holds | None
     return isinstance(first.expect, holding) and not isinstance(model.expect, holding)
 
 
-class WrittenModels(Strategy):
+class DeclaredModelSearch(Strategy):
     """Checks models exactly as ``check`` does, so that a sweep finds whatever that finds.
 
     ``completion`` has the sizes and constants that the models got from the command line.
@@ -66,18 +66,18 @@ class WrittenModels(Strategy):
     def next_turn_s(self) -> float | None:
         return self._waiting[0][1] if self._waiting else None
 
-    def take_turn(self, seconds: float, announce: Announce) -> Attempt:
+    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt:
         found, turn_s = self._waiting.popleft()
         model = found.model
         announce(model.name)
         verdict = check(model, limits=Limits(seconds=seconds))
         outcome = outcome_of(verdict, model.expect)
         failed = not isinstance(verdict, Unknown) and outcome.code is not ExitCode.HOLDS
-        failed |= is_violation(verdict) and not is_instructive_failure(model, self._first)
+        failed |= is_violation(verdict) and not is_deliberately_failing_model(model, self._first)
         if isinstance(verdict, Unknown) and verdict.why is StopReason.TIME:
             self._waiting.append((found, turn_s * TURN_GROWTH))
         note = ", as expected" if outcome.as_expected and not isinstance(verdict, Holds) else ""
-        attempt = Attempt(self.name, found, self._completion, model, verdict, failed, note)
+        attempt = SearchAttempt(self.name, found, self._completion, model, verdict, failed, note)
         self.attempts[id(found)] = attempt
         return attempt
 
@@ -110,12 +110,12 @@ class GridSearch(Strategy):
     def next_turn_s(self) -> float | None:
         return self._waiting[0][0] if self._waiting else None
 
-    def take_turn(self, seconds: float, announce: Announce) -> Attempt | None:
+    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt | None:
         grid, done = self.grid, self._done
         turn_s, cost, point = heapq.heappop(self._waiting)
         model, below = grid.model_at(point), list(grid.neighbours(point, -1))
         states = max((done[p] for p in below), default=0)
-        if reason := explain_invalid(model):
+        if reason := explain_invalid_instance(model):
             self.skipped[point] = reason
             if not self._is_dead_end(below):
                 self._mark_done(point, states)
@@ -124,7 +124,7 @@ class GridSearch(Strategy):
         if point in self.verdicts:
             states = max(states, INTERPRETER_STATE_LIMIT)
         verdict = _check_instance(model, seconds, states)
-        attempt = Attempt(
+        attempt = SearchAttempt(
             self.name, self._origin, grid.overrides(point), model, verdict, is_violation(verdict)
         )
         before, states = self.verdicts.get(point), verdict.evidence.states
@@ -157,13 +157,15 @@ class GridSearch(Strategy):
     def _prefer_needed_axes(self) -> None:
         """Once instances get expensive, grow first the axes that a variant's own lines need."""
         if self._needed_axes is None:
-            self._needed_axes = find_needed_axes(self.grid) if self.name == "exhaustive" else set()
+            self._needed_axes = (
+                find_axes_needed_for_coverage(self.grid) if self.name == "exhaustive" else set()
+            )
             self._waiting = sorted(
-                (turn_s, cost - self._discount(point), point)
+                (turn_s, cost - self._priority_bonus(point), point)
                 for turn_s, cost, point in self._waiting
             )
 
-    def _discount(self, point: GridPoint) -> int:
+    def _priority_bonus(self, point: GridPoint) -> int:
         steps = zip(self.grid.axes, point.values, strict=True)
         return sum(4 * min(2, x - a.low) for a, x in steps if a.name in (self._needed_axes or ()))
 
@@ -180,13 +182,13 @@ class GridSearch(Strategy):
         )
         guess = max(least, *(done[p] for p in below), min(growth, default=0))
         guess += 1_000 if guess < INTERPRETER_STATE_LIMIT else COMPILATION_COST_STATES
-        return math.log2(guess) + sum(point.values) - self._discount(point)
+        return math.log2(guess) + sum(point.values) - self._priority_bonus(point)
 
 
-def find_needed_axes(grid: Grid, seconds: float = COVERAGE_S) -> set[str]:
+def find_axes_needed_for_coverage(grid: Grid, seconds: float = COVERAGE_S) -> set[str]:
     """Return the axes that must grow before a variant reaches all the lines of its own file."""
     model = grid.model_at(GridPoint(tuple(axis.low for axis in grid.axes), grid.networks[0]))
-    if base_protocol_of(model.protocol) is None or explain_invalid(model):
+    if base_protocol_of(model.protocol) is None or explain_invalid_instance(model):
         return set()
     until_s, system = time.monotonic() + seconds, system_of(model, Engine.INTERPRET)
     if not isinstance(check(model, limits=Limits(states=COVERAGE_STATES)), Holds):

@@ -13,7 +13,7 @@ from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.protocol import can_restart, methods_of
 from ...spec.lang.values import SubsetOf
-from ..answers.bounds import liveness_property_names
+from ..answers.instance_bounds import liveness_property_names
 from ..frontend.model_overrides import Overrides, apply_overrides, format_network
 from ..frontend.read import read
 from ..ir import nodes as n
@@ -25,9 +25,9 @@ __all__ = [
     "GridPoint",
     "build_grid",
     "build_liveness_grid",
-    "explain_invalid",
+    "explain_invalid_instance",
     "safety_property_names",
-    "safety_template",
+    "strip_to_safety_model",
 ]
 
 NETWORKS = ("bag:1:lossy", "bag:2:lossy:duplicating", "set")
@@ -134,7 +134,7 @@ def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequenc
         own = [format_network(m.network or SetNetwork()) for m in models]
         networks = NETWORKS if "set" in own else own
     return Grid(
-        safety_template(model),
+        strip_to_safety_model(model),
         tuple({(a.kind, a.name): a for a in (*axes, *given)}.values()),
         tuple(dict.fromkeys(networks)) or ("",),
     )
@@ -180,14 +180,14 @@ def safety_property_names(model: Model) -> list[str]:
     return [name for name in names if model.properties is None or name in model.properties]
 
 
-def safety_template(model: Model) -> Model:
+def strip_to_safety_model(model: Model) -> Model:
     """Return the model without what holds for its own size only: reachability and liveness
     properties, limits of sequences and integers, and the expected verdict."""
     names = safety_property_names(model)
     return replace(model, properties=names, fairness=(), lengths=None, integers=None, expect=None)
 
 
-def explain_invalid(model: Model) -> str:
+def explain_invalid_instance(model: Model) -> str:
     """Explain why the quorums, constants or assumptions of a model do not fit its sizes; return an
     empty string if they do.
 

@@ -20,7 +20,7 @@ from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides, apply_overrides
 from ..frontend.read import read
 from ..native.search.coverage_projection import find_node_sort
-from .grid import Axis, Grid, GridPoint, explain_invalid, safety_template
+from .grid import Axis, Grid, GridPoint, explain_invalid_instance, strip_to_safety_model
 
 __all__ = ["Instance", "large_instances"]
 
@@ -35,7 +35,7 @@ class Instance(NamedTuple):
     varied: bool = False
 
 
-class Growth(NamedTuple):
+class SizeIncrease(NamedTuple):
     """The number of nodes, what is added to ordered sorts, and what to the other dimensions."""
 
     nodes: int
@@ -45,13 +45,13 @@ class Growth(NamedTuple):
 
 
 FIRST_GROWTHS = (
-    Growth(3, 1, 0, 0),
-    Growth(5, 1, 0, 0),
-    Growth(3, 2, 1, 1),
-    Growth(5, 1, 0, 1),
-    Growth(4, 2, 0, 0),
-    Growth(3, 1, 0, 2),
-    Growth(2, 2, 1, 1),
+    SizeIncrease(3, 1, 0, 0),
+    SizeIncrease(5, 1, 0, 0),
+    SizeIncrease(3, 2, 1, 1),
+    SizeIncrease(5, 1, 0, 1),
+    SizeIncrease(4, 2, 0, 0),
+    SizeIncrease(3, 1, 0, 2),
+    SizeIncrease(2, 2, 1, 1),
 )
 
 MOST_REJECTED = 200
@@ -64,8 +64,8 @@ def large_instances(
     """Yield different valid instances within the ranges of a grid, the most promising first."""
     seen: list[Model] = []
     rejected = 0
-    for instance in _candidates(models, grid, given, random.Random(seed)):
-        if instance.model in seen or explain_invalid(instance.model):
+    for instance in _candidate_instances(models, grid, given, random.Random(seed)):
+        if instance.model in seen or explain_invalid_instance(instance.model):
             rejected += 1
             if rejected == MOST_REJECTED:
                 return
@@ -75,7 +75,7 @@ def large_instances(
             yield instance
 
 
-def _candidates(
+def _candidate_instances(
     models: Sequence[FoundModel], grid: Grid, given: Sequence[Axis], chance: random.Random
 ) -> Iterator[Instance]:
     families = _group_into_families(models, grid)
@@ -88,13 +88,17 @@ def _candidates(
         else:
             most = 2 + number // 16
             extra = chance.randint(0, most), chance.randint(0, most - 1)
-            growth = Growth(chance.randint(2, 3 + most), *extra, chance.randrange(6))
-        larger = _grow(families[0], grid, Growth((3, 4, 5)[number % 3], 1, 1, 0), nodes)
+            growth = SizeIncrease(chance.randint(2, 3 + most), *extra, chance.randrange(6))
+        larger = _enlarge_instance(
+            families[0], grid, SizeIncrease((3, 4, 5)[number % 3], 1, 1, 0), nodes
+        )
         varied = list(_vary_node_sets(larger, nodes, given, chance)) if is_variant else []
         if varied:  # a node that the written constants do not name would take no part
             growth = growth._replace(nodes=min(growth.nodes, 3))
         if not varied or number % 2 == 0:
-            yield _grow(families[number // (1 + len(varied)) % len(families)], grid, growth, nodes)
+            yield _enlarge_instance(
+                families[number // (1 + len(varied)) % len(families)], grid, growth, nodes
+            )
         yield from varied
 
 
@@ -104,7 +108,7 @@ def _group_into_families(models: Sequence[FoundModel], grid: Grid) -> list[list[
     keys: list[object] = []
     families: list[list[FoundModel]] = []
     for found in sorted(models, key=lambda f: -sum(a.value_in(f.model) for a in grid.axes)):
-        model = safety_template(found.model)
+        model = strip_to_safety_model(found.model)
         constants = {name: x for name, x in model.constants.items() if name not in axes}
         key = constants, model.quorums, model.properties, model.deadlock, model.assume
         if not model.properties and not model.deadlock:
@@ -116,7 +120,9 @@ def _group_into_families(models: Sequence[FoundModel], grid: Grid) -> list[list[
     return families
 
 
-def _grow(family: Sequence[FoundModel], grid: Grid, growth: Growth, nodes: str) -> Instance:
+def _enlarge_instance(
+    family: Sequence[FoundModel], grid: Grid, growth: SizeIncrease, nodes: str
+) -> Instance:
     origin = family[0]
     ordered = {sort.__name__ for sort in origin.model.sizes if issubclass(sort, TotalOrder)}
     values = []
@@ -132,7 +138,7 @@ def _grow(family: Sequence[FoundModel], grid: Grid, growth: Growth, nodes: str) 
             value = max(*written, 2) + growth.others
         values.append(axis.clamp(value))
     point = GridPoint(tuple(values), grid.networks[growth.network % len(grid.networks)])
-    grid = replace(grid, model=safety_template(origin.model))
+    grid = replace(grid, model=strip_to_safety_model(origin.model))
     return Instance(origin, grid.overrides(point), grid.model_at(point))
 
 
@@ -173,7 +179,7 @@ def _vary_node_sets(
             sizes=[f"{name}={size}" for name, size in sizes.items()],
             constants=[*instance.overrides.constants, *constants],
         )
-        varied = apply_overrides(safety_template(written), overrides)
+        varied = apply_overrides(strip_to_safety_model(written), overrides)
         yield Instance(instance.origin, overrides, replace(varied, name=overrides.describe()), True)
 
 

@@ -14,15 +14,15 @@ from dataclasses import replace
 from functools import partial
 
 from ...spec.lang.model import Model, constants_of, sorts_of
-from ..answers.bounds import liveness_property_names
+from ..answers.instance_bounds import liveness_property_names
 from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, worst_exit_code
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides, apply_overrides, format_network
-from .exhaustive import GridSearch, WrittenModels, is_instructive_failure
+from .exhaustive import DeclaredModelSearch, GridSearch, is_deliberately_failing_model
 from .grid import Axis, Grid, build_grid, build_liveness_grid, safety_property_names
+from .incomplete_searches import BoundedSearch, RandomSearch
 from .large_instances import large_instances
-from .sampling import BoundedSearch, RandomSearch
-from .strategy import FIRST_TURN_S, Announce, Attempt, Strategy
+from .strategy import FIRST_TURN_S, Announce, SearchAttempt, Strategy
 
 __all__ = ["Portfolio"]
 
@@ -58,32 +58,39 @@ class Portfolio:
         seed: int = 0,
     ) -> None:
         completion = _missing_parameters(models[0].model, given)
-        models, written = ([_complete(x, given) for x in xs] for xs in (models, written))
+        models, written = (
+            [_fill_missing_parameters(x, given) for x in xs] for xs in (models, written)
+        )
         first = models[0]
         own = [found for found in models if found.model.protocol is first.model.protocol]
         self.grid = grid = build_grid([found.model for found in own], given, networks)
-        own = [found for found in own if not is_instructive_failure(found.model, first.model)]
+        own = [
+            found for found in own if not is_deliberately_failing_model(found.model, first.model)
+        ]
         self._notes = [
             f"The ranges vary {first.identity}. {other.identity} has other constants or "
             "properties; name it to sweep those."
             for other in own
-            if _fixed_parts(other.model, grid) != _fixed_parts(first.model, grid)
+            if _settings_outside_grid(other.model, grid)
+            != _settings_outside_grid(first.model, grid)
         ][:1]
         self._notes += [
             f"The ranges vary {first.model.protocol.__name__}, not "
             f"{other.model.protocol.__name__}; name {other.identity} to sweep that."
             for other in models
             if other.model.protocol is not first.model.protocol
-            and not is_instructive_failure(other.model, first.model)
+            and not is_deliberately_failing_model(other.model, first.model)
         ][:1]
-        self.failure: Attempt | None = None
+        self.failure: SearchAttempt | None = None
         self._interrupted = False
         self._selected, self._seed = strategies or list(SHARES), seed
         self._instances = partial(large_instances, own, grid, given, seed)
         self.safety = GridSearch("exhaustive", first, grid)
         if given or networks:
-            written = [f for f in written if f in own and _lies_within(f.model, given, networks)]
-        self._written = WrittenModels(written, first.model, completion)
+            written = [
+                f for f in written if f in own and _is_within_ranges(f.model, given, networks)
+            ]
+        self._written = DeclaredModelSearch(written, first.model, completion)
         self._has_safety = bool(grid.model.properties or grid.model.deadlock)
         self._required = [self.safety] * self._has_safety
         self._strategies: list[Strategy] = [self._written, *self._required]
@@ -127,7 +134,7 @@ class Portfolio:
             if turn_s is not None and strategy.name in self._selected and not is_idle:
                 # A search that starts over would have no time for another, longer turn.
                 is_last = turn_s > FIRST_TURN_S and turn_s > left_s / 3
-                starts_over = isinstance(strategy, WrittenModels | GridSearch)
+                starts_over = isinstance(strategy, DeclaredModelSearch | GridSearch)
                 turns[strategy] = left_s if is_last and starts_over else min(turn_s, left_s)
         if self._written in turns and self._written.has_untried_models:
             return self._written, turns[self._written]
@@ -135,15 +142,15 @@ class Portfolio:
         if is_early and self.safety in turns and self.safety.next_turn_s() == FIRST_TURN_S:
             return self.safety, turns[self.safety]
         return min(
-            turns.items(), key=lambda x: (x[0].used_s + x[1]) / self._share(x[0]), default=None
+            turns.items(), key=lambda x: (x[0].used_s + x[1]) / self._time_share(x[0]), default=None
         )
 
-    def _share(self, strategy: Strategy) -> float:
+    def _time_share(self, strategy: Strategy) -> float:
         is_owed = any(x is strategy and not x.covers_required_points for x in self._required)
         return REQUIRED_SHARE if is_owed else SHARES[strategy.name]
 
     # --------------------------------------------------------------------------------- results
-    def attempts(self) -> list[Attempt]:
+    def attempts(self) -> list[SearchAttempt]:
         return [x for strategy in self._strategies for x in strategy.attempts.values()]
 
     def notes(self) -> list[str]:
@@ -190,7 +197,7 @@ def _missing_parameters(model: Model, given: Sequence[Axis]) -> Overrides:
     )
 
 
-def _complete(found: FoundModel, given: Sequence[Axis]) -> FoundModel:
+def _fill_missing_parameters(found: FoundModel, given: Sequence[Axis]) -> FoundModel:
     missing = _missing_parameters(found.model, given)
     if not (missing.sizes or missing.constants):
         return found
@@ -199,14 +206,14 @@ def _complete(found: FoundModel, given: Sequence[Axis]) -> FoundModel:
     )
 
 
-def _fixed_parts(model: Model, grid: Grid) -> tuple[object, ...]:
+def _settings_outside_grid(model: Model, grid: Grid) -> tuple[object, ...]:
     """Return what the safety of a model depends on, and no axis of the grid varies."""
     varied = {axis.name for axis in grid.axes if axis.kind == "const"}
     constants = {name: x for name, x in model.constants.items() if name not in varied}
     return constants, set(safety_property_names(model)), model.deadlock
 
 
-def _lies_within(model: Model, given: Sequence[Axis], networks: Sequence[str]) -> bool:
+def _is_within_ranges(model: Model, given: Sequence[Axis], networks: Sequence[str]) -> bool:
     in_ranges = all(axis.clamp(axis.value_in(model)) == axis.value_in(model) for axis in given)
     return in_ranges and (not networks or (format_network(model.network) or "set") in networks)
 

@@ -13,7 +13,7 @@ from ..explore.search import StopReason
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides
 
-__all__ = ["FIRST_TURN_S", "TURN_GROWTH", "Announce", "Attempt", "Strategy", "is_violation"]
+__all__ = ["FIRST_TURN_S", "TURN_GROWTH", "Announce", "SearchAttempt", "Strategy", "is_violation"]
 
 FIRST_TURN_S = 4.0
 TURN_GROWTH = 8
@@ -29,7 +29,7 @@ def is_violation(verdict: Verdict) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Attempt:
+class SearchAttempt:
     """The search of one instance, ``model``, which is ``origin`` changed by ``overrides``. If it
     has ``failed``, the sweep ends and reports it."""
 
@@ -61,7 +61,7 @@ class Strategy(ABC):
     name: str
 
     def __init__(self) -> None:
-        self.attempts: dict[object, Attempt] = {}
+        self.attempts: dict[object, SearchAttempt] = {}
         self.notes: list[str] = []
         self.used_s = 0.0
 
@@ -70,7 +70,7 @@ class Strategy(ABC):
         """Return how long the next turn may take; None if nothing is left to do."""
 
     @abstractmethod
-    def take_turn(self, seconds: float, announce: Announce) -> Attempt | None:
+    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt | None:
         """Search for at most ``seconds``. Return None if no instance was searched.
 
         **Errors** SpecError for an error of the specification.

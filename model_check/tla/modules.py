@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ...spec.lang.errors import Span, UsageError
-from ..files import read_text
+from ..text_files import read_text
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.library import EXTENDS, MODULES

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...spec.lang.errors import InternalError, Span
-from ..answers.rendering import render
+from ..answers.value_formatting import render
 
 __all__ = ["Disagreement"]
 

@@ -15,7 +15,7 @@ from typing import cast
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import class_span
-from ..answers.rendering import render
+from ..answers.value_formatting import render
 from ..backends.codec import State as Fields
 from ..backends.interpret import Interpreter
 from ..explore.property_checks import PropertyChecker

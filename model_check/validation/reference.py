@@ -27,7 +27,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span, member_span, span_of
 from ...spec.lang.values import Universe
-from ..answers.rendering import render, render_call
+from ..answers.value_formatting import render, render_call
 from ..backends.codec import Codec, State, Value
 from ..backends.plain_python import PlainPythonSystem
 from ..ir import nodes as n

@@ -22,9 +22,9 @@ if TYPE_CHECKING:
     from .model_check.answers.result import Result
     from .model_check.explore.resources import Resources
     from .model_check.explore.search import Exploration
-    from .model_check.models import TlaModel
     from .model_check.observed.history.objects import SharedObject
     from .model_check.observed.history.operation import History
+    from .model_check.tla_model import TlaModel
     from .proving import ProofOutcome
     from .spec.lang.fairness import Fairness
     from .spec.lang.network import NetworkModel
@@ -215,7 +215,7 @@ def _resolve_tla_model(
     path: Path, config: str | PathLike[str] | None, given: Mapping[str, Any]
 ) -> TlaModel:
     """Build the model of a TLA+ module. **Errors** UsageError for an argument that it lacks."""
-    from .model_check.models import TlaModel  # noqa: PLC0415  # keeps the import light
+    from .model_check.tla_model import TlaModel  # noqa: PLC0415  # keeps the import light
 
     if others := [name for name in given if name not in ("constants", "properties", "symmetry")]:
         raise UsageError(

@@ -6,12 +6,12 @@ from os import PathLike
 from pathlib import Path
 
 from .model_check.commands.linearize import _describe_violation
-from .model_check.files import write_text
 from .model_check.observed.history.linearize import Linearizable, NotLinearizable, Verdict
 from .model_check.observed.history.objects import SharedObject
 from .model_check.observed.history.operation import History, Operation
 from .model_check.observed.history.picture import picture
 from .model_check.observed.history.weak_consistency import ConsistencyVerdict
+from .model_check.text_files import write_text
 from .spec.lang.errors import UsageError
 
 __all__ = ["HistoryResult", "Operation", "SharedObject"]

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import sys
 
+from .model_check.answers.ansi_colours import PLAIN
 from .model_check.answers.counterexample import Behaviour
-from .model_check.answers.paint import PLAIN
 from .model_check.answers.verdict import ExitCode
 from .model_check.commands.options import ProveOptions
 from .model_check.commands.prove import format_headline, format_proof_report
 from .model_check.frontend.discover import FoundProof
 from .model_check.induction.inference.starting_proof import starting_proof
 from .model_check.induction.prover import ProverSettings
-from .model_check.infer import QUERY_RESOURCES, Inference, prove_automatically
+from .model_check.infer import QUERY_RESOURCES, InferenceResult, prove_automatically
 from .spec.lang.model import Model
 from .spec.lang.network import NetworkModel
 from .spec.lang.protocol import Protocol
@@ -24,7 +24,7 @@ class ProofOutcome:
     """The result of :func:`ballotproof.prove`. It is true only if the protocol is proved, and
     prints as the report of ``ballotproof prove --auto``."""
 
-    def __init__(self, inference: Inference) -> None:
+    def __init__(self, inference: InferenceResult) -> None:
         self._inference = inference
         proof = inference.source.start.proof
         self._found = FoundProof(proof.of.__module__, proof)

@@ -176,7 +176,7 @@ class TlaItem(_SpecificationItem):
     slow = False
 
     def runtest(self) -> None:
-        from .model_check.answers.reports import SourceLocation  # noqa: PLC0415  # see above
+        from .model_check.answers.ci_reports import SourceLocation  # noqa: PLC0415  # see above
         from .model_check.commands.options import Options  # noqa: PLC0415  # likewise
         from .model_check.commands.report_entries import check_for_report  # noqa: PLC0415  # likewise
 
@@ -197,7 +197,7 @@ class ProofItem(_SpecificationItem):
         self.slow, self.proof = found.proof.slow, found
 
     def runtest(self) -> None:
-        from .model_check.answers.paint import PLAIN  # noqa: PLC0415  # see above
+        from .model_check.answers.ansi_colours import PLAIN  # noqa: PLC0415  # see above
         from .model_check.commands.options import ProveOptions  # noqa: PLC0415  # likewise
         from .model_check.commands.prove import format_proof_report  # noqa: PLC0415  # likewise
         from .model_check.induction.prover import ProverSettings  # noqa: PLC0415  # likewise

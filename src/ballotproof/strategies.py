@@ -13,9 +13,9 @@ from hypothesis import assume
 from hypothesis import strategies as st
 
 from .model_check.answers.counterexample import Behaviour, Step, behaviour_of
-from .model_check.engine import Engine, system_of, universe_of
 from .model_check.explore.search import Path
 from .model_check.explore.system import Transition
+from .model_check.system_loading import Engine, system_of, universe_of
 from .spec.lang.errors import UsageError
 from .spec.lang.model import Model, evaluate_assumptions
 

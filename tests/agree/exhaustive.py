@@ -12,8 +12,8 @@ from dataclasses import replace
 
 from ballotproof.model_check.backends.codec import Codec
 from ballotproof.model_check.backends.z3.unconstrained_states import ValueEnumerator
-from ballotproof.model_check.induction.conditions import VerificationConditions
-from ballotproof.model_check.induction.finite_instance import proof_instance
+from ballotproof.model_check.induction.finite_instance import adapt_model_to_proof
+from ballotproof.model_check.induction.proof_obligations import VerificationConditions
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Execution, Snapshot
 from ballotproof.spec.lang.model import Model
@@ -26,7 +26,7 @@ class Exhaustive:
 
     def __init__(self, conditions: VerificationConditions, model: Model) -> None:
         self.conditions = conditions
-        bounded = proof_instance(conditions.proof, model)
+        bounded = adapt_model_to_proof(conditions.proof, model)
         self.codec = Codec(conditions.spec, bounded)
         self.typable = ValueEnumerator(self.codec, bounded)
         unbounded = replace(bounded, lengths=None, integers=None)

@@ -23,7 +23,7 @@ from unittest.mock import patch
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.induction import witnesses
+from ballotproof.model_check.induction import vacuity_witnesses
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
@@ -138,7 +138,11 @@ def _proved(model: Model, chance: Random) -> Iterator[str]:
     try:
         # A long search of the instance would take time, and keep false claims from the solver.
         with patch.multiple(
-            witnesses, MAX_SEARCHED_STATES=30, MIN_SEARCHED_STATES=STATES, FEW_WALKS=0, WALKS=0
+            vacuity_witnesses,
+            MAX_SEARCHED_STATES=30,
+            MIN_SEARCHED_STATES=STATES,
+            FEW_WALKS=0,
+            WALKS=0,
         ):
             result = prove(proof, PROVING, cache=False)
     except (SpecError, Unsupported):

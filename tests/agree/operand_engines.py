@@ -16,7 +16,7 @@ from ballotproof.model_check.backends.z3.action_encoder import ActionEncoder
 from ballotproof.model_check.backends.z3.circuit import TRUE, Circuit
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import INT
@@ -145,7 +145,7 @@ def _circuit(spec: n.Spec, model: Model, count: int) -> Results:
 def _first_order(spec: n.Spec, model: Model, count: int) -> Results:
     """Evaluate the formulas of each action. It raises where its definedness obligation is false."""
     proof = Proof(name="any size", protocol=model.protocol, of=model.protocol, instances=[model])
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     reference = PythonReference(model, Codec(conditions.spec, model))
     encoder = QueryEncoder(conditions, EncodingOptions())
     validator = FormulaValidator(encoder, reference, random.Random(0))

@@ -16,10 +16,9 @@ import pytest
 
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.walk import statements_in, subexpressions
@@ -28,6 +27,7 @@ from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search import bound_estimation
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 
@@ -160,7 +160,7 @@ def text_of(example: str) -> str:
 
 
 def has_formulas(model: Model) -> bool:
-    conditions = conditions_of(Proof(name="p", protocol=model.protocol, of=model.protocol))
+    conditions = generate_obligations(Proof(name="p", protocol=model.protocol, of=model.protocol))
     try:
         lowering = QueryEncoder(conditions, EncodingOptions())
         for cell in conditions.select_obligations(["example"]):

@@ -18,9 +18,9 @@ from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.backends.fol.solver import SolverAnswer, solve_with_z3
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.queries import QueryEncoder
-from ballotproof.model_check.induction.strategies import first_attempt_style
+from ballotproof.model_check.induction.strategies import first_attempt_encoding
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.proof import Proof
 
@@ -204,11 +204,11 @@ def judged(a, b, use, network=None):
         false = refuted(system)
         assert by_formulas(spec, model, system) != "no formula"
         proof = Proof(name="p", protocol=model.protocol, of=model.protocol, network=model.network)
-        conditions = conditions_of(proof)
+        conditions = generate_obligations(proof)
         cells = conditions.select_obligations(["written", "unknown"])
         try:
             for style in (
-                replace(first_attempt_style(conditions), order="int"),
+                replace(first_attempt_encoding(conditions), order="int"),
                 EncodingOptions(tags=False),
             ):
                 shown = partial(proved, QueryEncoder(conditions, style))

@@ -13,9 +13,9 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.backends.z3.solver import SatAnswer, SolverName
-from ballotproof.model_check.induction.conditions import ObligationKind, conditions_of
 from ballotproof.model_check.induction.cti import replay_cti, shrink_counterexample
 from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
+from ballotproof.model_check.induction.proof_obligations import ObligationKind, generate_obligations
 from ballotproof.proofs.commit.two_phase import PROOFS as TWO_PHASE
 from ballotproof.proofs.paxos.single_decree import PROOFS as SINGLE_DECREE
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -45,7 +45,7 @@ def failing(finite: FiniteInstance) -> set[str]:
 @pytest.mark.parametrize("proof", [LOCK, CARELESS, STACK, LOOSE_STACK], ids=lambda p: p.name)
 @pytest.mark.parametrize("solver", SolverName)
 def test_the_matrix_is_what_exhaustion_finds(proof: Proof, solver: SolverName) -> None:
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     (model,) = proof.instances
     assert (
         failing(FiniteInstance(conditions, model, solver=solver))
@@ -55,7 +55,7 @@ def test_the_matrix_is_what_exhaustion_finds(proof: Proof, solver: SolverName) -
 
 def test_asking_about_one_of_each_orbit_changes_nothing() -> None:
     for proof in (LOCK, CARELESS):
-        conditions = conditions_of(proof)
+        conditions = generate_obligations(proof)
         (model,) = proof.instances
         all_choices = FiniteInstance(conditions, model, orbits=False)
         assert failing(all_choices) == failing(FiniteInstance(conditions, model))
@@ -67,7 +67,7 @@ def test_asking_about_one_of_each_orbit_changes_nothing() -> None:
 def test_two_phase_commit_with_each_lemma_left_out() -> None:
     """Without one of its lemmas an invariant is inductive in some cells and not in others."""
     (proof,) = TWO_PHASE
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     model = replace(proof.instances[0], sizes={ResourceManager: 1})
     finite = FiniteInstance(conditions, model)
     exhaustive = Exhaustive(conditions, model)
@@ -87,7 +87,7 @@ def test_random_specifications() -> None:
                 name="x", protocol=model.protocol, of=model.protocol, network=model.network
             )
             try:
-                conditions = conditions_of(proof)
+                conditions = generate_obligations(proof)
             except SpecError:
                 continue
             exhaustive = Exhaustive(conditions, model)
@@ -112,7 +112,7 @@ def test_random_specifications() -> None:
 
 def test_every_state_is_one_assignment() -> None:
     """Each state that the types allow is taken by the solver, and read back as it was."""
-    conditions = conditions_of(STACK)
+    conditions = generate_obligations(STACK)
     finite = FiniteInstance(conditions, STACK.instances[0])
     exhaustive = Exhaustive(conditions, STACK.instances[0])
     seen = set()
@@ -133,20 +133,20 @@ def test_paxos_without_its_lemmas() -> None:
     """What is claimed of Paxos is not inductive by itself: promises are forgotten."""
     proof = Proof(name="as shipped", protocol=SingleDecree, of=SingleDecree)
     model = Model(name="x", protocol=SingleDecree, sizes={Acceptor: 3, Ballot: 2, Value: 2})
-    finite = FiniteInstance(conditions_of(proof), model)
+    finite = FiniteInstance(generate_obligations(proof), model)
     assert failing(finite) == {
         "propose/proposals_safe",
         "promise/promises_truthful",
         "accept/promises_truthful",
     }
     (complete,) = SINGLE_DECREE
-    assert failing(FiniteInstance(conditions_of(complete), model)) == set()
+    assert failing(FiniteInstance(generate_obligations(complete), model)) == set()
 
 
 def test_a_core_is_enough() -> None:
     (proof,) = SINGLE_DECREE
     model = replace(proof.instances[0], sizes={Acceptor: 3, Ballot: 2, Value: 2})
-    finite = FiniteInstance(conditions_of(proof), model)
+    finite = FiniteInstance(generate_obligations(proof), model)
     for cell in finite.conditions.obligations:
         if cell.part is ObligationKind.CONSECUTION:
             assert finite.check_obligation(cell) is ObligationStatus.HOLDS

@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.check import SimulationSettings, check, simulate
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.lower import layout
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 
 from .random_specs import from_seed

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 
 from ballotproof import check
 from ballotproof.examples.lease import Client, Lease
-from ballotproof.model_check.answers.drawing import wrap_in_page
+from ballotproof.model_check.answers.counterexample_drawing import wrap_in_page
 from ballotproof.model_check.answers.player import HERE, Explorer, player_script, player_style
 from ballotproof.model_check.commands.explore import create_server, render_page
 from ballotproof.model_check.frontend.discover import find_models

@@ -14,13 +14,12 @@ from pathlib import Path
 import pytest
 from _pytest.mark import ParameterSet
 
+from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.answers.expectation import outcome_of
-from ballotproof.model_check.answers.paint import PLAIN
 from ballotproof.model_check.answers.space_time import UNICODE
-from ballotproof.model_check.answers.summary import ModelResult, format_result_paragraph
+from ballotproof.model_check.answers.text_report import ModelResult, format_result_paragraph
 from ballotproof.model_check.answers.verdict import Unknown, Verdict
 from ballotproof.model_check.check import check, with_options
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import (
@@ -30,6 +29,7 @@ from ballotproof.model_check.frontend.discover import (
     shipped_modules,
 )
 from ballotproof.model_check.native.search import program_search
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang import Holds, Model
 
 from .command import COLUMNS, UPDATE

@@ -10,7 +10,7 @@ from click.testing import CliRunner, Result
 from ballotproof.impl.refine.raft import etcd
 from ballotproof.impl_commands import impl
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.commands.shell import SECTIONS
+from ballotproof.model_check.commands.main_command import SECTIONS
 
 
 def run(*words: object) -> Result:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ballotproof.model_check.answers.counterexample import Behaviour, Step
-from ballotproof.model_check.answers.rendering import render_call
+from ballotproof.model_check.answers.value_formatting import render_call
 from ballotproof.spec.lang import Model, SetNetwork
 from ballotproof.spec.lang.execute import Execution, Snapshot
 from ballotproof.spec.lang.network import NetworkModel

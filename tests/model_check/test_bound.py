@@ -1,6 +1,6 @@
 """A bounded check is no answer where no property is stated that it can judge."""
 
-from ballotproof.model_check.answers.summary import format_warnings
+from ballotproof.model_check.answers.text_report import format_warnings
 from ballotproof.model_check.answers.verdict import ExitCode, Unknown, exit_code_of_verdict
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.explore.search import StopReason

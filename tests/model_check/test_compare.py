@@ -9,7 +9,7 @@ import pytest
 from ballotproof.examples.my_paxos import MODELS
 from ballotproof.model_check.compare import ProtocolPair, with_protocol
 from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.model_check.inclusion import Inclusion
+from ballotproof.model_check.trace_inclusion import InclusionResult
 from ballotproof.spec.lang import Const, Map, Model, Protocol, Set, Sort, action, fill, require
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.paxos.single_decree import SingleDecree
@@ -96,7 +96,7 @@ def two(protocol: type[Protocol]) -> Model:
     return Model(name="two", protocol=protocol, sizes={Node: 2})
 
 
-def calls(found: Inclusion) -> list[str] | None:
+def calls(found: InclusionResult) -> list[str] | None:
     assert not found.is_undecided
     return None if found.run is None else [step.action for step in found.run.steps]
 
@@ -128,7 +128,11 @@ def test_initial_states_are_compared() -> None:
 
 def test_what_the_time_cuts_off_stays_open() -> None:
     found = ProtocolPair(two(Count), two(Stops)).find_differences(-1)
-    assert (found.gained, found.lost, found.identical) == (Inclusion(), Inclusion(), False)
+    assert (found.gained, found.lost, found.identical) == (
+        InclusionResult(),
+        InclusionResult(),
+        False,
+    )
 
 
 def test_a_broken_promise_of_paxos() -> None:
@@ -158,7 +162,7 @@ def test_shortcuts_and_machine_code_agree_with_the_plain_search(name: str) -> No
     pair, plain = ProtocolPair(base, mine), ProtocolPair(base, mine)
     plain.symmetric, plain.shared, plain.changed = False, set(), plain.base
     slow, quick = plain.find_differences(worth=float("inf")), pair.find_differences()
-    compiled = pair.compare_natively(Inclusion(), Inclusion(), None)
+    compiled = pair.compare_natively(InclusionResult(), InclusionResult(), None)
     lengths = [
         [calls(x) and len(calls(x)) for x in both]
         for both in ((slow.gained, slow.lost), (quick.gained, quick.lost), compiled)

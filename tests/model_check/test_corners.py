@@ -13,7 +13,6 @@ from ballotproof.examples.lease import Client, Lease
 from ballotproof.model_check import check as checking
 from ballotproof.model_check.answers.verdict import Unknown
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.depth_first import depth_first
 from ballotproof.model_check.explore.property_checks import PropertyChecker
@@ -21,6 +20,7 @@ from ballotproof.model_check.explore.random_walk import random_walks
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.languages import python_search
+from ballotproof.model_check.system_loading import Engine
 
 from .graph import Graph
 

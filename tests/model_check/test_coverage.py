@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from ballotproof.model_check import coverage as machine
-from ballotproof.model_check.answers.summary import format_warnings
+from ballotproof.model_check.answers.text_report import format_warnings
 from ballotproof.model_check.answers.verdict import Unknown
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.bound import check_bounded
@@ -21,8 +21,8 @@ from ballotproof.model_check.coverage import (
     measure_coverage,
     measure_full_coverage,
 )
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.languages import python
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang import (
     BagNetwork,
     Const,

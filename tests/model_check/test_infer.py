@@ -22,7 +22,7 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.induction.finite_instance import fastest_solver
 from ballotproof.model_check.induction.inference import search as search_module
-from ballotproof.model_check.induction.inference.bounds import first_bounds
+from ballotproof.model_check.induction.inference.instance_sizes import initial_instance_sizes
 from ballotproof.model_check.induction.inference.search import LemmaSearch
 from ballotproof.model_check.induction.inference.starting_proof import starting_proof
 from ballotproof.model_check.induction.prover import ProverSettings
@@ -169,9 +169,9 @@ def test_a_counterexample_to_induction_has_distinct_quorums(
     def stop(*_: object) -> bool:
         raise TimeoutError
 
-    monkeypatch.setattr(LemmaSearch, "_exclude", stop)
+    monkeypatch.setattr(LemmaSearch, "_block_cti", stop)
     monkeypatch.setattr(search_module, "GRACE_S", 600)
-    monkeypatch.setattr(infer, "first_bounds", lambda x: first_bounds(x)[:1])
+    monkeypatch.setattr(infer, "initial_instance_sizes", lambda x: initial_instance_sizes(x)[:1])
     run = prove(VARIANTS.parent / "inference_suite" / "vertical_paxos.py", "--json")
     assert run.exit_code == 14, run.output
     assert len(answer_of(run)["inference"]["cti"]["states"]) == 2
@@ -284,7 +284,9 @@ def test_what_new_writes_is_proved(
 
 def test_the_time_limit_ends_a_phase_that_does_not_poll(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("ballotproof.model_check.infer.GRACE_S", 0.05)
-    monkeypatch.setattr("ballotproof.model_check.infer._Run.run", lambda _: Event().wait(60))
+    monkeypatch.setattr(
+        "ballotproof.model_check.infer._InferenceRun.run", lambda _: Event().wait(60)
+    )
     run = prove(CASES / "views.py", "--time", "0.05")
     assert run.exit_code == 14
     assert "the time limit was reached" in run.output

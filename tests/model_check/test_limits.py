@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check import files
+from ballotproof.model_check import text_files
 from ballotproof.model_check.cli import main
 
 PROTOCOL = """\
@@ -86,8 +86,8 @@ def test_values_of_a_history_nest_200_deep(tmp_path: Path) -> None:
 def test_events_are_counted_exactly_without_being_read(encoding: str, tmp_path: Path) -> None:
     path = tmp_path / "many"
     path.write_text('{"process"}' * 200_000, encoding=encoding)
-    assert files.words_occur_more_often_than(path, ['"process"'], 199_999)
-    assert not files.words_occur_more_often_than(path, ['"process"'], 200_000)
+    assert text_files.words_occur_more_often_than(path, ['"process"'], 199_999)
+    assert not text_files.words_occur_more_often_than(path, ['"process"'], 200_000)
 
 
 def test_the_ending_of_a_file_may_be_in_capitals(tmp_path: Path) -> None:

@@ -19,13 +19,13 @@ from ballotproof.model_check.answers.verdict import (
 )
 from ballotproof.model_check.check import Order, check
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.engine import Engine, system_of
 from ballotproof.model_check.explore.search import StopReason
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.show import show
 from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
+from ballotproof.model_check.system_loading import Engine, system_of
 from ballotproof.spec.lang import Model, constraint
 
 from .fair_lock import MODELS, STRONG, WEAK, Client, FairLock

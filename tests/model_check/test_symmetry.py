@@ -9,8 +9,8 @@ import pytest
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode, Holds, Violated
 from ballotproof.model_check.check import Order, check, with_options
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.languages.python_search import uses_symmetry
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.broken.paxos_own_value import MODELS as BROKEN
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.model import Holds as ExpectHolds

@@ -11,7 +11,7 @@ from .test_imports import PACKAGE, imports
 
 # From what reads a specification to what answers a person; a room imports only what stands before.
 ROAD = (
-    "files",
+    "text_files",
     "ir",
     "induction.message_absence",  # an analysis of the IR alone
     "explore",
@@ -21,8 +21,8 @@ ROAD = (
     "backends.fol",
     "backends.z3",
     "tla",
-    "models",
-    "engine",
+    "tla_model",
+    "system_loading",
     "answers",
     "validation",
     "native.kernels",
@@ -33,14 +33,14 @@ ROAD = (
     "tla.native",
     "coverage",
     "blind_spots",
-    "plan",
+    "search_plan",
     "languages",
     "check",
     "cache_keys",
-    "inclusion",
+    "trace_inclusion",
     "compare",
     "compare_tla",
-    "unaltered",
+    "unaltered_variant_warning",
     "bound",
     "sweep",
     "native",

@@ -14,9 +14,9 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.mutation.mutant import MutationKind
 from ballotproof.model_check.induction.mutation.mutants import generate_mutants
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.proofs.raft.replication import PROOFS
@@ -69,10 +69,14 @@ def test_a_broken_rule_leaves_its_own_conditions_open(broken: Broken) -> None:
 
 def test_quorums_that_need_not_meet_leave_two_leaders_possible() -> None:
     """The law of quorums is taken out of the proof: that who wins is the first does not follow."""
-    conditions = conditions_of(PROOFS[0])
+    conditions = generate_obligations(PROOFS[0])
     (loose,) = [m for m in generate_mutants(conditions) if m.kind is MutationKind.LAW]
-    one = [conditions.implication(p) for p in conditions.invariants if p.name == "winners_first"]
-    other = [loose.conditions.implication(p) for p in loose.conditions.invariants]
+    one = [
+        conditions.implication_obligation(p)
+        for p in conditions.invariants
+        if p.name == "winners_first"
+    ]
+    other = [loose.conditions.implication_obligation(p) for p in loose.conditions.invariants]
     (mine,) = one
     (theirs,) = [c for c in other if c.property_name == "winners_first"]
     reasons = list(conditions.cited_lemmas("winners_first"))

@@ -13,10 +13,10 @@ import pytest
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.check import check
 from ballotproof.model_check.frontend.discover import find_models, find_protocol, shipped_modules
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.proof_scope import scope_of
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.model_check.induction.refinement import with_refinements
-from ballotproof.model_check.induction.scope import scope_of
 from ballotproof.model_check.prove import prove
 from ballotproof.proofs.raft import abstract, deployed, membership_single, replication
 from ballotproof.spec.broken import deployed as broken
@@ -55,7 +55,7 @@ def test_the_proof_is_of_the_specification_that_traces_are_validated_against() -
     assert issubclass(proof.of, Deployed)
     assert set(proof.goals or ()) >= {*FIGURE_3, "fresh_read", "lease_exclusive"}
     # The memory of the properties is ghost state too: it changes no action of Deployed.
-    assert conditions_of(replace(proof, of=Deployed, goals=["log_matching"])).goals
+    assert generate_obligations(replace(proof, of=Deployed, goals=["log_matching"])).goals
 
 
 @pytest.mark.slow
@@ -104,7 +104,9 @@ def test_every_bug_of_raft_has_a_variant_or_a_reason() -> None:
 @pytest.mark.slow
 def test_an_invariant_of_the_bug_itself_is_no_part_of_the_proof() -> None:
     conditions = zoo_deployed.conditions_with_bug(broken.stale_configuration.NotRolledBack)
-    assert list(conditions.proof_order) == list(conditions_of(deployed.PROOFS[0]).proof_order)
+    assert list(conditions.proof_order) == list(
+        generate_obligations(deployed.PROOFS[0]).proof_order
+    )
 
 
 def test_the_variants_are_loaded_only_on_request() -> None:
@@ -186,8 +188,10 @@ def test_quorum_intersection_is_not_assumed() -> None:
     """Figure 2 needs it, so its proof fails without."""
     (proof,) = replication.PROOFS
     for assumed in (True, False):
-        conditions = conditions_of(replace(proof, quorums_intersect=assumed))
-        obligation = conditions.implication(conditions.invariants_by_name["winners_first"])
+        conditions = generate_obligations(replace(proof, quorums_intersect=assumed))
+        obligation = conditions.implication_obligation(
+            conditions.invariants_by_name["winners_first"]
+        )
         prover = Prover(conditions, ProverSettings(thorough=False))
         result = prover.prove_obligation(obligation, conditions.cited_lemmas("winners_first"))
         assert result.status.holds == assumed
@@ -195,11 +199,11 @@ def test_quorum_intersection_is_not_assumed() -> None:
 
 def test_a_property_that_is_left_out_is_neither_assumed_nor_claimed() -> None:
     (proof,) = membership_single.PROOFS
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     assert "committed_at_quorum" not in conditions.invariants_by_name
     assert scope_of(conditions).left_out["committed_at_quorum"] == "invariant"
     assert conditions.proof_order["commit_agrees"] > conditions.proof_order["leaders_complete"]
     with pytest.raises(SpecError, match="BP811"):
-        conditions_of(replace(proof, goals=None))
+        generate_obligations(replace(proof, goals=None))
     with pytest.raises(SpecError, match="BP810"):
-        conditions_of(replace(proof, last=["nothing"]))
+        generate_obligations(replace(proof, last=["nothing"]))

@@ -14,9 +14,12 @@ import pytest
 
 from ballotproof.model_check.backends.z3.solver import SolverName
 from ballotproof.model_check.frontend.discover import shipped_proofs
-from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
 from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
-from ballotproof.model_check.induction.matrix import ObligationMatrix, check_obligations
+from ballotproof.model_check.induction.obligation_matrix import ObligationMatrix, check_obligations
+from ballotproof.model_check.induction.proof_obligations import (
+    VerificationConditions,
+    generate_obligations,
+)
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.flexible import FlexibleProof
 from ballotproof.proofs.paxos.single_decree import SingleDecreeProof
@@ -51,7 +54,9 @@ UNBOUNDED = ("raft.deployed", "raft.layers", "raft.membership_joint", "raft.memb
 
 
 def cells_of(proof: Proof, model: Model) -> ObligationMatrix:
-    return check_obligations(FiniteInstance(conditions_of(proof), model, solver=SolverName.CADICAL))
+    return check_obligations(
+        FiniteInstance(generate_obligations(proof), model, solver=SolverName.CADICAL)
+    )
 
 
 def failing(protocol: type[Protocol], model: Model) -> set[str]:
@@ -68,7 +73,7 @@ def whole(name: str) -> FiniteInstance:
     model = INSTANCES[protocol]
     restarts = protocol is RaftProof
     proof = Proof(name="whole", protocol=protocol, of=protocol, restarts=restarts)
-    return FiniteInstance(conditions_of(proof), model, solver=SolverName.CADICAL)
+    return FiniteInstance(generate_obligations(proof), model, solver=SolverName.CADICAL)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -89,7 +94,7 @@ def failing_where_changed(
     finite = whole(as_it_should_be.__name__)
     before = finite.conditions
     proof = replace(before.proof, protocol=protocol, of=protocol)
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     assert said(conditions) == said(before)
     bodies = {a.name: (a.parameters, a.body) for a in before.spec.actions}
     changed = {a.name for a in conditions.spec.actions if (a.parameters, a.body) != bodies[a.name]}
@@ -256,7 +261,7 @@ def test_raft_where_quorums_do_not_meet() -> None:
     """Asked are the cells that fail, and all of the actions that count votes or copies."""
     model = replace(SMALL_RAFT, quorums={election.Quorum: explicit({1}, {2})})
     proof = Proof(name="broken", protocol=RaftProof, of=RaftProof, instances=[model])
-    finite = FiniteInstance(conditions_of(proof), model, solver=SolverName.CADICAL)
+    finite = FiniteInstance(generate_obligations(proof), model, solver=SolverName.CADICAL)
     counting = ("become_leader", "advance_commit")
     asked = [
         c

@@ -8,10 +8,10 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode, Violated
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.induction.proof_reuse import combine_proof_with_variant
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.proofs.paxos import live as paxos
 from ballotproof.proofs.raft import live as raft
 from ballotproof.spec.lang import BagNetwork, Model, Proof, Protocol, action, require

@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.check import check
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.proof_reuse import combine_proof_with_variant
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.model_check.prove import prove
@@ -35,7 +35,7 @@ BUGS = [
 
 
 def is_proved(proof: Proof, name: str) -> bool:
-    conditions = conditions_of(proof)
+    conditions = generate_obligations(proof)
     (obligation,) = conditions.select_obligations([name])
     prover = Prover(conditions, ProverSettings(thorough=False))
     return prover.prove_obligation(obligation).status.holds
@@ -46,7 +46,7 @@ def test_the_proof_is_of_the_specification_that_the_core_refines() -> None:
     assert PROOF.restarts
     assert not PROOF.quorums_intersect
     # The memory of the properties is ghost state too: it changes no action of JointConsensus.
-    assert conditions_of(replace(PROOF, of=JointConsensus, goals=["log_matching"])).goals
+    assert generate_obligations(replace(PROOF, of=JointConsensus, goals=["log_matching"])).goals
 
 
 @pytest.mark.slow

@@ -9,8 +9,8 @@ from __future__ import annotations
 import pytest
 
 from ballotproof.model_check.frontend.discover import FoundProof, shipped_proofs
-from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.lemma_graph import LemmaGraph, decode_graphs
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.induction.ranking import with_rankings
 from ballotproof.model_check.induction.refinement import with_refinements
@@ -29,7 +29,7 @@ def test_every_proof_is_there() -> None:
 
 @pytest.mark.parametrize("found", PROOFS)
 def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
-    conditions = with_rankings(with_refinements(conditions_of(found.proof)))
+    conditions = with_rankings(with_refinements(generate_obligations(found.proof)))
     recorded = RECORDED[found.identity]
     assert recorded.goals == conditions.goals
     claims = [*conditions.invariants_by_name, *(p.name for p in conditions.steps)]

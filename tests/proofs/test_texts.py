@@ -10,14 +10,14 @@ import pytest
 
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.frontend.discover import (
     FoundProof,
     find_proofs,
     shipped_modules,
     shipped_proofs,
 )
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.fast import FastProof
 from ballotproof.proofs.paxos.flexible import FlexibleProof
@@ -181,7 +181,7 @@ def test_conjuncts_are_true_where_the_protocol_can_get(model: Model) -> None:
 
 @pytest.mark.parametrize("found", PROOFS)
 def test_ghosts_change_nothing(found: FoundProof) -> None:
-    conditions = conditions_of(found.proof)
+    conditions = generate_obligations(found.proof)
     assert set(conditions.goals) <= {p.name for p in (*conditions.invariants, *conditions.steps)}
     assert len(conditions.obligations) > len(conditions.invariants) * len(conditions.spec.actions)
 

@@ -8,8 +8,8 @@ from textwrap import indent
 import pytest
 
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.frontend.discover import find_models, find_proofs
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang.errors import SpecError, UsageError
 
 from ..agree.two_engines import loaded

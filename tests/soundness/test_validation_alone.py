@@ -16,10 +16,10 @@ from ballotproof.model_check.backends.fol import cardinality, evaluate, execute,
 from ballotproof.model_check.backends.fol.extrema import ExtremumEncoder
 from ballotproof.model_check.backends.fol.signature import Signature
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.induction import queries
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.languages.python import LoadedProtocol
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import (
     Map,

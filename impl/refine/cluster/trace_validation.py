@@ -11,9 +11,9 @@ import msgspec
 from msgspec.structs import replace
 
 from ....model_check.commands.conform import model_for_log
-from ....model_check.files import read_byte_lines
 from ....model_check.observed.logs import read
 from ....model_check.observed.logs.trace_validation import TraceRejected, validate_trace
+from ....model_check.text_files import read_byte_lines
 from ....spec.lang.errors import UsageError
 from ...cluster.trace import Asked, Event, Step, TracePage
 from ...core import NodeId

@@ -22,9 +22,9 @@ __all__ = [
     "TraceData",
     "build_trace_data",
     "bundle_script",
-    "player_element",
     "player_script",
     "player_style",
+    "render_player_html",
 ]
 
 
@@ -59,7 +59,7 @@ def player_style() -> str:
     return HERE.joinpath("player.css").read_text(encoding="utf-8")
 
 
-def player_element(story: TraceData | ExplorerData, otherwise: str, name: str = "") -> str:
+def render_player_html(story: TraceData | ExplorerData, otherwise: str, name: str = "") -> str:
     """Return the HTML element for a behaviour or a model. ``otherwise`` is the fallback without
     scripts; ``name``, if given, is the key under which the page's URL stores the position.
 

@@ -14,15 +14,15 @@ from typing import TYPE_CHECKING, Any, cast
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.values import Sort
-from ...engine import load_with_properties
 from ...explore.property_checks import PropertyKind, ViolatedProperty
 from ...explore.reachable import filter_by_step_constraint
 from ...explore.search import Path
 from ...explore.system import State
-from ...models import AnyModel
-from ..chart import FAULTS, Chart, Event
+from ...system_loading import load_with_properties
+from ...tla_model import AnyModel
 from ..counterexample import Behaviour, behaviour_of, notation_of
-from ..rendering import sort_values
+from ..sequence_chart import FAULTS, Event, SequenceChart
+from ..value_formatting import sort_values
 from .trace_data import (
     ActionSource,
     ProtocolData,
@@ -91,24 +91,26 @@ class Explorer:
         self.states: list[State] = []
         self.numbers: dict[State, int] = {}
         self.senders: dict[Any, Sort | None] = {}  # of messages that do not say it
-        self.first = [self.number_state(state) for state in self.system.initial()]
-        self.nodes = self.find_participants() if self.protocol else ()
+        self.first = [self.assign_state_number(state) for state in self.system.initial()]
+        self.nodes = self.find_nodes_to_draw() if self.protocol else ()
 
-    def number_state(self, state: State) -> int:
+    def assign_state_number(self, state: State) -> int:
         if state not in self.numbers:
             self.numbers[state] = len(self.states)
             self.states.append(state)
         return self.numbers[state]
 
-    def find_participants(self) -> Sequence[Sort | None]:
+    def find_nodes_to_draw(self) -> Sequence[Sort | None]:
         """Find the nodes to draw, from the steps of the first states in breadth-first order."""
         found: dict[Sort | None, None] = {}
         seen = 0
         while seen < min(SAMPLE, len(self.states)):
             state = self.states[seen]
             for step in self.system.successors(state) if self.system.within(state) else ():
-                self.number_state(step.target)
-                nodes, event = self.chart_step(behaviour_of(self.system, Path(state, (step,))))
+                self.assign_state_number(step.target)
+                nodes, event = self.step_to_chart_event(
+                    behaviour_of(self.system, Path(state, (step,)))
+                )
                 found |= dict.fromkeys(node for node in nodes if node is not None)
                 if event is not None and step.action not in FAULTS:
                     ends = [event.node, *(m.source for m in (*event.received, *event.sent))]
@@ -117,10 +119,12 @@ class Explorer:
         others = [None] if None in found else []
         return (*others, *sort_values(n for n in found if n is not None))
 
-    def chart_step(self, behaviour: Behaviour) -> tuple[Sequence[Sort | None], Event | None]:
+    def step_to_chart_event(
+        self, behaviour: Behaviour
+    ) -> tuple[Sequence[Sort | None], Event | None]:
         """Return the nodes of a single step and its event. A message's sender is remembered from
         the step that sent it."""
-        chart = Chart.from_behaviour(behaviour)
+        chart = SequenceChart.from_behaviour(behaviour)
         if chart is None:
             return (), None
         event = chart.events[0]
@@ -153,11 +157,11 @@ class Explorer:
                 continue  # it would only be in the way of the others
             behaviour = behaviour_of(self.system, Path(state, (step,)))
             (taken,) = behaviour.steps
-            _, event = self.chart_step(behaviour)
+            _, event = self.step_to_chart_event(behaviour)
             choices.append(
                 {
                     **build_step_data(taken.call(), taken.action, event, self.nodes),
-                    "to": self.number_state(step.target),
+                    "to": self.assign_state_number(step.target),
                     "broken": breaks,
                 }
             )

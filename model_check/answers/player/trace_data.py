@@ -20,9 +20,9 @@ from ....spec.lang.protocol import Protocol, methods_of
 from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...explore.system import Notation
-from ..chart import NOBODY, Chart, Event, Message
 from ..counterexample import PYTHON_NOTATION, Behaviour, Counterexample, ViolatedProperty
-from ..rendering import (
+from ..sequence_chart import NOBODY, Event, Message, SequenceChart
+from ..value_formatting import (
     is_record,
     record_fields,
     render,
@@ -102,7 +102,7 @@ def build_trace_data(
     claim: ViolatedProperty | None = None,
 ) -> TraceData:
     """Convert a behaviour, and the property that it violates, for the player."""
-    chart = Chart.from_behaviour(behaviour)
+    chart = SequenceChart.from_behaviour(behaviour)
     nodes = () if chart is None else chart.nodes
     events = [None] * len(behaviour.steps) if chart is None else list(chart.events)
     steps: list[tuple[str, str, Event | None, Mapping[str, Any]]]

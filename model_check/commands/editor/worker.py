@@ -14,12 +14,12 @@ from pathlib import Path
 import msgspec
 
 from ....spec.lang.errors import BallotproofError, shown_path
-from ...answers.reports import ReportEntry, SourceLocation
-from ...engine import universe_of
+from ...answers.ci_reports import ReportEntry, SourceLocation
 from ...frontend.discover import FoundModel, FoundProof
 from ...frontend.file_listing import definition_line_of, list_models_and_proofs
 from ...frontend.read import read
 from ...frontend.specification_files import has_models
+from ...system_loading import universe_of
 from ..options import Options
 from ..report_entries import check_for_report, make_error_entries
 
@@ -38,10 +38,12 @@ def handle_request(file: Path, number: str | None = None, seconds: str = "60") -
     if number is not None:
         return [check_for_report(*placed[int(number)], Options(time_s=float(seconds)))]
     sized = has_models(file)
-    return [entry for found, at in placed for entry in analyse_subject(found, at, sized=sized)]
+    return [
+        entry for found, at in placed for entry in diagnose_model_or_proof(found, at, sized=sized)
+    ]
 
 
-def analyse_subject(
+def diagnose_model_or_proof(
     found: FoundModel | FoundProof, at: SourceLocation, *, sized: bool
 ) -> list[ReportEntry]:
     """List a model or proof with its errors. Missing sizes are an error only in a file with
@@ -52,9 +54,9 @@ def analyse_subject(
     entry = ReportEntry(name=subject.name, code=0, headline="", text="", at=at, rule=kind)
     try:
         if isinstance(found, FoundProof):
-            from ...induction.conditions import conditions_of  # noqa: PLC0415  # for proofs only
+            from ...induction.proof_obligations import generate_obligations  # noqa: PLC0415  # for proofs only
 
-            conditions_of(found.proof)
+            generate_obligations(found.proof)
         else:
             if sized:
                 universe_of(found.model)

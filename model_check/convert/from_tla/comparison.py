@@ -13,16 +13,16 @@ from pathlib import Path
 
 from ....spec import lang
 from ....spec.lang.errors import BallotproofError
-from ...answers.document import violations_of
+from ...answers.json_output import violations_of
 from ...answers.verdict import Verdict
 from ...check import SimulationSettings, check, simulate
-from ...engine import Engine
 from ...explore.property_checks import PropertyKind
 from ...explore.search import Limits
 from ...frontend.discover import find_models
 from ...frontend.read import read
-from ...models import TlaModel
+from ...system_loading import Engine
 from ...tla.model import Model, NamedFormula
+from ...tla_model import TlaModel
 from .properties import PropertyMethod
 
 __all__ = [

@@ -12,13 +12,13 @@ from ....spec.lang.errors import Span
 from ....spec.lang.recursion import MAX_DEPTH
 from ...check import check
 from ...explore.search import Limits
-from ...models import TlaModel
 from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from ...tla.model import Formula, Model
 from ...tla.names import DefinedOperator, Scope
+from ...tla_model import TlaModel
 from .base_translator import FieldTypes
 from .code import mentions_name
 from .comparison import NOT_COMPARED, Comparison, TranslationRejected, compare_with_module

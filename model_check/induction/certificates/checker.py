@@ -99,14 +99,14 @@ def require(condition: object, complaint: str) -> None:
         raise Rejected(complaint)
 
 
-def integer(value: object) -> int:
+def require_integer(value: object) -> int:
     if type(value) is not int:
         raise Rejected(f"{value!r} is not an integer")
     return value
 
 
 # ------------------------------------------------------------------------------------------ terms
-class Terms:
+class TermTable:
     """Well-sorted terms. Equal terms have the same number (hash-consing)."""
 
     def __init__(self, sorts: dict[str, list[str]], functions: dict[str, list[str]]) -> None:
@@ -141,11 +141,11 @@ class Terms:
         elif operator in ("forall", "witness"):
             body = label if operator == "forall" else label[0]
             require(self.sort[body] == BOOL, "the body of a quantifier is not a formula")
-            for i, sort in self.leaves(body, "parameter").values():
+            for i, sort in self.free_leaves(body, "parameter").values():
                 require(0 <= i < len(given) and given[i] == sort, "ill-sorted quantifier")
             if operator == "forall":
                 return BOOL
-            require(label[1] in self.leaves(body, "variable"), "a witness for no variable")
+            require(label[1] in self.free_leaves(body, "variable"), "a witness for no variable")
             return self.sort[label[1]]
         elif operator in ("variable", "parameter"):
             wanted, result = [], label[1]
@@ -173,20 +173,20 @@ class Terms:
             elif operator == "witness":
                 label = (known[written[0]], known[written[1]])
             elif operator in ("variable", "parameter"):
-                label = (integer(written[0]), str(written[1]))
+                label = (require_integer(written[0]), str(written[1]))
             elif operator == "number":
-                label = integer(written)
+                label = require_integer(written)
             term = known[number] = self.make(operator, label, *[known[a] for a in arguments])
             if self.sort[term] == BOOL:
                 known[-number] = -term
 
-    def leaves(self, body: int, operator: str) -> dict[int, tuple[int, str]]:
+    def free_leaves(self, body: int, operator: str) -> dict[int, tuple[int, str]]:
         """The variables or the parameters of a body, with their labels."""
         return {x: self.rows[x][1] for x in self.free[body] if self.rows[x][0] == operator}
 
     def variables(self, body: int) -> list[int]:
         """The variables of a body, in the order of their labels."""
-        found = self.leaves(body, "variable")
+        found = self.free_leaves(body, "variable")
         return sorted(found, key=found.__getitem__)
 
     def substitute(self, term: int, values: dict[int, int]) -> int:
@@ -212,10 +212,12 @@ class Terms:
         sorts = [self.sort[v] for v in variables]
         require([self.sort[t] for t in chosen] == sorts, "ill-sorted instantiation")
         values = {v: chosen[i] for i, v in enumerate(variables)}
-        values.update({p: arguments[i] for p, (i, _) in self.leaves(body, "parameter").items()})
+        values.update(
+            {p: arguments[i] for p, (i, _) in self.free_leaves(body, "parameter").items()}
+        )
         return self.substitute(body, values)
 
-    def meaning(self, t: int) -> list[Clause]:
+    def defining_clauses(self, t: int) -> list[Clause]:
         """Valid clauses that define a term's operator (as in Tseitin's encoding) and its sort."""
         operator, _, arguments = self.rows[t]
         clauses: list[Clause] = []
@@ -248,7 +250,7 @@ class Terms:
             clauses.append([self.make("=", None, t, self.make("apply", m)) for m in members])
         return clauses
 
-    def is_value(self, term: int) -> bool:
+    def is_distinct_constant(self, term: int) -> bool:
         """Whether a term is a number or a member of an enumeration: no two of these are equal."""
         operator, label, _ = self.rows[term]
         members = self.members.get(self.sort[term], ())
@@ -288,7 +290,7 @@ class Terms:
                 if arguments:
                     twin = seen.setdefault((operator, label, *map(find, arguments)), term)
                     changed |= twin != term and merge(term, twin)
-        values = [TRUE, -TRUE, *filter(self.is_value, subterms)]
+        values = [TRUE, -TRUE, *filter(self.is_distinct_constant, subterms)]
         collapsed = len(set(map(find, values))) < len(values)
         return collapsed or any(find(a) == find(b) for a, b in different)
 
@@ -304,18 +306,18 @@ class Terms:
                     work += self.rows[term][2]
         return sorted(found)
 
-    def add_to(self, total: Linear, factor: int, term: int) -> None:
+    def add_to_linear_sum(self, total: Linear, factor: int, term: int) -> None:
         """Add a multiple of an integer term to a sum. What is not linear counts as an unknown."""
         operator, label, arguments = self.rows[term]
         if operator == "number":
             total[CONSTANT] = total.get(CONSTANT, 0) + factor * label
         elif operator == "+":
-            self.add_to(total, factor, arguments[0])
-            self.add_to(total, factor, arguments[1])
+            self.add_to_linear_sum(total, factor, arguments[0])
+            self.add_to_linear_sum(total, factor, arguments[1])
         elif operator == "*" and self.rows[arguments[0]][0] == "number":
-            self.add_to(total, factor * self.rows[arguments[0]][1], arguments[1])
+            self.add_to_linear_sum(total, factor * self.rows[arguments[0]][1], arguments[1])
         elif operator == "*" and self.rows[arguments[1]][0] == "number":
-            self.add_to(total, factor * self.rows[arguments[1]][1], arguments[0])
+            self.add_to_linear_sum(total, factor * self.rows[arguments[1]][1], arguments[0])
         else:
             total[term] = total.get(term, 0) + factor
 
@@ -329,8 +331,8 @@ class Terms:
             if fact < 0:  # on integers, not a <= b means b - a + 1 <= 0
                 a, b = b, a
                 total[CONSTANT] += weight
-            self.add_to(total, weight, a)
-            self.add_to(total, -weight, b)
+            self.add_to_linear_sum(total, weight, a)
+            self.add_to_linear_sum(total, -weight, b)
         return total
 
 
@@ -356,7 +358,7 @@ def check_refutation(system: System, premises: Premises, refutation: dict[str, A
     for number, (rule, *given) in enumerate(refutation["steps"]):
         valid = True
         if rule == "meaning":
-            clause = terms.meaning(known[given[0]])[given[1]]
+            clause = terms.defining_clauses(known[given[0]])[given[1]]
         elif rule == "resolve":
             clause = [known[x] for x in given[0]]
             valid = propagation_refutes(clause, [clauses[n] for n in given[1]])
@@ -375,7 +377,7 @@ def check_refutation(system: System, premises: Premises, refutation: dict[str, A
             valid = terms.congruence_refutes([-x for x in clause])
         elif rule == "linear":
             clause = [known[x] for _, x in given]
-            total = terms.weighted_sum((integer(weight), -known[x]) for weight, x in given)
+            total = terms.weighted_sum((require_integer(weight), -known[x]) for weight, x in given)
             valid = total.pop(CONSTANT) > 0 and not any(total.values())
         else:
             valid = False
@@ -392,7 +394,7 @@ class System:
 
     def __init__(self, data: dict[str, Any]) -> None:
         self.data, self.size = data, len(data["terms"])
-        self.terms = Terms(data["sorts"], data["functions"])
+        self.terms = TermTable(data["sorts"], data["functions"])
         self.known: dict[int, int] = {}
         require(all(row[0] != "witness" for row in data["terms"]), "a witness in the system")
         self.terms.read(data["terms"], self.known, 1)
@@ -409,29 +411,29 @@ class System:
         self.inherited: list[str] = data["inherits"]["invariants"] if "inherits" in data else []
         require(self.refinement or not self.inherited, "invariants are inherited by no refinement")
 
-    def formula(self, number: int) -> int:
+    def closed_formula(self, number: int) -> int:
         term = self.known[number]
         require(self.terms.sort[term] == BOOL and not self.terms.free[term], "not a closed formula")
         return term
 
-    def named(self, prefix: str, formulas: dict[str, int]) -> Premises:
-        return {f"{prefix} {name}": self.formula(f) for name, f in formulas.items()}
+    def named_premises(self, prefix: str, formulas: dict[str, int]) -> Premises:
+        return {f"{prefix} {name}": self.closed_formula(f) for name, f in formulas.items()}
 
     def obligations(self) -> Iterator[tuple[Obligation, list[Premises]]]:
         """Every obligation, with the premises of each of its cases; implications are optional."""
         data = self.data
-        axioms = self.named("axiom", data["axioms"])
-        before = {**axioms, **self.named("invariant", self.invariants)}
+        axioms = self.named_premises("axiom", data["axioms"])
+        before = {**axioms, **self.named_premises("invariant", self.invariants)}
 
         def denied(premises: Premises, goal: int) -> Premises:
-            return {**premises, "negated goal": -self.formula(goal)}
+            return {**premises, "negated goal": -self.closed_formula(goal)}
 
         def cases(action: dict[str, Any], start: Premises) -> list[tuple[Premises, dict[str, int]]]:
             made = []
             for case in action["cases"]:
-                after = self.named("after", {x: case["after"][x] for x in self.invariants})
+                after = self.named_premises("after", {x: case["after"][x] for x in self.invariants})
                 usable = {} if self.inherited else after
-                premises = {**start, **usable, "guard": self.formula(case["guard"])}
+                premises = {**start, **usable, "guard": self.closed_formula(case["guard"])}
                 made.append((premises, case["after"]))
             return made
 
@@ -459,7 +461,7 @@ class System:
                 yield (kind, "", name), [denied(axioms if is_basis else before, goal)]
 
 
-def title(obligation: Obligation) -> str:
+def obligation_title(obligation: Obligation) -> str:
     kind, *names = obligation
     return f"{kind} {'/'.join(filter(None, names))}".strip()
 
@@ -482,13 +484,13 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
             continue
         refutations = given.pop(obligation, None)
         if refutations is None or len(refutations) != len(cases):
-            missing.append(title(obligation))
+            missing.append(obligation_title(obligation))
             continue
         for i, premises in enumerate(cases):
             try:
                 used = check_refutation(system, premises, refutations[i])
             except DAMAGE as error:
-                raise Rejected(f"{title(obligation)}: {explained(error)}") from None
+                raise Rejected(f"{obligation_title(obligation)}: {describe_error(error)}") from None
             for source, _, lemma in (x.partition(" ") for x in used):
                 if source == "axiom":
                     axioms.add(lemma)
@@ -522,27 +524,29 @@ TRUSTED = """Still trusted:
   this checker, and the Python interpreter that runs it"""
 
 
-def explained(error: Exception) -> str:
+def describe_error(error: Exception) -> str:
     if isinstance(error, OSError):
         return f"{error.filename} cannot be read: {error.strerror}"
     detail = f"the entry {error} is missing" if isinstance(error, KeyError) else error
     return str(error) if isinstance(error, Rejected) else f"a file is malformed: {detail}"
 
 
-def unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     require(len(dict(pairs)) == len(pairs), "a JSON object has a key twice")
     return dict(pairs)
 
 
-def load(file: Path, sha256: str) -> Any:
+def load_hashed_json(file: Path, sha256: str) -> Any:
     content = file.read_bytes().replace(b"\r\n", b"\n")  # as Git on Windows may convert them
     require(hashlib.sha256(content).hexdigest() == sha256, f"{file.name} has been altered")
-    return json.loads(content, object_pairs_hook=unique_keys)
+    return json.loads(content, object_pairs_hook=reject_duplicate_keys)
 
 
-def listed_proofs(directory: Path) -> list[dict[str, str]]:
+def read_manifest(directory: Path) -> list[dict[str, str]]:
     """The entries of the manifest, which must account for exactly the files that are there."""
-    manifest = json.loads((directory / "manifest.json").read_bytes(), object_pairs_hook=unique_keys)
+    manifest = json.loads(
+        (directory / "manifest.json").read_bytes(), object_pairs_hook=reject_duplicate_keys
+    )
     require(manifest["format"] == FORMAT, f"the manifest is not in the format `{FORMAT}`")
     proofs: list[dict[str, str]] = manifest["proofs"]
     require(proofs and all(p["proof"] for p in proofs), "the manifest lists no proof")
@@ -555,7 +559,7 @@ def listed_proofs(directory: Path) -> list[dict[str, str]]:
 
 def load_system(directory: Path, entry: dict[str, str]) -> System:
     require("failure" not in entry, str(entry.get("failure")))
-    system = System(load(directory / f"{entry['files']}.system.json", entry["system"]))
+    system = System(load_hashed_json(directory / f"{entry['files']}.system.json", entry["system"]))
     require(system.data["proof"] == entry["proof"], "the system belongs to another proof")
     return system
 
@@ -566,7 +570,7 @@ def check_inheritance(system: System, verified: dict[str, System]) -> str:
     require(sha256 in verified, f"it inherits from {name}, which is not verified before it")
     for x in system.inherited:
         both = [s for s in (system, verified[sha256]) if x in s.invariants]
-        texts = [show(s.terms, s.formula(s.invariants[x])) for s in both]
+        texts = [format_term(s.terms, s.closed_formula(s.invariants[x])) for s in both]
         require(len(both) == 2 and texts[0] == texts[1], f"{x} is not that invariant of {name}")
     return f"inherited from {name}, trusted to be what is refined: {', '.join(system.inherited)}"
 
@@ -578,21 +582,21 @@ def check_entry(
     verified = {} if verified is None else verified
     certificate_file = directory / f"{entry.get('files')}.certificate.json"
     system = load_system(directory, entry)
-    report = check_proof(system, load(certificate_file, entry["certificate"]))
+    report = check_proof(system, load_hashed_json(certificate_file, entry["certificate"]))
     if system.inherited:
         report.append(check_inheritance(system, verified))
     verified[entry["system"]] = system
     return [*report, f"SHA-256 of the system: {entry['system']}"]
 
 
-def show(terms: Terms, term: int, arguments: Sequence[str] = (), depth: int = 0) -> str:
+def format_term(terms: TermTable, term: int, arguments: Sequence[str] = (), depth: int = 0) -> str:
     """A term in prefix notation, for reading only. ``depth`` keeps nested variables apart."""
     operator, label, parts = terms.rows[abs(term)]
-    shown = [show(terms, part, arguments, depth) for part in parts]
+    shown = [format_term(terms, part, arguments, depth) for part in parts]
     if operator == "forall":
         variables = [terms.rows[v][1] for v in terms.variables(label)]
         binders = " ".join(f"(x{depth + 1}.{i} {sort})" for i, sort in variables)
-        text = f"(forall ({binders}) {show(terms, label, shown, depth + 1)})"
+        text = f"(forall ({binders}) {format_term(terms, label, shown, depth + 1)})"
     elif operator in ("variable", "parameter"):
         text = f"x{depth}.{label[0]}" if operator == "variable" else arguments[int(label[0])]
     else:
@@ -601,13 +605,13 @@ def show(terms: Terms, term: int, arguments: Sequence[str] = (), depth: int = 0)
     return text if term > 0 else f"(not {text})"
 
 
-def statement(system: System, part: Any, path: str) -> Iterator[str]:
+def format_formulas(system: System, part: Any, path: str) -> Iterator[str]:
     """Every formula of a part of the system, after its path in the file."""
     if isinstance(part, int):
-        yield f"{path}: {show(system.terms, system.formula(part))}"
+        yield f"{path}: {format_term(system.terms, system.closed_formula(part))}"
     elif not isinstance(part, str):
         for key, inner in part.items() if isinstance(part, dict) else enumerate(part):
-            yield from statement(system, inner, f"{path}/{key}") if key != "terms" else ()
+            yield from format_formulas(system, inner, f"{path}/{key}") if key != "terms" else ()
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -617,9 +621,9 @@ def main(arguments: Sequence[str]) -> int:
         return 2
     directory = Path(places[0]) if places else Path(__file__).parent
     try:
-        proofs = listed_proofs(directory)
+        proofs = read_manifest(directory)
     except DAMAGE as error:
-        print(f"NOT VERIFIED: {explained(error)}")
+        print(f"NOT VERIFIED: {describe_error(error)}")
         return 1
     failures = 0
     verified: dict[str, System] = {}
@@ -627,12 +631,15 @@ def main(arguments: Sequence[str]) -> int:
         try:
             if "--show" in arguments:
                 system = load_system(directory, entry)
-                verdict, lines = "states (unchecked)", list(statement(system, system.data, ""))
+                verdict, lines = (
+                    "states (unchecked)",
+                    list(format_formulas(system, system.data, "")),
+                )
             else:
                 verdict, lines = "verified", check_entry(directory, entry, verified)
         except DAMAGE as error:
             failures += 1
-            verdict, lines = "NOT VERIFIED", [explained(error)]
+            verdict, lines = "NOT VERIFIED", [describe_error(error)]
         text = "\n  ".join([f"{entry['proof']}: {verdict}", *lines])
         print(text.encode("ascii", "backslashreplace").decode())
     if failures:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .checker import BOOL, INT, TRUE, Terms
+from .checker import BOOL, INT, TRUE, TermTable
 
 __all__ = ["FUNCTIONS", "CongruenceClosure"]
 
@@ -24,7 +24,7 @@ class CongruenceClosure:
     ``implied`` collects literals that follow, each with two terms whose equality explains it.
     """
 
-    def __init__(self, terms: Terms) -> None:
+    def __init__(self, terms: TermTable) -> None:
         self.terms = terms
         self.root = {TRUE: TRUE, -TRUE: -TRUE}
         self.implied: list[tuple[int, int, int]] = []
@@ -43,7 +43,7 @@ class CongruenceClosure:
         if term < 0:
             return
         operator, label, arguments = self.terms.rows[term]
-        if self.terms.is_value(term):
+        if self.terms.is_distinct_constant(term):
             self._values.add(term)
         if operator in FUNCTIONS or operator == "=":
             for a in dict.fromkeys(arguments):

@@ -36,7 +36,7 @@ class CertificateDirectory:
         }
         with self._reporting_write_errors():
             path.mkdir(parents=True, exist_ok=True)
-            earlier = self._earlier_files()
+            earlier = self._files_of_previous_run()
             self._write_manifest()
             for file in earlier:
                 file.unlink()
@@ -73,12 +73,12 @@ class CertificateDirectory:
             try:
                 checker.check_entry(self.path, entry, self._verified)
             except checker.DAMAGE as error:
-                why = checker.explained(error)
+                why = checker.describe_error(error)
                 raise InternalError(
                     f"the checker rejects the certificate of {name}: {why}"
                 ) from None
 
-    def _earlier_files(self) -> Sequence[Path]:
+    def _files_of_previous_run(self) -> Sequence[Path]:
         """The files of an earlier run, which are recognised by its manifest or its checker."""
         patterns = (CHECKER, "*.system.json", "*.certificate.json", MANIFEST)
         found = [file for pattern in patterns for file in self.path.glob(pattern)]

@@ -14,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from .checker import BOOL, INT, TRUE, Clause, Terms
+from .checker import BOOL, INT, TRUE, Clause, TermTable
 from .congruence import FUNCTIONS, CongruenceClosure
 from .simplex import Farkas, Simplex
 
@@ -31,7 +31,7 @@ MAX_BRANCHES = 200
 
 
 def refute(
-    terms: Terms, premises: Mapping[str, int], instances: Iterable[Instance] = ()
+    terms: TermTable, premises: Mapping[str, int], instances: Iterable[Instance] = ()
 ) -> list[Step] | None:
     """The steps from the premises and instances to a contradiction, or None if none was found."""
     search = _CdclSearch(terms)
@@ -43,7 +43,7 @@ def refute(
 class _CdclSearch:
     """The state of one search. A clause is known by its position in ``clauses``."""
 
-    def __init__(self, terms: Terms) -> None:
+    def __init__(self, terms: TermTable) -> None:
         self.terms = terms
         self.equalities, self.arithmetic = CongruenceClosure(terms), Simplex(terms)
         self.clauses: list[list[int]] = []
@@ -93,7 +93,7 @@ class _CdclSearch:
             if operator in FUNCTIONS or (operator == "=" and self.terms.sort[arguments[0]] != BOOL):
                 self.equalities.register(term)
             if not self.is_integer_equation(term):  # those are split on demand
-                for i, clause in enumerate(self.terms.meaning(term)):
+                for i, clause in enumerate(self.terms.defining_clauses(term)):
                     found.append((clause, ("meaning", term, i)))
                     work += clause
         for clause, step in found:
@@ -210,7 +210,7 @@ class _CdclSearch:
             elif terms.sort[term] == BOOL and term != abs(literal):
                 choices.append([term, -term])
             if terms.members.get(terms.sort[term]):
-                choices.append(terms.meaning(term)[-1])
+                choices.append(terms.defining_clauses(term)[-1])
         return choices
 
     # --------------------------------------------------------------------------------- learning
@@ -339,7 +339,7 @@ class _CdclSearch:
                     equations += [
                         terms.make("=", None, a, b) for a, b in pairs if root[a] != root[b]
                     ]
-        return [terms.meaning(x)[0] for x in dict.fromkeys(equations)]
+        return [terms.defining_clauses(x)[0] for x in dict.fromkeys(equations)]
 
     def split_integer_equation(self, choice: Sequence[int]) -> int | None:
         """Add the clause that two integers are equal or one is smaller, if the choice is that."""

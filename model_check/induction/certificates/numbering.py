@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from .checker import Terms
+from .checker import TermTable
 from .ground_prover import Step
 
 __all__ = ["TermNumbering"]
@@ -14,7 +14,7 @@ __all__ = ["TermNumbering"]
 class TermNumbering:
     """The rows of a file: terms in the order in which they are first needed."""
 
-    def __init__(self, terms: Terms, base: TermNumbering | None = None) -> None:
+    def __init__(self, terms: TermTable, base: TermNumbering | None = None) -> None:
         self.terms = terms
         self.numbers: dict[int, int] = {} if base is None else dict(base.numbers)
         self.rows: list[list[Any]] = []

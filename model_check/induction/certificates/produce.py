@@ -14,17 +14,17 @@ from typing import Any
 
 from ....spec.lang.classes import dataclass
 from ...backends.fol.signature import EncodingOptions
-from ..conditions import ObligationKind, ProofObligation, VerificationConditions
+from ..proof_obligations import ObligationKind, ProofObligation, VerificationConditions
+from ..proof_scope import ProofScope, relies_on_stuttering
 from ..prover import ObligationResult, ProofStatus, ProverSettings
 from ..queries import QueryEncoder
-from ..scope import ProofScope, relies_on_stuttering
-from ..strategies import FIRST_TRY_RESOURCES, alternative_styles, first_attempt_style
+from ..strategies import FIRST_TRY_RESOURCES, fallback_encodings, first_attempt_encoding
 from ..worker_pool import run_in_parallel
-from .checker import TRUE, Obligation, Premises, System, title
-from .formulas import FormulaTranslator
+from .checker import TRUE, Obligation, Premises, System, obligation_title
+from .formula_translation import FormulaTranslator
 from .ground_prover import Instance, Step, refute
-from .instances import QuantifierInstantiator
-from .system import CertifiedSystem
+from .quantifier_instances import QuantifierInstantiator
+from .transition_system import CertifiedSystem
 
 __all__ = ["Certificate", "produce_certificate"]
 
@@ -58,7 +58,7 @@ def produce_certificate(
 ) -> Certificate:
     """Produce the certificate of a proof from the results of all its obligations. ``parent``
     identifies the proof that it inherits invariants from."""
-    style = first_attempt_style(conditions)
+    style = first_attempt_encoding(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.safety_goals if relies_on_stuttering(conditions, scope) else ()
@@ -83,7 +83,7 @@ def produce_certificate(
     ):
         obligation, cell = wanted[i]
         if refutations is None:
-            missing.append(title(obligation))
+            missing.append(obligation_title(obligation))
         else:
             entries.append({"obligation": obligation, "refutations": refutations})
         if report is not None:
@@ -166,7 +166,7 @@ class _RefutationProducer:
             work = result.work
         bare = replace(self.style, named=False)
         others = [
-            *(s for s in alternative_styles(self.style).values() if s.order == own.order),
+            *(s for s in fallback_encodings(self.style).values() if s.order == own.order),
             replace(bare, closed="all"),
             replace(bare, closed="quorums"),
         ]

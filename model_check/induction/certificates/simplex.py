@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from fractions import Fraction
 from math import floor, lcm
 
-from .checker import CONSTANT, Linear, Terms
+from .checker import CONSTANT, Linear, TermTable
 
 __all__ = ["Farkas", "Simplex"]
 
@@ -29,7 +29,7 @@ class Simplex:
     An unknown is the number of a term, or a negative number that stands for a combination.
     """
 
-    def __init__(self, terms: Terms) -> None:
+    def __init__(self, terms: TermTable) -> None:
         self.terms = terms
         self.values: dict[int, Number] = {}
         self._rows: dict[int, dict[int, Number]] = {}
@@ -54,7 +54,7 @@ class Simplex:
     def value(self, term: int) -> Number:
         """The value of an integer term in the current solution."""
         total: Linear = {}
-        self.terms.add_to(total, 1, term)
+        self.terms.add_to_linear_sum(total, 1, term)
         return total.pop(CONSTANT, 0) + sum(c * self.values.get(x, 0) for x, c in total.items())
 
     def assume(self, weight: int, fact: int) -> Farkas | None:

@@ -42,7 +42,7 @@ class Lemma(NamedTuple):
     constraints: tuple[Constraint, ...]
 
     @property
-    def cost(self) -> int:
+    def complexity(self) -> int:
         """A measure of how hard the lemma is to read."""
         return sum(x.predicate.cost for x in self.literals) + len(self.sorts)
 

@@ -17,9 +17,9 @@ from itertools import count
 from ....spec.lang.classes import dataclass
 from ...ir.sorts import INT
 from .lemma import Lemma, Literal
-from .predicates import Helper, Membership, Predicate, substitute
+from .predicates import HelperMethod, Membership, Predicate, fill_placeholders
 
-__all__ = ["LemmaSource", "LemmaWriter", "can_be_written", "helper_lines"]
+__all__ = ["LemmaSource", "LemmaWriter", "helper_lines", "is_expressible_in_python"]
 
 WIDTH = 100
 MAX_INLINE = 48
@@ -37,7 +37,7 @@ class LemmaSource:
 
     name: str
     expression: str
-    helpers: tuple[Helper, ...]
+    helpers: tuple[HelperMethod, ...]
 
     def method_lines(self, doc: str = "") -> list[str]:
         """Format the lemma as an ``@invariant``, indented for the body of a class."""
@@ -47,18 +47,18 @@ class LemmaSource:
             lines += textwrap.wrap(
                 f'"""{doc}"""', WIDTH, initial_indent=indent, subsequent_indent=indent
             )
-        return [*lines, *_return_lines(self.expression)]
+        return [*lines, *_format_return_statement(self.expression)]
 
 
-def helper_lines(helper: Helper) -> list[str]:
+def helper_lines(helper: HelperMethod) -> list[str]:
     """Format a helper, indented for the body of a class."""
     parameters = ", ".join(filter(None, ["self", helper.parameters]))
-    return [f"    def {helper.name}({parameters}) -> bool:", *_return_lines(helper.body)]
+    return [f"    def {helper.name}({parameters}) -> bool:", *_format_return_statement(helper.body)]
 
 
-def can_be_written(lemma: Lemma) -> bool:
+def is_expressible_in_python(lemma: Lemma) -> bool:
     """Return whether something bounds each int variable; no loop can range over all ints."""
-    return _Quantifier(lemma, {}, spare=False).is_complete
+    return _QuantifierLoopBuilder(lemma, {}, spare=False).is_complete
 
 
 class LemmaWriter:
@@ -72,32 +72,38 @@ class LemmaWriter:
         """Return the source of a lemma."""
         for x in lemma.literals:
             if x.predicate not in self._calls:
-                self._calls[x.predicate] = self._as_call(x.predicate)
-        made = _Quantifier(lemma, self._calls, spare=True)
+                self._calls[x.predicate] = self._extract_into_helper(x.predicate)
+        made = _QuantifierLoopBuilder(lemma, self._calls, spare=True)
         if not made.is_complete:
-            made = _Quantifier(lemma, self._calls, spare=False)
+            made = _QuantifierLoopBuilder(lemma, self._calls, spare=False)
         helpers = {h.name: h for x in lemma.literals for h in self._calls[x.predicate].helpers}
-        return LemmaSource(self._claim_name(_name_of(lemma)), made.text(), tuple(helpers.values()))
+        return LemmaSource(
+            self._reserve_unique_name(_generate_lemma_name(lemma)),
+            made.text(),
+            tuple(helpers.values()),
+        )
 
-    def _claim_name(self, wanted: str) -> str:
+    def _reserve_unique_name(self, wanted: str) -> str:
         names = (wanted if i == 1 else f"{wanted}_{i}" for i in count(1))
         name = next(x for x in names if x not in self._taken)
         self._taken.add(name)
         return name
 
-    def _as_call(self, p: Predicate) -> Predicate:
+    def _extract_into_helper(self, p: Predicate) -> Predicate:
         """Return the predicate as a call of a new helper, if its text is long."""
         if len(p.text) <= MAX_INLINE or " for " not in p.text:
             return p
         used = set(re.findall(r"\w+", p.text))
         names = [_fresh_variable(str(sort), used) for sort in p.sorts]
         parameters = ", ".join(f"{x}: {sort}" for x, sort in zip(names, p.sorts, strict=True))
-        helper = Helper(self._claim_name(p.word), parameters, _simplify_source(p.apply(names)))
+        helper = HelperMethod(
+            self._reserve_unique_name(p.word), parameters, _simplify_source(p.apply(names))
+        )
         text = f"self.{helper.name}({', '.join(f'${i}' for i in range(len(names)))})"
         return Predicate(p.sorts, text, p.word, p.cost, (*p.helpers, helper), p.membership)
 
 
-def _name_of(lemma: Lemma) -> str:
+def _generate_lemma_name(lemma: Lemma) -> str:
     def words(value: bool) -> list[str]:
         return list(dict.fromkeys(x.predicate.word for x in lemma.literals if x.value is value))
 
@@ -120,7 +126,7 @@ def _fresh_variable(kind: str, used: set[str]) -> str:
     return name
 
 
-class _Quantifier:
+class _QuantifierLoopBuilder:
     """Chooses the loops that bind a lemma's variables. With ``spare``, a lemma that has no other
     conclusion keeps its last literal as one."""
 
@@ -141,9 +147,9 @@ class _Quantifier:
         order = sorted(left, key=lambda x: x.predicate.membership is None)
         while binder := next((x for x in order if x in left and self._can_bind(x)), None):
             left.remove(binder)
-            self._bind(binder)
+            self._bind_variables(binder)
         self._bind_by_loops(range(len(lemma.sorts)))
-        self.conditions += [self._format(x) for x in (*left, *kept)]
+        self.conditions += [self._format_literal(x) for x in (*left, *kept)]
 
     def _can_bind(self, literal: Literal) -> bool:
         p, variables, _ = literal
@@ -153,25 +159,27 @@ class _Quantifier:
         is_new = any(variables[i] not in {*self.terms, *needed} for i in given)
         return is_new and all(self.lemma.sorts[x] != INT for x in needed)
 
-    def _bind(self, literal: Literal) -> None:
+    def _bind_variables(self, literal: Literal) -> None:
         p, variables, _ = literal
         if p.membership is not None:
             self._bind_by_membership(p.membership, p, variables)
         elif p.term is not None:
             self._bind_by_loops(variables[:-1])
-            self.terms[variables[-1]] = f"({substitute(p.term, self._arguments(variables))})"
+            self.terms[variables[-1]] = f"({fill_placeholders(p.term, self._arguments(variables))})"
 
     def _bind_by_membership(self, how: Membership, p: Predicate, variables: Sequence[int]) -> None:
         given = dict(how.parts)
         self._bind_by_loops([x for i, x in enumerate(variables) if i not in given])
         is_element = list(given.values()) == [""]
         name = _fresh_variable(str(p.sorts[how.parts[0][0]]) if is_element else "m", self._used)
-        self.loops.append(f"for {name} in {substitute(how.domain, self._arguments(variables))}")
+        self.loops.append(
+            f"for {name} in {fill_placeholders(how.domain, self._arguments(variables))}"
+        )
         for i, path in how.parts:
             if self.terms.setdefault(variables[i], name + path) != name + path:
                 self.conditions.append(f"{name}{path} == {self.terms[variables[i]]}")
         arguments = self._arguments(variables)
-        self.conditions += [substitute(x, arguments).replace("@", name) for x in how.tests]
+        self.conditions += [fill_placeholders(x, arguments).replace("@", name) for x in how.tests]
 
     def _bind_by_loops(self, variables: Sequence[int]) -> None:
         for x in variables:
@@ -184,14 +192,14 @@ class _Quantifier:
     def _arguments(self, variables: Sequence[int]) -> list[str]:
         return [self.terms.get(x, "") for x in variables]
 
-    def _format(self, literal: Literal) -> str:
+    def _format_literal(self, literal: Literal) -> str:
         return f"({literal.predicate.apply(self._arguments(literal.variables))})"
 
     def text(self) -> str:
         """Return the lemma as one expression."""
         compared = [f"{self.terms[i]} {op} {self.terms[j]}" for i, op, j in self.lemma.constraints]
         conditions = [*self.conditions, *sorted(compared, key=lambda x: " != " in x)]
-        conclusions = [self._format(x) for x in self._negative]
+        conclusions = [self._format_literal(x) for x in self._negative]
         if not conclusions:
             conclusions = [_negate(conditions.pop()) if conditions else "False"]
         if not self.loops:
@@ -245,32 +253,38 @@ def _unparse(tree: ast.expr) -> str:
     return text
 
 
-def _return_lines(expression: str) -> list[str]:
+def _format_return_statement(expression: str) -> list[str]:
     tree = ast.parse(expression, mode="eval").body
     is_broken = isinstance(tree, ast.BoolOp) and 15 + len(expression) > WIDTH
     if is_broken:
-        return ["        return (", *_wrap(tree, 12, ""), "        )"]
-    return list(_wrap(tree, 8, "return "))
+        return ["        return (", *_wrap_long_expression(tree, 12, ""), "        )"]
+    return list(_wrap_long_expression(tree, 8, "return "))
 
 
-def _wrap(tree: ast.expr, indent: int, front: str) -> Iterator[str]:
+def _wrap_long_expression(tree: ast.expr, indent: int, front: str) -> Iterator[str]:
     """Break an expression that is too long at its loops and connectives."""
     margin, text = " " * indent, _unparse(tree)
     match tree if indent + len(front) + len(text) > WIDTH else None:
         case ast.Call(ast.Name(name), [ast.GeneratorExp(body, loops)]):
             yield f"{margin}{front}{name}("
-            yield from _wrap(body, indent + 4, "")
+            yield from _wrap_long_expression(body, indent + 4, "")
             for loop in loops:
-                yield from _wrap(loop.iter, indent + 4, f"for {ast.unparse(loop.target)} in ")
+                yield from _wrap_long_expression(
+                    loop.iter, indent + 4, f"for {ast.unparse(loop.target)} in "
+                )
                 for test in loop.ifs:
-                    yield from _wrap(test, indent + 4, "if ")
+                    yield from _wrap_long_expression(test, indent + 4, "if ")
             yield f"{margin})"
         case ast.BoolOp(op, parts):
             for i, part in enumerate(parts):
                 word = f"{type(op).__name__.lower()} " if i else front
                 if isinstance(part, ast.BoolOp | ast.IfExp):
-                    yield from (f"{margin}{word}(", *_wrap(part, indent + 4, ""), f"{margin})")
+                    yield from (
+                        f"{margin}{word}(",
+                        *_wrap_long_expression(part, indent + 4, ""),
+                        f"{margin})",
+                    )
                 else:
-                    yield from _wrap(part, indent, word)
+                    yield from _wrap_long_expression(part, indent, word)
         case _:
             yield f"{margin}{front}{text}"

@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
-from .predicates import VARIABLE_SORTS, Predicate, snake_case, substitute
+from .predicates import VARIABLE_SORTS, Predicate, fill_placeholders, snake_case
 
 __all__ = ["mine_predicates"]
 
@@ -54,7 +54,7 @@ def mine_predicates(
     roots = [a.body for a in spec.actions]
     statements = [p.body for p in spec.properties if p.name in wanted]
     helpers = _called_helpers(spec, [*roots, *statements])
-    long_helpers = {f.name for f in helpers if _size_of(spec, f) > SIMPLE_NODES}
+    long_helpers = {f.name for f in helpers if _helper_node_count(spec, f) > SIMPLE_NODES}
     made = [
         Predicate(
             tuple(sort for _, sort in f.parameters),
@@ -71,7 +71,7 @@ def mine_predicates(
         definitions = {x.name: x.value for x in assigned if times[x.name] == 1}
         whole = walk.expressions_of(body[-1]) if body in statements else ()
         for part in walk.subexpressions(body):
-            e = _expand_counts(part, definitions)
+            e = _inline_count_definitions(part, definitions)
             if e.sort == s.BOOL and part not in whole and _is_quantified(e):
                 made += _formula_predicates(e, definitions, progress, variables, long_helpers)
     return [p for p in made if len(p.sorts) <= MAX_ARITY and "self." in p.text]
@@ -90,7 +90,7 @@ def _called_helpers(spec: n.Spec, bodies: Iterable[tuple[n.Stmt, ...]]) -> list[
     return list(found.values())
 
 
-def _size_of(spec: n.Spec, f: n.Function) -> int:
+def _helper_node_count(spec: n.Spec, f: n.Function) -> int:
     bodies = [f.body, *(g.body for g in _called_helpers(spec, [f.body]))]
     return sum(1 for body in bodies for _ in walk.subexpressions(body))
 
@@ -98,26 +98,28 @@ def _size_of(spec: n.Spec, f: n.Function) -> int:
 def _is_quantified(e: n.Expr) -> bool:
     """Return whether a formula is a quantifier, an inclusion, or a comparison of a count."""
     is_comparison = isinstance(e, n.Lt | n.Le | n.Eq)
-    return isinstance(e, n.Fold | n.Within) or (is_comparison and bool(_counts(e)))
+    return isinstance(e, n.Fold | n.Within) or (is_comparison and bool(_counting_subexpressions(e)))
 
 
 def _tests_emptiness(e: n.Lt | n.Le) -> bool:
     return any(isinstance(x, n.Literal) and x.value in (0, 1) for x in (e.left, e.right))
 
 
-def _expand_counts(e: n.Expr, definitions: Mapping[str, n.Expr]) -> n.Expr:
+def _inline_count_definitions(e: n.Expr, definitions: Mapping[str, n.Expr]) -> n.Expr:
     """Replace the locals of an arithmetic formula by their definitions, if those count."""
     if isinstance(e, n.Binary) and e.left.sort == s.INT:
-        return walk.map_children(lambda x: _expand_counts(x, definitions), e)
+        return walk.map_children(lambda x: _inline_count_definitions(x, definitions), e)
     if isinstance(e, n.Var) and e.sort == s.INT and e.name in definitions:
         rest = {name: x for name, x in definitions.items() if name != e.name}
-        value = _expand_counts(definitions[e.name], rest)
-        if _counts(value) or any(isinstance(x, n.All) for x in walk.subexpressions(value)):
+        value = _inline_count_definitions(definitions[e.name], rest)
+        if _counting_subexpressions(value) or any(
+            isinstance(x, n.All) for x in walk.subexpressions(value)
+        ):
             return value
     return e
 
 
-def _counts(e: n.Expr) -> list[n.Expr]:
+def _counting_subexpressions(e: n.Expr) -> list[n.Expr]:
     """Return what may be counts in an arithmetic formula: sums, calls of helpers with arguments,
     and the sizes of sets other than whole sorts."""
     if isinstance(e, n.Call):
@@ -125,7 +127,7 @@ def _counts(e: n.Expr) -> list[n.Expr]:
     if isinstance(e, n.Size):
         return [e] if isinstance(e.of.sort, s.SetSort) and not isinstance(e.of, n.All) else []
     if isinstance(e, n.Binary):
-        return [*_counts(e.left), *_counts(e.right)]
+        return [*_counting_subexpressions(e.left), *_counting_subexpressions(e.right)]
     return [e] if isinstance(e, n.Fold) and e.op is n.Op.SUM else []
 
 
@@ -136,7 +138,7 @@ def _formula_predicates(
     variables: Sequence[s.Sort],
     long_helpers: Collection[str],
 ) -> Iterator[Predicate]:
-    printer = _Printer(definitions)
+    printer = _PredicatePrinter(definitions)
     try:
         text = printer.format(e, frozenset())
         test = printer.format_quorum_test(e)
@@ -153,7 +155,7 @@ def _formula_predicates(
         if all(sort in variables for sort in sorts):
             yield Predicate(sorts, text, f"{amount}_{word}", cost)
         return
-    yield from _close_quorums(Predicate(sorts, text, f"quorum_{word}", cost), variables)
+    yield from _quantify_over_quorums(Predicate(sorts, text, f"quorum_{word}", cost), variables)
     frame, member, sort, condition = test
     for passed in progress if cost == SIMPLE else ():
         for i in (i for i, x in enumerate(sorts) if passed.sorts == (sort, x)):
@@ -161,10 +163,10 @@ def _formula_predicates(
             made = Predicate(
                 sorts, frame.replace("@", may), f"quorum_{word}_possible", cost, passed.helpers
             )
-            yield from _close_quorums(made, variables)
+            yield from _quantify_over_quorums(made, variables)
 
 
-def _close_quorums(p: Predicate, variables: Sequence[s.Sort]) -> Iterator[Predicate]:
+def _quantify_over_quorums(p: Predicate, variables: Sequence[s.Sort]) -> Iterator[Predicate]:
     """Yield the predicate for some quorums, and for given ones if lemmas quantify over those."""
     hidden = [i for i, sort in enumerate(p.sorts) if isinstance(sort, s.SubsetSort)]
     if all(sort in variables for sort in p.sorts):
@@ -173,11 +175,11 @@ def _close_quorums(p: Predicate, variables: Sequence[s.Sort]) -> Iterator[Predic
         kept = [i for i in range(len(p.sorts)) if i not in hidden]
         names = [f"${kept.index(i)}" if i in kept else f"q{i}_" for i in range(len(p.sorts))]
         loops = " ".join(f"for {names[i]} in {p.sorts[i]}" for i in hidden)
-        text = f"any({substitute(p.text, names)} {loops})"
+        text = f"any({fill_placeholders(p.text, names)} {loops})"
         yield Predicate(tuple(p.sorts[i] for i in kept), text, p.word, p.cost, p.helpers)
 
 
-class _Printer:
+class _PredicatePrinter:
     """Prints an expression as Python, with a placeholder for each term that comes from outside.
 
     Operands are always in parentheses; the formatter of lemmas removes those that are not needed.
@@ -197,7 +199,9 @@ class _Printer:
             case n.Fold(n.Op.ALL, body, (n.Generator(name, sort, n.Members(of=quorum), None),)):
                 frame = f"all(@ for {name} in {self.format(quorum, frozenset())})"
                 return frame, name, sort, self.format(body, frozenset({name}))
-            case n.Lt() | n.Le() if len(counts := _counts(e)) == 1 and not _tests_emptiness(e):
+            case n.Lt() | n.Le() if len(
+                counts := _counting_subexpressions(e)
+            ) == 1 and not _tests_emptiness(e):
                 match counts[0].of if isinstance(counts[0], n.Size) else counts[0]:
                     case n.Fold(generators=(n.Generator(name, sort, n.All(), n.Expr() as test),)):
                         condition = self.format(test, frozenset({name}))
@@ -290,7 +294,9 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
             return f"range({listed})"
         case n.Within(left=n.Members()):
             return f"all(n_ in {parts[1]} for n_ in {parts[0]})"
-        case n.Lt() | n.Le() if _counts(e.right) and not _counts(e.left):  # the count reads first
+        case n.Lt() | n.Le() if _counting_subexpressions(e.right) and not _counting_subexpressions(
+            e.left
+        ):  # the count reads first
             return f"({parts[1]} {'>' if isinstance(e, n.Lt) else '>='} {parts[0]})"
         case _ if type(e) in OPERATORS:
             return f"({parts[0]} {OPERATORS[type(e)]} {parts[1]})"

@@ -19,15 +19,15 @@ from ...ir import sorts as s
 from ...ir.sorts import Sort
 
 __all__ = [
-    "Helper",
+    "HelperMethod",
     "Membership",
     "Predicate",
+    "existential_projections",
     "field_predicates",
-    "joins",
-    "projections",
+    "fill_placeholders",
+    "join_predicates",
     "snake_case",
-    "substitute",
-    "variable_predicates",
+    "stateless_predicates",
 ]
 
 MAX_ARITY = 5
@@ -37,7 +37,7 @@ VARIABLE_SORTS = (s.ElementSort, s.SubsetSort, s.IntSort)
 
 
 @dataclass(frozen=True, slots=True)
-class Helper:
+class HelperMethod:
     """A method that the text of a predicate calls. ``parameters`` follow ``self``."""
 
     name: str
@@ -71,7 +71,7 @@ class Predicate:
     text: str
     word: str
     cost: int = 2
-    helpers: tuple[Helper, ...] = ()
+    helpers: tuple[HelperMethod, ...] = ()
     membership: Membership | None = None
     term: str | None = None
     is_constant: bool = False
@@ -79,10 +79,10 @@ class Predicate:
 
     def apply(self, arguments: Sequence[str]) -> str:
         """Return the text with these arguments."""
-        return substitute(self.text, arguments)
+        return fill_placeholders(self.text, arguments)
 
 
-def substitute(text: str, arguments: Sequence[str]) -> str:
+def fill_placeholders(text: str, arguments: Sequence[str]) -> str:
     """Replace the placeholders of a text.
 
     >>> substitute("self.term[$0] > $1", ["s", "t"])
@@ -173,7 +173,9 @@ def field_predicates(spec: n.Spec) -> list[Predicate]:
     ]
     ordered = {p.sorts for p in made if p.is_progress}
     made = [
-        replace(p, is_progress=True) if _relates_to_order(p) and p.sorts not in ordered else p
+        replace(p, is_progress=True)
+        if _relates_unordered_to_ordered(p) and p.sorts not in ordered
+        else p
         for p in made
     ]
     made += [
@@ -184,7 +186,7 @@ def field_predicates(spec: n.Spec) -> list[Predicate]:
     return [p for p in made if len(p.sorts) <= MAX_ARITY]
 
 
-def _relates_to_order(p: Predicate) -> bool:
+def _relates_unordered_to_ordered(p: Predicate) -> bool:
     return [s.is_ordered(x) for x in p.sorts] == [False, True] and p.term is None
 
 
@@ -233,7 +235,9 @@ def _predicates_of_optional_order(
         if s.is_ordered(sort):
             name = "_".join(filter(None, [snake_case(str(of)), field, "is_above"]))
             value = f"x.{field}" if field else "x"
-            helper = Helper(name, f"x: {of} | None, y: {sort}", f"x is not None and {value} > y")
+            helper = HelperMethod(
+                name, f"x: {of} | None, y: {sort}", f"x is not None and {value} > y"
+            )
             text = f"self.{name}({place}, ${len(known)})"
             yield Predicate((*known, sort), text, word, 3, (helper,), is_progress=not field)
 
@@ -289,7 +293,7 @@ def _predicates_of_sequence(
 
 
 # ------------------------------------------------------------------------------ derived predicates
-def variable_predicates(sorts: Sequence[Sort], with_first: set[Sort]) -> Iterator[Predicate]:
+def stateless_predicates(sorts: Sequence[Sort], with_first: set[Sort]) -> Iterator[Predicate]:
     """Yield the predicates that read no state: the least element, and membership in a quorum."""
     for sort in sorts:
         if isinstance(sort, s.SubsetSort):
@@ -302,7 +306,7 @@ def variable_predicates(sorts: Sequence[Sort], with_first: set[Sort]) -> Iterato
             yield Predicate((sort,), f"$0 == {sort}.first()", "first", is_constant=True)
 
 
-def projections(p: Predicate) -> Iterator[Predicate]:
+def existential_projections(p: Predicate) -> Iterator[Predicate]:
     """Yield the predicates that say: ``p`` holds for some values of some of its arguments."""
     places = range(len(p.sorts))
     for size in places:
@@ -310,18 +314,20 @@ def projections(p: Predicate) -> Iterator[Predicate]:
             hidden = [i for i in places if i not in kept]
             if (p.term and hidden[-1] == places[-1]) or any(p.sorts[i] == s.INT for i in hidden):
                 continue
-            names = [f"${kept.index(i)}" if i in kept else _bound_name(p, i) for i in places]
+            names = [
+                f"${kept.index(i)}" if i in kept else _bound_variable_name(p, i) for i in places
+            ]
             loops = " ".join(f"for {names[i]} in {p.sorts[i]}" for i in hidden)
             sorts = tuple(p.sorts[i] for i in kept)
             yield Predicate(sorts, f"any({p.apply(names)} {loops})", f"some_{p.word}", 5, p.helpers)
 
 
-def joins(p: Predicate, q: Predicate) -> Iterator[Predicate]:
+def join_predicates(p: Predicate, q: Predicate) -> Iterator[Predicate]:
     """Yield the predicates that say: some element is an argument of both ``p`` and ``q``."""
     for i, j in product(range(len(p.sorts)), range(len(q.sorts))):
         sorts = (*p.sorts[:i], *p.sorts[i + 1 :], *q.sorts[:j], *q.sorts[j + 1 :])
         if p.sorts[i] == q.sorts[j] != s.INT and len(sorts) <= 2:
-            name = _bound_name(p, i)
+            name = _bound_variable_name(p, i)
             left = [f"${k}" for k in range(len(p.sorts) - 1)]
             right = [f"${k}" for k in range(len(left), len(sorts))]
             both = f"{p.apply([*left[:i], name, *left[i:]])} and "
@@ -330,5 +336,5 @@ def joins(p: Predicate, q: Predicate) -> Iterator[Predicate]:
             yield Predicate(sorts, text, f"{p.word}_{q.word}", 6, (*p.helpers, *q.helpers))
 
 
-def _bound_name(p: Predicate, place: int) -> str:
+def _bound_variable_name(p: Predicate, place: int) -> str:
     return f"{str(p.sorts[place])[0].lower()}{place}_"

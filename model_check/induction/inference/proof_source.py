@@ -24,10 +24,10 @@ from ....spec.lang.restriction import (
     restrictions_of,
 )
 from ....spec.lang.values import Sort
-from ..finite_instance import proof_instance
+from ..finite_instance import adapt_model_to_proof
+from .compile_subclasses import classes_by_name, compile_module
 from .lemma_source import WIDTH, LemmaSource, helper_lines
 from .starting_proof import StartingProof
-from .subclasses import classes_by_name, compile_module
 
 __all__ = ["ProofSource", "import_lines"]
 
@@ -52,7 +52,7 @@ class ProofSource:
         name = f"{self.start.proof.of.__name__}Proof"
         return f"Inferred{name}" if any(x.__name__ == name for x in self.start.bases) else name
 
-    def needed_for(self, name: str) -> list[str]:
+    def properties_depending_on(self, name: str) -> list[str]:
         """Return the properties and lemmas whose preservation rests on a lemma."""
         return [x for x, used in (self.support or {}).items() if name in used and x != name]
 
@@ -60,7 +60,7 @@ class ProofSource:
         """Format the lemmas and then their helpers as the body of a class."""
         methods = []
         for lemma in self.lemmas:
-            users = ", ".join(self.needed_for(lemma.name))
+            users = ", ".join(self.properties_depending_on(lemma.name))
             methods.append(lemma.method_lines(f"Needed to preserve {users}." if users else ""))
         methods += map(helper_lines, {h.name: h for x in self.lemmas for h in x.helpers}.values())
         return [line for method in methods for line in ("", *method)][1:]
@@ -73,7 +73,7 @@ class ProofSource:
         return [f"class {self.class_name}({bases}):", doc, *[""] * bool(methods), *methods]
 
     @cached_property
-    def _names(self) -> dict[str, type]:
+    def _classes_in_scope(self) -> dict[str, type]:
         proof = self.start.proof
         given = (*self.start.bases, proof.of)
         sized = [x for m in proof.instances for x in (*m.sizes, *m.quorums)]
@@ -84,7 +84,7 @@ class ProofSource:
         """The proof that :meth:`file_text` defines."""
         start = self.start.proof
         text = "\n".join(self.class_lines()) + "\n"
-        module = compile_module(text, {**self._names, "invariant": invariant})
+        module = compile_module(text, {**self._classes_in_scope, "invariant": invariant})
         hints = {
             cell: tuple(x for x in used if x.removesuffix("'") not in self.dropped)
             for cell, used in start.lemmas.items()
@@ -101,7 +101,7 @@ class ProofSource:
             lemmas=hints,
             candidates=tuple(dict.fromkeys([*start.candidates, *self.dropped])),
         )
-        return replace(made, instances=[proof_instance(made, m) for m in start.instances])
+        return replace(made, instances=[adapt_model_to_proof(made, m) for m in start.instances])
 
     def file_text(self, folder: Path | None = None) -> str:
         """Return a file in ``folder`` that defines the proof. It imports the protocol; one that was
@@ -111,8 +111,8 @@ class ProofSource:
         home = getattr(sys.modules[of.__module__], "__file__", "")
         if home in SOURCE_MAPS:
             text = Path(home).read_text(encoding="utf-8")
-            body = [*_restriction_lines(of, folder or Path()), *body]
-            imports = import_lines(body, self._names, vars(sys.modules[of.__module__]))
+            body = [*_format_import_restrictions(of, folder or Path()), *body]
+            imports = import_lines(body, self._classes_in_scope, vars(sys.modules[of.__module__]))
             future = "from __future__ import annotations\n\n"
             added = "".join(f"{line}\n" for line in imports)
             return "\n".join([text.replace(future, future + added, 1), "", *body, ""])
@@ -121,7 +121,9 @@ class ProofSource:
             '`ballotproof prove` checks this file without searching.\n"""'
         )
         head = [doc, "", "from __future__ import annotations", ""]
-        return "\n".join([*head, *import_lines(body, self._names, ()), "", "", *body, ""])
+        return "\n".join(
+            [*head, *import_lines(body, self._classes_in_scope, ()), "", "", *body, ""]
+        )
 
     def _proof_lines(self) -> Iterator[str]:
         proof = self.proof
@@ -156,7 +158,7 @@ class ProofSource:
                 yield from _format_entry(f"{name}=", value, 16)
 
 
-def _restriction_lines(protocol: type, folder: Path) -> list[str]:
+def _format_import_restrictions(protocol: type, folder: Path) -> list[str]:
     """Declare what an import has read and left out, so that the file claims no more than it."""
     name, lines = protocol.__name__, []
     originals = {

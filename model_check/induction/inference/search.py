@@ -2,7 +2,7 @@
 
 1. Sample reachable states (:mod:`.simulation`). A lemma must hold in all of them.
 2. Ask a SAT solver for a step that violates a property, or a lemma that the properties rest on,
-   from a state in which all hold (:mod:`.instance`). If there is none, the search is done.
+   from a state in which all hold (:mod:`.instance_encoding`). If there is none, the search is done.
 3. Add the simplest lemma that excludes that state (:mod:`.separation`), and go back to 2.
 4. If no lemma excludes it, every invariant of the current language contains that state and its
    successors. They count as samples, and the lemmas that they violate are dropped. If they violate
@@ -26,15 +26,15 @@ from typing import NamedTuple
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
 from ...backends.z3.circuit import Circuit
-from ..conditions import VerificationConditions
+from ..proof_obligations import VerificationConditions
 from .bit_parallel import ConeOfInfluence
-from .instance import DEFINED, Bounds, Counterexample, Instance
+from .instance_encoding import DEFINED, Counterexample, EncodedInstance, InstanceSizes
 from .lemma import Claim, Lemma
-from .lemma_source import can_be_written
+from .lemma_source import is_expressible_in_python
 from .predicates import Predicate
-from .separation import Separator, native_kernel
-from .simulation import Samples, Simulator, Walks
-from .vocabulary import Vocabulary
+from .separation import LemmaSeparator, load_native_kernel
+from .simulation import SampledStates, Simulator, Walks
+from .vocabulary import PredicateVocabulary
 
 __all__ = ["LemmaSearch", "SampledViolationError", "SearchLimits"]
 
@@ -49,28 +49,30 @@ FEW_LEMMAS = 40
 class LemmaLanguage(NamedTuple):
     """The lemmas over some predicates with a bounded number of literals and variables."""
 
-    predicates: Callable[[Vocabulary], list[Predicate]]
+    predicates: Callable[[PredicateVocabulary], list[Predicate]]
     literals: int
     variables: int
 
     @property
-    def levels(self) -> list[tuple[int, int]]:
+    def complexity_levels(self) -> list[tuple[int, int]]:
         """The pairs of literals and variables, from simple to complex."""
         pairs = product(range(2, self.literals + 1), range(self.variables + 1))
         return sorted(pairs, key=lambda x: (2 * x[0] + x[1], x[0]))
 
 
 LANGUAGES = (
-    LemmaLanguage(Vocabulary.basic_predicates, 3, 6),
-    LemmaLanguage(Vocabulary.all_predicates, 3, 4),
-    LemmaLanguage(Vocabulary.basic_predicates, 4, 6),
-    LemmaLanguage(Vocabulary.all_predicates, 4, 6),
-    LemmaLanguage(Vocabulary.basic_predicates, 5, 7),
-    LemmaLanguage(Vocabulary.all_predicates, 5, 7),
-    LemmaLanguage(Vocabulary.basic_predicates, 6, 8),
+    LemmaLanguage(PredicateVocabulary.basic_predicates, 3, 6),
+    LemmaLanguage(PredicateVocabulary.all_predicates, 3, 4),
+    LemmaLanguage(PredicateVocabulary.basic_predicates, 4, 6),
+    LemmaLanguage(PredicateVocabulary.all_predicates, 4, 6),
+    LemmaLanguage(PredicateVocabulary.basic_predicates, 5, 7),
+    LemmaLanguage(PredicateVocabulary.all_predicates, 5, 7),
+    LemmaLanguage(PredicateVocabulary.basic_predicates, 6, 8),
 )
 
-UNIVERSAL_LANGUAGES = tuple(LemmaLanguage(Vocabulary.relations, k, k + 2) for k in (4, 5, 6))
+UNIVERSAL_LANGUAGES = tuple(
+    LemmaLanguage(PredicateVocabulary.relations, k, k + 2) for k in (4, 5, 6)
+)
 """Lemmas without inner quantifiers, for which a failed proof has a finite counterexample."""
 
 
@@ -87,7 +89,7 @@ class SearchLimits:
 class SampledViolationError(Exception):
     """A random walk has reached a state that violates ``claim``, a goal of the proof."""
 
-    def __init__(self, instance: Instance, claim: str, walks: Walks, states: int) -> None:
+    def __init__(self, instance: EncodedInstance, claim: str, walks: Walks, states: int) -> None:
         super().__init__(claim)
         self.instance, self.claim, self.walks, self.states = instance, claim, walks, states
 
@@ -106,20 +108,20 @@ class LemmaSearch:
         report: Callable[[str], None] = lambda _: None,
     ) -> None:
         self.conditions, self.limits, self.report = conditions, limits, report
-        self.vocabulary = Vocabulary(conditions)
+        self.vocabulary = PredicateVocabulary(conditions)
         self.claims: list[Claim] = list(conditions.invariants_by_name)
         names = [p.name for p in (*conditions.invariants, *conditions.steps)]
         self.goals: list[Claim] = [*(x for x in names if x not in optional), DEFINED]
         self.obstacle: Counterexample | None = None
-        self.walks: dict[Instance, Walks] = {}
+        self.walks: dict[EncodedInstance, Walks] = {}
         self.counterexamples = self.proposed = 0
-        self._simulators: dict[Instance, Simulator] = {}
+        self._simulators: dict[EncodedInstance, Simulator] = {}
         self._languages = iter(LANGUAGES)
         self._language = next(self._languages)
-        self._separator: Separator | None = None
+        self._separator: LemmaSeparator | None = None
 
     @property
-    def instances(self) -> list[Instance]:
+    def instances(self) -> list[EncodedInstance]:
         """The instances, in the order in which they were added."""
         return list(self.walks)
 
@@ -129,11 +131,11 @@ class LemmaSearch:
         return [x for x in self.claims if isinstance(x, Lemma)]
 
     @property
-    def sampled_states(self) -> int:
+    def sample_count(self) -> int:
         """The number of samples, in which a state may occur several times."""
         return sum(x.samples.present.bit_count() for x in self.walks.values())
 
-    def add_instance(self, bounds: Bounds) -> None:
+    def add_instance(self, bounds: InstanceSizes) -> None:
         """Learn from one more instance. One whose assumptions cannot hold is ignored.
 
         **Errors** SampledViolationError; Unsupported when the instance is too large.
@@ -142,7 +144,7 @@ class LemmaSearch:
         self.report(f"sampling states of {sizes or 'the protocol'}")
         circuit = Circuit()
         circuit.deadline_s = self.limits.deadline_s
-        instance = Instance(self.conditions, self.vocabulary, bounds, circuit)
+        instance = EncodedInstance(self.conditions, self.vocabulary, bounds, circuit)
         simulator = Simulator(instance, self.limits.seed)
         width = 64 * max(1, round(self.limits.states / WALK_LENGTH / 64))
         walks = simulator.walk_from_start(width, WALK_LENGTH)
@@ -168,7 +170,7 @@ class LemmaSearch:
             self.report(f"{len(self.lemmas)} lemmas after {self.counterexamples} counterexamples")
             if cti.claim in self.goals:
                 self.obstacle = cti
-            if not self._exclude(cti) and not self._widen_language():
+            if not self._block_cti(cti) and not self._widen_language():
                 return False
         self.obstacle = None
         self._minimise()
@@ -188,12 +190,12 @@ class LemmaSearch:
         return bool(nested)
 
     # -------------------------------------------------------------------------- counterexamples
-    def support_of(self, claim: Claim, instances: Sequence[Instance] = ()) -> list[Claim]:
+    def support_of(self, claim: Claim, instances: Sequence[EncodedInstance] = ()) -> list[Claim]:
         """Return the claims that the solver has used to preserve one."""
         used = {x for instance in instances or self.instances for x in instance.support_of(claim)}
         return [x for x in self.claims if x in used]
 
-    def _needed_claims(self, instances: Sequence[Instance]) -> Iterator[Claim]:
+    def _needed_claims(self, instances: Sequence[EncodedInstance]) -> Iterator[Claim]:
         """Yield the goals, and what they rest on once the caller has checked them."""
         needed = list(self.goals)
         for claim in needed:
@@ -206,7 +208,7 @@ class LemmaSearch:
             instances = self.instances[:number]
             for claim in self._needed_claims(instances):
                 for instance in instances:
-                    if cti := instance.check_claim(claim, self.claims):
+                    if cti := instance.check_inductive(claim, self.claims):
                         return cti
         return None
 
@@ -216,15 +218,15 @@ class LemmaSearch:
         deadline_s = time.monotonic() + GRACE_S
         with suppress(TimeoutError, KeyboardInterrupt):
             for instance in self.instances:
-                instance.restrict_to_models(deadline_s)
+                instance.restrict_to_expressible_models(deadline_s)
             if cti := self.find_counterexample():
                 return cti
         cti = self.obstacle
         with suppress(TimeoutError):
-            return cti if cti and cti.instance.has_distinct_subsets(cti.before) else None
+            return cti if cti and cti.instance.has_distinct_quorums(cti.before) else None
         return None
 
-    def _exclude(self, cti: Counterexample) -> bool:
+    def _block_cti(self, cti: Counterexample) -> bool:
         """Add a lemma against a CTI, or give up the claim that it violates. Return False if the
         language is too weak."""
         if self._separator is None:
@@ -233,14 +235,16 @@ class LemmaSearch:
         if instance.spec.constants and cti.claim not in self.goals and self.proposed > FEW_LEMMAS:
             # The claim may be false just for these constants, which the samples lack.
             constants = [x for x in instance.inputs_of(instance.parameters) if x in cti.before]
-            samples = simulator.walk_with([constants], 128, WALK_LENGTH).samples
+            samples = simulator.walk_with_parameters([constants], 128, WALK_LENGTH).samples
             before = len(self.claims)
             self._drop_claims_violated_in(instance, samples)
             if len(self.claims) < before:
                 self._separator.add_samples(instance, samples, assumed=True)
                 return True
         if not cti.is_initial:
-            lemma = self._separator.separate(instance, cti.before, self._language.levels)
+            lemma = self._separator.find_separating_lemma(
+                instance, cti.before, self._language.complexity_levels
+            )
             if lemma is not None:
                 self.claims.append(lemma)
                 self.proposed += 1
@@ -255,8 +259,8 @@ class LemmaSearch:
         self.claims = [x for x in self.claims if x != cti.claim]
         return True
 
-    def _drop_claims_violated_in(self, instance: Instance, samples: Samples) -> None:
-        cone = ConeOfInfluence(instance.circuit, map(instance.holds_literal, self.claims))
+    def _drop_claims_violated_in(self, instance: EncodedInstance, samples: SampledStates) -> None:
+        cone = ConeOfInfluence(instance.circuit, map(instance.encode_holds, self.claims))
         held = cone.evaluate(samples.columns, samples.present)
         self.claims = [
             claim
@@ -264,9 +268,11 @@ class LemmaSearch:
             if claim in self.goals or column == samples.present
         ]
 
-    def _make_separator(self) -> Separator:
+    def _make_separator(self) -> LemmaSeparator:
         predicates = self._language.predicates(self.vocabulary)
-        separator = Separator(predicates, self.vocabulary.sorts, can_be_written, native_kernel())
+        separator = LemmaSeparator(
+            predicates, self.vocabulary.sorts, is_expressible_in_python, load_native_kernel()
+        )
         for instance, walks in self.walks.items():
             separator.add_samples(instance, walks.samples)
         return separator
@@ -283,11 +289,11 @@ class LemmaSearch:
         """Drop the inferred lemmas that are not needed, the most complex first."""
         self.report(f"minimising {len(self.lemmas)} lemmas")
         self._keep_needed_claims()
-        for lemma in sorted(self.lemmas, key=lambda x: -x.cost):
+        for lemma in sorted(self.lemmas, key=lambda x: -x.complexity):
             if lemma in self.claims and (rest := self._inductive_subset(lemma)) is not None:
                 self.claims = rest
         for instance, claim in product(self.instances, [*self.goals, *self.claims]):
-            instance.check_claim(claim, self.claims)
+            instance.check_inductive(claim, self.claims)
 
     def _keep_needed_claims(self) -> None:
         needed = list(self._needed_claims(self.instances))
@@ -298,7 +304,7 @@ class LemmaSearch:
         rest = [x for x in self.claims if x != without]
         while True:
             pairs = product(self.instances, [*self.goals, *rest])
-            lost = next((x for at, x in pairs if at.check_claim(x, rest)), None)
+            lost = next((x for at, x in pairs if at.check_inductive(x, rest)), None)
             if lost is None or lost in self.goals:
                 return rest if lost is None else None
             rest.remove(lost)

@@ -25,12 +25,12 @@ from ...ir.sorts import Sort, is_ordered
 from ...native.kernels import join_kernel_sources
 from ...native.machine.runtime import Code, CompiledProgram
 from .bit_parallel import ConeOfInfluence
-from .instance import Instance
+from .instance_encoding import EncodedInstance
 from .lemma import Constraint, Lemma, Literal
 from .predicates import Predicate
-from .simulation import Samples
+from .simulation import SampledStates
 
-__all__ = ["Separator", "native_kernel"]
+__all__ = ["LemmaSeparator", "load_native_kernel"]
 
 MAX_ATOMS = 2_048
 MAX_VARIABLES = 8
@@ -42,7 +42,7 @@ Memory = Any
 
 
 @cache
-def native_kernel() -> Code:
+def load_native_kernel() -> Code:
     """Compile the kernel, or load it from the cache."""
     return CompiledProgram(join_kernel_sources("hitting_set"), exported=FUNCTIONS, quick=False)
 
@@ -51,7 +51,7 @@ def native_kernel() -> Code:
 class _SampleBlock:
     """Samples with the column of each ground atom, as ints and in the kernel's memory."""
 
-    samples: Samples
+    samples: SampledStates
     columns: list[int]
     memory: Memory
     words: int
@@ -61,7 +61,7 @@ class _SampleBlock:
 class _Grounding:
     """The ground atoms of an instance, and its samples: reachable states, and assumed ones."""
 
-    instance: Instance
+    instance: EncodedInstance
     cone: ConeOfInfluence
     strides: Mapping[Predicate, Sequence[int]]
     layout: Memory
@@ -79,14 +79,14 @@ class _TemplateTable:
     rows: Memory
     count: int = 0
     tried: dict[bytes, int] = field(default_factory=dict)
-    bindings: dict[tuple[Instance, bool], tuple[Memory, int]] = field(default_factory=dict)
+    bindings: dict[tuple[EncodedInstance, bool], tuple[Memory, int]] = field(default_factory=dict)
 
     @property
-    def width(self) -> int:
+    def words_per_row(self) -> int:
         return (len(self.atoms) + 63) // 64
 
 
-class Separator:
+class LemmaSeparator:
     """Finds lemmas over some predicates. ``accepts`` says whether a lemma can be written down."""
 
     def __init__(
@@ -98,34 +98,36 @@ class Separator:
     ) -> None:
         self.predicates, self.sorts, self.accepts, self.code = predicates, sorts, accepts, code
         self._project, self._refute, self._find = map(code.function, FUNCTIONS)
-        self._groundings: dict[Instance, _Grounding] = {}
+        self._groundings: dict[EncodedInstance, _Grounding] = {}
         self._tables: dict[tuple[Sort, ...], _TemplateTable | None] = {}
-        self._templates: dict[tuple[Instance, int], list[_TemplateTable]] = {}
+        self._templates: dict[tuple[EncodedInstance, int], list[_TemplateTable]] = {}
         self._cube = code.allocate(4 + 3 * MAX_LITERALS)
         self._target = code.allocate(MAX_ATOMS // 64)
         self._masks = code.allocate(66 + (MAX_LITERALS + 1) * MAX_ATOMS // 64)
         self._diffs, self._lists, self._targets = (code.allocate(1024) for _ in range(3))
 
     # ---------------------------------------------------------------------------------- samples
-    def add_samples(self, instance: Instance, samples: Samples, *, assumed: bool = False) -> None:
+    def add_samples(
+        self, instance: EncodedInstance, samples: SampledStates, *, assumed: bool = False
+    ) -> None:
         """Require lemmas to hold in these states too."""
         if instance not in self._groundings:
-            self._groundings[instance] = self._ground(instance)
+            self._groundings[instance] = self._ground_predicates(instance)
         grounding = self._groundings[instance]
         if assumed in grounding.blocks:
-            samples = grounding.blocks[assumed].samples.followed_by(samples)
+            samples = grounding.blocks[assumed].samples.concatenate(samples)
         full, words = (1 << samples.size) - 1, (samples.size + 63) // 64
         columns = [samples.present, *grounding.cone.evaluate(samples.columns, full)]
         memory = self._copy_to_kernel(b"".join([x.to_bytes(8 * words, "little") for x in columns]))
         grounding.blocks[assumed] = _SampleBlock(samples, columns, memory, words)
 
-    def _ground(self, instance: Instance) -> _Grounding:
+    def _ground_predicates(self, instance: EncodedInstance) -> _Grounding:
         literals: list[int] = []
         strides = {}
         for p in self.predicates:
             sizes = [instance.sort_size(sort) for sort in p.sorts]
             strides[p] = [len(literals) + 1, *(prod(sizes[i + 1 :]) for i in range(len(sizes)))]
-            literals += [instance.atom(p, x) for x in product(*map(range, sizes))]
+            literals += [instance.encode_atom(p, x) for x in product(*map(range, sizes))]
         layout = self._copy_records_to_kernel(strides.values(), 10)
         return _Grounding(instance, ConeOfInfluence(instance.circuit, literals), strides, layout)
 
@@ -133,7 +135,7 @@ class Separator:
         """Return whether a lemma holds in every sample."""
         for grounding in self._groundings.values():
             parts = [(grounding.strides[p], xs, value) for p, xs, value in lemma.literals]
-            for binding in grounding.instance.bindings(lemma):
+            for binding in grounding.instance.lemma_bindings(lemma):
                 places = [
                     (first + sum([binding[x] * k for x, k in zip(xs, steps, strict=True)]), value)
                     for (first, *steps), xs, value in parts
@@ -148,8 +150,8 @@ class Separator:
         return True
 
     # ----------------------------------------------------------------------------------- lemmas
-    def separate(
-        self, instance: Instance, state: Mapping[int, int], levels: Iterable[tuple[int, int]]
+    def find_separating_lemma(
+        self, instance: EncodedInstance, state: Mapping[int, int], levels: Iterable[tuple[int, int]]
     ) -> Lemma | None:
         """Return the cheapest lemma that excludes a state, at the first level that has one. A level
         is the largest number of literals, and the number of variables."""
@@ -171,7 +173,7 @@ class Separator:
                             if bound == NO_BOUND:
                                 table.tried[row] = literals
                             break
-                        best, bound = lemma, lemma.cost - variables
+                        best, bound = lemma, lemma.complexity - variables
             if best is not None:
                 return self._generalise(best)
         return None
@@ -195,8 +197,8 @@ class Separator:
         cube[2], cube[3] = literals, bound
         while True:
             count = table.count
-            self._diffs = self._reserve(self._diffs, count * table.width)
-            self._lists = self._reserve(self._lists, (MAX_LITERALS + 2) * count + 1)
+            self._diffs = self._ensure_capacity(self._diffs, count * table.words_per_row)
+            self._lists = self._ensure_capacity(self._lists, (MAX_LITERALS + 2) * count + 1)
             scratch = self._diffs, self._lists, self._masks
             if not self._find(table.memory, atoms, table.rows, count, self._target, cube, *scratch):
                 return None
@@ -220,7 +222,7 @@ class Separator:
     def _add_refuting_rows(self, table: _TemplateTable) -> bool:
         """Add rows of samples in which the proposed cube is true; return whether there are any."""
         before = table.count
-        table.rows = self._reserve(table.rows, (before + 4) * table.width)
+        table.rows = self._ensure_capacity(table.rows, (before + 4) * table.words_per_row)
         for grounding in self._groundings.values():
             grounding.instance.circuit.check_deadline()
             bindings, many = self._bindings(table, grounding.instance, canonical=False)
@@ -234,7 +236,7 @@ class Separator:
         return False
 
     # -------------------------------------------------------------------------------- templates
-    def _tables_of(self, instance: Instance, variables: int) -> list[_TemplateTable]:
+    def _tables_of(self, instance: EncodedInstance, variables: int) -> list[_TemplateTable]:
         """Return the tables of the templates that have this many variables and fit an instance."""
         if (instance, variables) not in self._templates:
             most = 4 if len(self.sorts) <= 2 else 3
@@ -268,7 +270,7 @@ class Separator:
         )
 
     def _bindings(
-        self, table: _TemplateTable, instance: Instance, *, canonical: bool
+        self, table: _TemplateTable, instance: EncodedInstance, *, canonical: bool
     ) -> tuple[Memory, int]:
         """Return the bindings of a template; with ``canonical``, one for each set of elements."""
         key = instance, canonical
@@ -290,8 +292,8 @@ class Separator:
         self, table: _TemplateTable, grounding: _Grounding, columns: Memory
     ) -> list[bytes]:
         bindings, many = self._bindings(table, grounding.instance, canonical=True)
-        self._targets = self._reserve(self._targets, many * table.width)
-        atoms, size = len(table.atoms), 8 * table.width
+        self._targets = self._ensure_capacity(self._targets, many * table.words_per_row)
+        atoms, size = len(table.atoms), 8 * table.words_per_row
         self._project(columns, grounding.layout, table.memory, atoms, bindings, many, self._targets)
         data = bytes(self.code.view(self._targets, 0, many * size))
         return list(dict.fromkeys(data[i : i + size] for i in range(0, len(data), size)))
@@ -307,5 +309,5 @@ class Separator:
         flat = [x for record in records for x in (*record, *padding[len(record) :])]
         return self._copy_to_kernel(array("q", flat).tobytes())
 
-    def _reserve(self, memory: Memory, words: int) -> Memory:
+    def _ensure_capacity(self, memory: Memory, words: int) -> Memory:
         return memory if len(memory) >= words else self.code.grow(memory, 2 * words)

@@ -20,9 +20,9 @@ from ....spec.lang.classes import dataclass
 from ...backends.z3.solver import SatAnswer
 from ...ir import sorts as s
 from .bit_parallel import Columns, ConeOfInfluence
-from .instance import DEFINED, Instance, Step
+from .instance_encoding import DEFINED, EncodedInstance, Step
 
-__all__ = ["Samples", "Simulator", "Walks", "set_bits"]
+__all__ = ["SampledStates", "Simulator", "Walks", "set_bit_positions"]
 
 Option = TypeVar("Option")
 
@@ -31,19 +31,21 @@ PARAMETER_CHOICES = 64
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Samples:
+class SampledStates:
     """States as columns. ``present`` has a bit for each state, among ``size`` positions."""
 
     columns: Columns
     present: int
     size: int
 
-    def followed_by(self, other: Samples) -> Samples:
+    def concatenate(self, other: SampledStates) -> SampledStates:
         """Return the states of both."""
         columns = dict(self.columns)
         for x, column in other.columns.items():
             columns[x] = columns.get(x, 0) | column << self.size
-        return Samples(columns, self.present | other.present << self.size, self.size + other.size)
+        return SampledStates(
+            columns, self.present | other.present << self.size, self.size + other.size
+        )
 
     def state_at(self, position: int) -> dict[int, int]:
         """Return the inputs that are true in one state."""
@@ -54,7 +56,7 @@ class Samples:
 class Walks:
     """The states of ``width`` walks, time after time, and the walks that took each step."""
 
-    samples: Samples
+    samples: SampledStates
     width: int
     taken: Sequence[Sequence[tuple[Step, int]]]
 
@@ -67,7 +69,7 @@ class Walks:
 class _StepTable:
     """Some steps, with the part of the circuit that says which are enabled and what they write."""
 
-    def __init__(self, instance: Instance, steps: Sequence[Step]) -> None:
+    def __init__(self, instance: EncodedInstance, steps: Sequence[Step]) -> None:
         self.steps = steps
         outputs = list(dict.fromkeys(y for x in steps for y in (x.enabled, *x.changes.values())))
         self.cone = ConeOfInfluence(instance.circuit, outputs)
@@ -82,26 +84,32 @@ class _StepTable:
 class Simulator:
     """Takes random walks in one instance. The same seed gives the same walks."""
 
-    def __init__(self, instance: Instance, seed: int) -> None:
+    def __init__(self, instance: EncodedInstance, seed: int) -> None:
         self.instance = instance
         self.random = Random(seed)
 
     @cached_property
-    def _actions(self) -> _StepTable:
+    def _step_table(self) -> _StepTable:
         return _StepTable(self.instance, self.instance.steps)
 
     def walk_from_start(self, width: int, length: int) -> Walks:
         """Take ``width`` walks of at most ``length`` steps from initial states."""
         if not self.instance.spec.constants:
-            return self.walk_with(self._choose_parameters(PARAMETER_CHOICES), width, length)
+            return self.walk_with_parameters(
+                self._choose_parameters(PARAMETER_CHOICES), width, length
+            )
         # Most random constants let little happen, so short walks select those that do.
         choices = self._choose_parameters(4 * PARAMETER_CHOICES)
-        scores = self._score_choices(self.walk_with(choices, 8 * PARAMETER_CHOICES, length // 2))
+        scores = self._score_walks_by_rarity(
+            self.walk_with_parameters(choices, 8 * PARAMETER_CHOICES, length // 2)
+        )
         best = sorted(range(len(choices)), key=lambda i: -sum(scores[i :: len(choices)]))
         chosen = [choices[i] for i in best[: PARAMETER_CHOICES // 2]]
-        return self.walk_with([*chosen, *choices[: PARAMETER_CHOICES // 2]], width, length)
+        return self.walk_with_parameters(
+            [*chosen, *choices[: PARAMETER_CHOICES // 2]], width, length
+        )
 
-    def _score_choices(self, walks: Walks) -> list[float]:
+    def _score_walks_by_rarity(self, walks: Walks) -> list[float]:
         """Score each walk by its steps; those of an action that is seldom taken count more."""
         moves = [(step.action.name, who) for taken in walks.taken for step, who in taken]
         totals: Counter[str] = Counter()
@@ -109,11 +117,13 @@ class Simulator:
             totals[name] += who.bit_count()
         scores = [0.0] * walks.width
         for name, who in moves:
-            for walk in set_bits(who):
+            for walk in set_bit_positions(who):
                 scores[walk] += 1 / totals[name]
         return scores
 
-    def walk_with(self, choices: Sequence[Iterable[int]], width: int, length: int) -> Walks:
+    def walk_with_parameters(
+        self, choices: Sequence[Iterable[int]], width: int, length: int
+    ) -> Walks:
         """Take walks from initial states with these constants and quorums, given as true inputs."""
         columns: dict[int, int] = {}
         every = sum(1 << i for i in range(0, width, len(choices) or 1))
@@ -122,7 +132,7 @@ class Simulator:
                 columns[x] = columns.get(x, 0) | every << i & (1 << width) - 1
         table = _StepTable(self.instance, self.instance.initial_steps)
         present = (1 << width) - 1 if choices else 0
-        moves = self._advance(table, columns, present, width, {}, [], stutter=True)
+        moves = self._step_all_walks(table, columns, present, width, {}, [], stutter=True)
         present = reduce(or_, (who for _, who in moves), 0)
         return self._walk(columns, present, width, length)
 
@@ -133,9 +143,9 @@ class Simulator:
 
     def _choose_parameters(self, many: int) -> list[list[int]]:
         """Choose random constants and quorums that satisfy the assumptions, as true inputs."""
-        instance, solver = self.instance, self.instance.state_solver()
+        instance, solver = self.instance, self.instance.new_state_solver()
         inputs = instance.inputs_of(instance.parameters)
-        required = [instance.distinct_subsets()]
+        required = [instance.encode_distinct_quorums()]
         if solver.solve(*required) is not SatAnswer.SATISFIABLE:
             required = []
             if solver.solve() is not SatAnswer.SATISFIABLE:
@@ -155,13 +165,13 @@ class Simulator:
         bits = self.random.getrandbits
         names = dict.fromkeys(x.action.name for x in self.instance.steps)
         rare = {name: bits(width) & bits(width) for name in names}
-        top = max(self._actions.levels, default=0)
+        top = max(self._step_table.levels, default=0)
         free = bits(width) & bits(width)
         allowed = [present, *[free] * top]  # the walks that may use each element of an order
         states, moved, taken = [dict(columns)], [present], []
         for _ in range(length):
             self.instance.circuit.check_deadline()
-            moves = self._advance(self._actions, columns, present, width, rare, allowed)
+            moves = self._step_all_walks(self._step_table, columns, present, width, rare, allowed)
             who = reduce(or_, (who for _, who in moves), 0)
             if not who and allowed[top] & present == present:
                 break
@@ -175,10 +185,12 @@ class Simulator:
             x: _concatenate_columns([state.get(x, 0) for state in states], width) for x in columns
         }
         return Walks(
-            Samples(joined, _concatenate_columns(moved, width), width * len(states)), width, taken
+            SampledStates(joined, _concatenate_columns(moved, width), width * len(states)),
+            width,
+            taken,
         )
 
-    def _advance(
+    def _step_all_walks(
         self,
         table: _StepTable,
         columns: dict[int, int],
@@ -207,15 +219,15 @@ class Simulator:
         enabled = [(name, who & ~(common & rare.get(name, 0))) for name, who in enabled]
         moves = [
             move
-            for name, who in self._choose(enabled, present, width)
-            for move in self._choose(options[name], who, width)
+            for name, who in self._choose_option_per_walk(enabled, present, width)
+            for move in self._choose_option_per_walk(options[name], who, width)
         ]
         for step, who in moves:
             for x, new in step.changes.items():
                 columns[x] = columns.get(x, 0) & ~who | values[new] & who
         return moves
 
-    def _choose(
+    def _choose_option_per_walk(
         self, options: list[tuple[Option, int]], walks: int, width: int
     ) -> list[tuple[Option, int]]:
         """Give each walk one of the options that are open to it, roughly uniformly."""
@@ -236,7 +248,7 @@ class Simulator:
         invariant is violated in the state after the step."""
         instance, samples = self.instance, walks.samples
         names = list(instance.conditions.invariants_by_name)
-        bad = [*(instance.holds_literal(x) ^ 1 for x in names), instance.error]
+        bad = [*(instance.encode_holds(x) ^ 1 for x in names), instance.error]
         columns = ConeOfInfluence(instance.circuit, bad).evaluate(samples.columns, samples.present)
         found = dict(zip([*names, DEFINED], columns, strict=True))
         cone, second = instance.step_invariants
@@ -251,7 +263,7 @@ class Simulator:
         return {name: column for name, column in found.items() if column}
 
 
-def set_bits(column: int) -> Iterator[int]:
+def set_bit_positions(column: int) -> Iterator[int]:
     """Yield the positions of the bits that are set, the lowest first."""
     while column:
         yield (column & -column).bit_length() - 1

@@ -11,8 +11,8 @@ from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
-from ..finite_instance import proof_instance
-from ..proof_reuse import combine_proof_with_variant, find_proof, with_hints_of
+from ..finite_instance import adapt_model_to_proof
+from ..proof_reuse import combine_proof_with_variant, find_proof, inherit_solver_hints
 
 __all__ = ["StartingProof", "starting_proof"]
 
@@ -36,7 +36,7 @@ class StartingProof:
     """Whether a false lemma of the user's is replaced, as an inherited one always is."""
 
     @classmethod
-    def given(cls, proof: Proof) -> StartingProof:
+    def from_user_proof(cls, proof: Proof) -> StartingProof:
         """Start from a proof that the user wrote."""
         return cls(proof, (proof.protocol,))
 
@@ -64,7 +64,7 @@ def starting_proof(
         restarts=any(m.restarts for m in models) if restarts is None else restarts,
     )
     proof.check()
-    start = _inherit(proof) if inherit else StartingProof.given(proof)
+    start = _inherit_base_lemmas(proof) if inherit else StartingProof.from_user_proof(proof)
     if start.inherited is not None and network is None and isinstance(proof.network, BagNetwork):
         # A bag has no first-order form, and the base's proof covers it with its own network.
         start = replace(start, proof=replace(start.proof, network=start.inherited.network))
@@ -72,12 +72,14 @@ def starting_proof(
     chosen = [m for m in usable if not m.slow] or usable or models
     distinct = {repr((m.sizes, m.quorums, m.constants)): m for m in reversed(chosen)}
     chosen = [m for m in chosen if m in distinct.values()][:MAX_INSTANCES]
-    instances = [replace(proof_instance(start.proof, m), fairness=(), slow=False) for m in chosen]
+    instances = [
+        replace(adapt_model_to_proof(start.proof, m), fairness=(), slow=False) for m in chosen
+    ]
     if start.inherited is not None:
         instances += [
-            proof_instance(start.proof, m)
+            adapt_model_to_proof(start.proof, m)
             for m in start.inherited.instances[:1]
-            if _satisfies_assumptions(proof_instance(start.proof, m))
+            if _satisfies_assumptions(adapt_model_to_proof(start.proof, m))
         ]
     return replace(start, proof=replace(start.proof, instances=instances), models=usable)
 
@@ -89,7 +91,7 @@ def _satisfies_assumptions(model: Model) -> bool:
         return False
 
 
-def _inherit(proof: Proof) -> StartingProof:
+def _inherit_base_lemmas(proof: Proof) -> StartingProof:
     """Add the lemmas and the ghost state of the nearest base whose proof fits."""
     mine, note = proof.of, ""
     for base in mine.__mro__[1:]:
@@ -97,7 +99,7 @@ def _inherit(proof: Proof) -> StartingProof:
             continue
         try:
             combined = combine_proof_with_variant(known.protocol, base, mine)
-            made = with_hints_of(known, replace(proof, protocol=combined))
+            made = inherit_solver_hints(known, replace(proof, protocol=combined))
         except (SpecError, Unsupported) as error:
             said = getattr(error, "message", error)
             note = note or f"the proof of {base.__name__} does not fit: {said}"

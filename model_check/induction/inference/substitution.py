@@ -11,10 +11,10 @@ from operator import or_
 
 from ...backends.z3.circuit import Circuit, Literal
 
-__all__ = ["Substitution", "Supports"]
+__all__ = ["Substitution", "SupportFinder"]
 
 
-class Supports:
+class SupportFinder:
     """Finds the inputs on which each literal of a circuit depends, as a set of bits."""
 
     def __init__(self, circuit: Circuit) -> None:
@@ -38,7 +38,7 @@ class Supports:
 class Substitution:
     """Replaces inputs, given by their numbers, by literals. ``support`` has those inputs."""
 
-    def __init__(self, supports: Supports, values: Mapping[int, Literal]) -> None:
+    def __init__(self, supports: SupportFinder, values: Mapping[int, Literal]) -> None:
         self._supports = supports
         self._done = dict(values)
         self.support = reduce(or_, (supports.support_of(2 * x) for x in values), 0)

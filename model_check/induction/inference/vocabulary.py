@@ -22,31 +22,37 @@ from ...ir import sorts as s
 from ...ir import walk
 from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
-from ..conditions import VerificationConditions
+from ..proof_obligations import VerificationConditions
+from .compile_subclasses import classes_by_name, compile_module
 from .mining import SIMPLE, mine_predicates
-from .predicates import Predicate, field_predicates, joins, projections, variable_predicates
-from .subclasses import classes_by_name, compile_module
+from .predicates import (
+    Predicate,
+    existential_projections,
+    field_predicates,
+    join_predicates,
+    stateless_predicates,
+)
 
-__all__ = ["Formula", "Vocabulary", "sorts_within"]
+__all__ = ["PredicateFormula", "PredicateVocabulary", "component_sorts"]
 
 
 @dataclass(frozen=True, slots=True)
-class Formula:
+class PredicateFormula:
     """A predicate as IR, with the names of its arguments."""
 
     names: tuple[str, ...]
     body: n.Expr
 
 
-class Vocabulary:
+class PredicateVocabulary:
     """The predicates of one proof, and the ``sorts`` over which its lemmas quantify."""
 
     def __init__(self, conditions: VerificationConditions) -> None:
         self.proof = proof = conditions.proof
-        self.formulas: dict[Predicate, Formula] = {}
+        self.formulas: dict[Predicate, PredicateFormula] = {}
         spec = conditions.spec
         stored = [*(f.sort for f in spec.fields), *(sort for _, sort in spec.constants)]
-        within = dict.fromkeys(x for sort in stored for x in sorts_within(sort))
+        within = dict.fromkeys(x for sort in stored for x in component_sorts(sort))
         self.sorts = [x for x in within if isinstance(x, s.ElementSort | s.SubsetSort | s.IntSort)]
         bodies = [a.body for a in (spec.init, *spec.actions)]
         with_first: set[s.Sort] = {
@@ -55,32 +61,34 @@ class Vocabulary:
         self._relations = field_predicates(spec)
         progress = [p for p in self._relations if p.is_progress and len(p.sorts) == 2]
         claims = [p.name for p in (*conditions.invariants, *conditions.steps)]
-        mined = mine_predicates(self._read(proof.protocol), claims, progress, self.sorts)
-        self._plain = [*self._relations, *variable_predicates(self.sorts, with_first)]
+        mined = mine_predicates(
+            self._read_specification(proof.protocol), claims, progress, self.sorts
+        )
+        self._plain = [*self._relations, *stateless_predicates(self.sorts, with_first)]
         self._given = [*self._plain, *mined]
         self._translated: dict[str, Predicate | None] = {}
 
     def relations(self) -> list[Predicate]:
         """Return the relations of the state."""
-        return self._translate(self._plain)
+        return self._translate_predicates(self._plain)
 
     def basic_predicates(self) -> list[Predicate]:
         """Return the relations of the state, and the simple formulas of the protocol."""
-        return self._translate([p for p in self._given if p.cost <= SIMPLE])
+        return self._translate_predicates([p for p in self._given if p.cost <= SIMPLE])
 
     def all_predicates(self) -> list[Predicate]:
         """Return all mined formulas as well, and the projections and joins of relations."""
         changing = [p for p in self._relations if not p.is_constant and p.cost == 2]
         constant = [p for p in self._relations if p.is_constant and p.cost == 2]
-        derived = [x for p in changing for x in projections(p)]
-        derived += [x for p in changing for q in constant for x in joins(p, q)]
-        return self._translate([*self._given, *derived])
+        derived = [x for p in changing for x in existential_projections(p)]
+        derived += [x for p in changing for q in constant for x in join_predicates(p, q)]
+        return self._translate_predicates([*self._given, *derived])
 
-    def _read(self, protocol: type) -> n.Spec:
+    def _read_specification(self, protocol: type) -> n.Spec:
         network = self.proof.network or SetNetwork()
         return read(protocol, Model(name="atoms", protocol=protocol, network=network))
 
-    def _translate(self, predicates: Sequence[Predicate]) -> list[Predicate]:
+    def _translate_predicates(self, predicates: Sequence[Predicate]) -> list[Predicate]:
         """Return the distinct predicates that the front end accepts, cheapest first."""
         distinct: dict[str, Predicate] = {}
         for p in sorted(predicates, key=lambda p: p.cost):
@@ -88,11 +96,11 @@ class Vocabulary:
                 with suppress(SyntaxError):  # a name that the front end has made up
                     distinct.setdefault(_normal_form(p), p)
         new = {key: p for key, p in distinct.items() if key not in self._translated}
-        self._translate_together(list(new.values()))
+        self._translate_batch(list(new.values()))
         self._translated |= {key: p if p in self.formulas else None for key, p in new.items()}
         return [x for key in distinct if (x := self._translated[key]) is not None]
 
-    def _translate_together(self, predicates: Sequence[Predicate]) -> None:
+    def _translate_batch(self, predicates: Sequence[Predicate]) -> None:
         """Read each predicate as the body of a quantifier. A mined text may not be in the language,
         for example if it relied on a test for None outside it; it is then left out."""
         helpers = {h.name: h for p in predicates for h in p.helpers}.values()
@@ -109,22 +117,26 @@ class Vocabulary:
         base = self.proof.protocol
         scope = {**classes_by_name(base), "Base": base, "invariant": invariant}
         try:
-            spec = self._read(compile_module("\n".join([*lines, "    pass\n"]), scope).Atoms)
+            spec = self._read_specification(
+                compile_module("\n".join([*lines, "    pass\n"]), scope).Atoms
+            )
         except (SpecError, SyntaxError):
             if len(predicates) > 1:
-                self._translate_together(predicates[: len(predicates) // 2])
-                self._translate_together(predicates[len(predicates) // 2 :])
+                self._translate_batch(predicates[: len(predicates) // 2])
+                self._translate_batch(predicates[len(predicates) // 2 :])
             return
         atoms = tuple(p for p in spec.properties if re.fullmatch(r"atom_\d+__", p.name))
         spec = inline(inline_effects(replace(spec, properties=atoms, actions=(), refinements=())))
         for p, atom in zip(predicates, spec.properties, strict=True):
             if not p.sorts:
-                self.formulas[p] = Formula((), atom.value)
+                self.formulas[p] = PredicateFormula((), atom.value)
             elif isinstance(fold := atom.value, n.Fold) and len(fold.generators) == len(p.sorts):
-                self.formulas[p] = Formula(tuple(g.name for g in fold.generators), fold.body)
+                self.formulas[p] = PredicateFormula(
+                    tuple(g.name for g in fold.generators), fold.body
+                )
 
 
-def sorts_within(sort: s.Sort) -> Iterator[s.Sort]:
+def component_sorts(sort: s.Sort) -> Iterator[s.Sort]:
     """Yield a sort and all that it is made of. A sequence is made of ints too, its indices."""
     yield sort
     parts: Sequence[s.Sort] = ()
@@ -144,7 +156,7 @@ def sorts_within(sort: s.Sort) -> Iterator[s.Sort]:
         case _:
             pass
     for part in parts:
-        yield from sorts_within(part)
+        yield from component_sorts(part)
 
 
 def _normal_form(p: Predicate) -> str:

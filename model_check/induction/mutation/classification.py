@@ -19,7 +19,7 @@ from ....spec.lang.errors import InternalError, Unsupported
 from ....spec.lang.model import Model
 from ...answers.phrases import count
 from ..cache import CachedProofs
-from ..conditions import VerificationConditions
+from ..proof_obligations import VerificationConditions
 from ..prover import ObligationResult, ProverSettings
 from .inductiveness import InductionResult, InductivenessChecker
 from .mutant import Mutant, MutationKind
@@ -29,8 +29,8 @@ from .search import (
     MutantViolation,
     SearchLimits,
     SearchSummary,
-    relax_instance,
-    search_instances,
+    allow_any_quorum,
+    instances_to_search,
     shrink_instance,
 )
 
@@ -98,7 +98,7 @@ class MutantClassifier:
         If there is none, use a smaller instance that is exhaustive and takes every action. Failing
         that, use the first instance.
         """
-        every = search_instances(conditions.proof)
+        every = instances_to_search(conditions.proof)
         pairs = list(
             zip(every, self.search.search_small_instances(self.whole, every), strict=False)
         )
@@ -120,7 +120,7 @@ class MutantClassifier:
         larger = [m for m, s in reversed(pairs) if not s.complete]
         names = {m.name for m in self.finite_models}
         self.larger = [m for m in larger if m.name in names] or larger[:1]
-        self.larger += search_instances(conditions.proof, slow=True)
+        self.larger += instances_to_search(conditions.proof, slow=True)
 
     # ---------------------------------------------------------------------------- one mutant
     def classify(self, mutant: Mutant) -> MutantResult:
@@ -129,14 +129,14 @@ class MutantClassifier:
         if not acts:
             return self.classify_by_induction(mutant, self.induction.check_mutant(mutant), ())
         seen = self.search.search_small_instances(
-            mutant.conditions, self.relaxed_instances(mutant, self.models)
+            mutant.conditions, self.instances_without_assumption(mutant, self.models)
         )
         broken = seen[-1].broken if seen else None
         if broken is not None and (not broken.claim or broken.claim in self.goals):
             return self.killed_result(mutant, broken)
         stand = InductionResult()
         if broken is None:
-            dead = self.check_dead(mutant, seen)
+            dead = self.check_for_lost_behaviour(mutant, seen)
             if dead is not None:
                 return dead
             stand = self.induction.check_mutant(mutant)
@@ -151,10 +151,10 @@ class MutantClassifier:
             else self.killed_result(mutant, broken)
         )
 
-    def relaxed_instances(self, mutant: Mutant, models: Sequence[Model]) -> list[Model]:
+    def instances_without_assumption(self, mutant: Mutant, models: Sequence[Model]) -> list[Model]:
         """Return the instances, changed where possible to violate the mutant's dropped
         assumption."""
-        return [m for m in (relax_instance(x, mutant) for x in models) if m is not None]
+        return [m for m in (allow_any_quorum(x, mutant) for x in models) if m is not None]
 
     def search_larger_instances(self, mutant: Mutant) -> MutantViolation | None:
         """Search larger instances for a violation of a protocol property. A mutation of ghost state
@@ -163,7 +163,7 @@ class MutantClassifier:
         if without_ghosts(mutant.conditions, ghosts) == without_ghosts(self.whole, ghosts):
             return None
         return self.search.search_natively(
-            mutant.conditions, self.relaxed_instances(mutant, self.larger)
+            mutant.conditions, self.instances_without_assumption(mutant, self.larger)
         )
 
     def killed_result(self, mutant: Mutant, found: MutantViolation) -> MutantResult:
@@ -175,7 +175,9 @@ class MutantClassifier:
         said = f"{what} is false" if what else "it reads an undefined value"
         return MutantResult(MutantOutcome.KILLED, f"{said} {after} in `{found.instance}`", found)
 
-    def check_dead(self, mutant: Mutant, seen: Sequence[SearchSummary]) -> MutantResult | None:
+    def check_for_lost_behaviour(
+        self, mutant: Mutant, seen: Sequence[SearchSummary]
+    ) -> MutantResult | None:
         """Return a result if the mutant loses an action or a reachable state, else None.
 
         The evidence is an instance that was searched exhaustively before and after the mutation, or

@@ -15,13 +15,13 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.model import Model
 from ...backends.z3.solver import SatAnswer, SolverName
 from ..cache import CachedProofs
-from ..conditions import ObligationKind, ProofObligation, VerificationConditions
 from ..cores import OnDemand
 from ..finite_instance import FiniteInstance, ObligationStatus, fastest_solver, try_encode_instance
+from ..proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..prover import ObligationResult, ProofStatus, Prover, ProverSettings
-from ..strategies import FIRST_TRY_RESOURCES, Strategy, main_style
+from ..strategies import FIRST_TRY_RESOURCES, Strategy, default_encoding
 from .mutant import Mutant, MutationKind
-from .search import relax_instance
+from .search import allow_any_quorum
 
 __all__ = ["InductionResult", "InductivenessChecker"]
 
@@ -52,7 +52,7 @@ class _QuickProver(Prover):
     def strategies(
         self, cell: ProofObligation, among: Sequence[str] | None = None
     ) -> Iterator[Strategy]:
-        main = main_style(self.conditions)
+        main = default_encoding(self.conditions)
         most = min(self.settings.resources, 5 * FIRST_TRY_RESOURCES)
         for h in self.cached_hints(cell, among):
             yield Strategy(h.name, h.lemmas, h.style or main, most, h.split)
@@ -100,7 +100,7 @@ class InductivenessChecker:
         """Encode a mutant on an instance, sharing what it has in common with other mutants; return
         None if the instance is unbounded or too large."""
         if mutant.kind is MutationKind.LAW:
-            loose = relax_instance(model, mutant)
+            loose = allow_any_quorum(model, mutant)
             return (
                 None
                 if loose is None

@@ -133,9 +133,9 @@ def _mutate_root(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
                 if not _is_type_test(part):
                     rest = e.parts[:i] + e.parts[i + 1 :]
                     made = rest[0] if len(rest) == 1 else replace(e, parts=rest)
-                    yield _condition_dropped(made, part, e)
+                    yield _dropped_condition_mutation(made, part, e)
         case n.Implies() if not _is_type_test(e.left):
-            yield _condition_dropped(e.right, e.left, e)
+            yield _dropped_condition_mutation(e.right, e.left, e)
         case n.Lt() | n.Le():
             other = (n.Le if isinstance(e, n.Lt) else n.Lt)(e.left, e.right, span=e.span)
             what = f"{show_expr(e)} became {show_expr(other)}"
@@ -151,12 +151,12 @@ def _mutate_root(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
                 if g.where is None or isinstance(g.where, n.And) or _is_type_test(g.where):
                     continue
                 free = (*e.generators[:i], replace(g, where=None), *e.generators[i + 1 :])
-                yield _condition_dropped(replace(e, generators=free), g.where, e)
+                yield _dropped_condition_mutation(replace(e, generators=free), g.where, e)
         case _:
             pass
 
 
-def _condition_dropped(made: n.Expr, part: n.Expr, whole: n.Expr) -> MutatedNode[n.Expr]:
+def _dropped_condition_mutation(made: n.Expr, part: n.Expr, whole: n.Expr) -> MutatedNode[n.Expr]:
     """Describe an expression that lost one of its conditions.
 
     An inlined helper call has the location of the helper's return value, so it is reported at the

@@ -14,8 +14,8 @@ from ...backends.interpret import Interpreter
 from ...explore.search import Path
 from ...ir import nodes as n
 from ...ir import walk
-from ..conditions import VerificationConditions
 from ..ghosts import erase_ghosts
+from ..proof_obligations import VerificationConditions
 
 __all__ = ["keep_last_message_only", "replay_in_full_system", "without_ghosts"]
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...backends.fol.solver import z3_version
 from ...native.machine.cache import hash_key_parts
 from ...native.program.program_cache import package_source_digest
-from ..cache import JsonCache, universe_key
+from ..cache import JsonCache, instance_cache_key
 from ..prover import ProverSettings
 from .classification import MutantClassifier, MutantResult
 from .mutant import Mutant
@@ -34,7 +34,7 @@ class CachingClassifier:
             z3_version(),
             repr(classifier.effort),
             repr((settings.resources, settings.solver, classifier.induction.solver)),
-            *(repr((m.name, universe_key(m), m.lengths, m.integers)) for m in models),
+            *(repr((m.name, instance_cache_key(m), m.lengths, m.integers)) for m in models),
         ]
 
     def classify(self, mutant: Mutant) -> MutantResult:

@@ -23,18 +23,18 @@ from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.proof import Proof
 from ....spec.lang.quorum import any_set
 from ...answers.counterexample import Counterexample, ViolatedProperty, behaviour_of
-from ...answers.explanation import describe_violated_property
 from ...answers.itf import behaviour_to_document
+from ...answers.violation_explanation import describe_violated_property
 from ...backends.interpret import Interpreter
 from ...explore.breadth_first import breadth_first
 from ...explore.property_checks import PropertyChecker, PropertyKind
 from ...explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFound
 from ...explore.shorten_counterexample import shorten
 from ...ir import nodes as n
-from ..cache import universe_key
-from ..conditions import VerificationConditions, read_specification
-from ..finite_instance import proof_instance
+from ..cache import instance_cache_key
+from ..finite_instance import adapt_model_to_proof
 from ..ghosts import ghost_fields
+from ..proof_obligations import VerificationConditions, read_specification
 from .mutant import Mutant
 from .reductions import keep_last_message_only, replay_in_full_system, without_ghosts
 
@@ -43,8 +43,8 @@ __all__ = [
     "MutantViolation",
     "SearchLimits",
     "SearchSummary",
-    "relax_instance",
-    "search_instances",
+    "allow_any_quorum",
+    "instances_to_search",
     "shrink_instance",
 ]
 
@@ -105,7 +105,7 @@ class _MutantInterpreter(Interpreter):
 
 
 # --------------------------------------------------------------------------------- instances
-def search_instances(proof: Proof, *, slow: bool = False) -> list[Model]:
+def instances_to_search(proof: Proof, *, slow: bool = False) -> list[Model]:
     """Return the instances to search: the protocol's own models in source order, then the proof's.
 
     ``slow`` selects the slow or the other models. Each appears once, with the proof's network and
@@ -115,8 +115,8 @@ def search_instances(proof: Proof, *, slow: bool = False) -> list[Model]:
     models = getattr(module, "MODELS", ())
     own = [m for m in models if isinstance(m, Model) and m.protocol is proof.of and m.slow == slow]
     kept = [m for m in proof.instances if m.slow == slow]
-    theirs = {universe_key(m): m for m in map(partial(_adapt_to_proof, proof), kept)}
-    found = {universe_key(m): m for m in reversed([_adapt_to_proof(proof, m) for m in own])}
+    theirs = {instance_cache_key(m): m for m in map(partial(_adapt_to_proof, proof), kept)}
+    found = {instance_cache_key(m): m for m in reversed([_adapt_to_proof(proof, m) for m in own])}
     smaller = {key: m for key, m in reversed(found.items()) if key not in theirs}
     every = [*smaller.values(), *theirs.values()]
     return [m for m in every if all(proof.evaluate_assumptions(m).values())]
@@ -139,14 +139,14 @@ def shrink_instance(model: Model, most: int = 2) -> Model | None:
 
 def _adapt_to_proof(proof: Proof, model: Model) -> Model:
     """Adapt a model to a proof, and remove the bounds that only encodings need."""
-    made = replace(proof_instance(proof, model), lengths=None, integers=None, fairness=())
+    made = replace(adapt_model_to_proof(proof, model), lengths=None, integers=None, fairness=())
     if model.protocol is proof.protocol or (model.network, model.restarts) == (None, made.restarts):
         return made
     sizes = ", ".join(f"{sort.__name__}={size}" for sort, size in model.sizes.items())
     return replace(made, name=sizes)  # its own name refers to another network or to restarts
 
 
-def relax_instance(model: Model, mutant: Mutant) -> Model | None:
+def allow_any_quorum(model: Model, mutant: Mutant) -> Model | None:
     """Allow any subset as a quorum, so that the assumption that the mutant drops is false.
 
     Return the model unchanged if the mutant relaxes no subset sort, and None unless exactly the

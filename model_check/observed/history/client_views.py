@@ -100,7 +100,7 @@ class _ClientView:
     def predecessors(self, a: Access) -> list[Access]:
         return [*self.common[a], *self.own.get(a, ())]
 
-    def next_read_missing(self, w: Access, level: int) -> Access | None:
+    def next_read_not_seeing(self, w: Access, level: int) -> Access | None:
         """Return the next read of the write's key, from this level on, that saw another write."""
         ends = self.ends.get(w.key, ())
         at = bisect_left(ends, level)
@@ -120,7 +120,7 @@ class _ClientView:
             spend()
             known[a] = level, chain
             work += [(level, (b, chain)) for b in self.predecessors(a)]
-            if a.writes and (r := self.next_read_missing(a, level)):
+            if a.writes and (r := self.next_read_not_seeing(a, level)):
                 seen = self.sources[r]
                 if seen is None:
                     return self.supporting_accesses(_chain_to_list(chain)) | {r}

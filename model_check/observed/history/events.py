@@ -15,10 +15,10 @@ from typing import Any, Literal
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from ...files import read_text_lines, words_occur_more_often_than
+from ...text_files import read_text_lines, words_occur_more_often_than
 from ..json_objects import JsonObjectReader
 from . import edn
-from .text_form import TextFormReader, is_text_form
+from .jepsen_text import TextFormReader, is_text_form
 from .values import PLAIN, MapValue, Symbol, Value, format_value
 
 __all__ = ["Event", "EventReader", "to_hashable_value"]

@@ -64,10 +64,10 @@ def detect_keyed_values(
                 )
         if len(seen) >= (most if alike else LOOKAHEAD_EVENTS):
             break
-    return seen, alike and _detect_from_writes(seen)
+    return seen, alike and _detect_keys_from_writes(seen)
 
 
-def _detect_from_writes(seen: list[tuple[int, Event]]) -> bool:
+def _detect_keys_from_writes(seen: list[tuple[int, Event]]) -> bool:
     """Return whether the pairs begin with a key, if all values are pairs and there is no read."""
     keys: set[Hashable] = set()
     whole: set[Hashable] = {None}

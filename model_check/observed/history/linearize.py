@@ -23,11 +23,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from .analogy import TranslatedHistorySearch
 from .exhaustive import search_exhaustively
-from .objects import SharedObject, step_register
+from .objects import SharedObject, apply_register_operation
 from .operation import History, Operation, Value
 from .search import LinearizationSearch
+from .translate_to_built_in import TranslatedHistorySearch
 from .values import PLAIN, equality_key
 from .zones import ZoneChecker
 
@@ -127,7 +127,7 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
     orders: dict[Hashable, Sequence[Operation]] = {}
     waiting: dict[Hashable, LinearizationSearch] = {}
     for known, (key, ops) in sorted(parts.items(), key=lambda x: len(x[1][1])):
-        is_register = shared.step is step_register and shared.initial == (None,)
+        is_register = shared.step is apply_register_operation and shared.initial == (None,)
         zones = ZoneChecker(ops) if is_register else None
         if zones is None or not zones.apply:
             waiting[known] = LinearizationSearch(ops, shared)

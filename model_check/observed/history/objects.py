@@ -7,9 +7,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from . import transactions
-from .heuristics import rank_queue_operations, rank_register_operations
+from .grow_only_set import apply_set_operation, describe_set, fix_addition_order, list_elements
 from .operation import Operation, Value
-from .sets import describe_set, list_elements, specialise_set, step_set
+from .ordering_heuristics import rank_queue_operations, rank_register_operations
 from .values import format_value, values_equal
 
 __all__ = [
@@ -23,8 +23,8 @@ __all__ = [
     "TRANSACTIONS",
     "SharedObject",
     "UnknownOperation",
+    "apply_register_operation",
     "detect_object",
-    "step_register",
     "with_initial_value",
 ]
 
@@ -55,9 +55,9 @@ class SharedObject:
     ``by_key`` says that keys are independent, so that each can be checked separately:
     linearizability is local (Herlihy and Wing 1990, section 3.1).
 
-    ``guess`` ranks operations for the search (:mod:`.heuristics`). ``outgrown(state, operation)``
-    says that no appending to this state (:data:`.operation.APPENDING`) can give one in which the
-    operation has its response.
+    ``guess`` ranks operations for the search (:mod:`.ordering_heuristics`).
+    ``outgrown(state, operation)`` says that no appending to this state
+    (:data:`.operation.APPENDING`) can give one in which the operation has its response.
 
     ``specialise(operations, initial)`` may return a cheaper specification under which exactly these
     operations are linearizable if they are under this one. ``describe(state, operation)`` formats
@@ -88,11 +88,15 @@ class SharedObject:
         if op.name not in self.names:
             known = ", ".join(sorted(self.names))
             raise UnknownOperation(f"a {self.name} has no operation {op.name}; it has {known}")
-        if self.step is step_register:
+        if self.step is apply_register_operation:
             _check_register_operation(op)
-        elif self.step is step_set and op.name == "read" and list_elements(op.result) is None:
+        elif (
+            self.step is apply_set_operation
+            and op.name == "read"
+            and list_elements(op.result) is None
+        ):
             raise UnknownOperation(f"a read of a set returns a set or a list, unlike {op}")
-        elif self.step is _step_counter and not (op.pending and op.name == "read"):
+        elif self.step is _apply_counter_operation and not (op.pending and op.name == "read"):
             number = op.argument if op.name == "add" else op.result
             if type(number) is not int and (op.name, number) != ("read", None):
                 raise UnknownOperation(f"a counter adds and returns integers, unlike {op}")
@@ -107,7 +111,7 @@ def _check_register_operation(op: Operation) -> None:
         raise UnknownOperation("the answer of cas is true or false")
 
 
-def step_register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
+def apply_register_operation(state: tuple[Value], op: Operation) -> tuple[Value] | None:
     """Apply an operation to a register. The state is the value in a tuple, since it may be None."""
     match op.name:
         case "read":
@@ -126,7 +130,7 @@ def step_register(state: tuple[Value], op: Operation) -> tuple[Value] | None:
             return (new,) if done else state
 
 
-def _register_cannot_reach(state: tuple[Value], op: Operation) -> bool:
+def _is_read_unreachable_by_appends(state: tuple[Value], op: Operation) -> bool:
     """Return whether no appends can lead to the string read, which must start with the state."""
     if op.name != "read" or state[0] is None:
         return False
@@ -139,14 +143,14 @@ def _is_register_read_only(op: Operation) -> bool:
     return op.name == "read" or (op.name == "cas" and op.result is False)
 
 
-def _step_queue(state: tuple[Value, ...], op: Operation) -> tuple[Value, ...] | None:
+def _apply_queue_operation(state: tuple[Value, ...], op: Operation) -> tuple[Value, ...] | None:
     if op.name == "enqueue":
         return (*state, op.argument)
     head = state[0] if state else None
     return state[1:] if op.pending or values_equal(op.result, head) else None
 
 
-def _queue_cannot_reach(state: tuple[Value, ...], op: Operation) -> bool:
+def _is_dequeue_impossible(state: tuple[Value, ...], op: Operation) -> bool:
     """Return whether the head differs from the value dequeued; no enqueue can change that."""
     return bool(state) and not values_equal(op.result, state[0])
 
@@ -155,12 +159,12 @@ def _is_queue_read_only(op: Operation) -> bool:
     return op.name == "dequeue" and op.result is None
 
 
-def _step_mutex(state: tuple[str], op: Operation) -> tuple[str] | None:
+def _apply_mutex_operation(state: tuple[str], op: Operation) -> tuple[str] | None:
     before, after = ("free", "locked") if op.name == "acquire" else ("locked", "free")
     return (after,) if state == (before,) else None
 
 
-def _step_counter(state: tuple[int], op: Operation) -> tuple[int] | None:
+def _apply_counter_operation(state: tuple[int], op: Operation) -> tuple[int] | None:
     if op.name == "add":
         assert isinstance(op.argument, int)
         return (state[0] + op.argument,)
@@ -174,10 +178,10 @@ REGISTER = SharedObject(
     "register",
     _METHODS,
     (None,),
-    step_register,
+    apply_register_operation,
     _is_register_read_only,
     guess=rank_register_operations,
-    outgrown=_register_cannot_reach,
+    outgrown=_is_read_unreachable_by_appends,
 )
 """One value, with ``read``, ``write(v)``, ``append(text)`` and ``cas((expected, new))``, which
 returns whether it wrote."""
@@ -186,11 +190,11 @@ KEY_VALUE = SharedObject(
     "key-value store",
     _METHODS,
     (None,),
-    step_register,
+    apply_register_operation,
     _is_register_read_only,
     by_key=True,
     guess=rank_register_operations,
-    outgrown=_register_cannot_reach,
+    outgrown=_is_read_unreachable_by_appends,
 )
 """A register for each key."""
 
@@ -199,22 +203,27 @@ QUEUE = SharedObject(
     "queue",
     frozenset({"enqueue", "dequeue"}),
     (),
-    _step_queue,
+    _apply_queue_operation,
     _is_queue_read_only,
     by_key=True,
     guess=rank_queue_operations,
-    outgrown=_queue_cannot_reach,
+    outgrown=_is_dequeue_impossible,
 )
 """A FIFO queue, with ``enqueue(v)`` and ``dequeue``, which returns None if the queue is empty. With
 keys, there is one queue per key."""
 
 MUTEX = SharedObject(
-    "mutex", frozenset({"acquire", "release"}), ("free",), _step_mutex, by_key=True
+    "mutex", frozenset({"acquire", "release"}), ("free",), _apply_mutex_operation, by_key=True
 )
 """A lock that any client may release, as in Knossos."""
 
 COUNTER = SharedObject(
-    "counter", frozenset({"add", "read"}), (0,), _step_counter, _is_register_read_only, by_key=True
+    "counter",
+    frozenset({"add", "read"}),
+    (0,),
+    _apply_counter_operation,
+    _is_register_read_only,
+    by_key=True,
 )
 """An integer, with ``add(n)`` and ``read``. A read of nothing counts as 0."""
 
@@ -222,22 +231,22 @@ SET = SharedObject(
     "set",
     frozenset({"add", "read"}),
     frozenset(),
-    step_set,
+    apply_set_operation,
     _is_register_read_only,
     by_key=True,
-    specialise=lambda ops, _: specialise_set(ops),
+    specialise=lambda ops, _: fix_addition_order(ops),
     describe=describe_set,
 )
-"""A grow-only set (:mod:`.sets`)."""
+"""A grow-only set (:mod:`.grow_only_set`)."""
 
 TRANSACTIONS = SharedObject(
     "transactional store",
     frozenset({"txn"}),
     (None, frozenset()),
-    transactions.step_transaction,
+    transactions.apply_transaction,
     transactions.is_read_only,
     by_key=True,
-    specialise=lambda ops, initial: transactions.specialise_transactions(ops, initial[0]),
+    specialise=lambda ops, initial: transactions.encode_values_as_numbers(ops, initial[0]),
     describe=transactions.describe_store,
 )
 """Registers and lists under transactions (:mod:`.transactions`). An operation's own key, which
@@ -271,7 +280,7 @@ def detect_object(names: Iterable[str], ops: Iterable[Operation]) -> SharedObjec
 
 def with_initial_value(shared: SharedObject, value: Value) -> SharedObject:
     """Return the object whose keys start with this value. **Errors** ValueError."""
-    if shared.step is step_register or (shared is COUNTER and type(value) is int):
+    if shared.step is apply_register_operation or (shared is COUNTER and type(value) is int):
         return replace(shared, initial=(value,))
     if shared is TRANSACTIONS:
         return replace(shared, initial=(value, frozenset()))

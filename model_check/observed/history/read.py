@@ -227,7 +227,7 @@ class _HistoryBuilder:
             self.given_up[process] = call.line
         else:
             key, value = self.key_and_value(line, event)
-            self.check_matches_call(line, event, call, key, value)
+            self.check_response_matches_call(line, event, call, key, value)
             argument = None if call.f in GIVE_BACK else call.value
             result = self.response_value(line, event, call, value)
             found = Operation(process, call.f, argument, call.place, self.place, result, call.key)
@@ -255,7 +255,7 @@ class _HistoryBuilder:
         if type(process) is str:
             self.clients.add(process)
         key, value = self.key_and_value(line, event)
-        self.check_call(line, event, value)
+        self.check_call_arguments(line, event, value)
         self.names.setdefault(f, line)
         if f == "txn" and not self.custom:
             value = self.parse_transaction(line, value)[0]
@@ -296,7 +296,7 @@ class _HistoryBuilder:
         key, value = event.value
         return _normalise_name(to_hashable_value(key)), to_hashable_value(value)
 
-    def check_call(self, line: int, event: Event, value: Value) -> None:
+    def check_call_arguments(self, line: int, event: Event, value: Value) -> None:
         """Check that a call has exactly the arguments that its operation takes."""
         what = event.f
         if event.result is not msgspec.UNSET:
@@ -315,7 +315,7 @@ class _HistoryBuilder:
                 line, f"{what} is called with a value, {format_value(value)}; it takes none"
             )
 
-    def check_matches_call(
+    def check_response_matches_call(
         self, line: int, event: Event, call: _OpenCall, key: Value, value: Value
     ) -> None:
         """Check that the key and value of a response, where given, match those of its call."""

@@ -75,7 +75,7 @@ class LinearizationSearch:
         )
         guess = shared.guess
         self.rank = guess(self.ops, self.events) if guess else [-1] * len(self.ops)
-        self.ahead = self._next_readers()
+        self.ahead = self._find_next_reads()
         self.event = 0
         self.taken = 0
         self.open: dict[int, None] = {}
@@ -140,7 +140,7 @@ class LinearizationSearch:
                 bits += 1
         return events
 
-    def _next_readers(self) -> list[int]:
+    def _find_next_reads(self) -> list[int]:
         """Find, for each event, a later read-only operation that must see an extension of the
         current state, because only appending operations are called before its response."""
         if self.shared.outgrown is None or all(op.name not in APPENDING for op in self.ops):

@@ -14,7 +14,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable
 from random import Random
 
-from .objects import SharedObject, step_register
+from .objects import SharedObject, apply_register_operation
 from .operation import History, Operation
 from .values import equality_key
 
@@ -35,7 +35,7 @@ class InterleavingSearch:
         for op in reversed(ops):
             self.left[op.client].append(op)
         self.open = sum(not op.pending for op in ops)
-        self.plain = shared.step is step_register and all(
+        self.plain = shared.step is apply_register_operation and all(
             op.name in ("read", "write") for op in ops
         )
         self.to_come = Counter(map(self._operation_signature, ops))

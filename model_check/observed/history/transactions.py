@@ -20,11 +20,11 @@ from .operation import Operation
 from .values import Symbol, Value, equality_key, format_value, values_equal
 
 __all__ = [
+    "apply_transaction",
     "describe_store",
+    "encode_values_as_numbers",
     "is_read_only",
     "parse_transaction",
-    "specialise_transactions",
-    "step_transaction",
 ]
 
 NAMES = {"r": "r", "read": "r", "w": "w", "write": "w", "append": "append"}
@@ -54,7 +54,7 @@ def parse_transaction(value: Value) -> tuple[tuple[MicroOperation, ...], Value]:
     return tuple(steps), tuple(reads) or None
 
 
-def _list_steps(op: Operation) -> Iterator[MicroOperation]:
+def _micro_operations(op: Operation) -> Iterator[MicroOperation]:
     """Yield the micro-operations with the values that were read, omitting a pending one's reads."""
     results = iter(cast("tuple[Value, ...]", () if op.result is None else op.result))
     for name, key, value in cast("tuple[MicroOperation, ...]", op.argument):
@@ -65,13 +65,13 @@ def _list_steps(op: Operation) -> Iterator[MicroOperation]:
 
 
 def is_read_only(op: Operation) -> bool:
-    return all(name == "r" for name, _, _ in _list_steps(op))
+    return all(name == "r" for name, _, _ in _micro_operations(op))
 
 
-def step_transaction(state: Store, op: Operation) -> Store | None:
+def apply_transaction(state: Store, op: Operation) -> Store | None:
     """Apply a transaction. A key without a value may be read as the empty list."""
     default, values = state[0], dict(state[1])
-    for name, given, value in _list_steps(op):
+    for name, given, value in _micro_operations(op):
         key = equality_key(given)
         held = values.get(key, equality_key(default))
         if name == "w":
@@ -88,11 +88,11 @@ def step_transaction(state: Store, op: Operation) -> Store | None:
 def describe_store(state: Store, op: Operation) -> str:
     """Describe the keys that the transaction uses."""
     values = dict(state[1])
-    keys = dict.fromkeys(equality_key(key) for _, key, _ in _list_steps(op))
+    keys = dict.fromkeys(equality_key(key) for _, key, _ in _micro_operations(op))
     return ", ".join(f"{format_value(k)}: {format_value(values.get(k, state[0]))}" for k in keys)
 
 
-def specialise_transactions(
+def encode_values_as_numbers(
     ops: Sequence[Operation], default: Value
 ) -> tuple[list[Operation], Codes, Callable[[Codes, Operation], Codes | None]] | None:
     """Represent each key's value by a number: for a list its length, for a register the number of a
@@ -100,7 +100,7 @@ def specialise_transactions(
     reads: defaultdict[Hashable, list[Hashable]] = defaultdict(list)
     used: defaultdict[str, dict[Hashable, None]] = defaultdict(dict)
     for op in ops:
-        for name, key, value in _list_steps(op):
+        for name, key, value in _micro_operations(op):
             used[name][equality_key(key)] = None
             if name == "r":
                 reads[equality_key(key)].append(equality_key(value))
@@ -140,7 +140,7 @@ def specialise_transactions(
 
     programs: dict[int, list[tuple[str, int, int, Any]]] = {}
     for op in ops:
-        steps = [(name, equality_key(k), equality_key(x)) for name, k, x in _list_steps(op)]
+        steps = [(name, equality_key(k), equality_key(x)) for name, k, x in _micro_operations(op)]
         if not op.pending or any(
             x in (appended if k in longest else numbers)[k] for _, k, x in steps
         ):

@@ -132,7 +132,9 @@ class _ConsistencyChecker:
             return self.refute_by_unambiguous_reads(RULES["causal"]) or self.check_sequential(
                 self.budget
             )
-        return self.refute_by_unambiguous_reads(RULES[model]) or self.try_all_sources(RULES[model])
+        return self.refute_by_unambiguous_reads(RULES[model]) or self.try_all_reads_from_choices(
+            RULES[model]
+        )
 
     def quick_budget(self) -> Budget:
         """Return a small budget for trying a stronger model, which may decide at once."""
@@ -163,7 +165,7 @@ class _ConsistencyChecker:
         count = sum(map(len, final.values()))
         return ConsistencyVerdict(True, f"the final reads of each key agree ({count:,} in all)")
 
-    def possible_sources(self) -> dict[Access, tuple[Access | None, ...]]:
+    def candidate_writes_per_read(self) -> dict[Access, tuple[Access | None, ...]]:
         """Return the writes that each read may have seen."""
         writes: dict[Hashable, list[Access | None]] = {(a.key, None): [None] for a in self.accesses}
         for a in self.accesses:
@@ -174,7 +176,11 @@ class _ConsistencyChecker:
 
     def refute_by_unambiguous_reads(self, rules: OrderingRules) -> ConsistencyVerdict | None:
         """Look for a violation among the reads with only one possible write, and shrink it."""
-        sure = {r: writes[0] for r, writes in self.possible_sources().items() if len(writes) == 1}
+        sure = {
+            r: writes[0]
+            for r, writes in self.candidate_writes_per_read().items()
+            if len(writes) == 1
+        }
         found = find_contradiction(self.accesses, sure, rules, self.budget.spend)
         if found is None:
             return None
@@ -192,10 +198,10 @@ class _ConsistencyChecker:
             f"no order of these explains what client {format_value(found.client)} reads", part
         )
 
-    def try_all_sources(self, rules: OrderingRules) -> ConsistencyVerdict:
+    def try_all_reads_from_choices(self, rules: OrderingRules) -> ConsistencyVerdict:
         """Try every assignment of writes to reads, once the unambiguous reads show no violation."""
         holds = ConsistencyVerdict(True, "each client has an order that explains its reads")
-        candidates = self.possible_sources()
+        candidates = self.candidate_writes_per_read()
         if all(len(writes) == 1 for writes in candidates.values()):
             return holds
         with suppress(BudgetExhausted):

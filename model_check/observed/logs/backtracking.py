@@ -17,7 +17,7 @@ from typing import Any
 
 from ....spec.lang.execute import Snapshot
 from ....spec.lang.values import Map, Sort
-from ...answers.rendering import render, render_key
+from ...answers.value_formatting import render, render_key
 from .json_values import matches_value, strings_in
 from .line_matching import ActionPath, Reached, TraceValidator
 from .read import LogLine
@@ -50,10 +50,10 @@ def backtrack(
 ) -> SearchOutcome:
     """Search with at most ``max_gap`` consecutive unlogged steps, and ``budget`` of them in all."""
     with search.execution.universe:
-        return _Backtracking(search, lines, max_gap).run(budget)
+        return _BacktrackingSearch(search, lines, max_gap).run(budget)
 
 
-class _Backtracking:
+class _BacktrackingSearch:
     def __init__(
         self, search: TraceValidator, lines: Sequence[LogLine], max_gap: int | None
     ) -> None:
@@ -97,7 +97,7 @@ class _Backtracking:
             seen[state] = way
             if explained == len(self.lines):
                 return
-            cost = gap + DISTANCE_WEIGHT * self.distance(explained, state)
+            cost = gap + DISTANCE_WEIGHT * self.estimate_steps_to_next_values(explained, state)
             node = (cost, next(self.order), gap, False, state, way)
             heapq.heappush(self.queues.setdefault(explained, []), node)
             for name, new in list(self.search.matching_successors(self.lines[explained], state)):
@@ -134,7 +134,7 @@ class _Backtracking:
                     if (new := execution.take(state, name, arguments)) is not None:
                         yield name, new
 
-    def distance(self, explained: int, state: Snapshot) -> int:
+    def estimate_steps_to_next_values(self, explained: int, state: Snapshot) -> int:
         """Estimate the number of steps to the values that the log reports next."""
         there = self.search.execution.thaw(state)
         if explained not in self.targets:

@@ -23,7 +23,7 @@ from msgspec import Struct
 
 from ....spec.lang.errors import UsageError
 from ...answers.phrases import count
-from ...files import refuse_large_trace
+from ...text_files import refuse_large_trace
 from ..json_objects import JsonObjectReader
 from .etcd_events import BOOTSTRAP, Event, MalformedEvent, Msg, parse_event
 from .read import HEADER_KEYS, LINE_KEYS, LogHeader, LogLine, MergedLogs
@@ -47,7 +47,7 @@ Step = tuple[str | None, dict[str, Any], dict[str, Any]]
 """An action or None, its arguments, and the state after it."""
 
 
-class _Record(Struct):
+class _LocatedEvent(Struct):
     """An event with its file and line. ``restarted`` marks the last event of a restart."""
 
     event: Event
@@ -55,7 +55,7 @@ class _Record(Struct):
     time: Any
     restarted: bool = False
 
-    def refuse(self, what: str) -> UsageError:
+    def usage_error(self, what: str) -> UsageError:
         return UsageError(f"{self.place}: {what}")
 
 
@@ -81,7 +81,7 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     **Errors** UsageError for a malformed event, or a feature that the specification lacks.
     """
     refuse_large_trace(paths)
-    records: list[_Record] = []
+    records: list[_LocatedEvent] = []
     cut: list[str] = []
     for path in paths:
         reader = JsonObjectReader(path, dict[str, Any])
@@ -92,11 +92,11 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     if len(paths) > 1:
         for record in records:
             if not isinstance(record.time, int | float):
-                raise record.refuse("to merge several files, each event needs a number `ts`")
+                raise record.usage_error("to merge several files, each event needs a number `ts`")
         records.sort(key=lambda record: record.time)
-    startups, rest = _split_startups(records)
+    startups, rest = _separate_startup_events(records)
     durable = _order_by_persistence(rest)
-    converter = _Converter(records, startups)
+    converter = _EventToLogConverter(records, startups)
     lines = [*converter.bootstrap_lines(), *converter.convert(durable)]
     notes = [
         f"converted from {count(len(records), 'event')} of etcd's Raft library; "
@@ -107,34 +107,36 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     return MergedLogs(converter.header(), lines, cut, notes)
 
 
-def _parse_record(raw: Any, place: str, time: Any) -> _Record:
+def _parse_record(raw: Any, place: str, time: Any) -> _LocatedEvent:
     try:
-        record = _Record(parse_event(raw, tuple(ROLES)), place, time)
+        record = _LocatedEvent(parse_event(raw, tuple(ROLES)), place, time)
     except (msgspec.ValidationError, MalformedEvent) as error:
         raise UsageError(f"{place}: not an event of etcd's Raft library: {error}") from None
     e, m = record.event, record.event.msg
     if e.conf[1] or (e.name == "ChangeConf" and len(e.cc.changes) != 1):
-        raise record.refuse(f"joint consensus is not supported: {SPECIFICATION} lacks it")
+        raise record.usage_error(f"joint consensus is not supported: {SPECIFICATION} lacks it")
     if e.name == "ChangeConf" and e.cc.changes[0].action not in CHANGES:
-        raise record.refuse(f"a membership change is one of {', '.join(CHANGES)}")
+        raise record.usage_error(f"a membership change is one of {', '.join(CHANGES)}")
     terms = (e.state.term, *((m.term, m.log_term) if m else ()))
     indices = (e.log, e.state.commit, *((m.index, m.entries, m.commit) if m else ()))
     if min(*terms, *indices) < 0 or max(terms) > MAX_TERM or max(indices) > MAX_INDEX:
-        raise record.refuse(
+        raise record.usage_error(
             f"only terms from 0 to {MAX_TERM:,} and indices from 0 to {MAX_INDEX:,} are supported"
         )
     return record
 
 
-def _split_startups(records: Sequence[_Record]) -> tuple[dict[str, list[_Record]], list[_Record]]:
+def _separate_startup_events(
+    records: Sequence[_LocatedEvent],
+) -> tuple[dict[str, list[_LocatedEvent]], list[_LocatedEvent]]:
     """Separate the events with which each server first starts from all later ones."""
-    startups: dict[str, list[_Record]] = {}
+    startups: dict[str, list[_LocatedEvent]] = {}
     running: set[str] = set()
-    rest: list[_Record] = []
+    rest: list[_LocatedEvent] = []
     for record in records:
         e = record.event
         if e.nid not in startups and e.name != "InitState":
-            raise record.refuse(
+            raise record.usage_error(
                 f"the trace of server {e.nid} must begin with InitState; record it from the start"
             )
         restarts = e.name == "InitState" and e.nid in startups
@@ -146,10 +148,10 @@ def _split_startups(records: Sequence[_Record]) -> tuple[dict[str, list[_Record]
     return startups, rest
 
 
-def _order_by_persistence(records: Sequence[_Record]) -> list[_Record]:
+def _order_by_persistence(records: Sequence[_LocatedEvent]) -> list[_LocatedEvent]:
     """Move each event to its server's next Ready, and drop it if a restart comes first."""
-    ordered: list[_Record] = []
-    pending: dict[str, list[_Record]] = {}
+    ordered: list[_LocatedEvent] = []
+    pending: dict[str, list[_LocatedEvent]] = {}
     loading: set[str] = set()  # restarted, but has not yet reported its stored state
     for record in records:
         e = record.event
@@ -161,7 +163,7 @@ def _order_by_persistence(records: Sequence[_Record]) -> list[_Record]:
             if e.name == "Ready":
                 ordered += pending.pop(e.nid)
         elif e.name not in BOOTSTRAP:
-            raise record.refuse("after InitState, BecomeFollower must report the stored state")
+            raise record.usage_error("after InitState, BecomeFollower must report the stored state")
         elif e.name == "BecomeFollower" or (e.name == "InitState" and e.conf[0]):
             loading.remove(e.nid)
             record.restarted = True
@@ -175,10 +177,12 @@ def _configuration_after(e: Event) -> list[str]:
     return e.cc.newconf if e.name == "ApplyConfChange" else e.conf[0]
 
 
-class _Converter:
+class _EventToLogConverter:
     """Turns events, in the order in which they take effect, into lines of a log."""
 
-    def __init__(self, records: Sequence[_Record], startups: dict[str, list[_Record]]) -> None:
+    def __init__(
+        self, records: Sequence[_LocatedEvent], startups: dict[str, list[_LocatedEvent]]
+    ) -> None:
         events = [record.event for record in records]
         named = {
             number
@@ -210,7 +214,9 @@ class _Converter:
         self.bootstrap_values = [COMMAND] * last.log
         if founder[0].event.log == 0 and last.log == len(self.founders):  # RawNode.Bootstrap
             added = [n for record in founder for n in _configuration_after(record.event)]
-            self.bootstrap_values = [self.value_of("adds", n) for n in dict.fromkeys(added)]
+            self.bootstrap_values = [
+                self.membership_entry_value("adds", n) for n in dict.fromkeys(added)
+            ]
             self.founders = []
         first_vote = (m for m in messages if m.type == "MsgVote" and m.index == last.log)
         self.bootstrap_term = next((m.log_term for m in first_vote), 1)
@@ -218,12 +224,12 @@ class _Converter:
             e = startup[-1].event
             same = e.log == last.log and {*_configuration_after(e)} == {*_configuration_after(last)}
             if e.state.vote != "0" or e.state.commit != e.log or not (same or e.log == 0):
-                raise startup[-1].refuse(
+                raise startup[-1].usage_error(
                     f"server {e.nid} starts with a state from before the trace; "
                     "record a new cluster from its start"
                 )
 
-    def value_of(self, kind: str, number: str) -> str:
+    def membership_entry_value(self, kind: str, number: str) -> str:
         """Return the value of the entry that adds or removes a server."""
         return self.values.setdefault((kind, self.servers[number]), f"v{len(self.values) + 2}")
 
@@ -251,7 +257,7 @@ class _Converter:
             arguments = {"s": s, "t": f"t{e.state.term}"}
             yield LogLine("step_down", arguments, self.state_of(e), place=record.place)
 
-    def convert(self, records: Sequence[_Record]) -> Iterator[LogLine]:
+    def convert(self, records: Sequence[_LocatedEvent]) -> Iterator[LogLine]:
         for record in records:
             e = record.event
             if e.name in ("InitState", "ApplyConfChange") and e.role == "StateFollower":
@@ -278,7 +284,7 @@ class _Converter:
             }
         return {name: {self.servers[e.nid]: x} for name, x in fields.items() if name not in omitted}
 
-    def steps_of(self, record: _Record) -> Iterator[Step]:
+    def steps_of(self, record: _LocatedEvent) -> Iterator[Step]:
         e = record.event
         before, state = self.previous[e.nid], self.state_of(e)
         s = {"s": self.servers[e.nid]}
@@ -302,7 +308,7 @@ class _Converter:
         elif e.name == "Replicate":  # reported before the append, as ChangeConf is
             yield "client_request", {**s, "v": COMMAND}, self.state_of(e, "log")
         elif e.name == "ChangeConf":
-            v = self.value_of(CHANGES[e.cc.changes[0].action], e.cc.changes[0].nid)
+            v = self.membership_entry_value(CHANGES[e.cc.changes[0].action], e.cc.changes[0].nid)
             yield "client_request", {**s, "v": v}, self.state_of(e, "log")
         elif e.name == "ApplyConfChange" and e.role == "StateLeader":
             yield "apply_change", s, state
@@ -322,7 +328,9 @@ class _Converter:
     def vote_request(self, m: Msg) -> dict[str, Any]:
         return self.message("RequestVote", m, last_index=m.index, last_term=f"t{m.log_term}")
 
-    def append_parts(self, m: Msg, commit: int, first: int = 0) -> Iterator[dict[str, Any]]:
+    def split_into_single_entry_messages(
+        self, m: Msg, commit: int, first: int = 0
+    ) -> Iterator[dict[str, Any]]:
         """Yield the messages of the specification, with at most one entry each, that an append, a
         snapshot or a heartbeat stands for. Entries up to index ``first`` are left out."""
         if m.type == "MsgHeartbeat":
@@ -357,11 +365,11 @@ class _Converter:
         elif m.type == "MsgVote":
             yield "request_vote", ends, {**state, "network": {"has": [self.vote_request(m)]}}
         elif m.type.endswith("Resp"):
-            yield from self.answer_steps(e, m, ends)
+            yield from self.request_handling_steps(e, m, ends)
         else:
             commit = max(e.state.commit, m.commit)  # a message may tell less than is committed
             self.commit_when_sent.setdefault(_message_key(m), commit)
-            for part in self.append_parts(m, commit):
+            for part in self.split_into_single_entry_messages(m, commit):
                 sent = {"network": {"has": [part]}}
                 if m.type == "MsgHeartbeat":
                     yield "announce_commit", {**ends, "n": m.commit}, sent
@@ -371,7 +379,7 @@ class _Converter:
                     yield "replicate", {**ends, "n": part["prev_index"], "empty": empty}, sent
             yield None, {}, state
 
-    def answer_steps(self, e: Event, m: Msg, ends: dict[str, Any]) -> Iterator[Step]:
+    def request_handling_steps(self, e: Event, m: Msg, ends: dict[str, Any]) -> Iterator[Step]:
         """Handle the request that a server received last, and compare its positive answer."""
         state, before = self.state_of(e), self.received.get(e.nid, e)
         request = before.msg or m
@@ -391,7 +399,7 @@ class _Converter:
         else:
             commit = self.commit_when_sent.get(_message_key(request), request.commit)
             first = min(before.state.commit, request.entries - 1) * (request.type == "MsgSnap")
-            *parts, last = self.append_parts(request, commit, first)
+            *parts, last = self.split_into_single_entry_messages(request, commit, first)
             yield from (("handle_append_entries", {"m": part}, {}) for part in parts)
             yield "handle_append_entries", {"m": last}, state
 

@@ -45,7 +45,7 @@ class Msg(Struct, rename={"sender": "from", "log_term": "logTerm"}):
     reject: bool
 
     @property
-    def key(self) -> tuple[Any, ...]:
+    def compared_fields(self) -> tuple[Any, ...]:
         """The fields that the specification compares."""
         base = (self.type, self.term, self.sender, self.to)
         match self.type:
@@ -59,7 +59,7 @@ class Msg(Struct, rename={"sender": "from", "log_term": "logTerm"}):
                 return (*base, self.reject)
 
 
-class Change(Struct):
+class MembershipChange(Struct):
     nid: str
     action: str
 
@@ -67,11 +67,11 @@ class Change(Struct):
 class ConfChange(Struct):
     """A proposed membership change, or the voters after an applied one."""
 
-    changes: list[Change] = []
+    changes: list[MembershipChange] = []
     newconf: list[str] = []
 
 
-class Properties(Struct):
+class EventProperties(Struct):
     cc: ConfChange | None = None
 
 
@@ -83,7 +83,7 @@ class Event(Struct):
     log: int
     conf: tuple[list[str], list[str]]
     msg: Msg | None = None
-    prop: Properties | None = None
+    prop: EventProperties | None = None
 
     @property
     def cc(self) -> ConfChange:

@@ -26,15 +26,15 @@ from typing import Any, Union, get_args, get_origin
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe, elements
-from ...answers.rendering import is_record, record_fields, render, render_key, sort_values
+from ...answers.value_formatting import is_record, record_fields, render, render_key, sort_values
 
 __all__ = [
     "decode_if_unambiguous",
+    "describe_mismatches",
     "elements_by_name",
     "encode_value",
-    "lists_entries",
+    "is_written_as_dict",
     "matches_value",
-    "mismatches",
     "strings_in",
     "type_origin_and_args",
 ]
@@ -129,35 +129,35 @@ def _keys_by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
     return {render_key(key): key for key in keys}
 
 
-def lists_entries(said: Any) -> bool:
+def is_written_as_dict(said: Any) -> bool:
     """Return whether a logged set of pairs is written as a dict."""
     return isinstance(said, dict) and not said.keys() <= {"has", "lacks"}
 
 
-def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
+def describe_mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
     """Yield the ways in which the logged ``said`` differs from a value."""
     match value:
         case Map() if isinstance(said, dict):
             keys = _keys_by_name(tuple(value._entries))
             for key, x in said.items():
                 if key in keys:
-                    yield from mismatches(x, value[keys[key]], f"{place}[{key}]")
+                    yield from describe_mismatches(x, value[keys[key]], f"{place}[{key}]")
                 else:
                     yield f"{place} has no {key}"
-        case frozenset() if lists_entries(said):
+        case frozenset() if is_written_as_dict(said):
             entries = {k if isinstance(k, str) else render_key(k): x for k, x in value}
             for key, x in said.items():
                 if key in entries:
-                    yield from mismatches(x, entries[key], f"{place}[{key}]")
+                    yield from describe_mismatches(x, entries[key], f"{place}[{key}]")
                 else:
                     yield f"{place} has {key} in the log, but not in the specification"
         case Set() | frozenset() if isinstance(said, list):
-            yield from mismatches({"has": said}, value, place)
+            yield from describe_mismatches({"has": said}, value, place)
             for y in sort_values(value):
                 if not any(matches_value(x, y) for x in said):
                     yield f"{place} has {render(y)} in the specification, but not in the log"
         case tuple() if is_record(value) and isinstance(said, list):
-            yield from mismatches(said, tuple(value), place)
+            yield from describe_mismatches(said, tuple(value), place)
         case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):
             for x in said.get("has", ()):
                 if not any(matches_value(x, y) for y in value):
@@ -166,13 +166,13 @@ def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
                 if any(matches_value(x, y) for y in value):
                     yield f"{place} has {x} in the specification, but not in the log"
         case tuple() if isinstance(said, dict) and "length" in said and not is_record(value):
-            yield from mismatches(said["length"], len(value), f"the length of {place}")
+            yield from describe_mismatches(said["length"], len(value), f"the length of {place}")
         case tuple() if isinstance(said, list) and not is_record(value):
             if len(said) != len(value):
                 yield _describe_difference(f"the length of {place}", len(said), len(value))
             else:
                 for i, (x, y) in enumerate(zip(said, value, strict=True), 1):
-                    yield from mismatches(x, y, f"{place}[{i}]")
+                    yield from describe_mismatches(x, y, f"{place}[{i}]")
         case _ if isinstance(said, dict) and is_record(value):
             parts = {"is": type(value).__name__, **dict(record_fields(value))}
             for name, x in said.items():
@@ -180,7 +180,7 @@ def mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
                     if x != parts["is"]:
                         yield _describe_difference(place, f"a {x}", f"a {parts['is']}")
                 elif name in parts:
-                    yield from mismatches(x, parts[name], f"{place}.{name}")
+                    yield from describe_mismatches(x, parts[name], f"{place}.{name}")
                 else:
                     yield f"{place} has no {name}"
         case _:
@@ -199,7 +199,7 @@ def matches_value(said: Any, value: Any) -> bool:
             return False
         if any(type(x) is int and getattr(value, name, x) != x for name, x in said.items()):
             return False  # a fast test that rules out most messages of a network
-    return next(mismatches(said, value, ""), None) is None
+    return next(describe_mismatches(said, value, ""), None) is None
 
 
 def strings_in(said: Any) -> Iterator[str]:

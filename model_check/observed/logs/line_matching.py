@@ -12,9 +12,14 @@ from ....spec.lang.errors import UsageError
 from ....spec.lang.execute import Snapshot, node_sort
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import methods_of
-from ...answers.suggestions import suggest_word
-from .execution import IncrementalExecution, ValuePattern, contains_match, elements_of_collection
-from .json_values import mismatches
+from ...answers.spelling_suggestions import suggest_word
+from .incremental_execution import (
+    IncrementalExecution,
+    ValuePattern,
+    contains_match,
+    elements_of_collection,
+)
+from .json_values import describe_mismatches
 from .read import LogLine
 from .type_errors import action_argument_errors, value_type_errors
 
@@ -149,7 +154,9 @@ class TraceValidator:
         return [
             x
             for key, said in line.arguments.items()
-            for x in (mismatches(said, found[key], key) if key in found else [f"it has no {key}"])
+            for x in (
+                describe_mismatches(said, found[key], key) if key in found else [f"it has no {key}"]
+            )
         ]
 
     def state_mismatches(self, line: LogLine, state: Snapshot) -> list[str]:
@@ -162,7 +169,7 @@ class TraceValidator:
                 value = getattr(there, name)
                 held = elements_of_collection(value)
                 if held is None or not isinstance(said, dict):
-                    found += mismatches(said, value, name)
+                    found += describe_mismatches(said, value, name)
                     continue
                 kind = get_args(self.execution.fields[name][0])[0]
                 for x in said.get("has", ()):

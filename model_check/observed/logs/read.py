@@ -24,8 +24,8 @@ from typing import Any
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from ...answers.suggestions import suggest_word
-from ...files import refuse_large_trace
+from ...answers.spelling_suggestions import suggest_word
+from ...text_files import refuse_large_trace
 from ..json_objects import JsonObjectReader
 
 __all__ = ["LogHeader", "LogLine", "MergedLogs", "read_logs"]

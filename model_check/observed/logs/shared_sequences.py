@@ -143,7 +143,7 @@ def make_incremental_fold(helper: Callable[..., Any]) -> Callable[..., Any] | No
             called in FOLDS
             and called not in helper.__globals__
             and all(x.arg == "default" and isinstance(x.value, ast.Constant) for x in keywords)
-            and (one := _terms_at_index(terms, name)) is not None
+            and (one := _rewrite_for_single_index(terms, name)) is not None
         ):
             fold, term = FOLDS[called], DomainSource((), one)
         case _:
@@ -173,7 +173,7 @@ def _is_docstring(statement: ast.stmt) -> bool:
     return isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
 
 
-def _terms_at_index(terms: ast.GeneratorExp, row: str) -> ast.expr | None:
+def _rewrite_for_single_index(terms: ast.GeneratorExp, row: str) -> ast.expr | None:
     """Return the terms for index ``__at__`` of a sequence; None if they read another index."""
     first, *others = terms.generators
     inside = [x for part in (terms.elt, *first.ifs, *others) for x in ast.walk(part)]

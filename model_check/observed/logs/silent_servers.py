@@ -35,7 +35,7 @@ def find_silent_server(
         sorts = {x.base() for x in sorts_of(search.model.protocol) if issubclass(x, SubsetOf)}
     with search.execution.universe:
         servers = [x for sort in sorts & search.model.sizes.keys() for x in elements_by_name(sort)]
-    authors = {name for one in lines for name in _possible_authors(search, one)}
+    authors = {name for one in lines for name in _servers_that_may_have_logged(search, one)}
     received = list(_received_messages(search, line))
     has_network = any(type_origin_and_args(field)[0] is Network for field in fields)
     unseen = set(search.unseen or ())
@@ -73,7 +73,7 @@ def _received_messages(search: TraceValidator, line: LogLine) -> Iterator[dict[s
                 yield said if isinstance(said, dict) else {}
 
 
-def _possible_authors(search: TraceValidator, line: LogLine) -> Iterator[str]:
+def _servers_that_may_have_logged(search: TraceValidator, line: LogLine) -> Iterator[str]:
     """Yield the names that may stand for the server that wrote a line: the keys of its state, the
     first argument of its step, and the destination of a message that it receives."""
     for said in line.state.values():

@@ -30,7 +30,7 @@ from ....spec.lang.execute import Snapshot
 from ....spec.lang.mistakes import innermost_span
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import Disabled, methods_of
-from ...answers.rendering import render_call
+from ...answers.value_formatting import render_call
 from .backtracking import backtrack
 from .line_matching import ActionPath, Reached, TraceValidator, check_actions
 from .read import LogLine
@@ -127,16 +127,18 @@ def validate_trace(
         and not logged.issubset(unseen)
         and not any(has_message_parameter(search, name) for name in unseen)
     )
-    found, overflowed = _track_states(search, log, MOST_STATES if is_complete else QUICK_STATES)
+    found, overflowed = _run_forward_pass(search, log, MOST_STATES if is_complete else QUICK_STATES)
     if isinstance(found, TraceRejected) and has_gaps:
-        found = _search_again(new_validator(), log, hidden, found, is_complete and not overflowed)
+        found = _retry_with_backtracking(
+            new_validator(), log, hidden, found, is_complete and not overflowed
+        )
         if (
             overflowed
             and not is_complete
             and isinstance(found, TraceRejected)
             and found.inconclusive
         ):
-            wider, _ = _track_states(new_validator(), log, MOST_STATES)
+            wider, _ = _run_forward_pass(new_validator(), log, MOST_STATES)
             found = wider if isinstance(wider, TraceAccepted) else found
     if isinstance(found, TraceRejected) and not found.violated:
         if silent := find_silent_server(search, log, found.line):
@@ -151,7 +153,7 @@ def validate_trace(
     return found
 
 
-def _track_states(
+def _run_forward_pass(
     search: TraceValidator, lines: Sequence[LogLine], limit: int
 ) -> tuple[TraceAccepted | TraceRejected, bool]:
     """Follow the log with as few unlogged steps as each line needs; also return whether that ended
@@ -167,12 +169,12 @@ def _track_states(
         if not found:
             suspects = tried or [state for state, _ in initial]
             return _reject_line(search, line, number, suspects), False
-        settled = search.execution.commit_states([state for state, _ in found])
+        settled = search.execution.keep_only_states([state for state, _ in found])
         states = [(state, way) for state, (_, way) in zip(settled, found, strict=True)]
     return _accept_log(lines, states), False
 
 
-def _search_again(
+def _retry_with_backtracking(
     search: TraceValidator,
     lines: Sequence[LogLine],
     hidden: int | None,

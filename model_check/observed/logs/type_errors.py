@@ -17,8 +17,8 @@ from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.stored_types import is_named_tuple
 from ....spec.lang.values import Bag, Map, Set, Sort
-from ...answers.suggestions import suggest_word
-from .json_values import elements_by_name, lists_entries, type_origin_and_args
+from ...answers.spelling_suggestions import suggest_word
+from .json_values import elements_by_name, is_written_as_dict, type_origin_and_args
 
 __all__ = ["action_argument_errors", "value_type_errors"]
 
@@ -46,7 +46,7 @@ def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
         yield from _union_errors(said, parts, place)
     elif origin is Map:
         yield from _map_errors(said, parts, place)
-    elif origin is frozenset and lists_entries(said) and _is_pair(parts[0]):
+    elif origin is frozenset and is_written_as_dict(said) and _is_pair(parts[0]):
         yield from _dict_errors(said, get_args(parts[0]), place)
     elif origin in (Set, frozenset) and isinstance(said, list):
         yield from _set_errors({"has": said}, parts[0], place)

@@ -25,8 +25,8 @@ from ...backends.z3.circuit import Literal
 from ...backends.z3.guarded_values import Guarded
 from ...backends.z3.solver import SatAnswer
 from ...backends.z3.unconstrained_states import MAX_BAG_COPIES, ValueEnumerator
-from ...induction.conditions import ObligationKind, ProofObligation
 from ...induction.finite_instance import EncodedAction, FiniteInstance, ParameterChoice
+from ...induction.proof_obligations import ObligationKind, ProofObligation
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ..bit_parallel_simulation import BitParallelSimulation

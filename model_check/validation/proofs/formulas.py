@@ -18,7 +18,7 @@ from ...backends.codec import State
 from ...backends.fol import terms as t
 from ...backends.fol.execute import ActionCase
 from ...backends.fol.terms import Term
-from ...induction.conditions import (
+from ...induction.proof_obligations import (
     ANY_STATE,
     ObligationKind,
     ProofObligation,

@@ -16,10 +16,10 @@ from ...backends.codec import Codec, State
 from ...backends.fol.signature import EncodingOptions
 from ...backends.interpret import Interpreter
 from ...explore.system import State as Cells
-from ...induction.conditions import VerificationConditions
-from ...induction.finite_instance import proof_instance
+from ...induction.finite_instance import adapt_model_to_proof
+from ...induction.proof_obligations import VerificationConditions
 from ...induction.queries import QueryEncoder
-from ...induction.witnesses import VacuityWitnesses
+from ...induction.vacuity_witnesses import VacuityWitnesses
 from ...ir import nodes as n
 from ..reference import Arguments, PythonReference
 from .formulas import FormulaValidator
@@ -140,7 +140,9 @@ class _InstanceValidator:
         chance: random.Random,
     ) -> None:
         self.conditions, self._lowering, self._random = conditions, lowering, chance
-        self.model = replace(proof_instance(conditions.proof, model), lengths=None, integers=None)
+        self.model = replace(
+            adapt_model_to_proof(conditions.proof, model), lengths=None, integers=None
+        )
         self.codec = Codec(conditions.spec, self.model)
         self.reference = PythonReference(self.model, self.codec)
         self.arbitrary = RandomStateGenerator(self.codec, chance)

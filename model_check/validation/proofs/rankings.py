@@ -20,7 +20,7 @@ from ...backends.codec import State
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.execute import ActionCase
 from ...backends.fol.terms import Term
-from ...induction.conditions import ANY_STATE, ProofObligation
+from ...induction.proof_obligations import ANY_STATE, ProofObligation
 from ...induction.queries import QueryEncoder
 from ...induction.ranking import RankingFormulas
 from ...induction.ranking_ir import HelpfulAction, Premise, PremiseKind, RankingArgument

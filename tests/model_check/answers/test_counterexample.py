@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from ballotproof.model_check.answers.ansi_colours import Colouriser
 from ballotproof.model_check.answers.counterexample import (
     Behaviour,
     Counterexample,
     ViolatedProperty,
 )
-from ballotproof.model_check.answers.explanation import describe_violated_property
-from ballotproof.model_check.answers.paint import Colouriser
+from ballotproof.model_check.answers.violation_explanation import describe_violated_property
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.spec.lang import Map
 

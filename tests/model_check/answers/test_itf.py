@@ -15,8 +15,8 @@ from hypothesis import strategies as st
 
 from ballotproof.model_check.answers.counterexample import Behaviour, Step
 from ballotproof.model_check.answers.itf import (
-    Codec,
-    Meta,
+    ItfCodec,
+    TraceMetadata,
     model_from_meta,
     read_document,
     write_document,
@@ -204,11 +204,11 @@ def test_reading_what_was_written_gives_an_equal_behaviour(
 ) -> None:
     network, behaviour = drawn
     model = model_with(network)
-    codec = Codec(Everything, model.universe())
+    codec = ItfCodec(Everything, model.universe())
     document = codec.encode_behaviour(behaviour, codec.build_meta(model, source="x.py::Everything"))
     text = json.loads(document.encode())
     assert codec.decode_behaviour(document) == behaviour
-    again = Codec(Everything, model_from_meta(document.meta, Everything).universe())
+    again = ItfCodec(Everything, model_from_meta(document.meta, Everything).universe())
     assert again.decode_behaviour(document) == behaviour
     written = again.encode_behaviour(again.decode_behaviour(document), document.meta)
     assert json.loads(written.encode()) == text
@@ -217,7 +217,7 @@ def test_reading_what_was_written_gives_an_equal_behaviour(
 @given(st.sampled_from(NETWORKS))
 def test_the_instance_is_in_the_file(network: NetworkModel) -> None:
     model = model_with(network)
-    meta = Codec(Everything, model.universe()).build_meta(model, source="x.py::Everything")
+    meta = ItfCodec(Everything, model.universe()).build_meta(model, source="x.py::Everything")
     made = model_from_meta(meta, Everything)
     assert (made.sizes, made.network, made.restarts) == (model.sizes, network, 0)
     assert made.universe().elements == model.universe().elements
@@ -227,7 +227,7 @@ def test_the_instance_is_in_the_file(network: NetworkModel) -> None:
 
 def test_the_file_is_itf(tmp_path: Path) -> None:
     model = lock_model()
-    codec = Codec(Lock, model.universe())
+    codec = ItfCodec(Lock, model.universe())
     path = tmp_path / "lock.itf.json"
     write_document(
         codec.encode_behaviour(broken_lock(), codec.build_meta(model, source="lock.py::Lock")), path
@@ -261,7 +261,7 @@ def test_the_file_is_itf(tmp_path: Path) -> None:
 def altered(change: Callable[[dict[str, Any]], None]) -> str:
     """What is said of the lock's file after a change to it."""
     model = lock_model()
-    codec = Codec(Lock, model.universe())
+    codec = ItfCodec(Lock, model.universe())
     document = codec.encode_behaviour(
         broken_lock(), codec.build_meta(model, source="lock.py::Lock")
     )
@@ -361,7 +361,7 @@ def test_files_that_cannot_be_read_or_written(tmp_path: Path) -> None:
     with pytest.raises(UsageError, match="No such file"):
         read_document(tmp_path / "none.json")
     model = lock_model()
-    codec = Codec(Lock, model.universe())
+    codec = ItfCodec(Lock, model.universe())
     document = codec.encode_behaviour(broken_lock(), codec.build_meta(model, source=""))
     with pytest.raises(UsageError, match="No such file"):
         write_document(document, tmp_path / "none" / "trace.json")
@@ -369,15 +369,15 @@ def test_files_that_cannot_be_read_or_written(tmp_path: Path) -> None:
 
 def test_an_instance_of_another_protocol_is_refused() -> None:
     with pytest.raises(UsageError, match="the sort Server, not of Lock"):
-        model_from_meta(Meta(sizes={"Server": 3}), Lock)
+        model_from_meta(TraceMetadata(sizes={"Server": 3}), Lock)
     with pytest.raises(UsageError, match="Client, which is no sort of quorums"):
-        model_from_meta(Meta(sizes={"Client": 2}, quorums={"Client": [[1]]}), Lock)
+        model_from_meta(TraceMetadata(sizes={"Client": 2}, quorums={"Client": [[1]]}), Lock)
     with pytest.raises(UsageError, match="binds limit, no constant of Lock"):
-        model_from_meta(Meta(sizes={"Client": 2}, constants={"limit": True}), Lock)
+        model_from_meta(TraceMetadata(sizes={"Client": 2}, constants={"limit": True}), Lock)
 
 
 def test_small_numbers_of_other_tools_are_read() -> None:
-    codec = Codec(Everything, MODEL.universe())
+    codec = ItfCodec(Everything, MODEL.universe())
     with codec.universe:
         assert codec.decode(3, int, "x") == 3
         assert codec.decode({"#bigint": "-12"}, int, "x") == -12
@@ -408,8 +408,8 @@ def test_sorted_keys_and_a_loss_in_one_of_two_networks() -> None:
     (sent,) = system.successors(start)
     (lost,) = system.successors(sent.target)
     steps = (Step(t.action, system.show_arguments(t), system.show(t.target)) for t in (sent, lost))
-    codec = Codec(Post, system.universe)
-    document = codec.encode_behaviour(Behaviour(system.show(start), tuple(steps)), Meta())
+    codec = ItfCodec(Post, system.universe)
+    document = codec.encode_behaviour(Behaviour(system.show(start), tuple(steps)), TraceMetadata())
     document.states = json.loads(json.dumps(document.states, sort_keys=True))
     found = replay(model, codec.decode_behaviour(document))
     assert [s.call for s in found.states[1:]] == ["post(c1, True)", "lose_parcels(Request(c1))"]

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check.answers.itf import Document
+from ballotproof.model_check.answers.itf import ItfDocument
 from ballotproof.model_check.answers.itf_foreign import decode_foreign_trace, is_foreign_trace
 from ballotproof.model_check.answers.replay import replay
 from ballotproof.model_check.commands.group import main
@@ -143,9 +143,9 @@ def apalache() -> list[dict[str, Any]]:
     ]
 
 
-def document(states: list[dict[str, Any]], loop: int | None = None) -> Document:
+def document(states: list[dict[str, Any]], loop: int | None = None) -> ItfDocument:
     noted = [{"#meta": {"index": i}, **state} for i, state in enumerate(states)]
-    return Document(vars=[], states=noted, loop=loop)
+    return ItfDocument(vars=[], states=noted, loop=loop)
 
 
 @pytest.mark.parametrize("states", [quint(), apalache()], ids=["quint", "apalache"])

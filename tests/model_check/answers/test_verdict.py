@@ -7,7 +7,6 @@ from dataclasses import replace
 
 import pytest
 
-from ballotproof.model_check.answers.bounds import Bounds, bounds_of
 from ballotproof.model_check.answers.counterexample import (
     Behaviour,
     Counterexample,
@@ -15,15 +14,16 @@ from ballotproof.model_check.answers.counterexample import (
     ViolatedProperty,
 )
 from ballotproof.model_check.answers.expectation import format_expectation, outcome_of
+from ballotproof.model_check.answers.instance_bounds import InstanceBounds, instance_bounds_of
 from ballotproof.model_check.answers.verdict import (
     SEVERITY,
     AssumptionFalse,
+    CheckedProperty,
     DeadAction,
     Deadlocked,
     Evidence,
     ExitCode,
     Holds,
-    Property,
     Unknown,
     Verdict,
     Violated,
@@ -49,13 +49,13 @@ def evidence(
     return Evidence(
         model="m",
         protocol="p.P",
-        bounds=Bounds(sizes=(("Node", 3),)),
+        bounds=InstanceBounds(sizes=(("Node", 3),)),
         engine="python",
         search="breadth first",
         states=states,
         depth=depth,
         complete=complete,
-        properties=(Property(PropertyKind.INVARIANT, "claim"),),
+        properties=(CheckedProperty(PropertyKind.INVARIANT, "claim"),),
         dead=(DEAD,) if dead else (),
     )
 
@@ -213,16 +213,18 @@ def test_expectations_in_words() -> None:
 
 # ---------------------------------------------------------------------------------- bounds
 def test_bounds_name_all_that_a_model_fixes() -> None:
-    assert str(bounds_of(MODEL, MODEL.universe())) == (
+    assert str(instance_bounds_of(MODEL, MODEL.universe())) == (
         "Node=3, Term=2, Number=2; Quorum: {n1, n2} {n2, n3}; limit=-4; chief=n2; terms={t0, t1}; "
         "network: set (lossy, duplicating, reordering)"
     )
-    assert str(bounds_of(lock_model(), lock_model().universe(), ["law"])) == (
+    assert str(instance_bounds_of(lock_model(), lock_model().universe(), ["law"])) == (
         "Client=2; network: set (lossy, duplicating, reordering); although law is false"
     )
 
 
 def test_bounds_name_limits_of_the_check() -> None:
-    bounds = Bounds(sizes=(("A", 1),), restarts=2, constraints=("short_logs",), only=("agreement",))
+    bounds = InstanceBounds(
+        sizes=(("A", 1),), restarts=2, constraints=("short_logs",), only=("agreement",)
+    )
     assert str(bounds) == "A=1; at most 2 restarts; within short_logs; only agreement"
-    assert str(Bounds(sizes=())) == "this model"
+    assert str(InstanceBounds(sizes=())) == "this model"

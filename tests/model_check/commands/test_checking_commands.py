@@ -6,7 +6,7 @@ from unittest.mock import Mock
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.commands import checking_commands, run
+from ballotproof.model_check.commands import checking_commands, run_models
 
 
 def check(*arguments):
@@ -23,10 +23,10 @@ def test_one_instance_is_searched_once(monkeypatch, tmp_path):
         "MODELS = [A, B, replace(A, name='c', deadlock=True)]\n",
         encoding="utf-8",
     )
-    monkeypatch.setattr(run, "check", Mock(wraps=run.check))
+    monkeypatch.setattr(run_models, "check", Mock(wraps=run_models.check))
     given = file, "--size", "Ballot=1", "--quorum", "Quorum=at_least:3"
     assert check(*given).output.count("the same instance as a-with") == 1
-    assert run.check.call_count == 2
+    assert run_models.check.call_count == 2
     assert [m["exit_code"] for m in json.loads(check(*given, "--json").stdout)["models"]] == [
         0,
         0,

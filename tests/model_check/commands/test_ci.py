@@ -20,8 +20,8 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from ballotproof.model_check.answers import reports
-from ballotproof.model_check.answers.reports import (
+from ballotproof.model_check.answers import ci_reports
+from ballotproof.model_check.answers.ci_reports import (
     FORMATS,
     ReportEntry,
     SourceLocation,
@@ -466,7 +466,7 @@ def test_reports_of_many_long_failures_stay_within_the_limits(project, monkeypat
         ("SUMMARY_BYTES", 1000),
         ("JUNIT_CHARACTERS", 10_000),
     ]:
-        monkeypatch.setattr(reports, name, value)
+        monkeypatch.setattr(ci_reports, name, value)
     chance = Random(1)
     entries = [failure(n, [chance.randbytes(20).hex() for _ in range(40)]) for n in range(50)]
     write({f"report.{form}": make(entries) for form, make in FORMATS.items()})

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner, Result
 
-from ballotproof.model_check.answers.bounds import Bounds
+from ballotproof.model_check.answers.instance_bounds import InstanceBounds
 from ballotproof.model_check.check import check
 from ballotproof.model_check.commands.group import main
 
@@ -107,8 +107,8 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
     assert not modules & (HEAVY | {"msgspec"})
     ours = {name.removeprefix("ballotproof.model_check") for name in modules}
     declared = (
-        "arguments", "authoring_commands", "checking_commands", "group", "options", "proofs",
-        "shell", "validation_commands",
+        "arguments", "authoring_commands", "checking_commands", "group", "main_command", "options",
+        "proof_commands", "validation_commands",
     )  # fmt: skip
     assert {name for name in ours if name.startswith(("ballotproof.", "."))} == {
         "ballotproof.spec",
@@ -384,7 +384,7 @@ def test_what_nobody_foresaw_leaves_a_report(monkeypatch: pytest.MonkeyPatch) ->
     def fail(*_: object, **__: object) -> None:
         raise ZeroDivisionError("by chance")
 
-    monkeypatch.setattr("ballotproof.model_check.commands.run.check", fail)
+    monkeypatch.setattr("ballotproof.model_check.commands.run_models.check", fail)
     result = run("check", "consensus")
     assert result.exit_code == 70
     assert result.stderr.startswith("internal error: ZeroDivisionError: by chance\n")
@@ -407,7 +407,7 @@ def test_an_interrupt_ends_all_models(monkeypatch: pytest.MonkeyPatch) -> None:
             raise KeyboardInterrupt
         return check(model, **settings)
 
-    monkeypatch.setattr("ballotproof.model_check.commands.run.check", interrupted)
+    monkeypatch.setattr("ballotproof.model_check.commands.run_models.check", interrupted)
     result = run("check", "voting", "consensus")
     assert result.exit_code == 130
     assert len(checked) == 2
@@ -674,7 +674,7 @@ def test_plain_python_runs_nothing_outside_the_language(tmp_path: Path) -> None:
 
 
 def test_bounds_name_the_lengths_and_integers_of_the_model() -> None:
-    bounds = Bounds(sizes=(("Node", 2),), lengths=3, integers=(0, 4))
+    bounds = InstanceBounds(sizes=(("Node", 2),), lengths=3, integers=(0, 4))
     assert str(bounds) == "Node=2; sequences of at most 3; ints from 0 to 4"
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.answers.paint import PLAIN
+from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.suggest import (
     Suggestions,
@@ -22,9 +22,9 @@ from ballotproof.model_check.commands.suggest import (
     suggest_lemmas,
 )
 from ballotproof.model_check.frontend.discover import FoundProof, find_proofs
-from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.cores import OnDemand
 from ballotproof.model_check.induction.inference.starting_proof import StartingProof
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.proofs.paxos.single_decree import SingleDecreeProof
@@ -85,7 +85,7 @@ def proof_of(target: str) -> FoundProof:
 
 
 def suggested(target: str) -> Suggestions:
-    return suggest_lemmas(StartingProof.given(proof_of(target).proof), SETTINGS)
+    return suggest_lemmas(StartingProof.from_user_proof(proof_of(target).proof), SETTINGS)
 
 
 def test_a_lemma_of_two_phase_commit_is_found(leave_out: LeaveOut) -> None:
@@ -98,7 +98,7 @@ def test_a_lemma_of_two_phase_commit_is_found(leave_out: LeaveOut) -> None:
     assert made.inference.source.lemmas
     assert not made.left
     assert not made.open
-    conditions = conditions_of(made.inference.source.proof)
+    conditions = generate_obligations(made.inference.source.proof)
     prover = Prover(conditions, SETTINGS, {}, OnDemand(conditions, cache=False))
     assert all(r.status.holds for r in prover.prove(conditions.obligations).values())
     assert "    @invariant" in list(format_suggestions(found, made, PLAIN))
@@ -193,8 +193,8 @@ def test_what_is_proposed_can_be_pasted(
     monkeypatch.setitem(sys.modules, "pasted", module)
     spec.loader.exec_module(module)
     assert issubclass(module.Pasted, TwoPhase)
-    read = conditions_of(type(found.proof)(name="p", protocol=module.Pasted, of=TwoPhase))
+    read = generate_obligations(type(found.proof)(name="p", protocol=module.Pasted, of=TwoPhase))
     assert made.inference is not None
-    proved = conditions_of(made.inference.source.proof)
+    proved = generate_obligations(made.inference.source.proof)
     for name in (x.name for x in made.inference.source.lemmas):
         assert read.invariants_by_name[name].body == proved.invariants_by_name[name].body

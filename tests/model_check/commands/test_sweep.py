@@ -266,7 +266,7 @@ def test_a_protocol_that_is_not_swept_is_named(tmp_path):
 def test_the_axis_that_a_changed_line_needs_is_found(tmp_path):
     (tmp_path / "needs.py").write_text(CROWDED)
     grid = build_grid([find_models("needs.py")[0].model], [Axis("restarts", "restarts", 0)], [])
-    assert exhaustive.find_needed_axes(grid, seconds=3600) == {"Guest"}
+    assert exhaustive.find_axes_needed_for_coverage(grid, seconds=3600) == {"Guest"}
 
 
 def test_tables_of_node_sets_are_varied_only_for_a_variant():

@@ -7,14 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.induction.conditions import (
-    ObligationKind,
-    VerificationConditions,
-    conditions_of,
-)
 from ballotproof.model_check.induction.cores import cores, cores_on
 from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
 from ballotproof.model_check.induction.lemma_graph import LemmaGraph
+from ballotproof.model_check.induction.proof_obligations import (
+    ObligationKind,
+    VerificationConditions,
+    generate_obligations,
+)
 from ballotproof.proofs.paxos.single_decree import PROOFS
 from ballotproof.spec.consensus import Value
 from ballotproof.spec.paxos.single_decree import SingleDecree
@@ -27,7 +27,7 @@ def two_ballots(*, shipped: bool = False) -> VerificationConditions:
     sizes = {Acceptor: 3, Ballot: 2, Value: 2}
     model = replace(proof.instances[0], protocol=protocol, sizes=sizes)
     lemmas = {} if shipped else proof.lemmas
-    return conditions_of(replace(proof, protocol=protocol, instances=[model], lemmas=lemmas))
+    return generate_obligations(replace(proof, protocol=protocol, instances=[model], lemmas=lemmas))
 
 
 def test_a_core_suffices_and_nothing_in_it_is_too_much() -> None:

@@ -10,7 +10,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.lemma_graph import (
     LemmaGraph,
     decode_graphs,
@@ -19,6 +18,7 @@ from ballotproof.model_check.induction.lemma_graph import (
     render_svg,
     render_text,
 )
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 
@@ -99,7 +99,7 @@ def test_what_a_proof_rests_on_as_text() -> None:
 
 def test_what_follows_in_any_state_is_said_once() -> None:
     (found,) = find_proofs("commit.two_phase")
-    conditions = conditions_of(found.proof)
+    conditions = generate_obligations(found.proof)
     claim, lemma = "agreement", "one_decision"
     lemmas = {f"{row}/{claim}": [lemma, f"{lemma}'"] for row in ("init", "any state", "hear")}
     s = LemmaGraph.from_lemmas("p", conditions, lemmas)

@@ -17,9 +17,9 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.message_absence import find_absence_dependencies
-from ballotproof.model_check.induction.scope import scope_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.proof_scope import scope_of
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang import BagNetwork, FifoNetwork, Proof
@@ -264,7 +264,7 @@ def test_a_sort_is_bounded_by_way_of_constants_or_quorums(law: str, limits: dict
     text = text.replace("class Room", "class Group(QuorumOf[Client]): ...\nclass Room")
     with loaded(text) as (model,):
         proof = Proof(name="p", protocol=model.protocol, of=model.protocol)
-        assert scope_of(conditions_of(proof)).limits == limits
+        assert scope_of(generate_obligations(proof)).limits == limits
 
 
 @pytest.mark.parametrize("name", ["raft.election", "paxos.single_decree"])

@@ -15,7 +15,7 @@ from ballotproof.model_check.backends.z3.unroll import StepChoice, Unrolling
 from ballotproof.model_check.commands import prove as prove_command
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.induction import prover
-from ballotproof.model_check.induction.cti import _Shrinker
+from ballotproof.model_check.induction.cti import _CtiShrinker
 from ballotproof.model_check.induction.finite_instance import SolverCounterexample
 
 EMPTY = str(Path(__file__).with_name("empty.py"))
@@ -88,15 +88,15 @@ def test_a_counterexample_to_induction_that_is_none_ends_in_70(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The formula is said to be false of a step that keeps the claim."""
-    real = _Shrinker.run
+    real = _CtiShrinker.run
 
-    def run_(self: _Shrinker) -> SolverCounterexample:
+    def run_(self: _CtiShrinker) -> SolverCounterexample:
         found = real(self)
         assert found.before is not None
         empty = tuple(frozenset() if isinstance(x, frozenset) else x for x in found.before)
         return SolverCounterexample(found.cell, empty, found.arguments)
 
-    monkeypatch.setattr(_Shrinker, "run", run_)
+    monkeypatch.setattr(_CtiShrinker, "run", run_)
     code, text = run("prove", "--bounded", f"{SHOWN}::Careless")
     assert code == ExitCode.INTERNAL, text
     assert "engines disagree" in text

@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.proof_reuse import _unchanged_obligations
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
@@ -100,7 +100,7 @@ def test_no_smtlib_file_replaces_another(tmp_path: Path) -> None:
 
 def test_a_variant_that_marks_init_as_an_action_has_new_obligations(tmp_path: Path) -> None:
     (found,) = find_proofs(written(tmp_path / "variant.py"))
-    after = conditions_of(found.proof)
+    after = generate_obligations(found.proof)
     before = replace(after, spec=replace(after.spec, actions=()))
     assert {name.partition("/")[0] for name in _unchanged_obligations(before, after)} == {
         "init", "two_at_most", "all_hold", "All_hold",

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from ballotproof.model_check.answers.paint import PLAIN
+from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.backends.fol import terms
 from ballotproof.model_check.check import RuntimeErrorReport, check
 from ballotproof.model_check.commands.prove import format_obligation_matrix
-from ballotproof.model_check.induction.bounded import check_proof_on_instance
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.check_on_instance import check_proof_on_instance
 from ballotproof.model_check.induction.message_absence import find_absence_dependencies
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.spec.lang import (
@@ -325,7 +325,7 @@ class Dividing(Sender):
 
 
 def test_a_generator_that_only_an_absence_reaches_may_be_a_mistake():
-    assert find_absence_dependencies(conditions_of(proof(Dividing)).spec, {"claim"})
+    assert find_absence_dependencies(generate_obligations(proof(Dividing)).spec, {"claim"})
 
 
 class Picking(Sender):
@@ -349,7 +349,7 @@ class Guarded(Picking):
 
 def test_a_guard_over_a_changed_local_is_no_repetition():
     with pytest.raises(SpecError, match="BP805"):
-        conditions_of(proof(Guarded, of=Picking))
+        generate_obligations(proof(Guarded, of=Picking))
 
 
 class Pile(Protocol):
@@ -370,5 +370,5 @@ class Pile(Protocol):
 def test_induction_on_an_instance_names_the_limits_that_the_model_has_not():
     model = Model(name="m", protocol=Pile)
     assert not check(model)
-    said = check_proof_on_instance(conditions_of(proof(Pile)), model).report_lines()
+    said = check_proof_on_instance(generate_obligations(proof(Pile)), model).report_lines()
     assert said[-2].endswith("from states with at most 2 copies of an element in a bag")

@@ -15,9 +15,9 @@ from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.backends.fol.solver import cvc5_version
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
-from ballotproof.model_check.induction.strategies import Strategy, main_style
+from ballotproof.model_check.induction.strategies import Strategy, default_encoding
 from ballotproof.model_check.native.machine.cache import VARIABLE
 from ballotproof.model_check.prove import ProofResult, prove
 from ballotproof.spec.consensus import Consensus
@@ -86,14 +86,14 @@ def test_another_style_closes_what_holds_and_nothing_else() -> None:
         pytest.skip("cvc5 is not installed")
     closed = []
     for protocol in (Lock, Careless):
-        conditions = conditions_of(Proof(name="x", protocol=protocol, of=protocol))
+        conditions = generate_obligations(Proof(name="x", protocol=protocol, of=protocol))
         prover = Prover(conditions, QUICK)
         for name, result in prover.prove(conditions.obligations).items():
             cell = next((c for c in conditions.obligations if c.name == name), None)
             if cell is None or result.status is ProofStatus.UNCHANGED:
                 continue
             everything = Strategy(
-                "all", tuple(conditions.invariants_by_name), main_style(conditions), 1
+                "all", tuple(conditions.invariants_by_name), default_encoding(conditions), 1
             )
             agreed = prover.cvc5_refutes_by_conjunct(cell, everything)
             assert result.status.holds or not agreed, name

@@ -1,13 +1,13 @@
 """The ladder of strategies, and its two rounds."""
 
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
 
 
 def paxos():
     (found,) = find_proofs("paxos.single_decree")
-    return Prover(conditions_of(found.proof), ProverSettings())
+    return Prover(generate_obligations(found.proof), ProverSettings())
 
 
 def test_the_lemmas_of_the_text_are_tried_with_their_claim_where_it_is_a_hypothesis():
@@ -18,7 +18,7 @@ def test_the_lemmas_of_the_text_are_tried_with_their_claim_where_it_is_a_hypothe
         True,
     }
     others = [x for x in prover.conditions.invariants_by_name if x != cell.property_name]
-    hints = prover.exact_source_hints(prover.conditions.implication(cell.goal), others)
+    hints = prover.exact_source_hints(prover.conditions.implication_obligation(cell.goal), others)
     assert not any(cell.property_name in h.lemmas for h in hints)
 
 
@@ -39,4 +39,4 @@ def test_what_the_first_round_leaves_open_may_still_follow_from_others(monkeypat
         is results["init/agreement"].status
         is ProofStatus.IMPLIED
     )
-    assert all(prover.may_assume(c, results[c.name].lemmas) for c in cells)
+    assert all(prover.is_non_circular(c, results[c.name].lemmas) for c in cells)

@@ -17,14 +17,14 @@ import pytest
 from ballotproof.model_check.answers.verdict import ExitCode, Holds, Violated
 from ballotproof.model_check.check import check
 from ballotproof.model_check.commands.certify import Certifier
-from ballotproof.model_check.commands.prove import json_answer
-from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.commands.prove import proof_to_json
 from ballotproof.model_check.frontend.discover import FoundProof
 from ballotproof.model_check.induction import enabledness, ranking
 from ballotproof.model_check.induction.certificates import checker
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.prove import prove
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError, Unsupported
@@ -156,8 +156,8 @@ def test_a_correct_ranking_is_proved(name: str, tmp_path: Path) -> None:
     assert made.code is ExitCode.HOLDS
     assert made.validated.states
     assert not made.validated.undetermined
-    assert json_answer(found, made).goals == ["completes"]
-    assert json_answer(found, made).left_out == {}
+    assert proof_to_json(found, made).goals == ["completes"]
+    assert proof_to_json(found, made).left_out == {}
     assert isinstance(model_check(found, 2), Holds)
 
 
@@ -179,7 +179,7 @@ def test_a_property_without_a_ranking_is_not_counted(tmp_path: Path) -> None:
     assert prove_quickly(load_proof(tmp_path, {"rankings": "0"})).code is ExitCode.VACUOUS
     stable = "@invariant\n    def fuelled(self) -> bool: return self.fuel == 2"
     found = load_proof(tmp_path, {"rankings": "0", "claim": f"True\n    {stable}"})
-    answer = json_answer(found, prove_quickly(found))
+    answer = proof_to_json(found, prove_quickly(found))
     assert (answer.proved, answer.goals, answer.covers) == (True, ["fuelled"], "every size")
     assert answer.left_out == {"completes": "eventually always"}
 
@@ -223,20 +223,20 @@ def test_a_guard_after_a_loop_is_refused(tmp_path: Path) -> None:
 # ------------------------------------------------------------------------ translation validation
 def test_validation_notices_a_wrong_order(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     true = enabledness.TRUE
-    monkeypatch.setattr(ranking, "_compare", lambda *_: (true, true))
+    monkeypatch.setattr(ranking, "_compare_rank_component", lambda *_: (true, true))
     with pytest.raises(Disagreement, match="the rank falls is False in plain Python"):
         prove_quickly(load_proof(tmp_path, UNDO_AT_THE_END))
 
 
 def test_validation_notices_a_lost_guard(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    over_steps = enabledness.FormulaBuilder.over_steps
+    over_steps = enabledness.FormulaBuilder.quantify_over_steps
 
     def without_guards(self: Any, op: n.Op, action: n.Action, *rest: Any) -> n.Expr:
         body = tuple(s for s in action.body if not isinstance(s, n.Require))
         action = replace(action, body=body) if action.name == "ping" else action
         return over_steps(self, op, action, *rest)
 
-    monkeypatch.setattr(enabledness.FormulaBuilder, "over_steps", without_guards)
+    monkeypatch.setattr(enabledness.FormulaBuilder, "quantify_over_steps", without_guards)
     with pytest.raises(Disagreement, match="in plain Python"):
         prove_quickly(load_proof(tmp_path, NOT_LIVE["a deadlock"][0]))
 
@@ -255,7 +255,7 @@ def test_the_certificate_covers_every_premise(tmp_path: Path) -> None:
     certifier.certify(found.identity, made, ProverSettings(), lambda *_: None)
     assert certifier.answers[found.identity].verified
     assert certifier.answers[found.identity].obligations == len(made.results)
-    (entry,) = checker.listed_proofs(folder)
+    (entry,) = checker.read_manifest(folder)
     report = checker.check_entry(folder, entry)
     assert "premises of the ranking rule for completes: 10" in report
     assert "trusted rule: completes follows from its premises and fairness" in report

@@ -239,7 +239,7 @@ def test_a_mapping_that_reads_the_network_says_nothing_about_loss() -> None:
 def test_plain_python_catches_a_premise_that_is_too_weak(
     protocol: type[Buffered], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(refinement._Simulation, "is_step", lambda *_: TRUE)
+    monkeypatch.setattr(refinement._ForwardSimulation, "abstract_step_formula", lambda *_: TRUE)
     with pytest.raises(Disagreement, match="is False in plain Python"):
         prove(replace(proof_of(protocol), witnesses={}), QUICK, cache=False)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.spec.lang import Proof
 
@@ -60,8 +60,10 @@ MODELS = [Model(name="m", protocol=Log, sizes={{Command: 2}})]
 )
 def test_the_answer_is_that_of_the_records(claim, sealable, proved):
     with loaded(TEXT.format(claim=claim)) as (model,):
-        conditions = conditions_of(Proof(name="x", protocol=model.protocol, of=model.protocol))
-        assert bool(conditions.seal.records) is sealable
+        conditions = generate_obligations(
+            Proof(name="x", protocol=model.protocol, of=model.protocol)
+        )
+        assert bool(conditions.record_abstraction.records) is sealable
         (cell,) = conditions.select_obligations(["propose/claim"])
         result = Prover(conditions, ProverSettings(resources=20_000)).prove([cell])[cell.name]
     how = "trivially" if result.known is None else ("exactly", "sealed")[result.known.style.sealed]

@@ -4,15 +4,15 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.answers.counterexample import Behaviour
 from ballotproof.model_check.answers.expectation import outcome_of
-from ballotproof.model_check.answers.paint import PLAIN
-from ballotproof.model_check.answers.summary import ModelResult, format_full_report
+from ballotproof.model_check.answers.text_report import ModelResult, format_full_report
 from ballotproof.model_check.answers.verdict import Verdict, violations_of
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
-from ballotproof.model_check.models import FoundModule, TlaModel
+from ballotproof.model_check.system_loading import Engine
+from ballotproof.model_check.tla_model import FoundModule, TlaModel
 
 
 def check_module(

@@ -15,7 +15,7 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
-from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.system_loading import Engine
 from benchmarks.tlc_oracle import Answer, Tlc, agrees, our_answer
 
 from .random_models import random_model

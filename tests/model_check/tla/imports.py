@@ -23,9 +23,9 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.convert.from_tla import comparison
 from ballotproof.model_check.convert.from_tla.module import import_model
 from ballotproof.model_check.convert.from_tla.types import short_error_message
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load

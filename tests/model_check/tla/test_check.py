@@ -19,8 +19,8 @@ from ballotproof.model_check.answers.verdict import (
     exit_code_of_verdict,
 )
 from ballotproof.model_check.explore.property_checks import PropertyKind
-from ballotproof.model_check.models import TlaModel
 from ballotproof.model_check.tla.errors import TlaError
+from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import SpecError
 
 from .checking import check_module, report_of, traces_of

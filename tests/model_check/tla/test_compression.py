@@ -9,12 +9,12 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.models import TlaModel
 from ballotproof.model_check.native.search import batch_shard, compressed_states
 from ballotproof.model_check.native.search.compressed_states import CompressedStates
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import packing
+from ballotproof.model_check.tla_model import TlaModel
 
 from .test_native import checked, outcome, put
 from .test_packing import packing_at_once

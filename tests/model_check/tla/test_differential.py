@@ -3,7 +3,7 @@
 import json
 from collections import Counter
 
-from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.system_loading import Engine
 from benchmarks.tlc_oracle import Answer, agrees, our_answer
 
 from .differential import RECORDED, write_model

@@ -11,14 +11,14 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.check import check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.models import TlaModel
 from ballotproof.model_check.native.search import batch_shard
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import garbage_collector, packing
 from ballotproof.model_check.tla.native.garbage_collector import GarbageCollector
 from ballotproof.model_check.tla.native.kernel import layout as at
 from ballotproof.model_check.tla.native.kernel.words import PAIR_FACTORS
+from ballotproof.model_check.tla_model import TlaModel
 
 from .drawn import of_behaviours, of_processes, of_values
 from .test_compression import compressing

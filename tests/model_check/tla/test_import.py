@@ -18,9 +18,9 @@ from ballotproof.model_check.convert.from_tla.layout import wrap_line
 from ballotproof.model_check.convert.from_tla.module import import_as_text
 from ballotproof.model_check.convert.from_tla.module import import_model as with_omissions
 from ballotproof.model_check.convert.from_tla.statements import StatementScheduler
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load

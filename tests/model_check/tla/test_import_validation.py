@@ -15,7 +15,7 @@ import pytest
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla import protocol
 from ballotproof.model_check.convert.from_tla.cross_check import CrossChecked
-from ballotproof.model_check.models import FoundModule, TlaModel
+from ballotproof.model_check.tla_model import FoundModule, TlaModel
 
 from .test_command import MODULES, run
 from .test_native import put

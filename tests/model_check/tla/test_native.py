@@ -11,7 +11,7 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.answers.document import violations_of
+from ballotproof.model_check.answers.json_output import violations_of
 from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.explore.breadth_first import BreadthFirstSearch
 from ballotproof.model_check.explore.liveness import _LivenessChecker

@@ -7,10 +7,10 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import RuntimeErrorReport, SimulationSettings, check, simulate
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.search import Limits, StopReason
-from ballotproof.model_check.models import TlaModel
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import operators, walk_batch, walk_liveness, walks
+from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import InternalError
 
 from .checking import traces_of

@@ -19,13 +19,13 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import RuntimeErrorReport, check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.interruption import forward_interrupt_to_thread
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
-from ballotproof.model_check.models import TlaModel
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import operators, saved_tables
 from ballotproof.model_check.tla.native.search import TlaSearch
+from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import CheckpointError, InternalError
 
 from .test_command import run

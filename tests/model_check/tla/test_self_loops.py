@@ -7,9 +7,9 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import Holds, verdict_word
 from ballotproof.model_check.check import RuntimeErrorReport, check
-from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.models import TlaModel
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import TlaError
+from ballotproof.model_check.tla_model import TlaModel
 
 from .test_native import put
 

@@ -10,10 +10,10 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import Holds
 from ballotproof.model_check.check import RuntimeErrorReport, check
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.languages import tla
-from ballotproof.model_check.models import TlaModel
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import symmetry_closure
+from ballotproof.model_check.tla_model import TlaModel
 
 from .checking import report_of
 from .test_compression import compressing

@@ -12,7 +12,7 @@ from ballotproof.model_check.answers.verdict import Unknown, exit_code_of_verdic
 from ballotproof.model_check.check import Order, SimulationSettings, simulate
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.search import Limits, StopReason
-from ballotproof.model_check.models import TlaModel
+from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import Unsupported
 
 from .checking import check_module, traces_of

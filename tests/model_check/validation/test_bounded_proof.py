@@ -8,9 +8,12 @@ from ballotproof.model_check.backends.z3 import unconstrained_states
 from ballotproof.model_check.backends.z3.action_encoder import ActionEncoder
 from ballotproof.model_check.backends.z3.parameter_orbits import Stabiliser
 from ballotproof.model_check.induction import finite_instance
-from ballotproof.model_check.induction.bounded import InstanceOutcome, check_proof_on_instance
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.check_on_instance import (
+    InstanceOutcome,
+    check_proof_on_instance,
+)
 from ballotproof.model_check.induction.finite_instance import FiniteInstance
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.model_check.validation.proofs.bounded import validate_finite_instance
 from ballotproof.spec.lang import (
@@ -115,7 +118,7 @@ def checked(protocol, validate=validate_finite_instance):
     sizes = {} if protocol is Counts else {Node: 3}
     model = Model(name="m", protocol=protocol, sizes=sizes, lengths=2, integers=(0, 2))
     proof = Proof(name="p", protocol=protocol, of=protocol, instances=[model])
-    return check_proof_on_instance(conditions_of(proof), model, ctis=0, validate=validate)
+    return check_proof_on_instance(generate_obligations(proof), model, ctis=0, validate=validate)
 
 
 def only_the_first(owner, name):

@@ -9,9 +9,9 @@ from click.testing import CliRunner
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import SimulationSettings, check, simulate
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.engine import Engine
-from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.finite_instance import FiniteInstance
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.validation import search
 from ballotproof.spec.lang import (
     BagNetwork,
@@ -390,7 +390,7 @@ class SkipsItself(OneLog):
 
 def test_bounded_induction_tries_every_argument_of_an_action_with_such_a_loop():
     model = Model(name="m", protocol=SkipsItself, sizes={Node: 3}, lengths=1)
-    conditions = conditions_of(Proof(name="p", protocol=SkipsItself, of=SkipsItself))
+    conditions = generate_obligations(Proof(name="p", protocol=SkipsItself, of=SkipsItself))
     finite = FiniteInstance(conditions, model)
     failed = [c for c in conditions.obligations if finite.check_obligation(c).value == "fails"]
     assert [c.name for c in failed] == ["read/defined"]

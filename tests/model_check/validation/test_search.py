@@ -12,7 +12,6 @@ from ballotproof.model_check.backends.z3 import unroll
 from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import Order, SimulationSettings, check, simulate
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend import read
 from ballotproof.model_check.ir import nodes as n
@@ -22,6 +21,7 @@ from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.languages.python import LoadedProtocol
 from ballotproof.model_check.native.kernels import read_kernel_sources
 from ballotproof.model_check.native.program import builder, liveness
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.validation import search
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.model_check.validation.interpreter import InterpreterValidator

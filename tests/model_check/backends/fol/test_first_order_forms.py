@@ -15,10 +15,10 @@ import pytest
 
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.induction.queries import QueryEncoder
-from ballotproof.model_check.induction.witnesses import find_witnesses
+from ballotproof.model_check.induction.vacuity_witnesses import find_witnesses
 from ballotproof.model_check.prove import prove
 from ballotproof.model_check.validation.proofs.instances import validate_proof
 from ballotproof.spec.lang import Proof
@@ -127,7 +127,7 @@ def random_statement(chance: random.Random, template: str) -> str:
 )
 def test_random_forms_agree_with_plain_python(seed: int, tmp_path: Path) -> None:
     chance = random.Random(seed)
-    conditions = conditions_of(
+    conditions = generate_obligations(
         proof_of(tmp_path, [random_statement(chance, x) for x in STATEMENTS])
     )
     main = EncodingOptions(named=True)
@@ -173,8 +173,8 @@ def test_a_default_is_the_result_for_an_empty_set_only(
     value: str, is_true: bool, tmp_path: Path
 ) -> None:
     proof = proof_of(tmp_path, [], f"max((1 for b in self.group), default=5) == {value}")
-    conditions = conditions_of(proof)
-    obligation = conditions.implication(conditions.invariants_by_name["claim"])
+    conditions = generate_obligations(proof)
+    obligation = conditions.implication_obligation(conditions.invariants_by_name["claim"])
     result = Prover(conditions, ProverSettings(thorough=False)).prove_obligation(obligation, [])
     assert result.status.holds == is_true
 

@@ -11,10 +11,10 @@ import pytest
 
 from ballotproof.model_check.backends.fol.majorities import MajorityEncoding
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
-from ballotproof.model_check.induction.conditions import conditions_of
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.induction.queries import QueryEncoder
-from ballotproof.model_check.induction.witnesses import find_witnesses
+from ballotproof.model_check.induction.vacuity_witnesses import find_witnesses
 from ballotproof.model_check.ir.sorts import ElementSort
 from ballotproof.model_check.prove import prove
 from ballotproof.model_check.validation.proofs.instances import validate_proof
@@ -52,7 +52,7 @@ def test_majority_tests_agree_with_plain_python(tmp_path: Path) -> None:
         "2 * len(g & u) <= len(g)",
     )
     bodies = [f"g = {GROUP}\nu = {UP}\nself.flag = {test}" for test in tests]
-    conditions = conditions_of(proof_of(tmp_path, bodies))
+    conditions = generate_obligations(proof_of(tmp_path, bodies))
     main = EncodingOptions(named=True)
     styles = [main, replace(main, tags=False, named=False)]
     encoder_for = partial(QueryEncoder, conditions)

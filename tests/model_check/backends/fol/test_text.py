@@ -13,19 +13,19 @@ from ballotproof.model_check.backends.fol import solver
 from ballotproof.model_check.backends.fol import terms as t
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import (
+from ballotproof.model_check.induction.proof_obligations import (
     ObligationKind,
     VerificationConditions,
-    conditions_of,
+    generate_obligations,
 )
 from ballotproof.model_check.induction.queries import QueryEncoder
-from ballotproof.model_check.induction.strategies import main_style
+from ballotproof.model_check.induction.strategies import default_encoding
 
 
 @cache
 def conditions(target: str) -> VerificationConditions:
     (found,) = find_proofs(target)
-    return conditions_of(found.proof)
+    return generate_obligations(found.proof)
 
 
 def texts(lowering: QueryEncoder, names: list[str]) -> dict[str, list[str]]:
@@ -44,7 +44,7 @@ def texts(lowering: QueryEncoder, names: list[str]) -> dict[str, list[str]]:
 @pytest.mark.parametrize("named", [True, False], ids=["named", "plain"])
 def test_what_was_asked_before_changes_nothing(target: str, named: bool) -> None:
     asked = conditions(target)
-    style = main_style(asked) if named else EncodingOptions()
+    style = default_encoding(asked) if named else EncodingOptions()
     names = [c.name for c in asked.obligations if c.part is ObligationKind.CONSECUTION][::9]
     onward = texts(QueryEncoder(asked, style), names)
     assert texts(QueryEncoder(asked, style), names[::-1]) == onward
@@ -54,9 +54,11 @@ def test_what_was_asked_before_changes_nothing(target: str, named: bool) -> None
 
 ALL_TEXTS = """
 import hashlib
-from tests.model_check.backends.fol.test_text import QueryEncoder, conditions, main_style, texts
+from tests.model_check.backends.fol.test_text import QueryEncoder, conditions, texts
+from ballotproof.model_check.induction.strategies import default_encoding
 asked = conditions("raft.election")
-found = texts(QueryEncoder(asked, main_style(asked)), [cell.name for cell in asked.obligations])
+names = [cell.name for cell in asked.obligations]
+found = texts(QueryEncoder(asked, default_encoding(asked)), names)
 print(len(found), hashlib.sha256(repr(found).encode()).hexdigest())
 """
 
@@ -94,7 +96,7 @@ def test_a_term_decided_by_cases_is_no_pattern() -> None:
 def test_an_answer_that_is_remembered_is_the_one_that_z3_gives() -> None:
     """With too little work allowed, then enough, then too little again; with lemmas and without."""
     asked = conditions("paxos.single_decree")
-    lowering = QueryEncoder(asked, main_style(asked))
+    lowering = QueryEncoder(asked, default_encoding(asked))
     (cell,) = asked.select_obligations(["promise/promises_truthful"])
     seen = set()
     for lemmas in (None, ()):

@@ -14,7 +14,7 @@ import z3  # type: ignore[import-untyped]  # ships no types
 from click.testing import CliRunner
 
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.induction.certificates.checker import Terms
+from ballotproof.model_check.induction.certificates.checker import TermTable
 
 EXAMPLES = str(Path(__file__).with_name("examples.py"))
 
@@ -55,7 +55,7 @@ def edit(directory: Path, kind: str, change: Callable[[Any], object]) -> None:
 class Oracle:
     """The checker's terms for Z3, read as the checker's documentation defines them."""
 
-    def __init__(self, terms: Terms) -> None:
+    def __init__(self, terms: TermTable) -> None:
         self.terms, self.context = terms, z3.Context()
         self.sorts: dict[str, Any] = {
             "Bool": z3.BoolSort(self.context),

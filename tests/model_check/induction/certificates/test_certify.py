@@ -12,7 +12,7 @@ from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.backends.fol.execute import ActionCase
 from ballotproof.model_check.backends.fol.terms import FALSE
 from ballotproof.model_check.frontend.discover import shipped_proofs
-from ballotproof.model_check.induction.certificates import checker, produce, system
+from ballotproof.model_check.induction.certificates import checker, produce, transition_system
 from ballotproof.model_check.induction.queries import QueryEncoder
 from ballotproof.model_check.ir.nodes import Action
 
@@ -120,7 +120,7 @@ def test_a_statement_that_disagrees_with_plain_python_is_not_certified(
         def action_cases(self, action: Action) -> list[ActionCase]:
             return [replace(case, guard=FALSE) for case in super().action_cases(action)]
 
-    monkeypatch.setattr(system, "QueryEncoder", Disabled)
+    monkeypatch.setattr(transition_system, "QueryEncoder", Disabled)
     code, text = certify(tmp_path, example("Mutex"))
     assert code == ExitCode.INTERNAL, text
     assert check(tmp_path)[0] == 1

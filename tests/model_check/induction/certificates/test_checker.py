@@ -257,7 +257,7 @@ def test_a_system_cannot_constrain_a_skolem_term() -> None:
 
 def test_a_formula_of_the_system_has_no_free_variable() -> None:
     with pytest.raises(Rejected, match="not a closed formula"):
-        system_of(TERMS).formula(3)
+        system_of(TERMS).closed_formula(3)
 
 
 @pytest.mark.parametrize(
@@ -296,7 +296,7 @@ def test_a_formula_of_the_system_has_no_free_variable() -> None:
 def test_the_side_conditions_of_the_rules(terms: list[Any], step: list[Any], said: str) -> None:
     with pytest.raises(DAMAGE) as caught:
         check_refutation(system_of(TERMS), {}, {"terms": terms, "steps": [step]})
-    assert said in checker.explained(caught.value)
+    assert said in checker.describe_error(caught.value)
 
 
 # ------------------------------------------------------------------------------------------- fuzz
@@ -334,8 +334,8 @@ def test_whatever_is_accepted_of_a_mutated_system_is_unsatisfiable(originals: Pa
             except DAMAGE:
                 outcomes["rejected"] += 1
                 continue
-            texts = [checker.show(system.terms, premises[x]) for x in used]
-            if texts != [checker.show(original.terms, before[x]) for x in used]:
+            texts = [checker.format_term(system.terms, premises[x]) for x in used]
+            if texts != [checker.format_term(original.terms, before[x]) for x in used]:
                 answer = oracle.answer(premises[x] for x in used)
                 assert answer == "unsat", f"seed {seed}, {obligation}"
                 outcomes["confirmed"] += 1

@@ -8,7 +8,7 @@ from collections import Counter
 from ballotproof.model_check.induction.certificates.checker import (
     CONSTANT,
     System,
-    Terms,
+    TermTable,
     check_refutation,
 )
 from ballotproof.model_check.induction.certificates.ground_prover import refute
@@ -28,7 +28,7 @@ class Formulas:
     """Random terms over few symbols, so that contradictions are common."""
 
     def __init__(self, seed: int) -> None:
-        self.random, self.terms = random.Random(seed), Terms(SORTS, FUNCTIONS)
+        self.random, self.terms = random.Random(seed), TermTable(SORTS, FUNCTIONS)
 
     def term(self, sort: str, depth: int) -> int:
         choose, make = self.random.choice, self.terms.make
@@ -67,7 +67,7 @@ def test_exactly_the_unsatisfiable_problems_get_a_refutation_that_checks() -> No
             numbered = {name: number(f) for name, f in premises.items()}
             data = {"sorts": SORTS, "functions": FUNCTIONS, "terms": number.rows, "goals": ["s"]}
             system = System({**data, "invariants": {}, "step_invariants": ["s"]})
-            read = {name: system.formula(f) for name, f in numbered.items()}
+            read = {name: system.closed_formula(f) for name, f in numbered.items()}
             check_refutation(system, read, number.encode_refutation(steps))
             outcomes.update({step[0] for step in steps})
     assert min(outcomes[x] for x in ("sat", "unsat", "equality", "linear")) >= 30, outcomes
@@ -83,7 +83,9 @@ def test_every_clause_that_a_rule_accepts_is_valid() -> None:
         bounds = [f for f in pool if terms.rows[abs(f)][0] == "<="]
         refuted: list[tuple[str, list[int]]] = []
         for term in made.random.sample(sorted(terms.rows), 10):
-            refuted += [("meaning", [-x for x in clause]) for clause in terms.meaning(term)]
+            refuted += [
+                ("meaning", [-x for x in clause]) for clause in terms.defining_clauses(term)
+            ]
         for _ in range(20):
             facts = made.random.sample(atoms, 4)
             if terms.congruence_refutes(facts):

@@ -13,12 +13,15 @@ from ballotproof.model_check.backends.z3.circuit import Circuit
 from ballotproof.model_check.backends.z3.unconstrained_states import decode_value
 from ballotproof.model_check.explore.reachable import ReachableStates
 from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.model_check.induction.conditions import conditions_of
-from ballotproof.model_check.induction.inference.instance import Bounds, Instance
-from ballotproof.model_check.induction.inference.separation import native_kernel
+from ballotproof.model_check.induction.inference.instance_encoding import (
+    EncodedInstance,
+    InstanceSizes,
+)
+from ballotproof.model_check.induction.inference.separation import load_native_kernel
 from ballotproof.model_check.induction.inference.simulation import Simulator
 from ballotproof.model_check.induction.inference.starting_proof import starting_proof
-from ballotproof.model_check.induction.inference.vocabulary import Vocabulary
+from ballotproof.model_check.induction.inference.vocabulary import PredicateVocabulary
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.native.kernels import join_kernel_sources
 from ballotproof.model_check.native.machine.runtime import Code, InterpretedProgram
 
@@ -38,7 +41,11 @@ def find_cube(code: Code, rows: list[int], places: list[int], most: int) -> list
 
 @pytest.mark.parametrize("is_native", [True, False])
 def test_a_hitting_set_is_found_exactly_if_there_is_one(is_native: bool) -> None:
-    code = native_kernel() if is_native else InterpretedProgram(join_kernel_sources("hitting_set"))
+    code = (
+        load_native_kernel()
+        if is_native
+        else InterpretedProgram(join_kernel_sources("hitting_set"))
+    )
     chance, answers = random.Random(0), set()
     for _ in range(150):
         places = chance.sample([*range(63), *range(64, 127)], 9)
@@ -55,9 +62,9 @@ def test_a_hitting_set_is_found_exactly_if_there_is_one(is_native: bool) -> None
 
 def test_the_walks_reach_exactly_the_states_that_the_interpreter_does() -> None:
     (found,) = find_models(str(Path(__file__).parent / "cases" / "epochs.py"))
-    conditions = conditions_of(starting_proof(found.model.protocol, [found.model]).proof)
-    bounds = Bounds({"Node": 3, "Epoch": 4}, (0, 0), 0)
-    instance = Instance(conditions, Vocabulary(conditions), bounds, Circuit())
+    conditions = generate_obligations(starting_proof(found.model.protocol, [found.model]).proof)
+    bounds = InstanceSizes({"Node": 3, "Epoch": 4}, (0, 0), 0)
+    instance = EncodedInstance(conditions, PredicateVocabulary(conditions), bounds, Circuit())
     samples = Simulator(instance, 0).walk_from_start(2048, 12).samples
     system = Interpreter(conditions.spec, found.model)
     states = ReachableStates(system.initial(), system.successors)

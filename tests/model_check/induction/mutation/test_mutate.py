@@ -16,7 +16,6 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.commands.mutate import MutateOptions, run_mutate
 from ballotproof.model_check.explore.random_walk import generate_walk
 from ballotproof.model_check.frontend.discover import find_proofs
-from ballotproof.model_check.induction.conditions import VerificationConditions, conditions_of
 from ballotproof.model_check.induction.mutation.classification import (
     MutantClassifier,
     MutantOutcome,
@@ -35,6 +34,10 @@ from ballotproof.model_check.induction.mutation.reductions import (
     without_ghosts,
 )
 from ballotproof.model_check.induction.mutation.search import MutantSearch, SearchLimits
+from ballotproof.model_check.induction.proof_obligations import (
+    VerificationConditions,
+    generate_obligations,
+)
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.show import show_expr, show_stmt
@@ -50,7 +53,7 @@ Row = tuple[MutationKind, str, MutantOutcome, str | None, int | str | None]
 
 def conditions(target: str) -> VerificationConditions:
     (found,) = find_proofs(target)
-    return conditions_of(found.proof)
+    return generate_obligations(found.proof)
 
 
 def judge_of(c: VerificationConditions) -> MutantClassifier:

@@ -14,7 +14,6 @@ from mypy import api
 
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.induction.conditions import conditions_of
 from ballotproof.model_check.induction.mutation.mutant import MutationKind
 from ballotproof.model_check.induction.mutation.mutants import generate_mutants
 from ballotproof.model_check.induction.mutation.operators import mutate_block
@@ -22,6 +21,7 @@ from ballotproof.model_check.induction.mutation.type_narrowing import (
     retype_mutant,
     unguarded_narrowings,
 )
+from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
@@ -160,7 +160,7 @@ def reads_unshown(spec: n.Spec) -> list[n.Expr]:
 
 def test_no_mutant_of_a_shipped_proof_reads_what_is_not_shown_to_be_there() -> None:
     """Once `vote is not None` was dropped in `fill_gap`, and what was left read the vote."""
-    conditions = conditions_of(find_proofs("paxos.multi")[0].proof)
+    conditions = generate_obligations(find_proofs("paxos.multi")[0].proof)
     assert reads_unshown(conditions.spec) == []
     made = list(generate_mutants(conditions))
     for m in made:
@@ -172,7 +172,7 @@ def test_no_mutant_of_a_shipped_proof_reads_what_is_not_shown_to_be_there() -> N
 
 def test_a_vote_that_is_compared_may_be_none() -> None:
     """`voted_for is None or voted_for == m.source` without its first half is a text that stands."""
-    conditions = conditions_of(find_proofs("raft.election")[0].proof)
+    conditions = generate_obligations(find_proofs("raft.election")[0].proof)
     (mutant,) = (m for m in generate_mutants(conditions) if m.what == "voted_for is None")
     action = next(a for a in mutant.conditions.spec.actions if a.name == mutant.place)
     assert unguarded_narrowings(action.body) == []

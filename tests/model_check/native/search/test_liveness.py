@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check import check as checking
-from ballotproof.model_check.answers.bounds import liveness_property_names
+from ballotproof.model_check.answers.instance_bounds import liveness_property_names
 from ballotproof.model_check.explore import engine_takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.fairness import fairness_assumptions

@@ -20,7 +20,6 @@ from ballotproof.model_check.answers.verdict import Unknown, Violated
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.check import SimulationSettings, simulate
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.engine import Engine
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.random_walk import RandomWalkSearch
 from ballotproof.model_check.explore.search import (
@@ -42,6 +41,7 @@ from ballotproof.model_check.native.search import walks as native
 from ballotproof.model_check.native.search.bound_estimation import as_cell_tuple, estimate_bounds
 from ballotproof.model_check.native.search.walks import WalkPlan, compile_walks, native_walks
 from ballotproof.model_check.passes.inline import inline
+from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
 

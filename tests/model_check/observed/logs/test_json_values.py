@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 
 from ballotproof.model_check.observed.logs.json_values import (
     decode_if_unambiguous,
+    describe_mismatches,
     encode_value,
     matches_value,
-    mismatches,
 )
 from ballotproof.spec.lang import record
 
@@ -78,7 +78,7 @@ def sayings(draw: st.DrawFn) -> Any:
 
 @given(sayings(), values)
 def test_what_looks_quickly_refuses_nothing_that_fits(said: Any, value: Any) -> None:
-    found = list(mismatches(said, value, "it"))
+    found = list(describe_mismatches(said, value, "it"))
     assert matches_value(said, value) is not bool(found)
     for only in decode_if_unambiguous(said, type(value)):
         assert (only == value) is not bool(found)

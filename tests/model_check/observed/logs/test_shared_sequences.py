@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from ballotproof.model_check.observed.logs import shared_sequences
-from ballotproof.model_check.observed.logs.execution import IncrementalExecution
+from ballotproof.model_check.observed.logs.incremental_execution import IncrementalExecution
 from ballotproof.model_check.observed.logs.shared_sequences import (
     SharedSequence,
     appended_elements,

@@ -1,0 +1,300 @@
+"""Write the results of models and proofs in the report formats of CI systems.
+
+The formats are JUnit XML (as Jenkins and GitLab read it), SARIF 2.1.0 (OASIS; GitHub's code
+scanning reads a subset), GitLab's code quality report, GitHub's workflow commands, and Markdown.
+Text from specifications is always escaped.
+"""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import json
+import re
+from collections.abc import Iterable, Sequence
+from urllib.parse import quote
+from xml.etree import ElementTree
+
+import msgspec
+
+from ... import __version__
+
+__all__ = [
+    "ERRORS",
+    "FORMATS",
+    "ReportEntry",
+    "SourceLocation",
+    "format_code_quality",
+    "format_github_annotations",
+    "format_junit",
+    "format_markdown",
+    "format_sarif",
+]
+
+SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
+
+SUMMARY_BYTES = 900_000
+"""GitHub refuses a job summary of more than 1 MiB."""
+
+SARIF_RESULTS, SARIF_STEPS, SARIF_GZIP_BYTES = 5000, 1000, 7_000_000
+"""GitHub keeps 5,000 results of a run and 1,000 steps of a result, and rejects a file with more
+than 25,000 or 10,000, or of more than 10 MB after gzip; an upload adds a third for base64.
+
+**Source** GitHub Docs, "SARIF results exceed one or more limits"."""
+
+JUNIT_CHARACTERS = 4_000_000
+"""The budget for all failure texts. Escaped, they stay below GitLab's 30 MB for a JUnit file."""
+
+TEXT_CHARACTERS, LINE_CHARACTERS, TITLE_CHARACTERS = 64_000, 1000, 255
+
+ERRORS = (64, 65, 70)
+"""The exit codes that mean that nothing could be checked."""
+
+
+class SourceLocation(msgspec.Struct, frozen=True):
+    """A location in a file. **Units** lines and columns count from 1, in characters; ``end`` is the
+    column after the last one, or None for the rest of the line."""
+
+    file: str
+    line: int = 1
+    column: int = 1
+    end: int | None = None
+
+
+class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
+    """The result of one model or proof: ``code`` is its exit code and ``text`` its full report.
+
+    ``at`` is where it is defined, or where the violated property is.
+    """
+
+    name: str
+    code: int
+    headline: str
+    text: str
+    at: SourceLocation
+    steps: tuple[tuple[str, SourceLocation], ...] = ()
+    """The steps of the counterexample: each call, and where its action is defined."""
+    rule: str = "model"
+    """The violated property, or the diagnostic code of the error."""
+    seconds: float = 0.0
+    known: bool = False
+    """Whether the result came from the cache."""
+    unearned: bool = False
+    """Whether it passes vacuously, because there is no property or no step is allowed."""
+
+
+def format_junit(entries: Sequence[ReportEntry]) -> str:
+    """Write one test case per entry, and one suite per file."""
+    root = ElementTree.Element("testsuites", _suite_attributes(entries))
+    room = min(TEXT_CHARACTERS, JUNIT_CHARACTERS // max(1, sum(bool(e.code) for e in entries)))
+    for file in dict.fromkeys(e.name.rpartition("/")[0] for e in entries):
+        own = [e for e in entries if e.name.rpartition("/")[0] == file]
+        suite = ElementTree.SubElement(root, "testsuite", _suite_attributes(own), name=file)
+        for e in own:
+            name, took = e.name.rpartition("/")[2], f"{e.seconds:.3f}"
+            case = ElementTree.SubElement(suite, "testcase", classname=file, name=name, time=took)
+            if e.code:
+                tag = "error" if e.code in ERRORS else "failure"
+                failure = ElementTree.SubElement(
+                    case, tag, message=_truncated_headline(e), type=e.rule
+                )
+                failure.text = _truncate_middle(e.text, room)
+            elif e.unearned:
+                ElementTree.SubElement(case, "skipped", message=e.headline)
+    ElementTree.indent(root)
+    text = ElementTree.tostring(root, encoding="unicode")
+    return f'<?xml version="1.0" encoding="UTF-8"?>\n{_replace_invalid_xml(text)}\n'
+
+
+def _truncate_middle(text: str, most: int) -> str:
+    """Cut the middle out of a long text, because a report ends with the violating state."""
+    if len(text) <= most:
+        return text
+    gap = " [... the job's log has the rest ...] "
+    half = max(1, (most - len(gap)) // 2)
+    return text[:half] + gap + text[-half:]
+
+
+def _truncated_headline(e: ReportEntry) -> str:
+    return _truncate_middle(e.headline, LINE_CHARACTERS)
+
+
+def _suite_attributes(entries: Sequence[ReportEntry]) -> dict[str, str]:
+    errors = sum(e.code in ERRORS for e in entries)
+    return {
+        "tests": str(len(entries)),
+        "failures": str(sum(bool(e.code) for e in entries) - errors),
+        "errors": str(errors),
+        "time": f"{sum(e.seconds for e in entries):.3f}",
+    }
+
+
+def _replace_invalid_xml(text: str) -> str:
+    """Replace the characters that XML 1.0 forbids (section 2.2)."""
+    return re.sub("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]", "\ufffd", text)
+
+
+def format_sarif(entries: Sequence[ReportEntry]) -> str:
+    """Write one result per failed entry, located at the violated property. Counterexamples are
+    shortened until the file is within GitHub's limits."""
+    wrong = [e for e in entries if e.code]
+    kept, steps = wrong[:SARIF_RESULTS], SARIF_STEPS
+    while True:
+        rules = list({e.rule: _sarif_rule(e) for e in kept}.values())
+        run: dict[str, object] = {
+            "tool": {"driver": {"name": "ballotproof", "version": __version__, "rules": rules}},
+            "results": [_sarif_result(e, steps) for e in kept],
+            "columnKind": "unicodeCodePoints",
+        }
+        if len(kept) < len(wrong):
+            note = f"{len(wrong) - len(kept):,} more failures are listed only in the job's log"
+            notes = [{"level": "warning", "message": {"text": note}}]
+            run["invocations"] = [
+                {"executionSuccessful": True, "toolExecutionNotifications": notes}
+            ]
+        text = json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2) + "\n"
+        if (
+            len(text) <= SARIF_GZIP_BYTES
+            or len(gzip.compress(text.encode(), 1)) <= SARIF_GZIP_BYTES
+        ):
+            return text
+        if steps > 4:
+            steps //= 4
+        else:
+            kept = kept[: len(kept) // 2]
+
+
+def _sarif_rule(e: ReportEntry) -> dict[str, object]:
+    """Describe a rule with the three texts that GitHub requires, each within 1,024 characters."""
+    summary = {"text": _truncate_middle(_rule_description(e), LINE_CHARACTERS)}
+    advice = {"text": "Run `ballotproof ci` on the file for the full report."}
+    return {"id": e.rule, "shortDescription": summary, "fullDescription": summary, "help": advice}
+
+
+def _rule_description(e: ReportEntry) -> str:
+    if e.code in ERRORS:
+        return "A specification cannot be checked"
+    others = {"model": "A model does not get its verdict", "proof": "A proof is not complete"}
+    return others.get(e.rule, f"{e.rule} is violated")
+
+
+def _sarif_result(e: ReportEntry, most_steps: int) -> dict[str, object]:
+    """Build one result. The counterexample is a code flow, which viewers can step through; a long
+    one keeps its first and its last steps."""
+    text = _truncate_middle(e.text, TEXT_CHARACTERS * most_steps // SARIF_STEPS)
+    result: dict[str, object] = {
+        "ruleId": e.rule,
+        "level": "error",
+        "message": _sarif_message(f"{e.name}: {_truncated_headline(e)}\n\n{text}"),
+        "locations": [_sarif_location(e.at)],
+        "partialFingerprints": {"model/v1": _finding_fingerprint(e)},
+    }
+    steps = list(e.steps)
+    if len(steps) > most_steps:
+        first = most_steps // 2
+        last = len(steps) - (most_steps - first - 1)
+        steps[first:last] = [(f"steps {first + 1:,} to {last:,} are left out", steps[first][1])]
+    if flow := [
+        {
+            "location": _sarif_location(at)
+            | {"message": _sarif_message(_truncate_middle(call, LINE_CHARACTERS))}
+        }
+        for call, at in steps
+    ]:
+        result["codeFlows"] = [{"threadFlows": [{"locations": flow}]}]
+    return result
+
+
+def _sarif_message(text: str) -> dict[str, str]:
+    """Escape a SARIF message, in which ``{0}`` would be a placeholder and ``[a](b)`` a link."""
+    return {"text": re.sub("[{}]", r"\g<0>\g<0>", text).replace("](", "] (")}
+
+
+def _sarif_location(at: SourceLocation) -> dict[str, object]:
+    region = {"startLine": at.line, "startColumn": at.column, "endLine": at.line}
+    region |= {} if at.end is None else {"endColumn": at.end}
+    return {"physicalLocation": {"artifactLocation": {"uri": quote(at.file)}, "region": region}}
+
+
+def _finding_fingerprint(e: ReportEntry) -> str:
+    """Identify a finding independently of its position in the file."""
+    return hashlib.sha256(f"{e.name}\0{e.rule}".encode()).hexdigest()
+
+
+def format_code_quality(entries: Sequence[ReportEntry]) -> str:
+    """Write a list of findings in GitLab's subset of the Code Climate format."""
+    found = [
+        {
+            "description": f"{e.name}: {_truncated_headline(e)}",
+            "type": "issue",
+            "categories": ["Bug Risk"],
+            "check_name": e.rule,
+            "fingerprint": _finding_fingerprint(e),
+            "severity": "critical",
+            "location": {"path": e.at.file, "lines": {"begin": e.at.line}},
+        }
+        for e in entries
+        if e.code
+    ]
+    return json.dumps(found, indent=2) + "\n"
+
+
+def format_github_annotations(entries: Iterable[ReportEntry]) -> str:
+    """Write GitHub's workflow commands, which annotate the lines of a change.
+
+    In a message ``%``, CR and LF are percent-encoded; in a property ``:`` and ``,`` are too
+    (actions/toolkit, ``command.ts``).
+    """
+    lines = []
+    for e in entries:
+        if e.code:
+            file = _escape_github_property(e.at.file)
+            title = _escape_github_property(_truncate_middle(e.headline, TITLE_CHARACTERS))
+            place = f"file={file},line={e.at.line},title={title}"
+            lines.append(
+                f"::error {place}::{_escape_github_message(f'{e.name}: {_truncated_headline(e)}')}"
+            )
+    return "\n".join(lines)
+
+
+def _escape_github_message(text: str) -> str:
+    return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
+
+
+def _escape_github_property(text: str) -> str:
+    return _escape_github_message(text).replace(":", "%3A").replace(",", "%2C")
+
+
+def format_markdown(entries: Sequence[ReportEntry]) -> str:
+    """Write a table of all entries, followed by the report of each failed one."""
+    wrong = [e for e in entries if e.code]
+    total = f"{len(entries)} model{'s' * (len(entries) != 1)} and proofs checked"
+    lines = [f"## ballotproof: {f'{len(wrong)} not as they should be' if wrong else total}", ""]
+    lines += ["| | model | result | time |", "| --- | --- | --- | --- |"]
+    for e in [*wrong, *(e for e in entries if not e.code)]:
+        took = "known" if e.known else f"{e.seconds:.1f} s"
+        mark = "❌" if e.code else "⚠️" if e.unearned else "✅"
+        name, headline = map(_escape_markdown_cell, (e.name, _truncated_headline(e)))
+        lines.append(f"| {mark} | {name} | {headline} | {took} |")
+    for e in wrong:
+        text = _truncate_middle(e.text, TEXT_CHARACTERS).rstrip()
+        fence = "`" * max(3, 1 + max(map(len, re.findall("`+", text)), default=0))
+        lines.append(f"\n### {_escape_markdown_cell(e.name)}\n\n{fence}text\n{text}\n{fence}")
+    room = SUMMARY_BYTES
+    for n, part in enumerate(lines):
+        if (room := room - len(part.encode()) - 1) < 0:
+            return "\n".join([*lines[:n], "", "The log of the job has the rest.", ""])
+    return "\n".join([*lines, ""])
+
+
+def _escape_markdown_cell(text: str) -> str:
+    """Escape Markdown and HTML in a table cell."""
+    return re.sub(r"([\\`*_{}\[\]<>|#&~$])", r"\\\1", " ".join(text.split()))
+
+
+FORMATS = {
+    "junit": format_junit,
+    "sarif": format_sarif,
+    "gitlab": format_code_quality,
+    "markdown": format_markdown,
+}

@@ -1,0 +1,200 @@
+"""Extract a message sequence chart from a behaviour: its nodes, events and messages.
+
+A *node* is an element of the sort that keys most maps of the state. Whatever belongs to no node has
+a column of its own. A *message* is a record that is added to a network, set or bag. Its sender is
+the node that it names as its source, or else the node that takes the step. It is *received* by a
+step that takes it as an argument.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.network import Network
+from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
+from .counterexample import Behaviour, Step
+from .value_formatting import count_elements, is_record, record_fields, render_call, sort_values
+
+__all__ = ["NOBODY", "Event", "Message", "SequenceChart"]
+
+NOBODY = "elsewhere"
+"""The name of the column for events at no node, such as a clock that ticks, or a leader that is not
+part of the state."""
+
+SOURCES = ("source", "sender", "src")
+DESTINATIONS = ("dest", "destination", "receiver", "dst", "to")
+NODES = ("acceptor", "server", "node", "replica", "voter", "candidate", "leader", "proposer")
+"""The field names by which a record refers to a node; the first that is found counts."""
+
+MESSAGE_FIELDS = ("sent", "messages", "network", "net")
+FAULTS = ("lose", "duplicate")
+"""The actions that the network model adds. No node takes them."""
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    source: Sort | None
+    dest: Sort | None
+    record: Any
+
+    def label(self) -> str:
+        """Return the label of the message's arrow, without the sender and the receiver."""
+        said = {SOURCES: self.source, DESTINATIONS: self.dest}
+        rest = [
+            value
+            for name, value in record_fields(self.record)
+            if not any(name in names and value is end for names, end in said.items())
+        ]
+        name = type(self.record).__name__
+        return render_call(name, rest) if rest else name
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """A step with the node that takes it, and the messages that it receives and sends."""
+
+    step: Step
+    node: Sort | None
+    received: tuple[Message, ...]
+    sent: tuple[Message, ...]
+
+    def messages(self) -> tuple[Message, ...]:
+        return (*self.received, *self.sent)
+
+
+@dataclass(frozen=True, slots=True)
+class SequenceChart:
+    nodes: tuple[Sort | None, ...]  # None is the column for events at no node
+    events: tuple[Event, ...]
+    for_ever: str  # how a lasso continues; empty for a finite behaviour
+
+    @classmethod
+    def from_behaviour(cls, behaviour: Behaviour) -> SequenceChart | None:
+        sort = detect_node_sort(behaviour)
+        if sort is None:
+            return None
+        reader = EventExtractor(sort, find_message_fields(behaviour))
+        events = list(reader.events(behaviour))
+        nodes: list[Sort | None] = list(reader.nodes(behaviour, events))
+        ends = [m.source for e in events for m in (*e.sent, *e.received)]
+        if None in [*(e.node for e in events if e.step.action not in FAULTS), *ends]:
+            nodes.insert(0, None)
+        return cls(tuple(nodes), tuple(events), behaviour.for_ever())
+
+
+def detect_node_sort(behaviour: Behaviour) -> type[Sort] | None:
+    """Return the sort of the nodes: the one that keys most maps, not counting ordered sorts.
+
+    Ties go to the first. Without maps, it is the sort of record fields such as ``source`` and
+    ``acceptor``.
+    """
+    votes: Counter[type[Sort]] = Counter()
+    for value in behaviour.initial.values():
+        if isinstance(value, Map):
+            key = next((k for k, _ in value.items()), None)
+            first = key[0] if isinstance(key, tuple) else key
+            if isinstance(first, Sort) and not isinstance(first, SubsetOf | TotalOrder):
+                votes[type(first)] += 1
+    if not votes:
+        for step in behaviour.steps:
+            for record in (*step.arguments.values(), *_records_in_state(step.state)):
+                for name, value in record_fields(record) if is_record(record) else ():
+                    if name in (*SOURCES, *DESTINATIONS, *NODES) and isinstance(value, Sort):
+                        votes[type(value)] += 1
+    return max(votes, key=lambda s: votes[s], default=None)
+
+
+def find_message_fields(behaviour: Behaviour) -> tuple[str, ...]:
+    """Return the fields that hold messages. These are the networks; else the sets and bags that
+    records are received from, or whose names say so; else every set and bag of records."""
+    networks = [n for n, v in behaviour.initial.items() if isinstance(v, Network)]
+    if networks:
+        return tuple(networks)
+    collections = [n for n, v in behaviour.initial.items() if isinstance(v, Set | Bag)]
+    used = {n for n in collections if n in MESSAGE_FIELDS}
+    before = behaviour.initial
+    for step in behaviour.steps:
+        for argument in step.arguments.values():
+            if is_record(argument):
+                used |= {n for n in collections if argument in before[n]}
+        before = step.state
+    return tuple(n for n in collections if not used or n in used)
+
+
+def _records_in_state(state: Mapping[str, Any]) -> Iterator[Any]:
+    for value in state.values():
+        if isinstance(value, Set | Bag | Network):
+            yield from count_elements(value)
+
+
+@dataclass(frozen=True, slots=True)
+class EventExtractor:
+    sort: type[Sort]
+    fields: tuple[str, ...]
+
+    def nodes(self, behaviour: Behaviour, events: Sequence[Event]) -> list[Sort]:
+        """Return every node: the keys of the maps, and the nodes that steps name."""
+        found: set[Sort] = set()
+        for value in behaviour.initial.values():
+            if isinstance(value, Map):
+                for key in dict(value.items()):
+                    parts = key if isinstance(key, tuple) else (key,)
+                    found |= {part for part in parts if isinstance(part, self.sort)}
+        for event in events:
+            ends = [event.node]
+            ends += [end for m in (*event.received, *event.sent) for end in (m.source, m.dest)]
+            found |= {end for end in ends if end is not None}
+        return sort_values(found)
+
+    def events(self, behaviour: Behaviour) -> Iterator[Event]:
+        senders: dict[Any, Sort | None] = {}
+        before = behaviour.initial
+        for step in behaviour.steps:
+            arguments = list(step.arguments.values())
+            records = [
+                x
+                for x in arguments
+                if is_record(x)
+                and any(x in before[n] or x in count_elements(before[n]) for n in self.fields)
+            ]
+            node = next((x for x in arguments if isinstance(x, self.sort)), None)
+            if node is None:
+                node = next((d for d in map(self.receiver_of, records) if d is not None), None)
+            added = [] if step.action in FAULTS else list(self.added_messages(before, step.state))
+            if node is None:
+                node = next((s for s in map(self.sender_of, added) if s is not None), None)
+            received = (
+                ()
+                if step.action in FAULTS
+                else tuple(
+                    Message(self.sender_of(m) or senders.get(m), self.receiver_of(m) or node, m)
+                    for m in records
+                )
+            )
+            sent = tuple(Message(self.sender_of(m) or node, self.receiver_of(m), m) for m in added)
+            senders |= {m.record: m.source for m in sent}
+            if step.action in FAULTS and records:
+                node = self.receiver_of(records[0]) or senders.get(records[0])
+            yield Event(step, node, received, sent)
+            before = step.state
+
+    def added_messages(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Any]:
+        for name in self.fields:
+            if before[name] is not after[name]:
+                old, new = count_elements(before[name]), count_elements(after[name])
+                yield from sort_values(
+                    x for x, n in new.items() if n > old.get(x, 0) and is_record(x)
+                )
+
+    def sender_of(self, record: Any) -> Sort | None:
+        return self._node_in_fields(record, SOURCES)
+
+    def receiver_of(self, record: Any) -> Sort | None:
+        return self._node_in_fields(record, DESTINATIONS)
+
+    def _node_in_fields(self, record: Any, names: Sequence[str]) -> Sort | None:
+        ends = dict(record_fields(record))
+        return next((ends[n] for n in names if isinstance(ends.get(n), self.sort)), None)

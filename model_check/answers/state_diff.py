@@ -1,0 +1,102 @@
+"""A structural diff of two states, down to the entry, element or index that differs.
+
+Every change is one line: ``place: old -> new`` for a replaced value, and ``place: + x`` or ``place:
+- x`` for an element that was added to or removed from a collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...spec.lang.network import Network
+from ...spec.lang.values import Bag, Map, Set
+from .value_formatting import (
+    count_elements,
+    is_record,
+    record_fields,
+    render,
+    render_key,
+    sort_values,
+)
+
+__all__ = ["diff_values", "differences", "initial_lines"]
+
+COLLECTIONS = (Set, frozenset, Bag, Network)
+WHOLE = 32
+"""A record of at most this many characters is printed whole, and not field by field."""
+
+
+def differences(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
+    """Return the changes from one state to another, field by field in order of declaration."""
+    return [line for name in after for line in diff_values(name, before.get(name), after[name])]
+
+
+def diff_values(place: str, old: Any, new: Any) -> Iterator[str]:
+    """Yield the changes at one place; nothing if the values are equal."""
+    if type(old) is type(new) and old == new:
+        return
+    match old, new:
+        case Map(), Map():
+            entries = dict(old.items())
+            for key, value in new.items():
+                yield from diff_values(f"{place}[{render_key(key)}]", entries.get(key), value)
+        case _ if isinstance(old, COLLECTIONS) and isinstance(new, COLLECTIONS):
+            yield from _diff_collections(place, count_elements(old), count_elements(new))
+        case tuple(), tuple() if not is_record(new):
+            yield from _diff_sequences(place, old, new)
+        case _ if is_record(new) and type(old) is type(new) and not _both_fit_on_a_line(old, new):
+            for (name, was), (_, becomes) in zip(
+                record_fields(old), record_fields(new), strict=True
+            ):
+                yield from diff_values(f"{place}.{name}", was, becomes)
+        case _:
+            yield f"{place}: {render(old)} -> {render(new)}"
+
+
+def _both_fit_on_a_line(old: Any, new: Any) -> bool:
+    return max(len(render(old)), len(render(new))) <= WHOLE
+
+
+def _diff_collections(place: str, old: Mapping[Any, int], new: Mapping[Any, int]) -> Iterator[str]:
+    for x in sort_values(old):
+        if new.get(x, 0) < old[x]:
+            yield f"{place}: - {render(x)}{_describe_copies(old[x] - new.get(x, 0), new.get(x, 0))}"
+    for x in sort_values(new):
+        if old.get(x, 0) < new[x]:
+            yield f"{place}: + {render(x)}{_describe_copies(new[x] - old.get(x, 0), new[x])}"
+
+
+def _describe_copies(moved: int, now: int) -> str:
+    """Say how many copies were added or removed and how many there are now, where it is not one."""
+    times = f" x{moved}" if moved > 1 else ""
+    return f"{times} (now {now})" if now > 1 else times
+
+
+def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> Iterator[str]:
+    """Yield the elements that were replaced, and then those removed or appended at the end.
+
+    Removing the head of a queue is one line, and not a shift of every element.
+    """
+    if old and old[1:] == new:
+        yield f"{place}: - [0] {render(old[0])}"
+        return
+    for i, (was, becomes) in enumerate(zip(old, new, strict=False)):
+        yield from diff_values(f"{place}[{i}]", was, becomes)
+    for i in range(len(new), len(old)):
+        yield f"{place}: - [{i}] {render(old[i])}"
+    for i in range(len(old), len(new)):
+        yield f"{place}: + [{i}] {render(new[i])}"
+
+
+def initial_lines(state: Mapping[str, Any]) -> list[str]:
+    """Return a whole state, one line for each field. A constant map shows its value once."""
+    return [f"{name} = {_render_initial_value(value)}" for name, value in state.items()]
+
+
+def _render_initial_value(value: Any) -> str:
+    if isinstance(value, Map):
+        values = [v for _, v in value.items()]
+        if len(values) > 1 and all(type(v) is type(values[0]) and v == values[0] for v in values):
+            return f"{{every key: {render(values[0])}}}"
+    return render(value)

@@ -1,0 +1,455 @@
+"""The text report of verdicts: a line or a paragraph for one model, and a table for several.
+
+A verdict is never printed without its instance and the size of its search. Warnings that weaken it,
+such as dead actions and vacuous properties, are printed above it.
+"""
+
+from __future__ import annotations
+
+import shlex
+import textwrap
+from collections import Counter
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
+from ..tla_model import FoundModule
+from .ansi_colours import Colouriser
+from .expectation import Outcome, format_expectation
+from .phrases import count
+from .progress import format_duration
+from .verdict import (
+    AssumptionFalse,
+    DeadAction,
+    Evidence,
+    ExitCode,
+    FalseAssumptionError,
+    Holds,
+    Unknown,
+    Verdict,
+    Violation,
+    headline,
+    holds_vacuously,
+    verdict_word,
+    violations_of,
+)
+
+if TYPE_CHECKING:
+    from ..frontend.discover import FoundModel
+    from .space_time import Marks
+
+__all__ = [
+    "ModelResult",
+    "align_columns",
+    "format_action_counts",
+    "format_closing_line",
+    "format_full_report",
+    "format_result_line",
+    "format_result_paragraph",
+    "format_results_table",
+    "format_violation",
+]
+
+STATES_FOR_MEMORY = 100_000
+"""With fewer states, the memory in use is mostly Python's own, and is not reported."""
+INDENT = "  "
+NOT_CHECKED = "liveness needs a complete search"
+
+
+class ModelResult:
+    """The result of one model: an outcome, or the error that kept it from being checked."""
+
+    def __init__(
+        self,
+        found: FoundModel | FoundModule,
+        outcome: Outcome | None,
+        error: BallotproofError | None = None,
+    ) -> None:
+        self.found = found
+        self.outcome = outcome
+        self.error = error
+        self.same_as: FoundModel | FoundModule | None = (
+            None  # the model whose search was reused for this one
+        )
+
+    @property
+    def code(self) -> ExitCode:
+        if self.outcome is None:
+            if isinstance(self.error, InternalError):
+                return ExitCode.INTERNAL
+            if isinstance(self.error, FalseAssumptionError):
+                return ExitCode.ASSUMPTION
+            is_usage = isinstance(self.error, Unsupported | UsageError)
+            return ExitCode.USAGE if is_usage else ExitCode.SPEC
+        return self.outcome.code
+
+    @property
+    def needs_attention(self) -> bool:
+        """Whether the result needs the user's attention."""
+        return self.code is not ExitCode.HOLDS
+
+
+# ------------------------------------------------------------------------------------- phrases
+def colour_role_of(code: ExitCode, verdict: Verdict | None) -> str:
+    """Return the colour role of a verdict."""
+    if holds_vacuously(verdict):
+        return "open"
+    if code is ExitCode.HOLDS:
+        return "good"
+    if verdict is None or code in (ExitCode.UNEXPECTED, ExitCode.ASSUMPTION):
+        return "bad"
+    return "open" if isinstance(verdict, Holds | Unknown) else "bad"
+
+
+def headline_with_assumption(verdict: Verdict) -> str:
+    """Return the headline, with the unverified assumption on which "holds" depends, if any."""
+    proviso = verdict.evidence.remarks.proviso if isinstance(verdict, Holds) else ""
+    return f"{headline(verdict)}, {proviso}," if proviso else headline(verdict)
+
+
+def format_statistics(evidence: Evidence) -> str:
+    """Format the counts and the time of a search."""
+    if evidence.gates is not None:
+        return f"{count(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
+    said = ["at least " * evidence.at_least + count(evidence.states, evidence.state_count_unit)]
+    if evidence.depth is not None:
+        said.append(f"depth {evidence.depth}")
+    said.append(count(evidence.transitions, "transition"))
+    if evidence.walks:
+        said.append(count(evidence.walks, "walk"))
+    if evidence.outside:
+        least = "at least " * evidence.outside_at_least
+        said.append(f"{least}{evidence.outside:,} checked beyond the constraint")
+    if evidence.seed is not None and evidence.seconds > 0:
+        rate = f"{evidence.transitions / evidence.seconds:,.0f} steps/s"
+    else:
+        rate = f"{evidence.states_per_s:,.0f} {evidence.state_count_unit}s/s"
+    said.append(f"{format_duration(evidence.seconds)} ({rate})")
+    return ", ".join(said)
+
+
+def format_memory_use(evidence: Evidence) -> str | None:
+    """Format the memory use of a large search; None for a small one."""
+    if not evidence.memory_bytes or evidence.states < STATES_FOR_MEMORY:
+        return None
+    mebibytes = evidence.memory_bytes / (1 << 20)
+    each = evidence.memory_bytes / evidence.states
+    text = f"{mebibytes:,.0f} MiB of memory in all, {each:.1f} bytes for each state"
+    if evidence.disk_bytes:
+        text += f", and {evidence.disk_bytes / (1 << 20):,.0f} MiB on disk"
+    return text
+
+
+# -------------------------------------------------------------------------------------- views
+def format_result_line(result: ModelResult, paint: Colouriser) -> str:
+    """Format the result of one of several models as one line."""
+    name = result.found.identity
+    if result.outcome is None:
+        return f"{paint('bad', 'error')}  {name}"
+    verdict = result.outcome.verdict
+    evidence = verdict.evidence
+    mark = paint("good", "ok   ") if not result.needs_attention else paint("bad", "FAIL ")
+    if isinstance(verdict, Unknown) or (holds_vacuously(verdict) and not result.needs_attention):
+        mark = paint("open", "open ")  # neither refuted nor shown
+    expected = ", as expected" if result.outcome.as_expected else ""
+    if evidence.gates is None:
+        seen = count(evidence.states, evidence.state_count_unit)
+    else:
+        seen = f"at most {count(evidence.bounds.steps or 0, 'step')}"
+    said = f"{headline_with_assumption(verdict).rstrip(',')}{expected}, {seen}"
+    if result.same_as is not None:
+        return f"{mark}  {name}: {said}, the same instance as {result.same_as.slug}"
+    return f"{mark}  {name}: {said}, {format_duration(evidence.seconds)}"
+
+
+def format_result_paragraph(
+    result: ModelResult, paint: Colouriser, *, width: int, marks: Marks | None
+) -> list[str]:
+    """Format one model: the counterexamples, the warnings, and last the verdict with its bounds.
+
+    ``marks`` are the characters of the diagrams; None leaves them out.
+    """
+    outcome = result.outcome
+    found = result.found
+    if isinstance(found, FoundModule):
+        title, marks = found.model.name, None  # a diagram needs the sorts of a protocol
+    else:
+        title = f"{found.module}: {found.model.name} ({found.model.protocol.__name__})"
+    lines = [paint("action", title), ""]
+    if outcome is None:
+        return [*lines, str(result.error)]
+    verdict = outcome.verdict
+    evidence = verdict.evidence
+    shown = None
+    for violation in violations_of(verdict):
+        counterexample = violation.counterexample
+        if (
+            shown is not None and counterexample.behaviour == shown
+        ):  # it violates several properties
+            lines += [*counterexample.verdict_lines(paint), ""]
+            continue
+        shown = counterexample.behaviour
+        lines += [*format_violation(violation, paint, width=width, marks=marks), ""]
+    warned = format_warnings(verdict)
+    if warned:
+        lines += [*(INDENT + paint("open", text) for text in warned), ""]
+    role = colour_role_of(outcome.code, verdict)
+    head = headline_with_assumption(verdict)
+    lines += format_headline_with_bounds(paint(role, head), evidence, width, len(head))
+    if isinstance(verdict, AssumptionFalse):
+        lines.append(f"{INDENT}{verdict.doc}" if verdict.doc else "")
+        lines.append(f"{INDENT}not checked: an assumption is false")
+    elif evidence.remarks.assumptions_only:
+        lines.append(f"{INDENT}every assumption is true, and there is no behaviour to check")
+    else:
+        lines.append(INDENT + format_statistics(evidence))
+        memory = format_memory_use(evidence)
+        lines += [] if memory is None else [INDENT + memory]
+        if evidence.checkpoint is not None:
+            lines.append(
+                f"{INDENT}to resume: ballotproof resume {shlex.quote(evidence.checkpoint)}"
+            )
+        lines.append(INDENT + f"{evidence.search}, {format_engine_and_seed(evidence)}")
+        if evidence.cross_checked:
+            states = count(evidence.cross_checked, "state")
+            lines.append(f"{INDENT}{states} cross-checked against {evidence.remarks.reference}")
+            if evidence.not_cross_checked:
+                lines[-1] += f", which is too slow for {', '.join(evidence.not_cross_checked)}"
+        lines += [INDENT + note for note in evidence.remarks.notes]
+        if evidence.fingerprint is not None:
+            lines += wrap_with_hanging_indent(
+                evidence.fingerprint.text(), INDENT, INDENT * 3, width
+            )
+        for text in format_checked_properties(evidence):
+            lines += wrap_with_hanging_indent(text, INDENT, INDENT * 3, width)
+    if outcome.expect is not None:
+        lines += [INDENT + text for text in format_expectation_result(outcome, paint)]
+    return lines
+
+
+def format_full_report(
+    result: ModelResult, paint: Colouriser, *, width: int, marks: Marks | None
+) -> list[str]:
+    """Format the full report of one model: the paragraph, and the table of action counts."""
+    lines = format_result_paragraph(result, paint, width=width, marks=marks)
+    if result.outcome is not None and result.outcome.verdict.evidence.actions:
+        lines += ["", *format_action_counts(result.outcome.verdict.evidence)]
+    return lines
+
+
+def format_engine_and_seed(evidence: Evidence) -> str:
+    said = f"engine {evidence.engine}"
+    if evidence.seed is not None:
+        said += f", seed {evidence.seed}"
+    if evidence.found_by_walk is not None:
+        walk = evidence.found_by_walk
+        options = f"--seed {evidence.seed} --first {walk}"
+        if evidence.engine == "native":
+            options += " --engine native"
+        said += f"; found by walk {walk}: {options} takes it again"
+    if evidence.engine_note:
+        said += f"; {evidence.engine_note}"
+    return said
+
+
+def format_headline_with_bounds(
+    head: str, evidence: Evidence, width: int, head_width: int
+) -> list[str]:
+    """Format the headline with the bounds, which are wrapped below it."""
+    first = f"{INDENT}{head} for "
+    hanging = " " * (len(INDENT) + head_width + len(" for "))
+    if len(hanging) > width // 2:
+        return [f"{INDENT}{head}", *wrap_text(f"for {evidence.bounds}", INDENT * 2, width)]
+    rest = wrap_text(str(evidence.bounds), hanging, width)
+    return [first + rest[0].lstrip(), *rest[1:]]
+
+
+def wrap_text(text: str, indent: str, width: int) -> list[str]:
+    """Wrap a text without breaking words."""
+    return wrap_with_hanging_indent(text, indent, indent, width)
+
+
+def wrap_with_hanging_indent(text: str, first: str, rest: str, width: int) -> list[str]:
+    """Wrap a text with a different indent for its first line."""
+    return textwrap.wrap(
+        text,
+        max(width, len(rest) + 20),
+        initial_indent=first,
+        subsequent_indent=rest,
+        break_long_words=False,
+        break_on_hyphens=False,
+    )
+
+
+def format_checked_properties(evidence: Evidence) -> list[str]:
+    """List the checked properties, one line for each kind."""
+    by_kind: dict[str, list[str]] = {}
+    for claim in evidence.properties:
+        by_kind.setdefault(claim.kind.value, []).append(claim.name)
+    if not by_kind:
+        return ["no property was checked" + ": the model states none" * (not evidence.unjudged)]
+    return [f"{kind}: {', '.join(names)}" for kind, names in by_kind.items()]
+
+
+def format_expectation_result(outcome: Outcome, paint: Colouriser) -> list[str]:
+    if outcome.as_expected is None:
+        assert outcome.expect is not None
+        return [f"this cannot tell whether it is as expected: {format_expectation(outcome.expect)}"]
+    if outcome.as_expected:
+        if isinstance(outcome.verdict, Holds):
+            return [paint("good", "as expected")]
+        return [paint("good", "as expected: the model says so, and the exit code is 0")]
+    return [paint("bad", f"not as expected: {text}") for text in outcome.differences]
+
+
+def format_warnings(verdict: Verdict) -> list[str]:
+    """Return the warnings and notes that weaken a verdict."""
+    evidence = verdict.evidence
+    said: list[str] = []
+    if isinstance(verdict, AssumptionFalse):
+        return said
+    if evidence.complete and not evidence.states and not evidence.remarks.assumptions_only:
+        reason = "no initial state" if not evidence.outside else "every initial state is outside"
+        return [f"warning: nothing was explored: {reason}"]
+    so_far = "" if evidence.complete else " so far"
+    for action in evidence.dead:
+        said += format_dead_action(action, so_far)
+    for name in evidence.vacuous:
+        said.append(f"warning: {name} is vacuous{so_far}: its premise never holds")
+    for warning in evidence.warnings:
+        place = "" if warning.place is None else f"{warning.place}: "
+        said.append(f"warning: {place}{warning.message}")
+        said += [f"  {warning.advice}"] if warning.advice else []
+    said += [f"{'warning: ' * (i == 0) or '  '}{text}" for i, text in enumerate(evidence.growing)]
+    if isinstance(verdict, Unknown):
+        said += [f"warning: {name} was not reached so far" for name in evidence.unreached]
+    if evidence.not_seen:
+        blocks = count(evidence.not_seen, "block")
+        said.append(f"note: {blocks} not reached in a sample of the states; --coverage checks all")
+    if evidence.unjudged and evidence.gates is not None:
+        names = ", ".join(evidence.unjudged)
+        said.append(f"note: not checked: {names}; `ballotproof check` checks all properties")
+    elif isinstance(verdict, Unknown):
+        said += [f"warning: {name} was not checked: {NOT_CHECKED}" for name in evidence.unjudged]
+    excluded = evidence.outside or evidence.remarks.steps_cut
+    if evidence.complete and evidence.bounds.constraints and not excluded:
+        names = ", ".join(evidence.bounds.constraints)
+        said.append(f"note: the constraint {names} cut nothing off")
+    return said
+
+
+def format_dead_action(action: DeadAction, so_far: str) -> list[str]:
+    """Warn of an action that was never enabled, and name the guard that blocks it."""
+    said = [f"warning: {action.name} was never enabled{so_far}"]
+    blocking = action.blocking_guard
+    if blocking is not None:
+        said.append(f"  line {blocking.line}: {blocking.text}")
+        said.append(f"  was evaluated {count(blocking.asked, 'time')} and never held")
+    elif action.requires:
+        said.append("  each of its guards held at times, but never all of them")
+    return said
+
+
+def format_violation(
+    violation: Violation, paint: Colouriser, *, width: int, marks: Marks | None
+) -> list[str]:
+    """Format a counterexample: its steps, its diagram, and the violated property."""
+    counterexample = violation.counterexample
+    behaviour = counterexample.behaviour
+    lines: list[str] = []
+    if behaviour is not None:
+        lines += [*behaviour.text(paint), ""]
+        if marks is not None and behaviour.steps:
+            from .space_time import space_time  # noqa: PLC0415  # only for a diagram
+
+            if chart := space_time(behaviour, width=width, marks=marks):
+                lines += [*chart, ""]
+    return lines + counterexample.verdict_lines(paint)
+
+
+# ------------------------------------------------------------------------------------- tables
+def format_action_counts(evidence: Evidence) -> list[str]:
+    """Format the table of action counts."""
+    rows = [("action", "steps", "enabled in", f"new {evidence.state_count_unit}s")]
+    rows += [
+        (a.name, f"{a.transitions:,}", f"{a.enabled_in:,}", f"{a.discovered:,}")
+        for a in evidence.actions
+    ]
+    return [INDENT + row for row in align_columns(rows)]
+
+
+def format_results_table(results: Sequence[ModelResult], *, width: int) -> list[str]:
+    """Format the table of all models. The verdict with its bounds is in the last column if it fits,
+    and otherwise below its row."""
+    figures = [("states", "depth", "transitions", "time")]
+    verdicts = ["verdict"]
+    for result in results:
+        if result.outcome is None:
+            figures.append(("", "", "", ""))
+            verdicts.append("error")
+            continue
+        verdict = result.outcome.verdict
+        e = verdict.evidence
+        seen = ("", "", "")  # a bounded check visits no states
+        if e.gates is None:
+            depth = "" if e.depth is None else str(e.depth)
+            states = (
+                f"{e.states:,}" if e.permutations is None else count(e.states, e.state_count_unit)
+            )
+            seen = (states, depth, f"{e.transitions:,}")
+        figures.append((seen[0], seen[1], seen[2], format_duration(e.seconds)))
+        differences = "".join(f"; NOT AS EXPECTED: {d}" for d in result.outcome.differences)
+        verdicts.append(f"{headline_with_assumption(verdict)} for {e.bounds}{differences}")
+    middle = align_columns([("", *row) for row in figures])
+    names = ["model", *(r.found.identity for r in results)]
+    room = width - max(map(len, middle))
+    name_width = min(room, max(map(len, names)))
+    place = name_width + max(map(len, middle)) + 2
+    beside = width - place >= 30
+    lines = []
+    for name, numbers, verdict_text in zip(names, middle, verdicts, strict=True):
+        fits = len(name) <= name_width
+        lines += [] if fits else [name]
+        row = ((name if fits else "").ljust(name_width) + numbers).rstrip()
+        if beside:
+            first, *more = wrap_text(verdict_text, " " * place, width)
+            lines += [row.ljust(place) + first.lstrip(), *more]
+        else:
+            lines += [row, *wrap_text(verdict_text, " " * 6, width)]
+    return lines
+
+
+def align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Align rows as a table: the first column to the left, the others to the right."""
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return [
+        "  ".join(
+            cell.ljust(width) if i == 0 else cell.rjust(width)
+            for i, (cell, width) in enumerate(zip(row, widths, strict=True))
+        ).rstrip()
+        for row in rows
+    ]
+
+
+def format_closing_line(results: Sequence[ModelResult], code: ExitCode, paint: Colouriser) -> str:
+    """Format the last line of a run over several models."""
+    good = sum(not r.needs_attention for r in results)
+    if good == len(results):
+        said = f"all {len(results)} models yield what they should"
+        verdicts = [r.outcome.verdict for r in results if r.outcome is not None]
+        empty = Counter(headline(v) for v in verdicts if holds_vacuously(v))
+        said += "".join(f", but in {number} of them {what}" for what, number in empty.items())
+        return paint("open" if empty else "good", said)
+    words = ", ".join(dict.fromkeys(_failure_category(r) for r in results if r.needs_attention))
+    text = f"{len(results) - good} of {count(len(results), 'model')} to look at: {words}"
+    return paint("bad", f"{text} (exit code {int(code)})")
+
+
+def _failure_category(result: ModelResult) -> str:
+    if result.outcome is None:
+        return "error"
+    if result.code is ExitCode.UNEXPECTED:
+        return "not as expected"
+    if result.code is ExitCode.VACUOUS:
+        return "vacuous"
+    return verdict_word(result.outcome.verdict)

@@ -1,0 +1,287 @@
+"""The result of comparing a variant with its base protocol, as data and as text."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+
+import msgspec
+
+from .ansi_colours import Colouriser
+from .json_output import violations_of
+from .phrases import count, describe_trace_length
+from .text_report import align_columns
+from .verdict import AssumptionFalse, ExitCode, Verdict, exit_code_of_kind, worst_exit_code
+
+__all__ = [
+    "Comparison",
+    "DistinguishingRun",
+    "InstanceComparison",
+    "ProofReuseResult",
+    "ProtocolResult",
+    "summarise_verdict",
+]
+
+MOST_NAMED = 8
+"""The text names at most this many proof obligations."""
+
+
+class PropertyResult(msgspec.Struct, frozen=True):
+    """The result of one property in one instance."""
+
+    text: str
+    code: ExitCode
+    steps: int = 0
+
+    @property
+    def is_violated(self) -> bool:
+        return self.code not in (ExitCode.HOLDS, ExitCode.LIMIT)
+
+
+HOLDS = PropertyResult("holds", ExitCode.HOLDS)
+UNKNOWN = PropertyResult("unknown", ExitCode.LIMIT)
+ABSENT = PropertyResult("-", ExitCode.HOLDS)
+
+
+class ProtocolResult(msgspec.Struct, frozen=True, kw_only=True):
+    """The result of one protocol in one instance. ``states`` counts orbits if ``symmetry`` is set;
+    ``coverage`` counts the steps of each action."""
+
+    states: int
+    symmetry: bool
+    complete: bool
+    claims: dict[str, PropertyResult]
+    coverage: dict[str, int]
+
+    def newly_violated(self, other: ProtocolResult) -> list[str]:
+        """The properties that are violated here and not in ``other``."""
+        broken = (name for name, fate in self.claims.items() if fate.is_violated)
+        return [name for name in broken if not other.claims.get(name, ABSENT).is_violated]
+
+
+def summarise_verdict(verdict: Verdict, claimed: Iterable[str]) -> ProtocolResult:
+    evidence = verdict.evidence
+    complete = evidence.complete and not evidence.unjudged and evidence.states > 0
+    claims = dict.fromkeys(claimed, HOLDS if complete else UNKNOWN)
+    for violation in violations_of(verdict):
+        run = violation.counterexample
+        said = (
+            "never reached"
+            if run.behaviour is None
+            else f"violated in {describe_trace_length(run)}"
+        )
+        claims[violation.name] = PropertyResult(said, exit_code_of_kind(violation.kind), run.steps)
+    if isinstance(verdict, AssumptionFalse):
+        claims[verdict.assumption] = PropertyResult("false", ExitCode.ASSUMPTION)
+    return ProtocolResult(
+        states=evidence.states,
+        symmetry=evidence.permutations is not None,
+        complete=complete,
+        claims=claims,
+        coverage={action.name: action.transitions for action in evidence.actions},
+    )
+
+
+class DistinguishingRun(msgspec.Struct, frozen=True, kw_only=True):
+    """A run of ``steps`` steps that only one protocol allows, if ``found``. Otherwise there is none
+    at all if ``complete``, or none of at most ``steps`` steps."""
+
+    found: bool
+    complete: bool
+    steps: int
+    text: list[str] = msgspec.field(default_factory=list)
+    cross_checked: int = 0
+    """The states on which a native search for the run was compared with plain Python."""
+
+    def __str__(self) -> str:
+        if self.found:
+            return count(self.steps, "step")
+        return "none" if self.complete else f"none to {self.steps}"
+
+
+class InstanceComparison(msgspec.Struct, frozen=True, kw_only=True):
+    """The comparison in one instance: only the variant allows ``gained``, only the base ``lost``.
+
+    ``reworded`` are the properties that the variant defines differently, directly or through a
+    helper; ``narrowing`` are its new or changed constraints and assumptions; ``remarked`` are
+    properties of the base whose names the variant gives to properties of another kind.
+    """
+
+    name: str
+    base: ProtocolResult
+    mine: ProtocolResult
+    gained: DistinguishingRun
+    lost: DistinguishingRun
+    reworded: tuple[str, ...] = ()
+    narrowing: tuple[str, ...] = ()
+    remarked: tuple[str, ...] = ()
+
+    @property
+    def dropped_properties(self) -> list[str]:
+        """The properties that hold in the base and that the variant does not state."""
+        kept = (name for name, fate in self.base.claims.items() if not fate.is_violated)
+        return [name for name in kept if name not in self.mine.claims or name in self.remarked]
+
+    @property
+    def code(self) -> ExitCode:
+        codes = [self.mine.claims[name].code for name in self.mine.newly_violated(self.base)]
+        refused = any(fate.code is ExitCode.ASSUMPTION for fate in self.mine.claims.values())
+        if not self.mine.complete:
+            codes.append(ExitCode.ASSUMPTION if refused else ExitCode.LIMIT)
+        if self.dropped_properties:
+            codes.append(ExitCode.INCONCLUSIVE)
+        return worst_exit_code(codes)
+
+
+class ProofReuseResult(msgspec.Struct, frozen=True, kw_only=True):
+    """The status of the base's proof obligations for a variant, or the ``reason`` for no attempt.
+
+    ``untouched`` obligations are identical to those of a shipped proof. The others are ``proved``
+    again, ``unproved``, or still ``waiting`` when time ran out. **Units** ``seconds`` is processor
+    time.
+    """
+
+    name: str = ""
+    reason: str = ""
+    untouched: tuple[str, ...] = ()
+    proved: tuple[str, ...] = ()
+    unproved: tuple[str, ...] = ()
+    waiting: tuple[str, ...] = ()
+    seconds: float = 0.0
+
+    def text(self) -> Iterator[str]:
+        if self.reason:
+            yield f"No proof was tried: {self.reason}"
+            return
+        hold = len(self.untouched) + len(self.proved)
+        total = hold + len(self.unproved) + len(self.waiting)
+        yield f"Of the {total:,} proof obligations of {self.name}, {hold:,} still hold."
+        yield (
+            f"  {len(self.untouched):,} are untouched; the other "
+            f"{total - len(self.untouched):,} took {self.seconds:.1f} s"
+        )
+        yield from (f"  not proved: {name}" for name in self.unproved[:MOST_NAMED])
+        if len(self.unproved) > MOST_NAMED:
+            yield f"  and {len(self.unproved) - MOST_NAMED} more, which --json names"
+        if self.waiting:
+            yield f"  {len(self.waiting):,} not decided in that time; --proof-time gives more"
+
+
+class Comparison(msgspec.Struct, kw_only=True):
+    """The whole result; ``base`` and ``mine`` are the names of the protocols."""
+
+    base: str
+    mine: str
+    instances: list[InstanceComparison] = msgspec.field(default_factory=list)
+    proof: ProofReuseResult | None = None
+
+    @property
+    def code(self) -> ExitCode:
+        return worst_exit_code(one.code for one in self.instances)
+
+    def json(self) -> str:
+        document = {"exit_code": self.code, **msgspec.structs.asdict(self)}
+        return msgspec.json.format(msgspec.json.encode(document)).decode()
+
+    def text(self, paint: Colouriser) -> Iterator[str]:
+        yield paint("action", f"{self.mine} beside {self.base}")
+        for part in (
+            self._state_count_table(),
+            self._coverage_table(),
+            self._describe_inclusion(
+                self.mine, self.base, [x.gained for x in self.instances], paint
+            ),
+            self._describe_inclusion(self.base, self.mine, [x.lost for x in self.instances], paint),
+            () if self.proof is None else self.proof.text(),
+            self._property_table(paint),
+        ):
+            if lines := list(part):
+                yield from ["", *lines]
+
+    def _state_count_table(self) -> Iterator[str]:
+        rows = [("states", self.base, self.mine, "new run", "lost run")]
+        for number, one in enumerate(self.instances, 1):
+            counts = [f"{'> ' * (not s.complete)}{s.states:,}" for s in (one.base, one.mine)]
+            name = f"{number}  {one.name}{' *' * one.mine.symmetry}"
+            rows.append((name, counts[0], counts[1], str(one.gained), str(one.lost)))
+        yield from align_columns(rows)
+        if any(one.mine.symmetry for one in self.instances):
+            yield "* counted up to symmetry"
+        if states := sum(x.cross_checked for one in self.instances for x in (one.gained, one.lost)):
+            yield f"native search: {count(states, 'state')} cross-checked against plain Python"
+
+    def _coverage_table(self) -> Iterator[str]:
+        there, here = Counter[str](), Counter[str]()
+        for one in self.instances:
+            there.update(one.base.coverage)
+            here.update(one.mine.coverage)
+        rows = [
+            (name, *(f"{steps[name]:,}" if name in steps else "-" for steps in (there, here)))
+            for name in dict.fromkeys([*there, *here])
+        ]
+        yield from align_columns([("steps out of these states", self.base, self.mine), *rows])
+
+    def _describe_inclusion(
+        self, one: str, other: str, found: Sequence[DistinguishingRun], paint: Colouriser
+    ) -> Iterator[str]:
+        if runs := [run for run in found if run.found]:
+            run = min(runs, key=lambda run: run.steps)
+            when = f"after {run}" if run.steps else "in its initial state"
+            yield f"{one} does not refine {other} (instance {found.index(run) + 1})."
+            yield paint("bad", f"{one} does what {other} forbids, {when}:")
+            yield from run.text
+        elif cut := [run.steps for run in found if not run.complete]:
+            within = count(min(cut), "step")
+            yield f"{one} does nothing that {other} forbids within {within}; --time looks further."
+        else:
+            yield f"{one} does nothing that {other} forbids: it refines it {self._scope_phrase}."
+
+    @property
+    def _scope_phrase(self) -> str:
+        said = "in this instance" if len(self.instances) == 1 else "in these instances"
+        own = dict.fromkeys(x for one in self.instances for x in one.narrowing)
+        return f"{said}, under {self.mine}'s {' and '.join(own)}" if own else said
+
+    def _property_table(self, paint: Colouriser) -> Iterator[str]:
+        """List each property whose result differs, with the instance that shows it in fewest
+        steps."""
+        rows: dict[str, tuple[int, tuple[str, ...]]] = {}
+        for number, one in enumerate(self.instances, 1):
+            for name in dict.fromkeys([*one.base.claims, *one.mine.claims]):
+                there, here = (side.claims.get(name, ABSENT) for side in (one.base, one.mine))
+                if change := _classify_property_change(there, here):
+                    head = f"{change}: {name}"
+                    row = here.steps or there.steps, (head, there.text, here.text, str(number))
+                    rows[head] = min(row, rows.get(head, row))
+        if rows:
+            head_row = ("properties", self.base, self.mine, "instance")
+            yield from align_columns([head_row, *(row for _, row in rows.values())])
+        lost = {name for one in self.instances for name in one.mine.newly_violated(one.base)}
+        if lost:
+            least = "at least " * (not all(one.mine.complete for one in self.instances))
+            noun = "property" if len(lost) == 1 else "properties"
+            said = f"{self.mine} breaks {least}{len(lost)} {noun}"
+            yield paint("bad", f"{said}; `ballotproof check` shows how.")
+        elif self.code is ExitCode.ASSUMPTION:
+            yield "An instance was not checked, since an assumption is false of it."
+        elif self.code is ExitCode.INCONCLUSIVE:
+            names = ", ".join(
+                dict.fromkeys(x for one in self.instances for x in one.dropped_properties)
+            )
+            yield paint("open", f"Unknown: {self.mine} drops {names}, so that was not checked.")
+        elif self.code:
+            yield f"Unknown: not every state of {self.mine} was seen; --time looks further."
+        elif reworded := dict.fromkeys(x for one in self.instances for x in one.reworded):
+            yield f"{self.mine} rewords {', '.join(reworded)}; only its own wording was checked."
+            yield f"So worded, it breaks no property that {self.base} keeps, {self._scope_phrase}."
+        else:
+            said = f"{self.mine} breaks no property that {self.base} keeps, {self._scope_phrase}."
+            yield paint("good", said)
+
+
+def _classify_property_change(there: PropertyResult, here: PropertyResult) -> str:
+    if here.is_violated:
+        return "both" if there.is_violated else "lost"
+    if here == ABSENT and not there.is_violated:
+        return "dropped"
+    return "gained" if here != UNKNOWN and (there.is_violated or there == ABSENT) else ""

@@ -1,0 +1,193 @@
+"""The prover's formulas as terms of the certificate checker, without the hints for the solver.
+
+The prover has several styles of one formula. They differ in patterns, in predicates that are true
+of everything and only trigger instantiation, and in subformulas that are replaced by a name. This
+translation erases the first two and expands the third, so all styles give the same term. That lets
+a certificate prove every obligation about one system, whichever style found the proof.
+
+Each quantifier is lambda-lifted (Johnsson, 1985): every occurrence of a largest subterm without its
+variables becomes a parameter. The body then does not depend on which terms are substituted into it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+
+from ...backends.fol import terms as t
+from ...backends.fol.execute import ActionCase
+from ...backends.fol.terms import Function, Term
+from ..proof_obligations import ProofObligation
+from ..queries import Query, QueryEncoder
+from .checker import BOOL, INT, TRUE, TermTable
+
+__all__ = ["FormulaTranslator", "SymbolTable"]
+
+
+class SymbolTable:
+    """The symbols and terms that all styles of one proof share."""
+
+    def __init__(self) -> None:
+        self.terms = TermTable({}, {})
+        self._names: dict[Function, str] = {}
+        self._variables: dict[Term, int] = {}
+
+    def declare(self, f: Function) -> str:
+        """The name of a function. The suffix by which a signature separates overloaded names
+        depends on the order of first use, so it is assigned again here."""
+        name = f.name.replace("/more", "")
+        key = Function(name, f.domain, f.range)
+        if key not in self._names:
+            while name in self.terms.functions:
+                name += "/more"
+            self._names[key] = name
+            self.terms.functions[name] = [*f.domain, f.range]
+        return self._names[key]
+
+    def declare_sort(self, sort: str, members: Sequence[str]) -> None:
+        if sort not in (BOOL, INT) and sort not in self.terms.members:
+            self.terms.members[sort] = [self.declare(Function(m, (), sort)) for m in members]
+
+    def free_variable_term(self, x: Term) -> int:
+        """The term for a variable as long as it is free."""
+        if x not in self._variables:
+            self._variables[x] = self.terms.make("variable", (len(self._variables), x.sort))
+        return self._variables[x]
+
+    def conjunction(self, formulas: Iterable[int]) -> int:
+        """A flat conjunction without the conjunct true."""
+        parts: list[int] = []
+        for f in formulas:
+            if f == -TRUE:
+                return f
+            nested = f > 0 and self.terms.rows[f][0] == "and"
+            parts += self.terms.rows[f][2] if nested else (f,)
+        return parts[0] if len(parts) == 1 else self.terms.make("and", None, *parts)
+
+    def forall(self, variables: Sequence[int], body: int) -> int:
+        """The lambda-lifted quantifier; the body itself if it has none of the variables."""
+        terms = self.terms
+        bound = {
+            x: terms.make("variable", (i, terms.sort[x]))
+            for i, x in enumerate(x for x in variables if x in terms.free[body])
+        }
+        if not bound:
+            return body
+        inside = frozenset(bound)
+        arguments: list[int] = []
+
+        def lift_subterms(term: int) -> int:
+            if term < 0:
+                return -lift_subterms(-term)
+            if term in bound:
+                return bound[term]
+            operator, label, parts = terms.rows[term]
+            sort = terms.sort[term]
+            if (sort != BOOL or operator == "variable") and inside.isdisjoint(terms.free[term]):
+                arguments.append(term)
+                return terms.make("parameter", (len(arguments) - 1, sort))
+            return terms.make(operator, label, *map(lift_subterms, parts))
+
+        template = lift_subterms(body)
+        return terms.make("forall", template, *arguments)
+
+
+class FormulaTranslator:
+    """Translates the formulas of one style. ``meanings`` holds the definitions of extra names."""
+
+    def __init__(self, vocabulary: SymbolTable, lowering: QueryEncoder) -> None:
+        self.vocabulary, self.lowering = vocabulary, lowering
+        self.meanings: dict[Function, tuple[tuple[Term, ...], Term]] = {}
+        self._parameters: dict[Function, Function] = {}
+        self._done: dict[Term, int] = {}
+
+    def action_cases(self, cell: ProofObligation) -> list[ActionCase]:
+        """Return the cases of an obligation's action."""
+        with self._name_action_parameters(cell.action_label):
+            return [] if cell.action is None else self.lowering.action_cases(cell.action)
+
+    def queries(self, cell: ProofObligation, lemmas: Iterable[str]) -> list[Query]:
+        """Return the prover's queries for an obligation."""
+        with self._name_action_parameters(cell.action_label):
+            return self.lowering.queries(cell, lemmas)
+
+    @contextmanager
+    def _name_action_parameters(self, action: str) -> Iterator[None]:
+        """Name the constants made inside by action and position, which all styles agree on."""
+        constants = self.lowering.signature.constants
+        start = len(constants)
+        yield
+        for i, f in enumerate(constants[start:]):
+            name = f"{action}.{f.name.rpartition('!')[0]}!{i}"
+            self._parameters[f] = Function(name, f.domain, f.range)
+
+    def __call__(self, term: Term) -> int:
+        found = self._done.get(term)
+        if found is None:
+            found = self._done[term] = self._translate_uncached(term)
+        return found
+
+    def translate_with_values(self, term: Term, values: Mapping[Term, int]) -> int:
+        """Translate a term, substituting values for its free variables."""
+        variable = self.vocabulary.free_variable_term
+        replaced = {variable(x): values[x] for x in term.free}
+        return self.vocabulary.terms.substitute(self(term), replaced)
+
+    def translate_application(self, f: Function, arguments: Sequence[int]) -> int:
+        """Translate the application of a function of this style."""
+        if _is_solver_hint(f):
+            return TRUE
+        definitions = self.lowering.definitions
+        meaning = self.meanings.get(f) or (definitions.meanings.get(f) if definitions else None)
+        if meaning is not None:
+            variables, formula = meaning
+            return self.translate_with_values(formula, dict(zip(variables, arguments, strict=True)))
+        for sort in (*f.domain, f.range):
+            self._declare_sort(sort)
+        name = self.vocabulary.declare(self._parameters.get(f, f))
+        return self.vocabulary.terms.make("apply", name, *arguments)
+
+    def _declare_sort(self, sort: str) -> None:
+        self.vocabulary.declare_sort(sort, self.lowering.signature.enums.get(sort, ()))
+
+    def _translate_uncached(self, term: Term) -> int:
+        vocabulary, make = self.vocabulary, self.vocabulary.terms.make
+        parts = [self(a) for a in term.args]
+        if term.function is not None:
+            return self.translate_application(term.function, parts)
+        match term.op:
+            case "true" | "false":
+                return TRUE if term is t.TRUE else -TRUE
+            case "var":
+                self._declare_sort(term.sort)
+                return vocabulary.free_variable_term(term)
+            case "member":
+                return self.translate_application(Function(term.name, (), term.sort), ())
+            case "number":
+                return make("number", term.value)
+            case "not":
+                return -parts[0]
+            case "and":
+                return vocabulary.conjunction(parts)
+            case "or":
+                return -vocabulary.conjunction(-x for x in parts)
+            case "implies":
+                return -vocabulary.conjunction((parts[0], -parts[1]))
+            case "<":
+                return -make("<=", None, parts[1], parts[0])
+            case "-":
+                return make("+", None, parts[0], make("*", None, make("number", -1), parts[1]))
+            case "forall":
+                return vocabulary.forall([self(x) for x in term.binders], parts[0])
+            case "exists":
+                return -vocabulary.forall([self(x) for x in term.binders], -parts[0])
+            case _:
+                return make(term.op, None, *parts)
+
+
+def _is_solver_hint(f: Function) -> bool:
+    """Whether a predicate is true of everything. The tag of an order that is embedded in the
+    integers is not: it says which integers belong to the order."""
+    if f.name.startswith("tag.%"):
+        return f.domain != (INT,)
+    return f.name == "tag.int" or (f.name.startswith(("looked.", "mentioned.")) and bool(f.domain))

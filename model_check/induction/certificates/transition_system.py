@@ -1,0 +1,213 @@
+"""A proof as the transition system that its certificate is about.
+
+This is the trusted translation: the checker derives all proof obligations from what is written
+here. Every property is evaluated after every case of every action, whether or not the action writes
+anything that the property reads.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+from typing import Any
+
+from ...backends.fol import terms as t
+from ...backends.fol.majorities import AXIOM as MAJORITY_AXIOM
+from ...backends.fol.signature import EncodingOptions, strip_name_prefixes
+from ...backends.fol.terms import Function
+from ..proof_obligations import (
+    ANY_STATE,
+    ObligationKind,
+    ProofObligation,
+    VerificationConditions,
+    refinement_premise_names,
+)
+from ..queries import QueryEncoder
+from .checker import TRUE, Obligation
+from .formula_translation import FormulaTranslator, SymbolTable
+from .numbering import TermNumbering
+
+__all__ = ["CertifiedSystem"]
+
+
+class CertifiedSystem:
+    """The transition system of one proof. ``data`` is the content of its file, and ``cells`` maps
+    each of the checker's obligations to the prover's.
+
+    ``scope`` is what the verdict covers, in words. ``style`` decides how orders and records are
+    encoded; ``stuttering`` names the step invariants that must hold of a step that changes nothing.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        scope: str,
+        conditions: VerificationConditions,
+        style: EncodingOptions,
+        stuttering: Collection[str],
+    ) -> None:
+        self.conditions = conditions
+        self.style = EncodingOptions(order=style.order, sealed=style.sealed)
+        self.vocabulary = SymbolTable()
+        self.numbering = TermNumbering(self.vocabulary.terms)
+        self.numbering(TRUE)
+        self.cells = {
+            _checker_obligation(conditions, cell): cell for cell in conditions.obligations
+        }
+        for p in conditions.invariants:
+            self.cells["implication", "", p.name] = conditions.implication_obligation(p)
+        still = replace(conditions.spec.init, parameters=(), body=())
+        resting = [
+            ProofObligation(ObligationKind.STEP, still, p)
+            for p in conditions.steps
+            if p.name in stuttering
+        ]
+        self.cells |= {("stuttering", "", cell.property_name): cell for cell in resting}
+        lowering = self.lowering = QueryEncoder(conditions, self.style)
+        self._translate = FormulaTranslator(self.vocabulary, lowering)
+        stated = {
+            "invariants": {
+                x: {
+                    "holds": self._term_number(lowering.invariant_before(x)),
+                    "defined": self._definedness_term(
+                        ProofObligation(
+                            ObligationKind.DEFINED, None, p, conditions.definedness_label
+                        )
+                        if x in conditions.inherited
+                        else self.cells["definedness", "", x]
+                    ),
+                }
+                for x, p in conditions.invariants_by_name.items()
+            },
+            "step_invariants": [
+                p.name
+                for p in conditions.steps
+                if not _is_state_or_action_premise(conditions, p.name)
+            ],
+            "initial": self._encode_action(self.cells[INITIAL]),
+            "actions": {
+                a.name: self._encode_action(self.cells["definedness", a.name, ""])
+                for a in conditions.spec.actions
+            },
+            "stuttering": {
+                cell.property_name: self._term_number(lowering.goal_formula(cell, case))
+                for cell in resting
+                for case in lowering.action_cases(still)
+            },
+        }
+        if conditions.premises:
+            stated |= self._encode_premises()
+        axioms = self._encode_axioms()
+        self.data: dict[str, Any] = {
+            "proof": name,
+            "goals": list(conditions.safety_goals),
+            "scope": scope,
+            "sorts": dict(self.vocabulary.terms.members),
+            "functions": dict(self.vocabulary.terms.functions),
+            "axioms": axioms,
+            **stated,
+            "terms": self.numbering.rows,
+        }
+
+    def _term_number(self, formula: t.Term) -> int:
+        return self.numbering(self._translate(formula))
+
+    def _definedness_term(self, cell: ProofObligation) -> int:
+        """Return the term that says that evaluating an action or an invariant raises no error."""
+        lowering = self.lowering
+        laws = set(lowering.assumptions)
+        return self._term_number(
+            t.conjunction(
+                t.implies(t.conjunction(f for f in q.facts if f not in laws), q.goal)
+                for q in self._translate.queries(cell, ())
+            )
+        )
+
+    def _encode_premises(self) -> dict[str, Any]:
+        """List the premises of each ranking and refinement, and encode those about a state."""
+        conditions, lowering = self.conditions, self.lowering
+        (case,) = lowering.action_cases(ANY_STATE)
+        refined = {r.name: list(refinement_premise_names(r.name)) for r in conditions.refinements}
+        return {
+            "liveness": {r.goal.name: list(conditions.premises_of(r)) for r in conditions.rankings},
+            **({"refinement": refined} if refined else {}),
+            "ranking": {
+                cell.property_name: self._term_number(lowering.goal_formula(cell, case))
+                for cell in conditions.obligations
+                if cell.action is ANY_STATE
+            },
+        }
+
+    def _encode_action(self, definedness: ProofObligation) -> dict[str, Any]:
+        lowering = self.lowering
+        steps = {
+            key: cell
+            for key, cell in self.cells.items()
+            if key[0] in ("step", "ranking") and cell.action is definedness.action
+        }
+        cases = []
+        for case in self._translate.action_cases(definedness):
+            after = {
+                x: lowering.invariant_after(x, case) for x in self.conditions.invariants_by_name
+            }
+            after |= {x.property_name: lowering.goal_formula(x, case) for x in steps.values()}
+            cases.append(
+                {
+                    "guard": self._term_number(t.conjunction((*case.facts, case.guard))),
+                    "after": {x: self._term_number(f) for x, f in after.items()},
+                }
+            )
+        encoded = {"defined": self._definedness_term(definedness), "cases": cases}
+        own = [name for kind, _, name in steps if kind == "ranking"]
+        return {**encoded, "ranking": own} if own else encoded
+
+    def _encode_axioms(self) -> dict[str, int]:
+        """Encode the protocol's assumptions, and the axioms of the symbols that the formulas
+        use."""
+        lowering = self.lowering
+        signature = lowering.signature
+        grouped: dict[str, list[t.Term]] = {
+            f"the assumption {p.name}": [f]
+            for p, f in zip(self.conditions.assumptions, lowering.assumptions, strict=True)
+        }
+        for f, laws in (*signature.axioms.items(), *signature.laws.items()):
+            grouped.setdefault(_describe_axioms(f), []).extend(laws)
+        numbers = {name: self._term_number(t.conjunction(laws)) for name, laws in grouped.items()}
+        return {name: number for name, number in numbers.items() if number != TRUE}
+
+
+INITIAL = ("definedness of initial states", "", "")
+
+
+def _is_state_or_action_premise(conditions: VerificationConditions, name: str) -> bool:
+    """Return whether this is a premise that is about states, or about one action."""
+    return name in conditions.premises and conditions.premises[name].action is not None
+
+
+def _checker_obligation(conditions: VerificationConditions, cell: ProofObligation) -> Obligation:
+    if _is_state_or_action_premise(conditions, cell.property_name):
+        return "ranking", "" if cell.action is ANY_STATE else cell.action_name, cell.property_name
+    if not conditions.is_initiation(cell):
+        return cell.part.value, cell.action_name, cell.property_name
+    return (
+        INITIAL
+        if cell.part is ObligationKind.DEFINED
+        else (cell.part.value, "", cell.property_name)
+    )
+
+
+def _describe_axioms(f: Function) -> str:
+    """Describe the axioms of a function in words."""
+    sort, _, suffix = strip_name_prefixes(f.name).rpartition(".")
+    if f.name.startswith("%"):
+        return {
+            "<=": f"{sort} is totally ordered",
+            "first": f"{sort} has a least element",
+            "member": f"any two elements of {sort} intersect",
+            "electorate": MAJORITY_AXIOM,
+        }[suffix]
+    if f.name.startswith(("max.", "min.")):
+        return "a set that is not empty has a greatest and a least element, since it is finite"
+    if f.name.replace("/more", "").endswith("/len"):
+        return "the length of a sequence is not negative"
+    return "a field's value belongs to its ordered sort, which is a set of integers"

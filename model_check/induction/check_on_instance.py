@@ -1,0 +1,303 @@
+"""Check a proof on its finite instances and explain the failures (``prove --bounded``).
+
+Inductiveness on one instance implies nothing about larger ones. A failure gives a counterexample to
+induction, and the reachability of its first state decides what is wrong. If the state is reachable,
+one more step violates a property, so the protocol or the property is wrong. If it is not, the
+invariant is too weak and needs a lemma that excludes the state. The report then says which of the
+candidate lemmas, from the proof or the command line, exclude it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import field
+from enum import Enum
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.model import Model, evaluate_assumptions
+from ...spec.lang.restriction import dropped_properties
+from ..answers.ansi_colours import PLAIN, Colouriser
+from ..answers.instance_bounds import instance_bounds_of
+from ..answers.phrases import count
+from ..backends.z3.solver import SolverName
+from .cti import Cti, replay_cti, shrink_counterexample
+from .cti_reachability import (
+    InstanceExploration,
+    Reachability,
+    ReachabilityChecker,
+    ReachabilityLimits,
+)
+from .finite_instance import FiniteInstance, ObligationStatus
+from .obligation_matrix import LEGEND, ObligationMatrix, check_obligations
+from .proof_obligations import ProofObligation, VerificationConditions
+from .vacuity import VacuityReport, check_vacuity
+
+__all__ = [
+    "DiagnosedCti",
+    "InstanceOutcome",
+    "InstanceProofResult",
+    "ReachabilityLimits",
+    "check_proof_on_instance",
+]
+
+
+class InstanceOutcome(Enum):
+    """The verdict on a proof for one instance. The values appear in JSON output."""
+
+    INDUCTIVE = "inductive on this instance"
+    IN_PART = "in part: the cells asked for hold"
+    NOT_INDUCTIVE = "not inductive"
+    REFUTED = "a claim is false"
+    MISTAKEN = "a mistake at run time"
+    FALSE_LAW = "an assumption is false of the instance"
+    VACUOUS = "vacuous"
+    UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True, slots=True)
+class DiagnosedCti:
+    """A counterexample to induction, with what is known about its first state.
+
+    ``reach`` is None for an initial state, and if the instance violates an assumption. ``excluded``
+    lists the candidates that are false in the state.
+    """
+
+    cti: Cti
+    reach: Reachability | None = None
+    excluded: tuple[str, ...] = ()
+
+
+@dataclass
+class InstanceProofResult:
+    """The result of checking a proof on one instance.
+
+    It has the matrix of obligations, counterexamples for some of the failures, the vacuity checks
+    and the result of the state-space search. ``partial`` is true if only some obligations were
+    checked, and vacuity was not. ``limits`` are limits on the pre-states beyond those of the model.
+    """
+
+    model: Model
+    matrix: ObligationMatrix
+    diagnosed: list[DiagnosedCti] = field(default_factory=list)
+    vacuity: VacuityReport | None = None
+    seen: InstanceExploration | None = None
+    gates: int = 0
+    partial: bool = False
+    limits: tuple[str, ...] = ()
+    cross_checked: int = 0
+    """The states on which the circuit was compared with plain Python."""
+
+    @property
+    def ctis(self) -> list[Cti]:
+        """The counterexamples to induction, without their diagnoses."""
+        return [j.cti for j in self.diagnosed]
+
+    @property
+    def omitted_failures(self) -> list[ProofObligation]:
+        """The failing obligations whose counterexamples are not shown."""
+        shown = {j.cti.cell for j in self.diagnosed}
+        return [c for c in self.matrix.with_status(ObligationStatus.FAILS) if c not in shown]
+
+    @property
+    def outcome(self) -> InstanceOutcome:
+        if self.seen is not None and self.seen.mistake is not None:
+            return InstanceOutcome.MISTAKEN
+        if self.seen is not None and self.seen.broken is not None:
+            return InstanceOutcome.REFUTED
+        if any(j.reach is not None and j.reach.way is not None for j in self.diagnosed):
+            return InstanceOutcome.REFUTED
+        if self.matrix.with_status(ObligationStatus.FAILS):
+            return InstanceOutcome.NOT_INDUCTIVE
+        if self.matrix.with_status(ObligationStatus.UNKNOWN):
+            return InstanceOutcome.UNKNOWN
+        if self.partial or dropped_properties(self.model.protocol):
+            return InstanceOutcome.IN_PART
+        if self.vacuity is not None and self.vacuity.laws:
+            return InstanceOutcome.FALSE_LAW
+        if self.vacuity is not None and self.vacuity.is_vacuous:
+            return InstanceOutcome.VACUOUS
+        return InstanceOutcome.INDUCTIVE
+
+    @property
+    def verdict_qualification(self) -> str:
+        """The qualification that follows the verdict: omitted properties, or limited pre-states."""
+        if dropped := dropped_properties(self.model.protocol):
+            return f"; the import leaves out {', '.join(dropped)}"
+        limited = self.limits and self.outcome is InstanceOutcome.INDUCTIVE
+        return f", from states with {' and '.join(self.limits)}" if limited else ""
+
+    def report_lines(self, paint: Colouriser = PLAIN) -> list[str]:
+        """Format the matrix, the counterexamples and the verdict as lines."""
+        lines = [f"  {instance_bounds_of(self.model, self.model.universe())}", ""]
+        lines += [*self.matrix.report_lines(paint), "", f"  {paint('dim', LEGEND)}", ""]
+        for j in self.diagnosed:
+            lines += [paint("bad", f"{j.cti.cell.name} fails"), *j.cti.report_lines(paint)]
+            lines += [*self._describe_reachability(j, paint), ""]
+        more = self.omitted_failures
+        if more:
+            some = ", ".join(c.name for c in more[:6]) + ", ..." * (len(more) > 6)
+            fail = "fail" if len(more) > 1 else "fails"
+            lines += [f"  {len(more)} more {fail}: {some}", ""]
+        if self.seen is not None:
+            lines += [*self._describe_exploration(self.seen, paint), ""]
+            if not self.matrix.with_status(ObligationStatus.FAILS):
+                within = " and ".join(self.limits) or "the model's `lengths` and `integers`"
+                lines.append(
+                    f"  The obligations hold only from states within the limits: {within}."
+                )
+        if self.vacuity is not None:
+            lines += [f"  {line}" for line in self.vacuity.report_lines()]
+        if self.cross_checked:
+            lines.append(
+                f"  {count(self.cross_checked, 'state')} cross-checked against plain Python"
+            )
+        good = self.outcome is InstanceOutcome.INDUCTIVE
+        said = f"{self.matrix.summary()}: {self.outcome.value}{self.verdict_qualification}"
+        lines.append(paint("good" if good else "bad", said))
+        if good:
+            lines.append(
+                "  this instance only; `ballotproof prove` without --bounded covers every size"
+            )
+        return lines
+
+    def _describe_reachability(self, j: DiagnosedCti, paint: Colouriser) -> Iterator[str]:
+        """Say whether the first state is reachable, and which candidates exclude it."""
+        if j.reach is None:
+            return
+        reach = j.reach
+        if reach.way is not None:
+            yield paint("bad", f"This state is reachable in {count(reach.steps, 'step')}:")
+            yield from reach.way.text(paint)
+        elif reach.never and reach.apart:
+            few = count(reach.states, "state")
+            yield (
+                f"This state is unreachable (all {few} that could lead to it searched; "
+                "the sets only grow)."
+            )
+        elif reach.never:
+            yield f"This state is unreachable (all {count(reach.states, 'state')} searched)."
+        elif self.seen is not None and self.seen.mistake is None:
+            how = (
+                f"{reach.states:,} states explored"
+                + ", then bounded model checking" * reach.formulas
+            )
+            yield (
+                f"This state is not reached within {count(reach.steps, 'step')} ({how}); "
+                "longer behaviours were not checked."
+            )
+        yield from self._describe_candidates(j)
+
+    def _describe_candidates(self, j: DiagnosedCti) -> Iterator[str]:
+        """Say which candidate lemmas exclude the state, and whether they are invariants."""
+        if self.seen is None or not self.seen.candidates:
+            return
+        for name in j.excluded:
+            false = self.seen.candidates.get(name)
+            if false is None:
+                where = (
+                    "every reachable state"
+                    if self.seen.complete
+                    else f"{self.seen.states:,} reachable states"
+                )
+                yield f"The candidate `{name}` excludes it, and holds in {where}."
+            else:
+                yield (
+                    f"The candidate `{name}` excludes it, but is not an invariant: it is false "
+                    f"after {count(false, 'step')}."
+                )
+        if not j.excluded and (j.reach is None or j.reach.way is None):
+            names = ", ".join(f"`{x}`" for x in self.seen.candidates)
+            yield f"No candidate excludes it: {names}."
+
+    def _describe_exploration(self, seen: InstanceExploration, paint: Colouriser) -> list[str]:
+        if seen.mistake is not None:
+            lines = [
+                paint("bad", "an error is raised in a reachable state"),
+                str(seen.mistake),
+            ]
+            way = seen.mistake.behaviour
+            return lines if way is None else [*lines, *way.text(paint)]
+        if seen.broken is not None:
+            return [
+                paint("bad", "a property is violated in a reachable state"),
+                *seen.broken.text(paint),
+            ]
+        if seen.complete:
+            lines = [
+                f"  All {seen.states:,} states of the instance were explored, "
+                "and the failing properties hold in all of them."
+            ]
+            if all(j.reach is not None and j.reach.never for j in self.diagnosed):
+                lines.append(
+                    "  A lemma is missing: one that holds in them, but not in the state shown."
+                )
+            return lines
+        return [
+            f"  {seen.states:,} states of the instance were explored, including all within "
+            f"{seen.steps} steps, and the failing properties hold in all of them."
+        ]
+
+
+def check_proof_on_instance(
+    conditions: VerificationConditions,
+    model: Model,
+    *,
+    solver: SolverName = SolverName.Z3,
+    resources: int | None = None,
+    cells: Sequence[ProofObligation] | None = None,
+    ctis: int = 3,
+    effort: ReachabilityLimits | None = None,
+    validate: Callable[[FiniteInstance], int] | None = None,
+) -> InstanceProofResult:
+    """Check the obligations of a proof on one instance, and diagnose the failures.
+
+    At most ``ctis`` counterexamples are shrunk and shown, one per property first. ``effort`` limits
+    the search for their first states. ``validate`` compares the circuit of an inductive result with
+    plain Python, and returns the number of states; a caller that reports the result must give it.
+
+    **Errors** Unsupported when the instance cannot be encoded; Disagreement when its circuit
+    differs from plain Python.
+    """
+    finite = FiniteInstance(conditions, model, solver=solver, resources=resources)
+    matrix = check_obligations(finite, cells)
+    made = InstanceProofResult(finite.model, matrix, partial=cells is not None)
+    failing = matrix.with_status(ObligationStatus.FAILS)
+    made.diagnosed = [
+        DiagnosedCti(replay_cti(finite, shrink_counterexample(finite, cell)))
+        for cell in _order_for_display(failing)[:ctis]
+        if finite.check_obligation(cell) is ObligationStatus.FAILS
+    ]
+    laws = evaluate_assumptions(finite.model.protocol, finite.codec.universe)
+    if failing and (all(laws.values()) or not model.assume):
+        diagnose_failures(made, conditions, effort or ReachabilityLimits(solver=solver))
+    if cells is None:
+        made.vacuity = check_vacuity(finite)
+    made.limits = tuple(sorted(finite.free.typable.own_limits))
+    made.gates = len(finite.circuit)
+    if validate is not None and made.outcome is InstanceOutcome.INDUCTIVE:
+        made.cross_checked = validate(finite)
+    return made
+
+
+def diagnose_failures(
+    made: InstanceProofResult, conditions: VerificationConditions, effort: ReachabilityLimits
+) -> None:
+    """Search for reachable violations of the failing properties, and for each CTI's first state."""
+    failing = made.matrix.with_status(ObligationStatus.FAILS)
+    reaching = ReachabilityChecker(conditions, made.model, effort)
+    states = {i: j.cti.state for i, j in enumerate(made.diagnosed) if j.cti.state is not None}
+    claims = [c.property_name for c in failing if c.property_name]
+    found = reaching.check_states([*claims, *conditions.goals], list(states.values()))
+    made.seen = found.seen
+    for (i, state), reach in zip(states.items(), found.reach, strict=True):
+        excluded = reaching.candidates_excluding(state)
+        made.diagnosed[i] = DiagnosedCti(made.diagnosed[i].cti, reach, excluded)
+
+
+def _order_for_display(failing: Sequence[ProofObligation]) -> list[ProofObligation]:
+    """Order the failures with one obligation of each property first, followed by the rest."""
+    by_claim: dict[str, ProofObligation] = {}
+    for cell in failing:
+        by_claim.setdefault(cell.property_name or cell.name, cell)
+    first = list(by_claim.values())
+    return [*first, *(c for c in failing if c not in first)]

@@ -1,0 +1,188 @@
+"""Turn what happens in an instance with unknown constants into a model, and replay it there."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ....spec.lang.model import Model, sorts_of
+from ....spec.lang.quorum import explicit
+from ....spec.lang.values import SubsetOf
+from ...answers.counterexample import Behaviour, behaviour_of
+from ...backends.codec import Value
+from ...backends.interpret import Interpreter
+from ...backends.z3.unconstrained_states import decode_value
+from ...explore.property_checks import PropertyKind
+from ...explore.search import Finding, Path
+from ...explore.shorten_counterexample import shorten
+from ...frontend.read import read
+from ...ir import nodes as n
+from ...ir import sorts as s
+from ...ir.walk import may_raise_error, subexpressions
+from ..finite_instance import adapt_model_to_proof
+from ..vacuity_witnesses import InvariantViolation
+from .instance_encoding import DEFINED, Counterexample, EncodedInstance, Step, quorum_members_field
+from .search import SampledViolationError
+from .simulation import Walks, set_bit_positions
+
+__all__ = [
+    "build_concrete_model",
+    "explain_failed_replay",
+    "models_covering_actions",
+    "replay_counterexample",
+    "replay_violation",
+]
+
+MAX_REPLAYS = 8
+
+
+def _decode_field(instance: EncodedInstance, field: n.FieldDecl, state: Mapping[int, int]) -> Value:
+    def is_true(literal: int) -> bool:
+        return bool(state.get(literal >> 1, 0) ^ literal & 1)
+
+    return decode_value(field.sort, instance.before[field.name], is_true)
+
+
+def build_concrete_model(instance: EncodedInstance, state: Mapping[int, int]) -> Model:
+    """Return the model that has the sizes of an instance, and the parameters of one state."""
+    proof = instance.conditions.proof
+    classes = {x.__name__: x for x in sorts_of(proof.protocol)}
+    sizes = {
+        x: instance.bounds.sizes.get(name, 1)
+        for name, x in classes.items()
+        if not issubclass(x, SubsetOf)
+    }
+    said = [f"{x.__name__}={size}" for x, size in sizes.items()]
+    quorums: dict[Any, Any] = {}
+    for sort in instance.subsets:
+        if sort.name in instance.bounds.sizes:
+            sets = [
+                sorted(i + 1 for i in q)
+                for q in _decode_field(instance, quorum_members_field(sort), state)
+            ]
+            quorums[classes[sort.name]] = explicit(*sets)
+            said.append(f"{sort.name}={sets}")
+
+    def convert(sort: s.Sort, x: Value) -> Any:
+        match sort:
+            case s.ElementSort() | s.SubsetSort():
+                return x + classes[sort.name].origin
+            case s.SetSort():
+                return {convert(sort.of, y) for y in x}
+            case s.SeqSort():
+                return tuple(convert(sort.of, y) for y in x)
+            case s.TupleSort():
+                return tuple(map(convert, sort.items, x))
+            case s.MapSort():
+                pairs = zip(instance.codec.all_values(sort.key), x, strict=True)
+                return {convert(sort.key, k): convert(sort.value, y) for k, y in pairs}
+            case s.OptionSort():
+                return None if x is None else convert(sort.of, x)
+            case _:
+                return instance.codec.decode(sort, x)
+
+    constants = {
+        name: convert(sort, _decode_field(instance, n.FieldDecl(name, sort), state))
+        for name, sort in instance.spec.constants
+    }
+    said += [f"{name}={value}" for name, value in constants.items()]
+    model = Model(
+        name=", ".join(said) or "the only instance",
+        protocol=proof.protocol,
+        sizes=sizes,
+        quorums=quorums,
+        constants=constants,
+    )
+    return adapt_model_to_proof(proof, model)
+
+
+def models_covering_actions(instance: EncodedInstance, walks: Walks) -> list[Model]:
+    """Return the models of a few walks that together take every action that any walk takes."""
+    takers: dict[str, int] = {}
+    for step, who in (move for moves in walks.taken for move in moves):
+        takers[step.action.name] = takers.get(step.action.name, 0) | who
+    left, made = list(takers.values()) or [walks.samples.present], []
+    while left:
+        chosen = left[0]
+        for who in left:
+            chosen = chosen & who or chosen
+        walk = next(set_bit_positions(chosen))
+        made.append(build_concrete_model(instance, walks.samples.state_at(walk)))
+        left = [who for who in left if not who >> walk & 1]
+    return made
+
+
+def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
+    """Replay a walk with the interpreter and shorten it; None if it violates nothing there.
+
+    **Errors** SpecError if the walk ends in a run-time error.
+    """
+    for position, _ in zip(set_bit_positions(found.states), range(MAX_REPLAYS), strict=False):
+        steps = found.walks.steps_to(position)
+        model = build_concrete_model(found.instance, found.walks.samples.state_at(position))
+        if model.restarts:
+            model = replace(model, restarts=max(1, sum(bool(x.action.added) for x in steps)))
+        system = Interpreter(read(model.protocol, model), model)
+        for initial in system.initial():
+            if finding := _replay_steps(system, Path(initial), steps, found.claim):
+                path = shorten(system, finding).path
+                assert path is not None
+                return InvariantViolation((found.claim,), model, behaviour_of(system, path))
+    return None
+
+
+def explain_failed_replay(found: SampledViolationError) -> str:
+    """Say why a walk violates a claim in the circuit, but not in a model.
+
+    The circuit is as general as a proof: two quorums may have the same members, and the condition
+    of a quantifier is evaluated for every element, where Python stops at the one that decides it.
+    """
+    instance, claim = found.instance, found.claim
+    subject = "an action" if claim == DEFINED else claim
+    state = found.walks.samples.state_at(next(set_bit_positions(found.states)))
+    if not instance.has_distinct_quorums(state):
+        sorts = " or ".join(sort.name for sort in instance.subsets)
+        return f"{subject} fails if two elements of {sorts} have the same members"
+    spec = instance.spec
+    methods = spec.actions if claim == DEFINED else [p for p in spec.properties if p.name == claim]
+    folds = (e for x in methods for e in subexpressions(x.body) if isinstance(e, n.Fold))
+    if any(e.op in (n.Op.ALL, n.Op.ANY) and may_raise_error(e) for e in folds):
+        return (
+            f"in {subject}, the condition of `all` or `any` raises an error for an element after "
+            "the one that decides it; a proof covers every order, so guard the condition"
+        )
+    return f"a random walk violates {claim}, but could not be replayed"
+
+
+def _replay_steps(
+    system: Interpreter, path: Path, steps: Sequence[Step], claim: str
+) -> Finding | None:
+    for step in steps:
+        longer = path.extended_by_action(system, step.action.name, step.outcome.arguments)
+        if longer is None:
+            return None
+        path = longer
+    if claim == DEFINED:
+        system.successors(path.last)
+    elif claim in system.broken_invariants(path.last):
+        return Finding(PropertyKind.INVARIANT, claim, path)
+    elif path.steps and claim in system.broken_step_invariants(path.states()[-2], path.last):
+        return Finding(PropertyKind.STEP_INVARIANT, claim, path)
+    return None
+
+
+def replay_counterexample(cti: Counterexample) -> tuple[Model, Behaviour]:
+    """Return a counterexample to induction as a behaviour of one step, or of one state."""
+    instance = cti.instance
+    model = replace(build_concrete_model(instance, cti.before), assume=False)
+    system = Interpreter(instance.conditions.spec, replace(model, restarts=0))
+    state = cti.after if cti.is_initial else cti.before
+    fields = tuple(_decode_field(instance, f, state) for f in instance.conditions.spec.fields)
+    path = Path(system.cells.fields_to_cells(fields))
+    if cti.step is not None and not cti.is_initial and cti.claim != DEFINED:
+        path = (
+            path.extended_by_action(system, cti.step.action.name, cti.step.outcome.arguments)
+            or path
+        )
+    return model, behaviour_of(system, path)

@@ -1,0 +1,352 @@
+"""The scope of a proof: the instances that it covers, its assumptions, and what it omits."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import field, replace
+from itertools import combinations
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import BallotproofError, Unsupported
+from ...spec.lang.fairness import Strength
+from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
+from ...spec.lang.network import SetNetwork
+from ...spec.lang.protocol import can_restart, fields_of, methods_of, persistence
+from ...spec.lang.restriction import restrictions_of
+from ...spec.lang.values import Sort, SubsetOf
+from ..backends.fol import terms as t
+from ..backends.fol.majorities import AXIOM as MAJORITY_AXIOM
+from ..backends.fol.signature import EncodingOptions
+from ..frontend.read import abstract_protocols, find_cross_step_aliases
+from ..ir import nodes as n
+from ..ir.sorts import ElementSort, SubsetSort
+from ..ir.walk import subexpressions
+from .ghosts import is_same_property
+from .message_absence import find_absence_dependencies
+from .proof_obligations import (
+    ObligationKind,
+    ProofObligation,
+    VerificationConditions,
+    generate_obligations,
+    unsized_model_of,
+)
+from .queries import Query, QueryEncoder
+
+__all__ = ["ProofScope", "relies_on_stuttering", "scope_of"]
+
+MAX_SIZE_TRIED = 10
+"""Assumptions are tested on sorts of up to this many elements."""
+
+RESOURCES = 300_000
+"""The solver's limit for one size, in Z3's resource units."""
+
+
+@dataclass(frozen=True, slots=True)
+class ProofScope:
+    """The instances, networks and properties that a proof covers.
+
+    ``limits`` maps a sort to the largest size that satisfies the assumptions, if all larger sizes
+    tried violate them. ``absences`` are the source locations that may depend on the absence of a
+    message; if there are any, the proof covers only networks that keep every message. ``left_out``
+    maps the protocol's properties that are not proved to their kinds.
+    """
+
+    assumptions: tuple[str, ...]
+    limits: dict[str, int]
+    crashes: bool | None
+    """Whether nodes may crash; None if the protocol does not model crashes."""
+    absences: tuple[str, ...]
+    left_out: dict[str, str]
+    network: str | None = None
+    """The only network that the proof covers, unless that is the set network."""
+    fixed: dict[str, int] = field(default_factory=dict)
+    """The sizes of the sets that the protocol enumerates, as declared with ``restrict``."""
+    restrictions: tuple[str, ...] = ()
+    """The conditions under which the protocol represents its original, from ``restrict``."""
+    liveness: str = ""
+    """The liveness properties that are proved, with all that they assume beyond safety."""
+    refines: tuple[str, ...] = ()
+    """The abstract protocols that the protocol is proved to refine."""
+
+    def __str__(self) -> str:
+        """For example, ``every size if quorums intersect, without crashes``."""
+        sizes = [f"at most {most} of {sort}" for sort, most in self.limits.items()]
+        sizes += [f"the {size} of {name}" for name, size in self.fixed.items()]
+        said = " and ".join(sizes) or "every size"
+        if conditions := (*self.assumptions, *self.restrictions):
+            said += f" if {' and '.join(conditions)}"
+        if self.crashes is False:
+            said += ", without crashes"
+        if self.absences:
+            said += ", on a network that keeps every message"
+        if self.network is not None:
+            said += f", on the network {self.network}"
+        if self.refines:
+            said += f"; refines {' and '.join(self.refines)}"
+        return f"{said}; {self.liveness}" if self.liveness else said
+
+    @property
+    def is_restricted(self) -> bool:
+        """Whether the protocol declares that it represents only some instances."""
+        return bool(self.fixed or self.restrictions)
+
+    def widening_advice(self) -> Iterator[str]:
+        """Yield one line for each way to widen the scope of the proof."""
+        if self.crashes is False:
+            yield "some fields are durable or volatile; Proof(restarts=True) lets nodes crash"
+        for place in self.absences:
+            yield f"{place} may depend on a message being gone"
+        if self.absences:
+            yield "`ballotproof check --network bag:lossy` checks networks that lose messages"
+
+
+def _uses_majorities(conditions: VerificationConditions) -> bool:
+    """Return whether a proof, or one that it inherits from, uses the axiom of majorities."""
+    parent = conditions.proof.inherits
+    if conditions.majorities or parent is None:
+        return bool(conditions.majorities)
+    return _uses_majorities(generate_obligations(parent))
+
+
+def scope_of(conditions: VerificationConditions) -> ProofScope:
+    """Determine the scope of a proof whose obligations are all proved."""
+    proof, spec = conditions.proof, conditions.spec
+    quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
+    axioms = [*["quorums intersect"] * quorums, *[MAJORITY_AXIOM] * _uses_majorities(conditions)]
+    declared = tuple(p.name for p in conditions.assumptions)
+    # An extension may redeclare a field without its durable or volatile annotation.
+    marks = (persistence(annotation)[1] for annotation in fields_of(proof.of).values())
+    kept = any(x is not None for x in (*marks, *(f.persistence for f in spec.fields)))
+    keeps = proof.network is None or isinstance(proof.network, SetNetwork)
+    sends = any(f.network is not None for f in spec.fields)
+    found: tuple[n.Node, ...] = ()
+    if sends and keeps:
+        found = find_absence_dependencies(spec, conditions.goals) or tuple(
+            _step_invariants_without_stuttering(conditions)
+        )
+        found += tuple(_networks_in_mappings(conditions))
+    left_out = dict(_omitted_properties(conditions))
+    if sends and keeps and not found:
+        left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
+    refined = abstract_protocols(proof.protocol)
+    abstract = [refined[r.name] for r in conditions.refinements]
+    fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
+    for x in find_cross_step_aliases(unsized_model_of(proof, proof.of), abstract):
+        restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
+    specs = (spec, *(r.abstract for r in conditions.refinements))
+    for line in sorted({at.line for x in specs for at in x.float_operands}):
+        restrictions += (f"the operands of `/` in line {line} stay within ±2**24",)
+    return ProofScope(
+        fixed=fixed,
+        restrictions=restrictions,
+        assumptions=(*axioms, *declared),
+        limits=_size_limits(conditions, declared) | _size_limits_by_solver(conditions),
+        crashes=proof.restarts if kept or proof.restarts or can_restart(proof.of) else None,
+        absences=tuple(f"{e.span}" for e in found),
+        left_out=left_out,
+        network=str(proof.network) if sends and not keeps else None,
+        liveness=_describe_liveness(conditions, keeps_messages=sends and keeps),
+        refines=tuple(
+            r.abstract.name
+            + " (both on the set network)" * (keeps and bool(_identically_mapped_networks(r)))
+            for r in conditions.refinements
+        ),
+    )
+
+
+def _identically_mapped_networks(r: n.Refinement) -> set[str]:
+    """Return the abstract networks that are the concrete ones of the same names."""
+    networks = (f for f in r.abstract.fields if f.network is not None)
+    return {f.name for f in networks if (f.name, n.Field(f.name, f.sort)) in r.mapping}
+
+
+def _networks_in_mappings(conditions: VerificationConditions) -> Iterator[n.Field]:
+    """Yield the places where a proved refinement mapping reads a network. The loss of a message
+    would change the abstract state, unless it is lost from an abstract network too."""
+    for r in conditions.refinements:
+        values = (n.Let(x, e) for x, e in r.mapping if x not in _identically_mapped_networks(r))
+        for e in subexpressions((*r.bindings, *values)):
+            if isinstance(e, n.Field) and conditions.spec.field(e.name).network is not None:
+                yield e
+
+
+def _describe_liveness(conditions: VerificationConditions, *, keeps_messages: bool) -> str:
+    """Name the proved liveness properties and their assumptions. Unlike safety, liveness on the set
+    network says nothing about a network that loses messages."""
+    if not conditions.rankings:
+        return ""
+    proof = conditions.proof
+    assumed = [
+        f"{strength.value} fairness of {', '.join(subjects)}"
+        for strength in Strength
+        if (subjects := [f.subject for f in proof.fairness if f.strength is strength])
+    ]
+    names = ", ".join(x.goal.name for x in conditions.rankings)
+    said = f"liveness ({names}) under {' and '.join(assumed) or 'no fairness'}"
+    said += ", if every message stays deliverable" * keeps_messages
+    if proof.timing:
+        said += f" (unchecked description of the guards: {' and '.join(proof.timing)})"
+    return said
+
+
+def relies_on_stuttering(conditions: VerificationConditions, scope: ProofScope) -> bool:
+    """Return whether a proof covers lossy networks, which requires its step invariants to hold for
+    stuttering steps."""
+    sends = any(f.network is not None for f in conditions.spec.fields)
+    return sends and scope.network is None and not scope.absences
+
+
+def _step_invariants_without_stuttering(conditions: VerificationConditions) -> Iterator[n.Property]:
+    """Yield the step invariants that cannot be proved for a stuttering step.
+
+    Other networks have steps that lose or duplicate a message. These map to stuttering steps of the
+    growing set.
+    """
+    from ..backends.fol.solver import SolverAnswer, solve_with_z3  # noqa: PLC0415  # importing Z3 takes a while
+
+    lowering = QueryEncoder(conditions, EncodingOptions())
+    still = replace(conditions.spec.init, parameters=(), body=())
+
+    def holds_when_stuttering(p: n.Property, lemmas: tuple[str, ...] | None) -> bool:
+        problems = map(
+            lowering.named_assertions,
+            lowering.queries(ProofObligation(ObligationKind.STEP, still, p), lemmas),
+        )
+        replies = (solve_with_z3(lowering.signature, x, resources=RESOURCES) for x in problems)
+        return all(reply.answer is SolverAnswer.UNSATISFIABLE for reply in replies)
+
+    for p in conditions.steps:
+        with suppress(Unsupported):
+            if (
+                p.name not in conditions.safety_goals
+                or holds_when_stuttering(p, ())
+                or holds_when_stuttering(p, None)
+            ):
+                continue
+        yield p
+
+
+def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[str, str]]:
+    part = {p.name for p in (*conditions.invariants, *conditions.steps)}
+    part |= {x.goal.name for x in conditions.rankings}
+    bounds = (n.PropertyKind.ASSUMPTION, n.PropertyKind.CONSTRAINT, n.PropertyKind.TERMINAL)
+    for p in conditions.spec.properties:
+        if p.name not in part and p.kind not in bounds:
+            yield p.name, p.kind.value.replace("_", " ")
+    for p in conditions.candidates:
+        if p.name in methods_of(conditions.proof.of, "invariant"):
+            yield p.name, "invariant"
+    for r in conditions.spec.refinements:
+        if r not in conditions.refinements:
+            yield r.name, "refinement"
+    for r in conditions.refinements:  # what is known of an abstract protocol may rest on these
+        for p in r.abstract.properties_of_kind(n.PropertyKind.ASSUMPTION):
+            if not any(is_same_property(p, own) for own in conditions.assumptions):
+                yield f"{r.abstract.name}.{p.name}", "assumption"
+
+
+def _loss_sensitive_invariants(conditions: VerificationConditions) -> Iterator[str]:
+    """Yield the protocol's invariants that are not goals and that message loss may violate.
+
+    They are proved as lemmas, for the set network only.
+    """
+    for name in methods_of(conditions.proof.of, "invariant"):
+        is_lemma = name in conditions.invariants_by_name and name not in conditions.goals
+        if is_lemma and find_absence_dependencies(conditions.spec, (name,)):
+            yield name
+
+
+def _size_limits(
+    conditions: VerificationConditions, assumptions: tuple[str, ...]
+) -> dict[str, int]:
+    """Return the sorts whose size an assumption limits, with the limits.
+
+    Assumptions about quorums or constants are skipped, since a suitable choice of those may satisfy
+    them at any size.
+    """
+    chosen = {
+        p.name
+        for p in conditions.assumptions
+        if any(map(_is_instance_parameter, subexpressions(p.body)))
+    }
+    assumptions = tuple(name for name in assumptions if name not in chosen)
+    if not assumptions:
+        return {}
+    protocol = conditions.proof.of
+    sorts = [s for s in sorts_of(protocol) if not issubclass(s, SubsetOf)]
+    given = next(iter(conditions.proof.instances), None)
+    start = given or Model(name="", protocol=protocol, sizes=dict.fromkeys(sorts, 1))
+    found = {}
+    for sort in sorts:
+        true = [
+            size
+            for size in range(1, MAX_SIZE_TRIED + 1)
+            if _assumptions_hold_at_size(start, sort, size, assumptions)
+        ]
+        if true and max(true) < MAX_SIZE_TRIED:
+            found[sort.__name__] = max(true)
+    return found
+
+
+def _size_limits_by_solver(conditions: VerificationConditions) -> dict[str, int]:
+    """Return the size limits that hold for every choice of quorums and constants.
+
+    The solver shows that the assumptions contradict the existence of N distinct elements.
+    """
+    said = [e for p in conditions.assumptions for e in subexpressions(p.body)]
+    if not any(map(_is_instance_parameter, said)) or not any(map(_can_distinguish_elements, said)):
+        return {}
+    from ..backends.fol.solver import SolverAnswer, solve_with_z3  # noqa: PLC0415  # importing Z3 takes a while
+
+    lowering = QueryEncoder(conditions, EncodingOptions(tags=False))
+    signature = lowering.signature
+
+    def is_size_impossible(sort: ElementSort, size: int) -> bool:
+        some = [signature.fresh_constant("element", signature.sort_name(sort)) for _ in range(size)]
+        two_alike = t.disjunction(t.equal(a, b) for a, b in combinations(some, 2))
+        problem = lowering.named_assertions(Query("size", {}, lowering.assumptions, two_alike))
+        reply = solve_with_z3(signature, problem, resources=RESOURCES, models=True)
+        return reply.answer is SolverAnswer.UNSATISFIABLE
+
+    found = {}
+    with suppress(Unsupported):  # no obligation used an assumption that has no formula
+        for sort in conditions.spec.sorts:
+            if isinstance(sort, ElementSort):
+                most = next(
+                    (k for k in range(1, MAX_SIZE_TRIED) if is_size_impossible(sort, k + 1)), None
+                )
+                if most is not None:
+                    found[sort.name] = most
+    return found
+
+
+def _can_distinguish_elements(e: n.Expr) -> bool:
+    """Return whether an expression uses more than logic and quorum membership.
+
+    If the assumptions use only those, any element can be duplicated within the same quorums, so
+    they bound no sort.
+    """
+    if isinstance(e, n.Fold):
+        return e.op not in (n.Op.ALL, n.Op.ANY)
+    return not isinstance(e, n.Var | n.All | n.Members | n.In | n.Not | n.And | n.Or | n.Implies)
+
+
+def _is_instance_parameter(e: n.Expr) -> bool:
+    """Return whether an expression is a constant or a quorum system, which an instance chooses."""
+    return isinstance(e, n.Constant) or (isinstance(e, n.All) and isinstance(e.of, SubsetSort))
+
+
+def _assumptions_hold_at_size(
+    start: Model, sort: type[Sort], size: int, assumptions: tuple[str, ...]
+) -> bool:
+    """Return whether the assumptions hold after resizing one sort of an instance.
+
+    Also return True if that cannot be evaluated because the quorums or constants fit only one size.
+    """
+    model = replace(start, sizes={**start.sizes, sort: size})
+    try:
+        laws = evaluate_assumptions(model.protocol, model.universe())
+    except BallotproofError:
+        return True
+    return all(laws[name] for name in assumptions)

@@ -1,0 +1,244 @@
+"""Vacuity checks for a proof: its assumptions are satisfiable, and each action can happen.
+
+A proof from assumptions that no instance satisfies, or about actions that are never enabled, is
+vacuous. The proof's finite instances serve as witnesses: their quorums and constants satisfy the
+assumptions, and searches and random walks take each action in a state that satisfies all
+invariants.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Sequence
+from dataclasses import field, replace
+from itertools import islice, product
+from typing import cast
+
+from ...spec.lang.classes import dataclass
+from ...spec.lang.model import Model
+from ..answers.counterexample import Behaviour, behaviour_of
+from ..backends.interpret import Interpreter
+from ..explore.reachable import ReachableStates
+from ..explore.search import Path
+from ..explore.system import State, Transition
+from ..frontend.read import read
+from ..ir.nodes import PropertyKind
+from .proof_obligations import VerificationConditions
+
+__all__ = ["InvariantViolation", "VacuityWitnesses", "find_witnesses"]
+
+MAX_SEARCHED_STATES = 3_000
+"""This many states are searched breadth-first, unless a few random walks take every action."""
+
+MIN_SEARCHED_STATES = 300
+"""This many states are always searched, since a false invariant often fails early."""
+
+MAX_NOVEL_STATES = 8_000
+"""The search by novelty visits at most this many states."""
+
+FEW_WALKS = 20
+WALKS = 400
+STEPS = 60
+
+
+@dataclass(frozen=True, slots=True)
+class InvariantViolation:
+    """A behaviour of an instance, and the invariants that its last state violates."""
+
+    claims: tuple[str, ...]
+    model: Model
+    behaviour: Behaviour
+
+
+@dataclass(slots=True)
+class VacuityWitnesses:
+    """What the instances of a proof show about its assumptions and actions.
+
+    ``false`` maps each violated assumption to an instance that violates it. ``fired`` maps each
+    action to an instance in which it was taken, and ``dead`` lists the actions never taken.
+    ``broken`` is a reachable violation, which means that the invariants are false and not merely
+    unproved. ``enabling`` has, for each action in ``fired``, a reachable state that enables it,
+    with its system. ``untriggered`` lists the ranked ``leads_to`` properties whose premise was
+    never seen true while the conclusion was false.
+    """
+
+    instances: tuple[str, ...] = ()
+    false: dict[str, str] = field(default_factory=dict)
+    fired: dict[str, str] = field(default_factory=dict)
+    dead: tuple[str, ...] = ()
+    untriggered: tuple[str, ...] = ()
+    broken: InvariantViolation | None = None
+    enabling: dict[str, tuple[Interpreter, State]] = field(default_factory=dict, compare=False)
+
+    @property
+    def rule_out_vacuity(self) -> bool:
+        """Whether the assumptions hold, every action was taken, and no invariant was violated."""
+        missing = self.dead or self.untriggered
+        return bool(self.instances) and not (self.false or missing or self.broken)
+
+
+def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
+    """Check the assumptions and look for each action in the proof's instances: briefly in all of
+    them, and then thoroughly.
+
+    **Errors** SpecError when an instance raises an error at run time.
+    """
+    proof = conditions.proof
+    wanted = {a.name for a in conditions.spec.actions}
+    goals = (x.goal for x in conditions.rankings)
+    found = VacuityWitnesses(
+        untriggered=tuple(p.name for p in goals if p.kind is PropertyKind.LEADS_TO)
+    )
+    models = [_without_encoding_bounds(m, restarts=proof.restarts) for m in proof.instances]
+    found.instances = tuple(m.name for m in models)
+    for model in models:
+        for name, holds in proof.evaluate_assumptions(model).items():
+            if not holds and name not in found.false:
+                found.false[name] = model.name
+    claims = frozenset(conditions.invariants_by_name)
+    searches: dict[int, _WitnessSearch] = {}
+    for thorough, (i, model) in product((False, True), enumerate(models)):
+        if (wanted <= found.fired.keys() and not found.untriggered) or found.false or found.broken:
+            break
+        if i not in searches:
+            system = Interpreter(read(model.protocol, model), model)
+            searches[i] = _WitnessSearch(system, model, wanted, claims, found)
+        searches[i].run(thorough=thorough)
+    found.dead = tuple(sorted(wanted - found.fired.keys()))
+    return found
+
+
+def _without_encoding_bounds(model: Model, *, restarts: bool) -> Model:
+    """Remove the bounds that engines need to encode a state, which random walks may exceed."""
+    free = replace(model, lengths=None, integers=None)
+    return replace(free, restarts=max(1, model.restarts)) if restarts else free
+
+
+class _WitnessSearch:
+    """Searches one instance until every action was taken or an invariant is violated."""
+
+    def __init__(
+        self,
+        system: Interpreter,
+        model: Model,
+        wanted: set[str],
+        claims: frozenset[str],
+        found: VacuityWitnesses,
+    ) -> None:
+        self.system = system
+        self.model = model
+        self.wanted = wanted
+        self.claims = claims
+        self.found = found
+        self.chance = random.Random(0)
+
+    @property
+    def is_done(self) -> bool:
+        found = self.found
+        return (self.wanted <= found.fired.keys() and not found.untriggered) or bool(found.broken)
+
+    def run(self, *, thorough: bool) -> None:
+        if not self.system.initial():
+            return
+        self.search_breadth_first(MAX_SEARCHED_STATES if thorough else MIN_SEARCHED_STATES)
+        for _ in range(WALKS if thorough else FEW_WALKS):
+            if not self.is_done:
+                self.random_walk(self.chance)
+        if not thorough and not self.is_done:
+            self.search_by_novelty()
+        if not thorough and self.found.broken:  # there may be a shorter counterexample
+            again = _WitnessSearch(
+                self.system, self.model, self.wanted, self.claims, VacuityWitnesses()
+            )
+            again.search_breadth_first(MAX_SEARCHED_STATES, every=True)
+            self.found.broken = again.found.broken or self.found.broken
+
+    def search_by_novelty(self) -> None:
+        """Search only through states in which some part has a new value, and again from wherever
+        an action is first taken. That reaches actions which need a long chain of particular steps.
+
+        **Source** N. Lipovetzky and H. Geffner, "Width and Serialization of Classical Planning
+        Problems" (ECAI 2012): serialized iterated width, with width 1.
+        """
+        starts = [Path(state) for state in self.system.initial()]
+        taken: set[str] = set()
+        paths = (x for start in starts for x in _novel_paths(self.system, start))
+        for path, steps in islice(paths, MAX_NOVEL_STATES):
+            for step in steps:
+                if step.action not in taken:
+                    if self.check_invariants(path):
+                        return
+                    taken.add(step.action)
+                    self.record_action(path.last, step)
+                    starts.append(path.extended_by(step))
+            if self.wanted <= self.found.fired.keys():
+                return
+
+    def search_breadth_first(self, most: int, *, every: bool = False) -> None:
+        states = ReachableStates(self.system.initial(), self.system.successors)
+        for visit in islice(states, max(most, len(states))):
+            if self.is_done and visit.number >= MIN_SEARCHED_STATES and not every:
+                return
+            if self.check_invariants(states.path_to(visit)):
+                return
+            for step in states.expand(visit):
+                self.record_action(visit.state, step)
+
+    def random_walk(self, chance: random.Random) -> None:
+        """Take a random walk that picks an enabled action uniformly, and then its arguments."""
+        path = Path(chance.choice(list(self.system.initial())))
+        for _ in range(STEPS):
+            if self.is_done or self.check_invariants(path) or not self.system.within(path.last):
+                return
+            by_action: dict[str, list[Transition]] = {}
+            for step in self.system.successors(path.last):
+                if step.target != path.last:
+                    by_action.setdefault(step.action, []).append(step)
+                self.record_action(path.last, step)
+            if not by_action:
+                return
+            path = path.extended_by(chance.choice(by_action[chance.choice(sorted(by_action))]))
+
+    def record_action(self, source: State, step: Transition) -> None:
+        if step.action not in self.found.fired:
+            self.found.fired[step.action] = self.model.name
+            self.found.enabling[step.action] = self.system, source
+
+    def record_triggered_premises(self, state: State) -> None:
+        system = self.system
+        self.found.untriggered = tuple(
+            name
+            for name in self.found.untriggered
+            if (True, False)
+            not in (system.evaluate_liveness(x, state) for x in system.liveness_instances(name))
+        )
+
+    def check_invariants(self, path: Path) -> bool:
+        """Record the path if its last state violates an invariant; return whether any path has."""
+        self.record_triggered_premises(path.last)
+        false = self.system.broken_invariants(path.last)
+        claims = tuple(name for name in false if name in self.claims)  # the others are candidates
+        if claims and self.found.broken is None:
+            self.found.broken = InvariantViolation(
+                claims, self.model, behaviour_of(self.system, path)
+            )
+        return self.found.broken is not None
+
+
+def _novel_paths(system: Interpreter, start: Path) -> Iterator[tuple[Path, Sequence[Transition]]]:
+    """Yield extensions of a path breadth-first, each with the steps that can follow it. A state is
+    skipped unless one of its cells has a value, or an element, that no earlier one had."""
+    seen: set[tuple[int, object]] = set()
+
+    def is_novel(state: State) -> bool:
+        before = len(seen)
+        for i, cell in enumerate(cast("tuple[object, ...]", state)):
+            seen.update((i, x) for x in (cell if isinstance(cell, frozenset) else (cell,)))
+        return len(seen) > before
+
+    is_novel(start.last)
+    paths = [start]
+    for path in paths:
+        steps = system.successors(path.last) if system.within(path.last) else ()
+        yield path, steps
+        paths += (path.extended_by(step) for step in steps if is_novel(step.target))

@@ -1,0 +1,106 @@
+"""A model in either input language. Importing this module loads neither front end."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import field
+from pathlib import Path
+from typing import TYPE_CHECKING, TypeVar
+
+from ..spec.lang.classes import dataclass
+from ..spec.lang.model import Expectation, Model
+
+if TYPE_CHECKING:
+    from .tla.model import Model as ParsedModel
+
+__all__ = ["AnyModel", "FoundModule", "TlaModel", "is_tla", "run_with_large_stack_if_tla"]
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True)
+class TlaModel:
+    """A TLA+ module and the settings with which to check it.
+
+    ``configuration`` defaults to the .cfg of the same name. ``constants`` are overrides such as
+    ``"N = 3"``. ``properties`` are the definitions to check in place of the configured ones.
+    ``deadlock`` overrides CHECK_DEADLOCK. ``symmetry`` is True to trust SYMMETRY, False to ignore
+    it, and None to verify it. With ``safety_only``, only the invariants and step invariants of each
+    PROPERTY are checked. With ``parsed``, the files are not read.
+    """
+
+    path: Path
+    configuration: Path | None = None
+    constants: tuple[str, ...] = ()
+    properties: tuple[str, ...] = ()
+    deadlock: bool | None = None
+    symmetry: bool | None = None
+    safety_only: bool = False
+    expect: Expectation | None = None
+    slow: bool = False
+    parsed: ParsedModel | None = field(default=None, repr=False)
+
+    @classmethod
+    def from_parsed(cls, parsed: ParsedModel) -> TlaModel:
+        """Wrap a model that has been read, and perhaps changed, already."""
+        return cls(Path(parsed.root.module.at.file), parsed=parsed)
+
+    @property
+    def name(self) -> str:
+        return self.path.stem
+
+    def load(self) -> ParsedModel:
+        """Read the module and its configuration, and apply the settings.
+
+        Call it on a large stack (:mod:`.tla.large_stack`). **Errors** TlaError, UsageError.
+        """
+        from .tla.evaluate.registers import AT_FIRST, REGISTERS  # noqa: PLC0415  # loads the parser
+        from .tla.model import load, select_properties  # noqa: PLC0415  # likewise
+
+        REGISTERS.clear()
+        REGISTERS.update(AT_FIRST)
+        model = self.parsed or load(self.path, self.configuration, self.constants)
+        if self.symmetry is False:
+            model.symmetry.clear()
+        if self.properties:
+            select_properties(model, self.properties)
+        return model
+
+
+AnyModel = Model | TlaModel
+
+
+@dataclass(frozen=True, slots=True)
+class FoundModule:
+    """A TLA+ model with the path that named it; the counterpart of ``discover.Found``."""
+
+    module: str
+    model: TlaModel
+
+    @property
+    def slug(self) -> str:
+        return self.model.name
+
+    @property
+    def identity(self) -> str:
+        """A name that no other model has."""
+        return self.module
+
+    @property
+    def source(self) -> str:
+        """The file name, as an ITF trace records it."""
+        return self.model.path.name
+
+
+def run_with_large_stack_if_tla(model: AnyModel, work: Callable[[], T]) -> T:
+    """Run ``work``; for TLA+, whose operators may recurse very deeply, on a large stack."""
+    if not isinstance(model, TlaModel):
+        return work()
+    from .tla.large_stack import with_large_stack  # noqa: PLC0415  # only for TLA+
+
+    return with_large_stack(work)
+
+
+def is_tla(target: str) -> bool:
+    """Whether a target on the command line names a TLA+ module."""
+    return target.lower().endswith(".tla")
