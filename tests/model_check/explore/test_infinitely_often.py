@@ -28,7 +28,7 @@ def draw_graph(random):
         targets = {*random.sample(range(STATES), 2), min(v + 1, STATES - 1)} - {v}
         taken = [frozenset(random.sample(range(2), random.randrange(2))) for _ in targets]
         graph.targets.extend(targets)
-        graph.taken.extend(map(graph.intern, taken))
+        graph.taken.extend(map(graph.intern_fairness_set, taken))
         graph.enabled.append(graph.intern_fairness_set(frozenset().union(*taken)))
         graph.first.append(len(graph.targets))
         graph.depth.append(v)
