@@ -288,6 +288,8 @@ def format_checked_properties(evidence: Evidence) -> list[str]:
         by_kind.setdefault(claim.kind.value, []).append(claim.name)
     if not by_kind:
         return ["no property was checked" + ": the model states none" * (not evidence.unjudged)]
+    if "deadlock" in by_kind:  # the name of that property, "no deadlock", would read as a verdict
+        by_kind["deadlock"] = ["checked"]
     return [f"{kind}: {', '.join(names)}" for kind, names in by_kind.items()]
 
 
