@@ -187,6 +187,10 @@ def _search_all_states(loaded: Loaded) -> Exploration:
 
 
 def _take_random_walks(loaded: Loaded) -> Exploration:
+    return loaded.check_after_walks(_walk_with_engine(loaded))
+
+
+def _walk_with_engine(loaded: Loaded) -> Exploration:
     plan, walks = loaded.plan, loaded.plan.walks
     assert walks is not None
     if plan.engine is Engine.NATIVE:
@@ -198,7 +202,7 @@ def _take_random_walks(loaded: Loaded) -> Exploration:
             loaded.engine_note = f"native cannot run it: {reason}"
     from .explore.random_walk import random_walks  # noqa: PLC0415  # only on request
 
-    found = random_walks(
+    return random_walks(
         loaded.system,
         loaded.claims,
         plan.limits,
@@ -208,10 +212,10 @@ def _take_random_walks(loaded: Loaded) -> Exploration:
         first=walks.first,
         all_initial=loaded.walks_check_all_initial_states,
         whole_actions=loaded.walks_check_whole_actions,
+        on_walk=loaded.note_walk,
         keep_going=plan.keep_going,
         report=plan.report,
     )
-    return loaded.check_walked_states(found)
 
 
 def _build_verdict(loaded: Loaded, found: Exploration) -> Verdict:

@@ -8,7 +8,7 @@ the walks before it.
 from __future__ import annotations
 
 import random
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from .property_checks import PropertyChecker, ViolatedProperty
 from .search import NO_LIMITS, Exploration, LimitReached, Limits, Path, Report, Search, StopReason
@@ -28,6 +28,7 @@ def random_walks(
     first: int = 0,
     all_initial: bool = False,
     whole_actions: bool = False,
+    on_walk: Callable[[Sequence[State]], None] | None = None,
     keep_going: bool = False,
     report: Report | None = None,
 ) -> Exploration:
@@ -39,12 +40,14 @@ def random_walks(
     Transitions count the steps taken, not those that were possible. With ``all_initial``, every
     initial state is checked before the first walk. With ``whole_actions``, so are the other steps
     of the action that a walk takes. Keys are ignored: each state is checked itself.
+    ``on_walk`` is called with the states of each finished walk.
 
     **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
     search = RandomWalkSearch(system, claims, limits, keep_going=keep_going, report=report)
     search.seed, search.walks, search.length, search.first = seed, walks, steps, first
     search.all_initial, search.whole_actions = all_initial, whole_actions
+    search.on_walk = on_walk
     return search.run()
 
 
@@ -65,6 +68,7 @@ class RandomWalkSearch(Search):
     first = 0
     all_initial = False
     whole_actions = False
+    on_walk: Callable[[Sequence[State]], None] | None = None
 
     def explore(self) -> None:
         self._start: State | None = None
@@ -85,6 +89,8 @@ class RandomWalkSearch(Search):
         while initial and self.result.walks < self.walks:
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
             self._take_walk(chance, initial)
+            if self.on_walk is not None and self._start is not None:
+                self.on_walk([self._start, *(step.target for step in self._taken)])
             self.result.walks += 1
         raise LimitReached(StopReason.SAMPLED)
 

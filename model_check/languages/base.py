@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
+from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from typing import Generic, TypeVar
@@ -14,7 +15,7 @@ from ..answers.verdict import AssumptionFalse, Verdict, Violation
 from ..explore.breadth_first import Orbit, breadth_first
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import Exploration, Finding, Limits, Report, StopReason
-from ..explore.system import System
+from ..explore.system import State, System
 from ..search_plan import Order, Plan
 
 __all__ = ["ABORTED", "LoadedModel", "RuntimeErrorReport", "discard_checkpoint"]
@@ -91,8 +92,11 @@ class LoadedModel(ABC, Generic[S]):
     def walk_natively(self) -> Exploration:
         """Take the planned random walks in native code. **Errors** Unsupported."""
 
-    def check_walked_states(self, found: Exploration) -> Exploration:
-        """Check what needs more than a step, after random walks without native code."""
+    def note_walk(self, states: Sequence[State]) -> None:  # optional
+        """Take note of a finished random walk without native code."""
+
+    def check_after_walks(self, found: Exploration) -> Exploration:
+        """Check what needs more than a step, once the random walks have ended."""
         return found
 
     def search_interpreted(

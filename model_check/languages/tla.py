@@ -22,7 +22,7 @@ from ..explore.engine_takeover import search_if_small
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Finding, LimitReached, Limits, Path, StopReason
-from ..explore.system import State, UnusedCodeWarning
+from ..explore.system import State
 from ..search_plan import Order, Plan, refuse_fingerprints_for_liveness
 from ..system_loading import Engine
 from ..tla.assumptions import (
@@ -37,13 +37,18 @@ from ..tla.evaluate.registers import REGISTERS, CounterUnavailable
 from ..tla.evaluate.values import Value
 from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, limit_time, speculative
 from ..tla.ordered_search import OrderedSearch
-from ..tla.postconditions import check_postconditions
+from ..tla.postconditions import (
+    PossibleWitnesses,
+    check_postconditions,
+    check_postconditions_of_walks,
+)
 from ..tla.side_effects import find_helper_call
 from ..tla.system import TlaSystem, unwrap
 from ..tla.temporal import tautology_error
 from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
 from .tla_bounds import bounds_of_module
+from .tla_warnings import warn_of_blocking_constraints, warn_of_configuration
 
 __all__ = ["LoadedModule"]
 
@@ -57,11 +62,6 @@ VIEW_FACTOR, VIEW_ALLOWANCE = 4, 10_000
 more."""
 
 EVALUATOR = "evaluate"
-NO_SYMMETRY = UnusedCodeWarning(
-    "--symmetry has no effect, as the configuration has no SYMMETRY",
-    advice="for a set S of model values, define `Perms == Permutations(S)` (EXTENDS TLC) and add "
-    "`SYMMETRY Perms` to the .cfg",
-)
 NOTHING_CACHED = "--no-cache has no effect: only the kernel that all modules share is ever cached"
 MORE_MEMORY = "try more --memory, smaller constants, a CONSTRAINT or SYMMETRY"
 
@@ -93,7 +93,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.unreduced: tuple[TlaSystem, Exploration] | None = None
         """The search without SYMMETRY that such a line has made necessary."""
         self._ordered: OrderedSearch | None = None  # the latest
+        self._witnesses: PossibleWitnesses | None = None
+        self._ends_of_walks: dict[State, None] = {}
         self._exited = self._checked_images = False
+        self._lists_postconditions = plan.walks is None
         self._rests_on_view = False
         self._start_s = time.monotonic()
         self._after_assumptions: dict[Value, Value] = {}  # the registers
@@ -154,6 +157,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
             symmetry=self.plan.walks is None, view=self.plan.walks is None
         )
         self.claims = self._select_properties(self.system)
+        if self.plan.walks is not None and self.model.possible:
+            with self.machine.translating_errors():
+                self._witnesses = PossibleWitnesses(self.system)
         if not self.settings.safety_only:
             self._refuse_tautology()
         refuse_fingerprints_for_liveness(self.plan, self.claims.liveness)
@@ -403,23 +409,41 @@ class LoadedModule(LoadedModel[TlaSystem]):
             self.limits,
             keep_going=plan.keep_going,
             report=self.report,
+            witnesses=self._witnesses,
         )
         self.engine = Engine.NATIVE.value
         return found
 
-    def check_walked_states(self, found: Exploration) -> Exploration:
+    def note_walk(self, states: Sequence[State]) -> None:
+        self._ends_of_walks[states[-1]] = None
+        if self._witnesses is not None:
+            self._witnesses.inspect_walk(states)
+
+    def check_after_walks(self, found: Exploration) -> Exploration:
+        if found.stopped is StopReason.SAMPLED and self.engine == EVALUATOR:
+            self._check_liveness_of_walked_states(found)
+        if found.stopped is StopReason.SAMPLED or (
+            found.stopped is StopReason.TIME and found.walks
+        ):
+            with self._stop_at_limits(found, self.plan.limits.seconds):  # the walks may use it up
+                found.findings += self._check_initial_predicates()
+                if self._are_postconditions_due(found):
+                    REGISTERS.update(started=self._start_s, traces=found.walks)
+                    found.findings += check_postconditions_of_walks(self.system, self._witnesses)
+                    self._lists_postconditions = True
+        return found
+
+    def _check_liveness_of_walked_states(self, found: Exploration) -> None:
+        if not (self.claims.liveness and self.system.walks_check_liveness):
+            return
         from ..tla.liveness import TlaProperties, find_violations_among  # noqa: PLC0415  # seldom
 
-        is_sampled = found.stopped is StopReason.SAMPLED
-        if not (is_sampled and self.claims.liveness and self.system.walks_check_liveness):
-            return found
         with self.machine.translating_errors(), suppress(LimitReached):
             properties = TlaProperties(self.system, Exploration(), {})
-            names = self.claims.liveness
-            findings = find_violations_among(properties, found.expanded, names, self.limits)
+            names, states = self.claims.liveness, [*found.expanded, *self._ends_of_walks]
+            findings = find_violations_among(properties, states, names, self.limits)
             found.findings += findings if self.plan.keep_going else findings[:1]
             found.long_run = True
-        return found
 
     def _refuse_side_effects(self, system: TlaSystem) -> None:
         what = self.machine.x.impure
@@ -433,19 +457,29 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     # ------------------------------------------------------------------------ after the search
     def check_behaviours(self, found: Exploration) -> Exploration:
-        uses_counterexample = "CounterExample" in self.model.root.facts.used  # it is always empty
+        with self._stop_at_limits(found, self.limits.seconds):
+            found.findings += self._check_initial_predicates()
+            if self.claims.liveness and (self.plan.keep_going or not found.findings):
+                found = self._check_liveness(found)
+        is_stopped = found.stopped in (StopReason.TIME, StopReason.MEMORY)
+        if not is_stopped and self._are_postconditions_due(found):
+            with self._stop_at_limits(found, self.limits.seconds):
+                found.findings += self._check_postconditions(found)
+        return found
+
+    @contextmanager
+    def _stop_at_limits(self, found: Exploration, seconds: float | None) -> Iterator[None]:
         try:
-            with limit_time(self.limits.seconds), self.machine.translating_errors():
-                found.findings += self._check_initial_predicates()
-                if self.claims.liveness and (self.plan.keep_going or not found.findings):
-                    found = self._check_liveness(found)
-                if not found.findings or (self.plan.keep_going and not uses_counterexample):
-                    found.findings += self._check_postconditions(found)
+            with limit_time(seconds), self.machine.translating_errors():
+                yield
         except (DeadlineReached, LimitReached):
             found.stopped = StopReason.TIME
         except MemoryError:
             found.stopped = StopReason.MEMORY
-        return found
+
+    def _are_postconditions_due(self, found: Exploration) -> bool:
+        uses_counterexample = "CounterExample" in self.model.root.facts.used  # it is always empty
+        return not found.findings or (self.plan.keep_going and not uses_counterexample)
 
     def _check_initial_predicates(self) -> Iterator[Finding]:
         """Check the conjuncts of each PROPERTY that constrain only the initial state."""
@@ -568,6 +602,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
         named = (*model.invariants, *model.properties, *model.postconditions, *model.possible)
         place = next((str(c.at) for c in named if c.name == finding.name), None)
         claim = ViolatedProperty(finding.kind, finding.name, place=place, is_mapping=False)
+        if finding.kind is PropertyKind.REACHABLE and self.plan.walks is not None:
+            claim = replace(claim, because=("this is the result of these random walks alone",))
         behaviour = (
             None if finding.path is None else behaviour_of(self.system, finding.path, finding.loop)
         )
@@ -592,7 +628,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
             engine_note=self.engine_note,
             search=self.search_name,
             seed=None if walks is None else walks.seed,
-            warnings=tuple(self._warn_of_configuration()),
+            warnings=tuple(
+                warn_of_configuration(self.model, wants_symmetry=bool(self.settings.symmetry))
+            ),
             versions=software_versions(),
             remarks=remarks,
         )
@@ -606,17 +644,6 @@ class LoadedModule(LoadedModel[TlaSystem]):
             states = self.unreduced[1].states
             yield f"so {states:,} states were searched without it; --symmetry takes it on trust"
 
-    def _warn_of_configuration(self) -> Iterator[UnusedCodeWarning]:
-        if self.settings.symmetry and not self.model.symmetry:
-            yield NO_SYMMETRY
-        if unused := ", ".join(self.model.unused):
-            yield UnusedCodeWarning(f"in the configuration, and not in the module: {unused}")
-        if self.plan.walks is not None:
-            for claim in (*self.model.postconditions, *self.model.possible):
-                message = f"{claim.name} is about a whole search, so `simulate` does not check it"
-                yield UnusedCodeWarning(message, claim.at, "run `ballotproof check`")
-        yield from map(UnusedCodeWarning, self.model.root.library.warnings)
-
     def describe_search(self, found: Exploration) -> Evidence:
         evidence = super().describe_search(found)
         never_enabled = [name for name, count in found.actions.items() if not count.enabled_in]
@@ -626,15 +653,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
             evidence,
             levels=evidence.levels if self.plan.walks is None else (found.initial,),
             dead=() if found.halted else tuple(dead),
-            warnings=(*evidence.warnings, *self._warn_of_blocking_constraints(found)),
+            warnings=(*evidence.warnings, *warn_of_blocking_constraints(self.model, found)),
             remarks=replace(evidence.remarks, notes=notes, steps_cut=found.cut),
         )
-
-    def _warn_of_blocking_constraints(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
-        if found.complete and found.outside and 0 < found.states == found.initial:
-            for claim in self.model.constraints:
-                message = f"{claim.name} cuts off every step: only initial states were explored"
-                yield UnusedCodeWarning(message, claim.at, "widen it, or no step is checked")
 
     def list_checked_properties(self, *, with_liveness: bool) -> tuple[CheckedProperty, ...]:
         checked = [
@@ -649,7 +670,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             checked += [
                 CheckedProperty(kind, name) for kind, is_checked in kinds.items() if is_checked
             ]
-        if self.plan.walks is None:
+        if self._lists_postconditions:
             final = (*self.model.postconditions, *self.model.possible)
             checked += [CheckedProperty(PropertyKind.REACHABLE, claim.name) for claim in final]
         if self.deadlock:

@@ -9,7 +9,7 @@ VIEW merges states with different futures: of those, only the first is explored.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Hashable
+from collections.abc import Hashable
 from functools import partial
 
 from ..explore.property_checks import PropertyChecker
@@ -25,9 +25,9 @@ from ..explore.search import (
 )
 from ..explore.system import State, Transition, key_function
 from ..explore.visited_states import NO_PARENT, Store
-from .evaluate.levels import NEXT
 from .evaluate.registers import REGISTERS, count_if_true
 from .evaluate.symmetry import make_permuter
+from .postconditions import compile_possible
 from .system import TlaState, TlaSystem, unwrap
 
 __all__ = ["OrderedSearch"]
@@ -58,12 +58,7 @@ class OrderedSearch(Search):
         with machine.translating_errors():
             duplicates |= system.has_side_effects
             self._for_each_step = system.follow_tlc_order(duplicates=duplicates)
-            self._possible: dict[int, list[tuple[str, Callable[..., bool]]]] = {1: [], 2: []}
-            for claim in machine.model.possible:
-                steps = bool(machine.x.levels.level_of(claim.formula, claim.scope) & NEXT)
-                self._possible[1 + steps].append(
-                    (claim.name, machine.compile_conjunction([claim], steps=steps))
-                )
+            self._possible = compile_possible(machine)
         self._permuters = [make_permuter(each) for each in formulas.group if formulas.view]
         self._store = Store()
         self._outside: set[State] = set()

@@ -1,15 +1,31 @@
-"""Check what is stated about a finished search: each POSTCONDITION, and ``_POSSIBLE``."""
+"""Check what is stated about a finished search or simulation: POSTCONDITION and ``_POSSIBLE``.
+
+**Source** ``ModelChecker`` and ``Simulator.simulate`` of TLC, in tlaplus/tlaplus.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
+from itertools import pairwise
 
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Exploration, Finding
+from ..explore.system import State
 from .evaluate.evaluator import Evaluator
-from .evaluate.registers import POSSIBLE, REGISTERS
+from .evaluate.levels import NEXT
+from .evaluate.registers import POSSIBLE, REGISTERS, unsupported_error
+from .side_effects import READERS, WRITERS, find_helper_call
+from .system import TlaSystem, unwrap
 
-__all__ = ["check_postconditions"]
+__all__ = [
+    "PossibleWitnesses",
+    "check_postconditions",
+    "check_postconditions_of_walks",
+    "compile_possible",
+]
+
+MOST_EXPANDED = 1 << 12
+"""Of this many walked states, the steps that were not taken can be witnesses too."""
 
 
 def check_postconditions(machine: Evaluator, found: Exploration) -> Iterator[Finding]:
@@ -20,9 +36,89 @@ def check_postconditions(machine: Evaluator, found: Exploration) -> Iterator[Fin
     only :mod:`.ordered_search` keeps.
     """
     REGISTERS.update(diameter=len(found.levels), distinct=found.states, queue=found.frontier)
-    for claim in machine.model.postconditions:
-        if machine.evaluate_constant(claim.formula, claim.scope) is not True:
-            yield Finding(PropertyKind.REACHABLE, claim.name, found.last_path and found.last_path())
+    for name in _false_postconditions(machine):
+        yield Finding(PropertyKind.REACHABLE, name, found.last_path and found.last_path())
     for claim in machine.model.possible:
         if not REGISTERS.get(POSSIBLE, {}).get(claim.name):
             yield Finding(PropertyKind.REACHABLE, claim.name, None)
+
+
+def check_postconditions_of_walks(
+    system: TlaSystem, witnesses: PossibleWitnesses | None
+) -> list[Finding]:
+    """Return what is false after random walks.
+
+    **Errors** TlaError, also for a value that depends on how often TLC evaluates a formula."""
+    _refuse_changed_registers(system)
+    names = [*_false_postconditions(system.machine)]
+    if witnesses is not None:
+        witnesses.inspect_initial_states()
+        names += witnesses.missing
+    return [Finding(PropertyKind.REACHABLE, name, None) for name in names]
+
+
+def _false_postconditions(machine: Evaluator) -> Iterator[str]:
+    for claim in machine.model.postconditions:
+        if machine.evaluate_constant(claim.formula, claim.scope) is not True:
+            yield claim.name
+
+
+def _refuse_changed_registers(system: TlaSystem) -> None:
+    machine, formulas = system.machine, system.formulas
+    checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed
+    if machine.model.possible or find_helper_call(machine, WRITERS, *checks):
+        for claim in machine.model.postconditions:
+            compiled = machine.compile_assumption(claim.formula, claim.scope)
+            if find_helper_call(machine, READERS, compiled):
+                raise unsupported_error(
+                    f"TLCGet of a register in {claim.name}, after walks that change registers,",
+                    "its value depends on TLC's order of evaluation, which only `check` follows",
+                    claim.at,
+                )
+
+
+def compile_possible(machine: Evaluator) -> dict[int, list[tuple[str, Callable[..., bool]]]]:
+    """Return the named formulas of ``_POSSIBLE``, by the number of states that they take."""
+    compiled: dict[int, list[tuple[str, Callable[..., bool]]]] = {1: [], 2: []}
+    for claim in machine.model.possible:
+        steps = bool(machine.x.levels.level_of(claim.formula, claim.scope) & NEXT)
+        compiled[1 + steps].append((claim.name, machine.compile_conjunction([claim], steps=steps)))
+    return compiled
+
+
+class PossibleWitnesses:
+    """Looks in random walks for a state or a step, within the constraints, of which each formula of
+    ``_POSSIBLE`` is true. ``missing`` names those without one. **Errors** TlaError."""
+
+    def __init__(self, system: TlaSystem) -> None:
+        self._system = system
+        self._formulas = compile_possible(system.machine)
+        self._expanded: set[State] = set()
+        self.missing = dict.fromkeys(claim.name for claim in system.machine.model.possible)
+
+    def inspect_initial_states(self) -> None:
+        for state in self._system.initial() if self.missing else ():
+            if self._system.within(state):
+                self._evaluate(state)
+
+    def inspect_walk(self, states: Sequence[State]) -> None:
+        registers = dict(REGISTERS)  # a constraint that is evaluated again must not change them
+        for source, taken in pairwise(states if self.missing else ()):
+            for target in (taken, *self._untried_successors(source)):
+                self._evaluate(target)
+                self._evaluate(source, target)
+        REGISTERS.update(registers)
+
+    def _untried_successors(self, state: State) -> list[State]:
+        system = self._system
+        if state in self._expanded or len(self._expanded) >= MOST_EXPANDED:
+            return []
+        self._expanded.add(state)
+        targets = (target for _, _, target in system.successor_tuples(state))
+        return [x for x in targets if system.within(x) and system.allows(state, x)]
+
+    def _evaluate(self, *states: State) -> None:
+        level, values = unwrap(states[0]).level, [unwrap(state).values for state in states]
+        for name, formula in self._formulas[len(states)]:
+            if name in self.missing and self._system.evaluate(formula, level, *values) is True:
+                del self.missing[name]

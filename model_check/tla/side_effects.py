@@ -20,7 +20,14 @@ from .evaluate.evaluator import Evaluator
 from .evaluate.registers import unsupported_error
 from .model import NamedFormula
 
-__all__ = ["OBSERVERS", "find_helper_call", "needs_reevaluation", "refuse_tlcget_in_liveness"]
+__all__ = [
+    "OBSERVERS",
+    "READERS",
+    "WRITERS",
+    "find_helper_call",
+    "needs_reevaluation",
+    "refuse_tlcget_in_liveness",
+]
 
 Compiled = Callable[..., Any] | None
 

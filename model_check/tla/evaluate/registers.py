@@ -41,6 +41,11 @@ REGISTERS = dict(AT_FIRST)
 
 STATISTICS = frozenset({"diameter", "distinct", "duration", "generated", "initial", "queue"})
 COUNTERS = STATISTICS - {"initial"} | {"stats"}
+WALK_STATISTICS = frozenset({
+    "behavior", "distinct", "distinctvalues", "duration", "generated", "levelmean", "levelvariance",
+    "retries", "actions", "traces", "worker",
+})  # fmt: skip
+"""The fields of ``TLCGet("stats")`` in TLC's simulator."""
 POSSIBLE = "s:_possible"
 """The register in which TLC counts how often each formula of ``_POSSIBLE`` is true."""
 COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot"
@@ -52,7 +57,12 @@ class CounterUnavailable(TlaError):
 
     def __init__(self, what: str) -> None:
         advice = "use it with `check`, in an action, an invariant, a constraint or a POSTCONDITION"
-        super().__init__(f"{what} is not supported here", advice, None, "TLA202")
+        where = "in `simulate`" if _is_simulation() else "here"
+        super().__init__(f"{what} is not supported {where}", advice, None, "TLA202")
+
+
+def _is_simulation() -> bool:
+    return bool(REGISTERS["config"]["mode"] == "simulate")
 
 
 def unsupported_error(what: str, advice: str, at: Span | None = None) -> TlaError:
@@ -77,7 +87,7 @@ def get_register(key: Value) -> Value:
         case "config":
             return REGISTERS[key]
         case "stats":
-            return LazyFunction(STATISTICS, get_counter)
+            return LazyFunction(WALK_STATISTICS if _is_simulation() else STATISTICS, get_counter)
         case "all" | "all:named":  # each register has one value for each worker
             kind = int if key == "all" else str
             own = (k for k in REGISTERS if is_user_register(k) and type(k) is kind)

@@ -25,6 +25,7 @@ from ...native.search.disk_store import prepare_directories
 from ...native.search.memory_budget import total_memory_bytes
 from ..evaluate.evaluator import Evaluator
 from ..evaluate.work_budget import check_deadline
+from ..postconditions import PossibleWitnesses
 from ..system import TlaSystem
 from .heap import NotCompilable
 from .packing import PackingSearch
@@ -60,12 +61,13 @@ def walk_natively(
     *,
     keep_going: bool,
     report: Report | None,
+    witnesses: PossibleWitnesses | None,
 ) -> Exploration:
     """Take random walks, and validate the result. **Errors** Unsupported, RuntimeErrorFound."""
     from .walks import NativeWalks  # noqa: PLC0415  # only for `simulate`
 
     def create(room: int) -> NativeWalks:
-        return NativeWalks(system, claims, walks, limits, keep_going, report, room)
+        return NativeWalks(system, claims, walks, limits, keep_going, report, room, witnesses)
 
     with _report_unsupported():
         return _with_address_space(create, NO_RESOURCES).run()

@@ -31,6 +31,7 @@ from ...native.machine.runtime import CompiledProgram
 from ...native.program.batch_store import STORE_FUNCTIONS, CandidateStatus, build_store_program
 from ...native.search.batch_shard import Batch, BatchStore
 from ..evaluate.work_budget import DeadlineReached
+from ..postconditions import PossibleWitnesses
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck
 from .fallback import Fallback, Trail, confirmed_path
@@ -79,9 +80,10 @@ class NativeWalks(Search):
         keep_going: bool,
         report: Report | None,
         room: int,
+        witnesses: PossibleWitnesses | None = None,
     ) -> None:
         super().__init__(system, claims, limits, keep_going=keep_going, report=report)
-        self.walks, self._room = walks, room
+        self.walks, self._room, self._witnesses = walks, room, witnesses
         self._counts_states = True
         self._violation: tuple[int, list[ViolatedProperty], Path] | None = (
             None  # of the earliest walk
@@ -204,7 +206,15 @@ class NativeWalks(Search):
         self._raise_violation()
         self._draw_sample()
         self._check_liveness()
+        self._look_for_witnesses()
         result.walks += count
+
+    def _look_for_witnesses(self) -> None:
+        for walk in range(self.batch.size):
+            if self._witnesses is None or not self._witnesses.missing:
+                return
+            self.report_progress()
+            self._witnesses.inspect_walk(self.batch.states_of_walk(walk))
 
     def _check_liveness(self) -> None:
         violated = {f.name for f in self.result.findings if f.kind is PropertyKind.LIVENESS}

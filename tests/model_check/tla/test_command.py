@@ -97,15 +97,3 @@ def test_capitals_in_the_suffix_and_an_empty_configuration(tmp_path) -> None:
     found = run("check", str(module))
     assert found.exit_code == 65
     assert "nothing says which behaviours of It to check" in found.output
-
-
-def test_simulate_says_that_it_leaves_out_a_postcondition(tmp_path: Path) -> None:
-    module = tmp_path / "M.tla"
-    module.write_text(
-        "---- MODULE M ----\nVARIABLE x\nInit == x = TRUE\nNext == x' = ~x\nDone == FALSE\n====\n"
-    )
-    module.with_suffix(".cfg").write_text("INIT Init NEXT Next POSTCONDITION Done\n")
-    warning = "Done is about a whole search"
-    assert warning in run("simulate", str(module), "--walks", "2").output
-    checked = run("check", str(module))
-    assert (checked.exit_code, warning in checked.output) == (12, False)
