@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .compression import is_compressed_outside_constraint, prefetch_compressed
+    from .compression import decompress_state, is_compressed_outside_constraint, prefetch_compressed
     from .expansion import start_thin_level
     from .generated import (
         BEFORE,
@@ -203,6 +203,31 @@ def look_up_state_numbers(
         h = ld(records, k + HASH)
         sto(records, k + HASH, find_state(keys, parents, extra, table, size, records, k, h))
         k = k + R
+    return 0
+
+
+def fetch_record_rows(
+    keys: Memory,
+    parents: Memory,
+    extra: Memory,
+    records: Memory,
+    total: int,
+    first: int,
+    rows: Memory,
+) -> int:
+    """Copy the stored row of each inserted record to ``rows``, if its number is at least ``first``.
+    ``rows`` has a spare word at its end."""
+    i = 0
+    while i < total:
+        n = ld(records, min(i + 8, total - 1) * R + HASH)
+        if (n >= first) & (n < compressed_count(extra)):
+            prefetch_compressed(parents, extra, n)
+        n = ld(records, i * R + HASH)
+        if n >= max(first, compressed_count(extra)):
+            fetch_key(keys, n * STRIDE, rows, i * HASH)
+        elif n >= first:
+            decompress_state(parents, extra, n, rows, i)
+        i = i + 1
     return 0
 
 

@@ -36,14 +36,16 @@ STORE_FUNCTIONS = (
     "add_step_counts", "admit_checked_candidates", "checksum_keys", "compress_blocks",
     "decompress_states", "drop_candidates_found_on_disk", "expand_thin_levels", "find_wanted_keys",
     "hash_records", "insert_batch", "look_up_state_numbers", "add_candidates_to_bloom_filter",
-    "mark_duplicates_of_disk_states", "rehash",
+    "fetch_record_rows", "mark_duplicates_of_disk_states", "rehash",
 )  # fmt: skip
 """The functions that Python calls."""
 
-ONLY_FOR_KEYS = ("drop_candidates_found_on_disk", "expand_thin_levels", "find_wanted_keys")
+ONLY_FOR_KEYS = (
+    "drop_candidates_found_on_disk", "expand_thin_levels", "fetch_record_rows", "find_wanted_keys",
+)  # fmt: skip
 COMPRESSING = (
-    "column_mask", "column_value", "compress_blocks", "compressed_key_equals", "decompress_states",
-    "state_has_key", "write_block_header", "write_block_rows",
+    "column_mask", "column_value", "compress_blocks", "compressed_key_equals", "decompress_state",
+    "decompress_states", "state_has_key", "write_block_header", "write_block_rows",
 )  # fmt: skip
 """These, and the functions for the disk, are absent if fingerprints are stored."""
 READING_BLOCKS = (

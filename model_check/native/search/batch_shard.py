@@ -135,6 +135,7 @@ class BatchStore(Shard):
         self.hash_records = code.function("hash_records")
         self._insert_batch = code.function("insert_batch")
         self._admit_checked = code.function("admit_checked_candidates")
+        self._fetched = code.allocate(1)
         self.meta[Meta.SETTLED] = 0
 
     def _set_level_start(self) -> None:
@@ -160,6 +161,18 @@ class BatchStore(Shard):
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
             batch.size, hashed, self.auxiliary_memory, self.scratch,
         )  # fmt: skip
+
+    def fetch_stored_rows(self, batch: Batch, first: int) -> int:
+        """Return the address of one row for each record of an inserted batch: that of its state, if
+        the number of that is at least ``first``. The rows are valid until the next call."""
+        words = batch.size * self.source.packing.words + 1
+        if len(self._fetched) < words:
+            self._fetched = self.code.allocate(2 * words)
+        self.code.function("fetch_record_rows")(
+            self.keys, self.parents, self.auxiliary_memory, batch.records, batch.size, first,
+            self._fetched,
+        )  # fmt: skip
+        return self._fetched.address
 
     def candidate_parents(self) -> list[int]:
         """Return what the records of the candidates had in the place of a parent."""
@@ -242,7 +255,6 @@ class BatchShard(BatchStore):
         self.batch_states = LEAST_BATCH
         self.blocked = False  # whether the next state needs the reference implementation
         self._round_start = 0  # the position at which the last round began
-        self.compresses_next_level = True
         self.clock: Callable[[], float] = time.monotonic  # in seconds; it ends rounds
         self._decompressed: tuple[Any, Any] | None = None  # the rows and parents of ``_window``
 
@@ -278,8 +290,7 @@ class BatchShard(BatchStore):
     @property
     def _compressible_count(self) -> int:
         """Rows are wide, so they are compressed before they are expanded."""
-        end = self.count - RECENT
-        return end if self.compresses_next_level else min(end, self.first + self.size)
+        return self.count - RECENT
 
     def _next_batch(self) -> tuple[Any, Any]:
         """Compressed states are expanded from a window that has a whole batch. Where a batch ends

@@ -7,8 +7,8 @@ Between rounds, these hold numbers of values. Whatever else does must be added h
 
 - **Roots:** the keys and variables of stored states; :attr:`.Heap.pinned`, which has the constants
   of nodes and the images that SYMMETRY has ranked by number; all strings and model values.
-- **Caches, which are swept or cleared:** the table of values, the heap's decoded values, and each
-  thread's memo tables, DERIVED and IMAGE_HASHES.
+- **Caches, which are swept or cleared:** the table of values, OWNERS, the heap's decoded values,
+  and each thread's memo tables, DERIVED and IMAGE_HASHES.
 - **Never read again:** columns, buffered steps and records, and the tables of an earlier packing.
 
 POSITION_KINDS and MISSED_KEYS depend on hashes of numbers, but affect only the speed.

@@ -13,7 +13,8 @@ from .library import native_function
 
 __all__ = ["Heap", "NotCompilable"]
 
-FIRST_BITS = 12
+FIRST_PLACES = 1 << 12
+FEWEST_BORROWED = 7
 MOST_KEPT = 1 << 18
 AMPLE = 1 << 31
 """With this much memory, a table may take a huge page of which it fills only an eighth."""
@@ -42,7 +43,11 @@ class Heap:
         self.draft = self.allocate(at.LONGEST // 2 + at.SLACK)
         self.drafted = self.held[self.draft].view(0, 4 * at.LONGEST + at.ITEMS).cast("i")
         self.words[at.HEAP_USED], self.words[at.HEAP_ROOM] = at.FIRST_VALUE, values
-        self.words[at.VALUES] = self.allocate(1 << FIRST_BITS) << 6 | FIRST_BITS
+        self.words[at.VALUES_ROOM] = entries = min(max(self.largest_table, FIRST_PLACES), 1 << 31)
+        self.words[at.VALUES] = self.allocate(entries + at.SLACK)
+        self.words[at.VALUE_PLACES] = FIRST_PLACES
+        self.words[at.OWNERS] = self.allocate(1 << at.OWNER_BITS)
+        self.words[at.FEWEST_BORROWED] = 1 << 32
         self.halves[at.FALSE] = self.halves[at.TRUE] = at.BOOLEAN
         self.atoms: dict[str | ModelValue, int] = {}
         self.models: dict[int, ModelValue] = {}
@@ -54,7 +59,7 @@ class Heap:
     @property
     def used_bytes(self) -> int:
         """The memory of the values and their hash table."""
-        return 4 * self.words[at.HEAP_USED] + (8 << (self.words[at.VALUES] & 63))
+        return 4 * self.words[at.HEAP_USED] + 8 * self.words[at.VALUE_PLACES]
 
     def allocate(self, words: int, *, sparse: bool = True) -> int:
         """Allocate zeroed words, and return their address."""
@@ -81,6 +86,10 @@ class Heap:
 
     def release(self, address: int) -> None:
         self.held.pop(address, None)
+
+    def allow_borrowing(self) -> None:
+        """Let new functions borrow the values of others. A checkpoint cannot hold such a heap."""
+        self.words[at.FEWEST_BORROWED] = FEWEST_BORROWED
 
     def pin(self, number: int) -> int:
         """Keep a value from being freed (:mod:`.garbage_collector`), and return it."""
@@ -146,8 +155,15 @@ class Heap:
         self.atoms[value] = found
         return found
 
+    def _owner(self, number: int) -> int:
+        size = self.halves[number + 1]
+        return number if size >= 0 else ~size
+
+    def size(self, number: int) -> int:
+        return self.halves[self._owner(number) + 1]
+
     def items(self, number: int) -> list[int]:
-        start = number + 2
+        start = self._owner(number) + 2
         return self.halves[start : start + self.halves[start - 1]].tolist()
 
     def decode(self, number: int) -> Value:
@@ -163,7 +179,7 @@ class Heap:
 
     def check_no_collision(self, value: Value, number: int) -> Value:
         """Record if a set or function has lost an element, because Python equates TRUE and 1."""
-        self.conflated |= len(value) < self.halves[number + 1]
+        self.conflated |= len(value) < self.size(number)
         return value
 
     def decode_uncached(self, number: int) -> Value:

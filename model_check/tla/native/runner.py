@@ -34,7 +34,6 @@ class KernelRunner:
         heap.words[at.HOST_CALLBACK] = cast(self.callback, c_void_p).value or 0
         self.threads = [heap.words]  # the registers of each
         self.evaluator = Lock()
-        self.retired: list[int] = []
         self.computed = 0
         self.specialiser = Specialiser(x)
         self.program = NodeProgram(heap, self.specialiser.t, self.specialiser.width)
@@ -50,9 +49,7 @@ class KernelRunner:
         return found
 
     def finish_call(self) -> None:
-        """Clean up when no thread is in the kernel any more, and raise what has stopped one."""
-        while self.retired:
-            self.heap.release(self.retired.pop())
+        """Raise what has stopped a thread, once none is in the kernel any more."""
         if self.error is not None:
             raise self.error
         if any(words[at.FULL] for words in self.threads):
@@ -98,9 +95,7 @@ class KernelRunner:
         match what:
             case at.ALLOCATE:
                 return heap.allocate_table(of) if of <= heap.largest_table else 0
-            case at.RETIRE if heap.words[at.THREADS] > 1:
-                self.retired.append(of)
-            case at.RELEASE | at.RETIRE:
+            case at.RELEASE:
                 heap.release(of)
             case at.COMPUTE:
                 with self.evaluator:

@@ -78,6 +78,8 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.kernel = kernel = ModelKernel(system, room, resources.threads, self._poll)
         self.fallback = Fallback(kernel, claims, self._report_violation)
         self._tables = self._open_tables(resources)
+        if self._tables is None:
+            kernel.heap.allow_borrowing()
         kernel.choose_row_layout(reduced=True)
         self.fallback.select_properties()
         if self._tables is not None:
@@ -198,7 +200,6 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self._collector is not None:
             self._collector.collect_if_due()
         is_watched = self.rivals is not None and self.rivals.is_watching
-        self.shard.compresses_next_level = not is_watched
         if self.archive is None and self.shard.is_at_thin_level and not is_watched:
             self._expand_thin_levels()
         with self.disk.stop_on_os_error():

@@ -58,7 +58,7 @@ class StateLayout:
 
     def create_part(self, path: Path, values: set[int], depth: int) -> StatePart:
         heap, halves = self.heap, self.heap.halves
-        forms = {(0, 0) if v & 1 else (halves[v], halves[v + 1]) for v in values}
+        forms = {(0, 0) if v & 1 else (halves[v], heap.size(v)) for v in values}
         shape, size = forms.pop()
         children: dict[int, StatePart] = {}
         regular = not forms and (shape == at.TUPLE or shape > at.FUNCTION)

@@ -48,8 +48,11 @@ class RivalDetector:
 
     def inspect(self, batch: Batch) -> None:
         """Look at a batch that has just been inserted."""
-        given = batch.records, batch.size, self.shard.keys.address, self._first, self._variables
-        if self.is_watching and self.kernel.runner.call("has_rival", *given):
+        if not self.is_watching:
+            return
+        rows = self.shard.fetch_stored_rows(batch, self._first)
+        given = batch.records, batch.size, rows, self._first, self._variables
+        if self.kernel.runner.call("has_rival", *given):
             self.assume_rivals()
 
 

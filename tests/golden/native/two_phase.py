@@ -1290,19 +1290,22 @@ def read_column_bits(extra, at, bit):
     ``at``."""
     return scatter(ldu(extra, bit >> 3) >> (bit & 7), ld(extra, at)) | ld(extra, at + 1)
 
+def decompress_state(parents, extra, n, to_keys, i):
+    """Restore the key of the compressed state ``n`` as key ``i``, and return its parent."""
+    at = block_start(parents, n)
+    bit = row_start(parents, n)
+    c = 0
+    while c < COLUMNS:
+        stu(to_keys, i * STRIDE + 7 * c, read_column_bits(extra, at + 2 * c, bit))
+        bit = bit + popcount(ld(extra, at + 2 * c))
+        c = c + 1
+    return (read_column_bits(extra, at + 2 * COLUMNS, bit) ^ 2147483648) - 2147483648
+
 def decompress_states(parents, extra, first, end, to_keys, to_parents):
     """Restore the keys and parents of the compressed states from ``first`` to ``end``."""
     n = first
     while n < end:
-        at = block_start(parents, n)
-        bit = row_start(parents, n)
-        c = 0
-        while c < COLUMNS:
-            stu(to_keys, (n - first) * STRIDE + 7 * c, read_column_bits(extra, at + 2 * c, bit))
-            bit = bit + popcount(ld(extra, at + 2 * c))
-            c = c + 1
-        parent = read_column_bits(extra, at + 2 * COLUMNS, bit)
-        sto32(to_parents, n - first, (parent ^ 2147483648) - 2147483648)
+        sto32(to_parents, n - first, decompress_state(parents, extra, n, to_keys, n - first))
         n = n + 1
     return 0
 

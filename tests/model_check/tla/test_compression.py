@@ -4,6 +4,7 @@ Method: thresholds are lowered until every full block of 64 states is compressed
 """
 
 from contextlib import contextmanager
+from ctypes import string_at
 from unittest.mock import patch
 
 import pytest
@@ -14,6 +15,7 @@ from ballotproof.model_check.native.search import batch_shard, compressed_states
 from ballotproof.model_check.native.search.compressed_states import CompressedStates
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import packing
+from ballotproof.model_check.tla.native.kernel.words import ld
 from ballotproof.model_check.tla_model import TlaModel
 
 from .test_native import checked, outcome, put
@@ -104,6 +106,23 @@ def test_rivals_are_found_in_a_compressed_store(tmp_path):
         with compressing() as counts:
             _, search = checked(wide(tmp_path, "VIEW View INVARIANT Reads", hidden), "native")
         assert ([*search.kernel.formulas.rival_variables], max(counts) > 1000) == (rivals, True)
+
+
+def test_the_rows_that_are_searched_for_rivals_are_the_stored_ones(tmp_path):
+    fetch, compressed = batch_shard.BatchStore.fetch_stored_rows, set()
+
+    def compare(shard, inserted, first):
+        rows, source = fetch(shard, inserted, first), shard.source
+        for i in range(inserted.size):
+            number = ld(inserted.records, i * source.record + source.packing.words)
+            if number >= first:
+                assert string_at(rows + i * source.stride, source.stride) == shard.key(number)
+                compressed.add(number < shard.freezer.count)
+        return rows
+
+    with compressing(), patch.object(batch_shard.BatchStore, "fetch_stored_rows", compare):
+        checked(wide(tmp_path, "VIEW View INVARIANT Reads"), "native")
+    assert compressed == {False, True}
 
 
 def test_compressed_states_are_packed(tmp_path):

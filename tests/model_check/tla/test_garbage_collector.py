@@ -2,6 +2,7 @@
 
 Method: garbage is collected before every round, and rounds are a few states long. So a freed block
 is soon reused, and a number that outlives its value gives another answer than the evaluator's.
+Functions of every size borrow their values.
 """
 
 from contextlib import contextmanager
@@ -14,7 +15,7 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.search import batch_shard
 from ballotproof.model_check.system_loading import Engine
-from ballotproof.model_check.tla.native import garbage_collector, packing
+from ballotproof.model_check.tla.native import garbage_collector, heap, packing
 from ballotproof.model_check.tla.native.garbage_collector import GarbageCollector
 from ballotproof.model_check.tla.native.kernel import layout as at
 from ballotproof.model_check.tla.native.kernel.words import PAIR_FACTORS
@@ -60,6 +61,7 @@ def collecting():
 
     with (
         eager(7),
+        patch.object(heap, "FEWEST_BORROWED", 1),
         patch.multiple(batch_shard, THIN=0, ROUND_CANDIDATES=10),
         patch.multiple(garbage_collector, FEWEST_VALUES=0, GROWTH=0, GROWTH_IF_FUTILE=0),
         patch.object(GarbageCollector, "collect_if_due", count_freed),
@@ -185,8 +187,8 @@ All == Permutations(P)"""
     plain = search_with(8, 9)
     i, j = colliding_integers(*plain.kernel.heap.models)
     search = search_with(i, j)
-    heap = search.kernel.heap
-    pinned = [heap.items(v) for v in heap.pinned if v > at.FIRST_VALUE and not v & 1]
+    values = search.kernel.heap
+    pinned = [values.items(v) for v in values.pinned if v > at.FIRST_VALUE and not v & 1]
     assert [2 * i + 1, 2 * j + 1] in pinned
     assert [2 * j + 1, 2 * i + 1] in pinned
     assert search.result.states == plain.result.states

@@ -256,11 +256,11 @@ def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
 
 def has_rival(m: int, records: int, count: int, rows: int, first: int, variables: int) -> int:
     """Whether an inserted record was merged with a stored state from number ``first`` on, from
-    which it differs in the listed variables."""
+    which it differs in the listed variables. ``rows`` has that state for each record."""
     for i in range(count):
         record = records + ld(m, at.RECORD_BYTES) * i
         number = ld(record + ld(m, at.ROW_BYTES), 0)
-        stored = rows + ld(m, at.ROW_BYTES) * number + ld(m, at.STATE_OFFSET)
+        stored = rows + ld(m, at.ROW_BYTES) * i + ld(m, at.STATE_OFFSET)
         if number >= first:
             if not are_interchangeable(m, record + ld(m, at.STATE_OFFSET), stored, variables):
                 return 1

@@ -7,7 +7,17 @@ keeps its size, and has the next block of that size in the place of its shape.
 from __future__ import annotations
 
 from . import layout as at
-from .values import block_words, item, items, shape, size
+from .values import (
+    block_words,
+    home_place,
+    move_entry,
+    own_item,
+    own_items,
+    own_size,
+    owner,
+    shape,
+    table_end,
+)
 from .words import ld, ld32, prefetch, sto, sto32
 
 
@@ -41,11 +51,12 @@ def mark_values(m: int, marks: int, pending: int, first: int, count: int, stride
         end = push_unmarked(marks, ld32(first, i * stride), pending, end)
     done = 0
     while done < end:
-        prefetch(items(m, ld32(pending, min(done + 8, end - 1))), -1)
+        prefetch(own_items(m, ld32(pending, min(done + 8, end - 1))), -1)
         v = ld32(pending, done)
         end = push_unmarked(marks, shape(m, v), pending, end)
-        for i in range(size(m, v)):
-            end = push_unmarked(marks, item(m, v, i), pending, end)
+        end = push_unmarked(marks, owner(m, v), pending, end)
+        for i in range(own_size(m, v)):
+            end = push_unmarked(marks, own_item(m, v, i), pending, end)
         done += 1
 
 
@@ -55,38 +66,32 @@ def sweep_heap(m: int, marks: int) -> None:
     lists = ld(m, at.FREE_LISTS)
     v = at.FIRST_VALUE
     while v < ld(m, at.HEAP_USED):
-        prefetch(items(m, v), 256)
-        words = block_words(size(m, v))
+        prefetch(own_items(m, v), 256)
+        words = block_words(own_size(m, v))
         if shape(m, v) in (at.STRING, at.MODEL):
             set_mark(marks, v)
         if is_unmarked(marks, v):
-            sto32(items(m, v) - at.ITEMS, 0, ld32(lists, words))
+            sto32(own_items(m, v) - at.ITEMS, 0, ld32(lists, words))
             sto32(lists, words, v)
         v += 2 * words
 
 
 def sweep_value_table(m: int, marks: int) -> None:
-    """Remove the unmarked values from the hash table. The pass begins at an empty entry, so each
-    entry that it inserts again moves only to a place that it has passed."""
-    table = ld(m, at.VALUES) >> 6
-    bits = ld(m, at.VALUES) & 63
-    mask = (1 << bits) - 1
-    start = 0
-    while ld(table, start):
-        start += 1
+    """Remove the unmarked values from the hash table and from OWNERS. Each entry that is inserted
+    again moves only to a place that the pass has left behind."""
+    table = ld(m, at.VALUES)
+    places = ld(m, at.VALUE_PLACES)
     kept = 0
-    for i in range(mask):
-        place = start + 1 + i & mask
-        prefetch(marks, (ld(table, place + 32 & mask) & 0xFFFFFFFF) >> 7)
+    for place in range(table_end(m)):
+        prefetch(marks, (ld(table, place + 32) & 0xFFFFFFFF) >> 7)
         is_live = mark_of(marks, ld(table, place) & 0xFFFFFFFF)
         entry = ld(table, place) * is_live  # a condition would be a jump that is hard to predict
-        sto(table, place, 0)
-        place += ((entry >> (63 - bits)) - place) * is_live
-        while ld(table, place):
-            place = place + 1 & mask
-        sto(table, place, entry)
+        move_entry(table, place, entry, place + (home_place(entry >> 32, places) - place) * is_live)
         kept += is_live
     sto(m, at.VALUES_USED, kept)
+    owners = ld(m, at.OWNERS)
+    for i in range(1 << at.OWNER_BITS):
+        sto(owners, i, ld(owners, i) * mark_of(marks, ld(owners, i) & 0xFFFFFFFF))
 
 
 def sweep_memo_table(marks: int, header: int, width: int) -> None:

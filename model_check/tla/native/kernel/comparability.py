@@ -12,7 +12,18 @@ from __future__ import annotations
 
 from . import layout as at
 from .layout import FUNCTION, SET, TUPLE
-from .values import category, derived_entry, element_index, has_parts, item, mix_hash, shape, size
+from .values import (
+    category,
+    derived_entry,
+    element_index,
+    has_parts,
+    item,
+    mix_hash,
+    own_item,
+    own_size,
+    shape,
+    size,
+)
 from .words import ld, ld32, lshr, sto, sto32
 
 
@@ -53,9 +64,9 @@ def element_clashes(m: int, s: int, v: int) -> int:
     """Whether a value that is not in a set clashes with one of its elements."""
     of = category(m, v)
     if not has_parts(of):
-        for i in range(size(m, s) if of else 0):
-            if category(m, item(m, s, i)):  # the other elements are of this kind too
-                return category(m, item(m, s, i)) != of
+        for i in range(own_size(m, s) if of else 0):
+            if category(m, own_item(m, s, i)):  # the other elements are of this kind too
+                return category(m, own_item(m, s, i)) != of
         return 0
     if has_element_type(m, s, v):
         return 0
@@ -95,7 +106,7 @@ def element_position_key(s: int) -> int:
 def element_position(m: int, s: int) -> int:
     """Return a position that all elements of a set fit; -1 if there is none, or the set is
     small."""
-    if size(m, s) <= at.FEW_ELEMENTS:
+    if own_size(m, s) <= at.FEW_ELEMENTS:
         return -1
     entry = derived_entry(m, element_position_key(s))
     if ld(entry, 0) != element_position_key(s):

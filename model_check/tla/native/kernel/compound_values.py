@@ -10,6 +10,7 @@ from . import layout as at
 from .comparability import element_clashes, element_position, element_position_key, fits_position
 from .control import evaluate_operand, evaluate_operands
 from .layout import BAD, COLUMN, COUNT, ITEMS, TRUE, X
+from .operators import merge_functions, merged_domain
 from .values import (
     argument_index,
     category,
@@ -22,8 +23,10 @@ from .values import (
     has_parts,
     intern_queue,
     item,
-    items,
     next_draft,
+    own_item,
+    own_items,
+    own_size,
     shape,
     size,
 )
@@ -33,7 +36,7 @@ from .words import ctz, find8, ld, ld32, lshr, prefetch_l2, sto32
 def evaluate_field_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Apply a function to the constant X. Usually it has the shape and size of the one before."""
     functions = evaluate_operand(m, n, 0, lanes, count, free)
-    heap = items(m, 0)
+    heap = own_items(m, 0)
     end = lanes + 4 * count
     while lanes < end:
         lane = ld32(lanes, 0)
@@ -41,6 +44,9 @@ def evaluate_field_node(m: int, n: int, lanes: int, count: int, out: int, free: 
         place = argument_index(m, f, ld(n, X))
         if place < 0:
             sto32(out, lane, BAD)
+            lanes += 4
+        elif own_size(m, f) < 0:
+            sto32(out, lane, item(m, f, place))
             lanes += 4
         else:
             last = ld(heap + 4 * f, -1)
@@ -82,8 +88,8 @@ def apply_tuples(m: int, functions: int, arguments: int, lanes: int, end: int, o
         if shape(m, f) != at.TUPLE or not index & 1:
             break
         place = (index >> 1) - 1
-        within = (~place & place - size(m, f)) >> 63
-        sto32(out, lane, item(m, f, place & within) & within)
+        within = (~place & place - own_size(m, f)) >> 63
+        sto32(out, lane, own_item(m, f, place & within) & within)
         lanes += 4
     return lanes
 
@@ -92,13 +98,13 @@ def apply_on_domain(
     m: int, domain: int, functions: int, arguments: int, lanes: int, end: int, out: int
 ) -> int:
     """The same for functions on one domain of at most eight elements."""
-    keys = items(m, domain)
-    count = size(m, domain)
+    keys = own_items(m, domain)
+    count = own_size(m, domain)
     while lanes < end:
         lane = ld32(lanes, 0)
         f = ld32(functions, lane)
         place = ctz(find8(keys, ld32(arguments, lane)) | 256)
-        if f & 1 or ld32(items(m, 0) - ITEMS, f) != domain:
+        if f & 1 or ld32(own_items(m, 0) - ITEMS, f) != domain:
             break
         sto32(out, lane, item(m, f, place) & place - count >> 63)
         lanes += 4
@@ -134,6 +140,26 @@ def evaluate_in_node(m: int, n: int, lanes: int, count: int, out: int, free: int
                 continue
         if element_clashes(m, ld32(sets, lane), v):
             sto32(out, lane, BAD)
+
+
+def evaluate_merge_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+    """Compute ``a @@ b``: first the domains of all lanes, so that they are interned together."""
+    a = evaluate_operand(m, n, 0, lanes, count, free)
+    b = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
+    queue = free + 2 * COLUMN
+    for has_domains in range(2):
+        waiting = clear_queue(queue)
+        for i in range(count):
+            lane = ld32(lanes, i)
+            to = next_draft(queue, waiting)
+            if has_domains:
+                v = merge_functions(m, ld32(a, lane), ld32(b, lane), ld32(out, lane), to)
+            else:
+                v = merged_domain(m, ld32(a, lane), ld32(b, lane), to)
+            sto32(out, lane, v)
+            if v == at.DRAFT:
+                waiting = enqueue_draft(m, queue, waiting, lane, out)
+        intern_queue(m, queue, waiting, out)
 
 
 def evaluate_construct_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:

@@ -5,7 +5,9 @@ It holds registers and slots (words) for each thread, then the heap (half words)
 A **value** has 32 bits. The integer i is ``2 * i + 1``. Any other value is the even place of its
 one copy in the heap: shape, size, then the items. The shape is the kind, but of a function it is
 the domain. A set has its elements by rising number, a function its values in the order of those.
-A **draft** is laid out in the same way, outside of the heap.
+A function may *borrow* its values from another with the same ones, its **owner**; it then has the
+complement of the owner for its size, and no items. A **draft** is laid out like an owner, outside
+of the heap.
 
 A **column** has a value for each lane; a **slot** holds the address of one. An **operand** is the
 number of a slot, or the address of a **node**: the function that computes it, the number of its
@@ -30,9 +32,13 @@ LANES = 1 << LANE_BITS
 SLACK = 64  # bytes after a list that instructions for several items may touch
 COLUMN = 4 * LANES + SLACK
 
-# The hash table of values. This register has its address above six bits for its size, so that a
-# thread reads both at once. An entry is half a hash, and a number.
-VALUES = 0
+# The hash table of values, and the number of places at which a search may begin. An entry is half a
+# hash, and a number. The table grows where it is, up to VALUES_ROOM entries, and does not wrap.
+# Functions of at least FEWEST_BORROWED values look for an owner in the cache OWNERS, whose entries
+# are of the same kind.
+VALUES, VALUE_PLACES, VALUES_ROOM, FEWEST_BORROWED, OWNERS = range(5)
+SMALL_TABLE, OWNER_BITS = 1 << 19, 17
+CACHED_PLACES, CACHED_VALUES = 1 << 15, 1 << 18  # up to which nothing is gained by prefetching
 
 # Registers that only the first thread has. STATES and OUTSIDE count packed states.
 # FREE_LISTS has the first free block for each number of words; it is 0 before any collection.
@@ -85,7 +91,7 @@ HEAP = MOST_THREADS * THREAD
 STACK_DEEP, STACK_FULL, STACK_BYTES = 160 << 20, 224 << 20, 320 << 20
 
 # The requests that the kernel makes of Python.
-COMPUTE, ALLOCATE, RELEASE, RETIRE, POLL, WIDEN, RANK, PIN = range(8)
+COMPUTE, ALLOCATE, RELEASE, POLL, WIDEN, RANK, PIN = range(7)
 BETWEEN_POLLS = 1 << 25  # of WORK, whose unit is about a nanosecond
 
 # The half words before the state of a step in the buffer: the lane of its parent, and its action.

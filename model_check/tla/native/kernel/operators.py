@@ -29,12 +29,15 @@ from .values import (
     items,
     kind,
     next_draft,
+    own_item,
+    own_items,
+    own_size,
     permute_or_order,
     shape,
     shape_for,
     size,
 )
-from .words import below16, ctz, div, mod, sto32
+from .words import below16, ctz, div, ld32, mod, sto32
 
 
 def apply_as_boolean_operator(a: int) -> int:
@@ -125,8 +128,8 @@ def is_element(m: int, s: int, v: int) -> int:
 def apply_subset_operator(m: int, a: int, b: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
-    for i in range(size(m, a)):
-        found = is_element(m, b, item(m, a, i))
+    for i in range(own_size(m, a)):
+        found = is_element(m, b, own_item(m, a, i))
         if found != TRUE:
             return found
     return TRUE
@@ -134,7 +137,16 @@ def apply_subset_operator(m: int, a: int, b: int) -> int:
 
 def apply_cardinality_operator(m: int, a: int) -> int:
     """BAD unless all elements are certainly different."""
-    return BAD if shape(m, a) != SET or elements_clash(m, a) else 2 * size(m, a) + 1
+    return BAD if shape(m, a) != SET or elements_clash(m, a) else 2 * own_size(m, a) + 1
+
+
+def draft_with_item(m: int, v: int, place: int, new: int, to: int) -> None:
+    """Give a draft the items of a value, and one more at this place."""
+    count = size(m, v)
+    old = items(m, v)
+    copy(to + ITEMS, old, place)
+    sto32(to + ITEMS, place, new)
+    copy(to + ITEMS + 4 * place + 4, old + 4 * place, count - place)
 
 
 def apply_set_insert_operator(m: int, a: int, b: int, to: int) -> int:
@@ -144,13 +156,11 @@ def apply_set_insert_operator(m: int, a: int, b: int, to: int) -> int:
     if element_index(m, a, b) >= 0:
         return a
     below = 0
-    while below + 16 < size(m, a) and item(m, a, below + 15) < b:
+    while below + 16 < own_size(m, a) and own_item(m, a, below + 15) < b:
         below += 16
-    below = min(below + ctz(~below16(items(m, a) + 4 * below, b)), size(m, a))
-    copy(to + ITEMS, items(m, a), size(m, a))
-    sto32(to + ITEMS, below, b)
-    copy(to + ITEMS + 4 * below + 4, items(m, a) + 4 * below, size(m, a) - below)
-    return finish_draft(to, SET, size(m, a) + 1)
+    below = min(below + ctz(~below16(own_items(m, a) + 4 * below, b)), own_size(m, a))
+    draft_with_item(m, a, below, b, to)
+    return finish_draft(to, SET, own_size(m, a) + 1)
 
 
 def apply_cup_operator(m: int, a: int, b: int, to: int) -> int:
@@ -163,16 +173,20 @@ def set_union(m: int, a: int, b: int, to: int) -> int:
     end = to + ITEMS
     i = 0
     j = 0
-    while i < size(m, a) and j < size(m, b):
-        x = item(m, a, i)
-        y = item(m, b, j)
+    while i < own_size(m, a) and j < own_size(m, b):
+        x = own_item(m, a, i)
+        y = own_item(m, b, j)
         sto32(end, 0, min(x, y))
         end += 4
         i += x <= y
         j += y <= x
-    end = copy(copy(end, items(m, a) + 4 * i, size(m, a) - i), items(m, b) + 4 * j, size(m, b) - j)
+    end = copy(
+        copy(end, own_items(m, a) + 4 * i, own_size(m, a) - i),
+        own_items(m, b) + 4 * j,
+        own_size(m, b) - j,
+    )
     count = end - to - ITEMS >> 2
-    return a if count == size(m, a) else finish_draft(to, SET, count)
+    return a if count == own_size(m, a) else finish_draft(to, SET, count)
 
 
 def apply_cap_or_minus_operator(m: int, x: int, a: int, b: int, to: int) -> int:
@@ -180,25 +194,25 @@ def apply_cap_or_minus_operator(m: int, x: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     count = 0
-    for i in range(size(m, a)):
-        v = item(m, a, i)
+    for i in range(own_size(m, a)):
+        v = own_item(m, a, i)
         sto32(to + ITEMS, count, v)
         found = is_element(m, b, v)
         if found == BAD:
             return BAD
         count += (found == TRUE) == x
-    return a if count == size(m, a) else finish_draft(to, SET, count)
+    return a if count == own_size(m, a) else finish_draft(to, SET, count)
 
 
 def apply_union_operator(m: int, a: int, to: int) -> int:
     if shape(m, a) != SET:
         return BAD
     end = to + ITEMS
-    for i in range(size(m, a)):
-        part = item(m, a, i)
+    for i in range(own_size(m, a)):
+        part = own_item(m, a, i)
         if shape(m, part) != SET or end - to > 8 * at.LONGEST:
             return BAD
-        end = copy(end, items(m, part), size(m, part))
+        end = copy(end, own_items(m, part), own_size(m, part))
     return finish_set_draft(m, to, end - to - ITEMS >> 2)
 
 
@@ -279,55 +293,72 @@ def apply_except_operator(m: int, x: int, a: int, b: int, c: int, to: int) -> in
         return BAD
     if i < 0:
         return a if i == -1 and (x or c) else BAD
-    if item(m, a, i) == c:
+    count = size(m, a)
+    old = items(m, a)
+    if ld32(old, i) == c:
         return a
-    copy(to, items(m, a) - ITEMS, size(m, a) + 2)
+    copy(to + ITEMS, old, count)
     sto32(to + ITEMS, i, c)
-    return at.DRAFT
+    return finish_draft(to, shape(m, a), count)
 
 
-def apply_merge_operator(m: int, a: int, b: int, to: int) -> int:
+def merged_domain(m: int, a: int, b: int, to: int) -> int:
+    """The domain of ``a @@ b``."""
     first = intern_if_draft(m, domain_of(m, a, to), to)
     second = intern_if_draft(m, domain_of(m, b, to), to)
-    domain = intern_if_draft(m, set_union(m, first, second, to), to)
+    if own_size(m, second) == 1:
+        return apply_set_insert_operator(m, first, own_item(m, second, 0), to)
+    return set_union(m, first, second, to)
+
+
+def merge_functions(m: int, a: int, b: int, domain: int, to: int) -> int:
+    """``a @@ b``, given its domain."""
     if domain == BAD:
         return BAD
-    i = 0
-    j = 0
-    for k in range(size(m, domain)):
-        key = item(m, domain, k)
-        in_first = (i < size(m, a)) & (item(m, first, i) == key)
-        sto32(to + ITEMS, k, item(m, a if in_first else b, i if in_first else j))
-        i += in_first
-        j += (j < size(m, b)) & (item(m, second, j) == key)
-    return finish_draft(to, shape_for(m, domain), size(m, domain))
+    first = intern_if_draft(m, domain_of(m, a, to), to)
+    second = intern_if_draft(m, domain_of(m, b, to), to)
+    if first == domain:
+        return a
+    if own_size(m, second) == 1:
+        place = element_index(m, domain, own_item(m, second, 0))
+        draft_with_item(m, a, place, item(m, b, 0), to)
+    else:
+        i = 0
+        j = 0
+        for k in range(own_size(m, domain)):
+            key = own_item(m, domain, k)
+            in_first = (i < own_size(m, first)) & (own_item(m, first, i) == key)
+            sto32(to + ITEMS, k, item(m, a if in_first else b, i if in_first else j))
+            i += in_first
+            j += (j < own_size(m, second)) & (own_item(m, second, j) == key)
+    return finish_draft(to, shape_for(m, domain), own_size(m, domain))
 
 
 # --------------------------------------------------------------------------------- sequences
 def apply_append_operator(m: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != TUPLE:
         return BAD
-    sto32(copy(to + ITEMS, items(m, a), size(m, a)), 0, b)
-    return finish_draft(to, TUPLE, size(m, a) + 1)
+    sto32(copy(to + ITEMS, own_items(m, a), own_size(m, a)), 0, b)
+    return finish_draft(to, TUPLE, own_size(m, a) + 1)
 
 
 def apply_concat_operator(m: int, a: int, b: int, to: int) -> int:
     of = shape(m, a)
     if of == shape(m, b) and of in (TUPLE, at.STRING):
-        copy(copy(to + ITEMS, items(m, a), size(m, a)), items(m, b), size(m, b))
-        return finish_draft(to, of, size(m, a) + size(m, b))
+        copy(copy(to + ITEMS, own_items(m, a), own_size(m, a)), own_items(m, b), own_size(m, b))
+        return finish_draft(to, of, own_size(m, a) + own_size(m, b))
     return BAD
 
 
 def apply_head_operator(m: int, a: int) -> int:
-    return item(m, a, 0) if shape(m, a) == TUPLE and size(m, a) else BAD
+    return own_item(m, a, 0) if shape(m, a) == TUPLE and own_size(m, a) else BAD
 
 
 def apply_tail_operator(m: int, a: int, to: int) -> int:
-    if shape(m, a) != TUPLE or not size(m, a):
+    if shape(m, a) != TUPLE or not own_size(m, a):
         return BAD
-    copy(to + ITEMS, items(m, a) + 4, size(m, a) - 1)
-    return finish_draft(to, TUPLE, size(m, a) - 1)
+    copy(to + ITEMS, own_items(m, a) + 4, own_size(m, a) - 1)
+    return finish_draft(to, TUPLE, own_size(m, a) - 1)
 
 
 def apply_sub_seq_operator(m: int, a: int, b: int, c: int, to: int) -> int:
@@ -335,7 +366,7 @@ def apply_sub_seq_operator(m: int, a: int, b: int, c: int, to: int) -> int:
         return BAD
     if b > c:
         return finish_draft(to, TUPLE, 0)
-    if b >> 1 < 1 or c >> 1 > size(m, a):
+    if b >> 1 < 1 or c >> 1 > own_size(m, a):
         return BAD
-    copy(to + ITEMS, items(m, a) + 4 * (b >> 1) - 4, (c - b >> 1) + 1)
+    copy(to + ITEMS, own_items(m, a) + 4 * (b >> 1) - 4, (c - b >> 1) + 1)
     return finish_draft(to, TUPLE, (c - b >> 1) + 1)

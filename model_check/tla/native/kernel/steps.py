@@ -10,7 +10,7 @@ from . import layout as at
 from .control import evaluate_node, evaluate_operand, evaluate_operands
 from .layout import BAD, COLUMN, SLOTS, STEP_BYTES, TRUE, WIDTH
 from .threads import main_thread
-from .values import copy, fill
+from .values import copy, fill, own_items, owner, prefetch_value
 from .words import invoke_node, ld, ld32, sto, sto32
 
 
@@ -41,6 +41,19 @@ def begin_frame(m: int, lanes: int, count: int) -> None:
     sto(m, at.FRAME_LANES, lanes)
     sto(m, at.FRAME_COUNT, count)
     sto(m, at.CALLS, 0)
+
+
+def prefetch_variables(m: int, count: int) -> None:
+    """Prefetch the variables that have many different values, with their domains and owners."""
+    for j in range(ld(m, WIDTH) if count > 1 else 0):
+        column = ld(m, SLOTS + j)
+        if max(ld32(column, 0), ld32(column, count >> 1)) > at.CACHED_VALUES:
+            for i in range(count):
+                prefetch_value(m, ld32(column, i), 14)
+            for i in range(count):
+                v = ld32(column, i) * (~ld32(column, i) & 1)
+                prefetch_value(m, owner(m, v), 14)
+                prefetch_value(m, ld32(own_items(m, v), -2), 14)
 
 
 def set_level(m: int, deeper: int) -> None:
@@ -122,6 +135,7 @@ def generate_steps(m: int, action: int, count: int) -> int:
     sto(m, at.FAILED, 0)
     set_level(m, 0)
     bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
+    prefetch_variables(m, count)
     evaluate_node(m, action, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
     return not ld(m, at.FAILED) | ld(m, at.FULL)
 

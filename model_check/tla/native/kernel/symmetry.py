@@ -24,6 +24,9 @@ from .values import (
     items,
     kind,
     mix_hash,
+    own_item,
+    own_items,
+    own_size,
     permute_or_order,
     shape,
     size,
@@ -68,19 +71,20 @@ def hash_images(m: int, v: int, to: int) -> None:
     fill(to, min(of, FUNCTION), length >> 2)
     keys = to + length
     free = keys + length
+    values = items(m, v)
     for i in range(size(m, v)):
-        key = item(m, of, i) if of > FUNCTION else (2 * i + 3) * (of == TUPLE)
+        key = own_item(m, of, i) if of > FUNCTION else (2 * i + 3) * (of == TUPLE)
         keys_vary = may_be_permuted(m, key)
         if keys_vary:
             copy(keys, image_hashes(m, key, free), length >> 2)
         else:
             fill8(keys, key)
         parts = free
-        parts_vary = may_be_permuted(m, item(m, v, i))
+        parts_vary = may_be_permuted(m, ld32(values, i))
         if parts_vary:
-            parts = image_hashes(m, item(m, v, i), free)
+            parts = image_hashes(m, ld32(values, i), free)
         else:
-            fill8(parts, item(m, v, i))
+            fill8(parts, ld32(values, i))
         for j in range(length >> 5):
             add_pair_hashes8(to + 32 * j, keys + 32 * j * keys_vary, parts + 32 * j * parts_vary)
     sto(m, at.WORK, ld(m, at.WORK) + size(m, v) * (6 + (length >> 4)))
@@ -90,18 +94,18 @@ def keep_least_hashes(m: int, permutations: int, v: int, to: int) -> int:
     """List those of a tuple of permutations, a part of PERMUTATIONS in the same order, that give
     the image of a value the least hash. Return their number."""
     every = ld(m, at.PERMUTATIONS)
-    hashes = to + 4 * size(m, permutations)
+    hashes = to + 4 * own_size(m, permutations)
     hash_images(m, v, hashes)
     best = 1 << 32
     kept = 0
     k = 0
-    for j in range(size(m, permutations)):
-        while item(m, every, k) != item(m, permutations, j):
+    for j in range(own_size(m, permutations)):
+        while own_item(m, every, k) != own_item(m, permutations, j):
             k += 1
         h = ld32(hashes, k)
         kept *= h >= best
         best = min(best, h)
-        sto32(to, kept, item(m, permutations, j))
+        sto32(to, kept, own_item(m, permutations, j))
         kept += h == best
     return kept
 
@@ -131,7 +135,7 @@ def count_prefetched_items(m: int, v: int) -> int:
 
 def prefetch_least_permutations(m: int, a: int, b: int) -> None:
     for i in range(count_prefetched_items(m, b) if size(m, a) > 1 else 0):
-        prefetch_l2(items(m, item(m, b, i)) - ITEMS)
+        prefetch_l2(own_items(m, item(m, b, i)) - ITEMS)
         prefetch_l2(cached_vector(m, item(m, b, i)) + ld(m, at.VECTOR_BYTES) - 4)
 
 
@@ -151,6 +155,7 @@ def apply_least_permutations_operator(m: int, x: int, a: int, b: int, to: int) -
 
 
 def prefetch_permuted(m: int, a: int, b: int) -> None:
+    prefetch_l2(derived_entry(m, shape(m, b) << 32 | item(m, a, 0)))
     for i in range(count_prefetched_items(m, b)):
         prefetch_l2(derived_entry(m, item(m, b, i) << 32 | item(m, a, 0)))
 

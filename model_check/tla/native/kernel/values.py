@@ -23,6 +23,7 @@ from .words import (
     ld32,
     load_acquire,
     lshr,
+    open8,
     popcount,
     prefetch,
     sto,
@@ -44,7 +45,7 @@ def category(m: int, v: int) -> int:
     """Return what is equal for values that can be compared; 0 if ``v`` can be with all."""
     of = kind(m, v)
     if of == at.MODEL:
-        return item(m, v, 1) if size(m, v) > 1 else 0
+        return own_item(m, v, 1) if own_size(m, v) > 1 else 0
     return min(of, TUPLE)
 
 
@@ -53,16 +54,34 @@ def has_parts(of: int) -> int:
     return (of == SET) | (of == TUPLE)
 
 
-def size(m: int, v: int) -> int:
+def own_size(m: int, v: int) -> int:
+    """Like ``size``, for a value that does not borrow. Only a function that is no tuple may."""
     return ld32(main_thread(m) + HEAP, v + 1)
 
 
-def items(m: int, v: int) -> int:
+def own_items(m: int, v: int) -> int:
     return main_thread(m) + HEAP + ITEMS + 4 * v
 
 
+def own_item(m: int, v: int, i: int) -> int:
+    return ld32(own_items(m, 0), v + i)
+
+
+def owner(m: int, v: int) -> int:
+    """Return the value whose block has the size and the items of ``v``."""
+    return v if own_size(m, v) >= 0 else ~own_size(m, v)
+
+
+def size(m: int, v: int) -> int:
+    return own_size(m, owner(m, v))
+
+
+def items(m: int, v: int) -> int:
+    return own_items(m, owner(m, v))
+
+
 def item(m: int, v: int, i: int) -> int:
-    return ld32(items(m, 0), v + i)
+    return own_item(m, owner(m, v), i)
 
 
 def encode_integer(i: int) -> int:
@@ -122,37 +141,75 @@ def hash_items(p: int, count: int) -> int:
     return lshr(wmul(h ^ lshr(h, 29), at.MIX), 33)
 
 
+def hash_shape(draft: int) -> int:
+    return lshr(wmul(ld32(draft, 0), at.MIX), 33)
+
+
+def hash_draft(draft: int) -> int:
+    return hash_items(draft + ITEMS, ld32(draft, 1)) ^ hash_shape(draft)
+
+
 # ------------------------------------------------------------------------------------ making
+def home_place(h: int, places: int) -> int:
+    """Return where the search for a hash begins in the table of values."""
+    return h * places >> 31
+
+
+def move_entry(table: int, place: int, entry: int, to: int) -> None:
+    """Empty a place of the table, and put an entry at the first empty place from ``to`` on."""
+    store_release(table, place, 0)
+    while ld(table, to):
+        to += 1
+    store_release(table, to, entry)
+
+
+def table_end(c: int) -> int:
+    """Return an empty place of the table of values, after which all are empty."""
+    end = ld(c, at.VALUE_PLACES)
+    while ld(ld(c, at.VALUES), end):
+        end += 1
+    return end
+
+
 def grow_values(m: int, more: int) -> None:
     """Make the table of values at most half full with ``more`` further entries, or three quarters
-    if it is large. Other threads may go on reading the old table."""
-    old = ld(main_thread(m), at.VALUES) >> 6
-    bits = ld(main_thread(m), at.VALUES) & 63
-    needed = div((8 if bits > 18 else 12) * (ld(main_thread(m), at.VALUES_USED) + more), 6)
-    if needed <= 1 << bits or ld(m, at.FULL):
+    if it is large. A thread that reads it meanwhile may miss a value, and looks again under the
+    lock."""
+    c = main_thread(m)
+    places = ld(c, at.VALUE_PLACES)
+    count = ld(c, at.VALUES_USED) + more
+    needed = 2 * count if places < at.SMALL_TABLE else div(4 * count, 3)
+    if needed <= places or ld(m, at.FULL):
         return
-    wider = bits + (2 if bits < 18 else 1)
-    while needed > 1 << wider:
-        wider += 1
-    new = call_host(m, at.ALLOCATE, 1 << wider) if wider < 32 else 0
-    if not new:
+    wider = min(4 * places, at.SMALL_TABLE) if places < at.SMALL_TABLE else div(4 * places, 3)
+    wider = max(wider, needed)
+    if wider + table_end(c) - places > ld(c, at.VALUES_ROOM):  # no more will overflow than now
         sto(m, at.FULL, 1)
-        return
-    for block in range(1 << bits - 5):
-        part = old + 256 * block
-        empty = 0
-        for i in range(4):
-            empty |= find16(part + 64 * i, 0) << 16 * i
-        used = ~(empty & empty >> 1) & 0x5555555555555555
-        while used:
-            entry = ld(part, ctz(used) >> 1)
-            to = entry >> (63 - wider)
-            while ld(new, to):
-                to = (to + 1) & ((1 << wider) - 1)
-            sto(new, to, entry)
-            used &= used - 1
-    store_release(main_thread(m), at.VALUES, new << 6 | wider)
-    call_host(m, at.RETIRE, old)
+    else:
+        spread_entries(c, wider)
+
+
+def spread_entries(c: int, places: int) -> None:
+    """Enlarge the table of values. From the last entry to the first, each moves up among those that
+    have moved. A few near the start would move down instead: a second pass does that."""
+    table = ld(c, at.VALUES)
+    place = table_end(c)
+    for page in range(place + 511 >> 9, places >> 9):
+        sto(table, page << 9, 0)  # a page that is read first is faulted in twice
+    unsettled = 0
+    while place:
+        place -= 1
+        entry = ld(table, place)
+        home = home_place(entry >> 32, places)
+        if home > place:
+            move_entry(table, place, entry, home)
+        elif entry:
+            unsettled = max(unsettled, place + 1)
+    while place < unsettled or ld(table, place):
+        if ld(table, place):
+            move_entry(table, place, ld(table, place), home_place(ld(table, place) >> 32, places))
+        place += 1
+    store_release(c, at.VALUE_PLACES, places)
 
 
 def finish_draft(to: int, of: int, count: int) -> int:
@@ -162,20 +219,36 @@ def finish_draft(to: int, of: int, count: int) -> int:
     return DRAFT
 
 
-def find_value(m: int, values: int, draft: int, h: int) -> int:
-    """Return the value that equals a draft, or the complement of its free slot in the table."""
+def has_items_of(m: int, v: int, draft: int) -> int:
+    """Whether a value has the size and the items of a draft."""
     count = ld32(draft, 1)
-    bits = values & 63
-    place = h >> (31 - bits)
+    return size(m, v) == count and items_equal(items(m, v), draft + ITEMS, count)
+
+
+def equals_draft(m: int, v: int, draft: int) -> int:
+    return ld32(own_items(m, v), -2) == ld32(draft, 0) and has_items_of(m, v, draft)
+
+
+def next_candidate(table: int, place: int, h: int) -> int:
+    """Return the first place from this one on that is empty or has this hash."""
     while True:
-        entry = load_acquire(values >> 6, place)
+        found = open8(table + 8 * place, h << 32, 0xFFFFFFFF)
+        if found:
+            return place + ctz(found)
+        place += 8
+
+
+def find_value(m: int, draft: int, h: int) -> int:
+    """Return the value that equals a draft, or the complement of its free slot in the table."""
+    table = ld(main_thread(m), at.VALUES)
+    place = home_place(h, load_acquire(main_thread(m), at.VALUE_PLACES))
+    while True:
+        entry = load_acquire(table, place)
         if not entry:
             return ~place
-        if entry >> 32 == h:
-            v = entry & 0xFFFFFFFF
-            if size(m, v) == count and items_equal(items(m, v) - ITEMS, draft, count + 2):
-                return v
-        place = (place + 1) & ((1 << bits) - 1)
+        if entry >> 32 == h and equals_draft(m, entry & 0xFFFFFFFF, draft):
+            return entry & 0xFFFFFFFF
+        place = next_candidate(table, place + 1, h)
 
 
 def is_mixed(m: int, p: int, count: int) -> int:
@@ -190,35 +263,63 @@ def is_mixed(m: int, p: int, count: int) -> int:
 
 
 def block_words(count: int) -> int:
-    """Return the words that a value with this many items takes in the heap."""
-    return count + 3 >> 1
+    """Return the words that a value with this ``own_size`` takes in the heap."""
+    return max(count, 0) + 3 >> 1
 
 
-def store_draft(c: int, draft: int, words: int) -> int:
+def store_draft(c: int, draft: int) -> int:
     """Copy a draft into a free block of its size or to the end of the heap, and return where."""
+    words = block_words(ld32(draft, 1))
     lists = ld(c, at.FREE_LISTS)
     v = ld32(lists, words) if lists else 0
     if v:
         following = shape(c, v)
         sto32(lists, words, following)
-        prefetch(items(c, following), -1)
+        prefetch(own_items(c, following), -1)
         for i in range(2 * words):
-            sto32(items(c, v) - ITEMS, i, ld32(draft, i))
+            sto32(own_items(c, v) - ITEMS, i, ld32(draft, i))
         return v
     v = ld(c, at.HEAP_USED)
-    copy(items(c, v) - ITEMS, draft, 2 * words)
+    copy(own_items(c, v) - ITEMS, draft, 2 * words)
     sto(c, at.HEAP_USED, v + 2 * words)
+    return v
+
+
+def may_borrow(c: int, draft: int) -> int:
+    return (ld32(draft, 1) >= ld(c, at.FEWEST_BORROWED)) & (ld32(draft, 0) > FUNCTION)
+
+
+def owner_entry(c: int, draft: int, h: int) -> int:
+    """Return the address in OWNERS for the items of a draft that has this hash."""
+    return ld(c, at.OWNERS) + 8 * ((h ^ hash_shape(draft)) >> 31 - at.OWNER_BITS)
+
+
+def store_or_borrow(c: int, draft: int, h: int) -> int:
+    """Store the draft of a function, without its values if a recent owner has the same. Bags of
+    messages differ mostly in their domains."""
+    count = ld32(draft, 1)
+    of_items = h ^ hash_shape(draft)
+    entry = ld(owner_entry(c, draft, h), 0)
+    if entry >> 32 == of_items and has_items_of(c, entry & 0xFFFFFFFF, draft):
+        sto32(draft, 1, ~(entry & 0xFFFFFFFF))
+        v = store_draft(c, draft)
+        sto32(draft, 1, count)
+        return v
+    v = store_draft(c, draft)
+    store_release(owner_entry(c, draft, h), 0, of_items << 32 | v)
     return v
 
 
 def intern_draft(m: int, draft: int, h: int) -> int:
     """Return the value of a draft with this hash, and add it if it is new. The table has room."""
     c = main_thread(m)
-    found = find_value(m, ld(c, at.VALUES), draft, h)
+    found = find_value(m, draft, h)
     if found > 0:
         return found
     count = ld32(draft, 1)
     if ld(c, at.HEAP_USED) + count + at.SLACK > ld(m, at.HEAP_ROOM):
+        sto(m, at.FULL, 1)
+    if ~found >= ld(c, at.VALUES_ROOM):
         sto(m, at.FULL, 1)
     if count > at.LONGEST or ld(m, at.FULL):
         return BAD
@@ -227,8 +328,8 @@ def intern_draft(m: int, draft: int, h: int) -> int:
             return BAD
     if ld32(draft, 0) == SET and is_mixed(m, draft + ITEMS, count):
         return BAD
-    v = store_draft(c, draft, block_words(count))
-    store_release(ld(c, at.VALUES) >> 6, ~found, h << 32 | v)
+    v = store_or_borrow(c, draft, h) if may_borrow(c, draft) else store_draft(c, draft)
+    store_release(ld(c, at.VALUES), ~found, h << 32 | v)
     sto(c, at.VALUES_USED, ld(c, at.VALUES_USED) + 1)
     return v
 
@@ -238,8 +339,8 @@ def intern_if_draft(m: int, v: int, draft: int) -> int:
     if v != DRAFT:
         return v
     sto(m, at.WORK, ld(m, at.WORK) + 30)
-    h = hash_items(draft, ld32(draft, 1) + 2)
-    v = find_value(m, load_acquire(main_thread(m), at.VALUES), draft, h)
+    h = hash_draft(draft)
+    v = find_value(m, draft, h)
     if v < 0:
         acquire(m, ld(m, at.INTERN_LOCK))
         grow_values(m, 1)
@@ -253,10 +354,38 @@ def index_values(m: int, end: int) -> int:
     whether each has got its old number."""
     v = at.FIRST_VALUE
     while v < end:
-        if intern_if_draft(m, DRAFT, items(m, v) - ITEMS) != v:
+        if intern_if_draft(m, DRAFT, own_items(m, v) - ITEMS) != v:
             return 0
         v = ld(m, at.HEAP_USED)
     return v == end
+
+
+def prefetch_value(m: int, v: int, count: int) -> None:
+    """Prefetch the block of a value that has about this many items of its own."""
+    prefetch(own_items(m, v), -1)
+    prefetch(own_items(m, v), count >> 1)
+
+
+def prefetch_likely_values(m: int, queue: int, count: int, hashes: int, places: int) -> None:
+    """Prefetch what each draft of a queue will be compared with: the value that has its hash, or
+    else the owner that it may borrow from. Each pass prefetches what the next one reads."""
+    c = main_thread(m)
+    table = ld(c, at.VALUES)
+    borrowers = 0
+    for i in range(count):
+        draft = queue + ld32(queue, i)
+        h = ld32(hashes, ld32(queue + at.COLUMN, i))
+        v = load_acquire(table, next_candidate(table, home_place(h, places), h)) & 0xFFFFFFFF
+        prefetch_value(m, v, ld32(draft, 1))
+        if may_borrow(c, draft):
+            prefetch(owner_entry(c, draft, h), 0)
+            borrowers = count
+    for i in range(borrowers):
+        draft = queue + ld32(queue, i)
+        h = ld32(hashes, ld32(queue + at.COLUMN, i))
+        v = load_acquire(table, next_candidate(table, home_place(h, places), h)) & 0xFFFFFFFF
+        v |= load_acquire(owner_entry(c, draft, h), 0) & 0xFFFFFFFF & v - 1 >> 63
+        prefetch_value(m, owner(m, v), ld32(draft, 1))
 
 
 def intern_queue(m: int, queue: int, count: int, out: int) -> None:
@@ -264,24 +393,20 @@ def intern_queue(m: int, queue: int, count: int, out: int) -> None:
 
     A queue is two columns, with each draft's offset and its lane, followed by the drafts.
     """
-    values = load_acquire(main_thread(m), at.VALUES)
-    table = values >> 6
-    shift = 31 - (values & 63)
+    table = ld(main_thread(m), at.VALUES)
+    places = load_acquire(main_thread(m), at.VALUE_PLACES)
     lanes = queue + at.COLUMN
     for i in range(count):
-        draft = queue + ld32(queue, i)
-        h = hash_items(draft, ld32(draft, 1) + 2)
+        h = hash_draft(queue + ld32(queue, i))
         sto32(out, ld32(lanes, i), h)
-        prefetch(table, h >> shift)
-    if shift < 16:
-        for i in range(count):
-            v = load_acquire(table, ld32(out, ld32(lanes, i)) >> shift) & 0xFFFFFFFF
-            prefetch(items(m, v), -1)
-            prefetch(items(m, v), ld32(queue + ld32(queue, i), 1) >> 1)
+        prefetch(table, home_place(h, places))
+        prefetch(table, home_place(h, places) + 7)
+    if places > at.CACHED_PLACES:
+        prefetch_likely_values(m, queue, count, out, places)
     new = 0
     for i in range(count):
         lane = ld32(lanes, i)
-        v = find_value(m, values, queue + ld32(queue, i), ld32(out, lane))
+        v = find_value(m, queue + ld32(queue, i), ld32(out, lane))
         if v > 0:
             sto32(out, lane, v)
         else:
@@ -397,8 +522,8 @@ def finish_set_draft(m: int, to: int, count: int) -> int:
 
 def shape_for(m: int, domain: int) -> int:
     """Return the shape of the functions on a set. They are tuples if the set is 1..n."""
-    for i in range(size(m, domain)):
-        if item(m, domain, i) != 2 * i + 3:
+    for i in range(own_size(m, domain)):
+        if own_item(m, domain, i) != 2 * i + 3:
             return domain
     return TUPLE
 
@@ -407,12 +532,12 @@ def shape_for(m: int, domain: int) -> int:
 def element_index(m: int, s: int, v: int) -> int:
     """Return the index of a value in a set, or -1."""
     low = 0
-    count = size(m, s)
+    count = own_size(m, s)
     while count > 32:
         half = count >> 1
-        low += half & ((item(m, s, low + half) - v - 1) >> 63)
+        low += half & ((own_item(m, s, low + half) - v - 1) >> 63)
         count -= half
-    p = items(m, s) + 4 * low
+    p = own_items(m, s) + 4 * low
     i = ctz(find16(p, v) | find16(p + 64 * (count > 16), v) << 16)
     return low + i | (count - 1 - i) >> 63
 
@@ -423,7 +548,7 @@ def argument_index(m: int, f: int, v: int) -> int:
     if of > FUNCTION and v != BAD:
         return element_index(m, of, v)
     if of == TUPLE and v != BAD:
-        count = size(m, f)
+        count = own_size(m, f)
         return (v >> 1) - 1 if v & 1 and 0 < v >> 1 <= count else -1
     return -2
 
@@ -530,13 +655,16 @@ def apply_permutation(m: int, v: int, by: int, to: int) -> int:
         i = element_index(m, shape(m, by), v)
         return v if i < 0 else item(m, by, i)
     new = permute_or_order(m, of, by, to) if of > FUNCTION else of
-    free = to + ITEMS + 4 * size(m, v)
-    for i in range(size(m, v)):
+    count = size(m, v)
+    parts = items(m, v)
+    free = to + ITEMS + 4 * count
+    for i in range(count):
         j = (
-            element_index(m, new, permute_or_order(m, item(m, of, i), by, free))
+            element_index(m, new, permute_or_order(m, own_item(m, of, i), by, free))
             if of > FUNCTION
             else i
         )
-        sto32(to + ITEMS, max(j, 0), permute_or_order(m, item(m, v, i), by, free))
-    sto(m, at.WORK, ld(m, at.WORK) + 8 * size(m, v))
-    return finish_set_draft(m, to, size(m, v)) if of == SET else finish_draft(to, new, size(m, v))
+        part = ld32(parts, i)
+        sto32(to + ITEMS, max(j, 0), part if part & 1 else permute_or_order(m, part, by, free))
+    sto(m, at.WORK, ld(m, at.WORK) + 8 * count)
+    return finish_set_draft(m, to, count) if of == SET else finish_draft(to, new, count)
