@@ -57,9 +57,9 @@ def import_model(found: FoundModule) -> FoundModel:
 
 
 def _import_module_as_model(
-    found: FoundModule, *, careful: bool = False
+    found: FoundModule, *, careful: bool = False, for_proof: bool = False
 ) -> tuple[Model, translator.ImportResult]:
-    source, translation = _translate_to_python(found.model, careful=careful)
+    source, translation = _translate_to_python(found.model, careful=careful, for_proof=for_proof)
     for warning in () if careful else translation.warnings:
         click.echo(f"warning: {warning}", err=True)
     main, *others = _load_translated_models(translation.text, source)
@@ -89,11 +89,11 @@ def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundPro
     **Errors** as :func:`import_model`; with ``for_every_size``, also OtherConfigurationFailsError
     and those of :func:`cross_check_import`.
     """
-    model, translation = _import_module_as_model(found)
+    model, translation = _import_module_as_model(found, for_proof=for_every_size)
     try:
         done = _cross_check(found.model, translation, model) if for_every_size else CrossChecked()
     except (ImportDisagrees, TlaError):
-        model, translation = _import_module_as_model(found, careful=True)
+        model, translation = _import_module_as_model(found, careful=True, for_proof=for_every_size)
         done = _cross_check(found.model, translation, model)
     protocol = model.protocol
     if for_every_size:  # the configuration asks for these too, but induction does not prove them
@@ -127,7 +127,7 @@ def _cross_check(
 
 
 def _translate_to_python(
-    model: TlaModel, *, careful: bool
+    model: TlaModel, *, careful: bool, for_proof: bool
 ) -> tuple[tla.Model, translator.ImportResult]:
     verdict = check(replace(model, symmetry=False), limits=Limits(states=1))
     if isinstance(verdict, AssumptionFalse):
@@ -138,7 +138,9 @@ def _translate_to_python(
 
     def translate() -> tuple[tla.Model, translator.ImportResult]:
         source = model.load()
-        return source, translator.import_model(source, with_expectation=False, careful=careful)
+        return source, translator.import_model(
+            source, with_expectation=False, careful=careful, for_proof=for_proof
+        )
 
     return with_large_stack(translate)
 

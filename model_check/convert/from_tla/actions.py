@@ -147,11 +147,11 @@ class ActionTranslator:
         match e:
             case s.Apply("\\/", parts):
                 return len(parts) > 1 or any(self.has_choice(x, scope) for x in parts)
-            case s.Quantified("\\E", bounds):  # in a set, Python lets no element raise an error
-                domains = (self.t.expand_aliases(b.domain or e, scope)[0] for b in bounds)
-                return self.t.types.lessons.careful or any(
-                    isinstance(x, s.Apply) and x.name in ("..", "DOMAIN") for x in domains
-                )
+            case s.Quantified("\\E", bounds) if self.t.types.lessons.careful or any(
+                isinstance(x, s.Apply) and x.name in ("..", "DOMAIN")
+                for x, _ in (self.t.expand_aliases(b.domain or e, scope) for b in bounds)
+            ):  # for other sets, see Comprehension.may_differ_in_order
+                return True
             case s.Apply("/\\", parts):
                 return any(self.has_choice(part, scope) for part in parts)
             case s.Apply("=>", (_, then)):
@@ -161,7 +161,7 @@ class ActionTranslator:
             case s.Case(arms, other):
                 results: list[s.Expr] = [*(then for _, then in arms), *([other] if other else [])]
                 return any(self.has_choice(x, scope) for x in results)
-            case s.Quantified("\\A", bounds, body):
+            case s.Quantified("\\A" | "\\E", bounds, body):
                 names = {n: LocalBinding(n) for bound in bounds for n in bound.names}
                 return self.has_choice(body, scope.child_scope(names))
             case s.Let(definitions, body):

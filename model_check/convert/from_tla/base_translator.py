@@ -140,6 +140,9 @@ class BaseTranslator(ValueBuilder, ABC):
         for code in codes:
             self.narrowing.fix_constants_of_text(code.text)
 
+    def record_cast(self, cast: TypedCode) -> None:
+        self.risky.append(RiskyOperand(cast.text, LONGEST))
+
     def assume_equal_constant_sets(
         self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]
     ) -> bool:

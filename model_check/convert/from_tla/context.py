@@ -16,6 +16,7 @@ from .types import (
     EMPTY,
     INT,
     NEVER,
+    Record,
     Type,
     TypeForm,
     TypeInference,
@@ -27,7 +28,7 @@ from .types import (
     type_family,
 )
 
-__all__ = ["HelperMethod", "TranslationContext"]
+__all__ = ["HelperMethod", "TranslationContext", "unused_name"]
 
 
 @dataclass(slots=True)
@@ -67,6 +68,10 @@ class TranslationContext(ABC):
     def record_constant_dependence(self, *codes: TypedCode) -> None:
         """Record that the translation depends on the values of these expressions in this model."""
 
+    @abstractmethod
+    def record_cast(self, cast: TypedCode) -> None:
+        """Record a cast that fails where TLC reports an error, so that no rule drops it unseen."""
+
     def type_error(self, code: TypedCode) -> UnreachableCode:
         """Record that an operand has the wrong type, unless it has no values at all."""
         self.is_ill_typed |= bool(code.type)
@@ -85,8 +90,9 @@ class TranslationContext(ABC):
             self.used, self.facts = before
 
     def declare_local(self, wanted: str, type_: Type) -> TypedCode:
-        taken = {*self.used, *self.types.names.values()}
+        taken = {*self.used, *self.types.names.values(), *self.types.shadowed}
         name = unused_name("me" if wanted == "self" else safe_identifier(wanted), taken)
+        self.types.local_names.add(name)
         self.used = {**self.used, name: type_}
         return TypedCode(name, type_)
 
@@ -100,6 +106,21 @@ class TranslationContext(ABC):
         self.members.add(name)
         return name
 
+    def declare_constant(self, name: str, type_: Type, value: Value, origin: str = "") -> TypedCode:
+        """Declare a ``Const`` that the model binds. Definitions with one name and one configured
+        value can differ in other models, so each ``origin`` gets a constant of its own."""
+        key = f"{name} = {value} from {origin or name}"
+        if key not in self.constants:
+            self.constants[key] = TypedCode(f"self.{self.declare_member(name)}", type_, value=value)
+        return self.constants[key]
+
+    def type_as_set(self, type_: Type) -> TypedCode:
+        """Return the set of all values of a sort or an enumeration."""
+        value = frozenset(self.types.members(type_) or ())
+        return TypedCode(
+            self.types.annotation(type_), make_type("set", type_), ATOM, value, ("all",), loose=True
+        )
+
     def enum_member(self, value: Value) -> TypedCode:
         type_ = self.types.join(make_type("label", value))
         return TypedCode(
@@ -111,6 +132,21 @@ class TranslationContext(ABC):
     # --------------------------------------------------------------------------- narrowing
     def apply_narrowing(self, code: TypedCode) -> TypedCode:
         return replace(code, type=self.facts[code.text]) if code.text in self.facts else code
+
+    def element_type(self, code: TypedCode) -> Type:
+        form = only_alternative(code.type)
+        if form.kind == "sort" and form.of.base:
+            return make_type("sort", form.of.base)
+        if form.kind not in ("set", "seq"):
+            raise cannot_import("a place with values of several kinds")
+        return self.types.join(form.of)
+
+    def record_classes(self, code: TypedCode) -> list[Record]:
+        return [
+            r
+            for r in self.types.records.values()
+            if TypeForm("record", r) in code.type and r.box is None
+        ]
 
     def type_test(self, code: TypedCode, forms: Iterable[TypeForm]) -> TypedCode:
         """Build the test that a value has one of these forms: None, or certain classes."""

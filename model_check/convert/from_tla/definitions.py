@@ -78,7 +78,7 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             isinstance(x, SymbolicFunction) or is_incomplete(x.type) for x in things
         ):
             args = [t.to_storable(x) if x.loose else x for x in map(t.to_code, things)]
-            inner = defined.scope.module is None or level & LOCAL
+            inner = is_local(t, defined)
             if inner or t.state in ("self", "after") or not level & NOW:
                 if made := (call_local_helper if inner else call_module_helper)(
                     t, defined, e.name, args
@@ -92,6 +92,11 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             names = [p.name for p in definition.parameters]
             body = body[0], t.bind(body[1], dict(zip(names, things, strict=True)))
     return t.translate(*body)
+
+
+def is_local(t: BaseTranslator, defined: DefinedOperator) -> bool:
+    """Whether a definition may read bound names, as in a LET or through an instance."""
+    return defined.scope.module is None or bool(t.levels.definition_level(defined) & LOCAL)
 
 
 def build_helper(
@@ -209,11 +214,14 @@ def call_recursive_helper(
         raise cannot_import("recursion with ever new operators")
     args = {n: t.to_storable(t.translate(x, scope)) for n, x in given.items() if n not in fixed}
     frame, before = RecursiveCall(fixed, {n: x.type for n, x in args.items()}), t.recursions
-    closed = defined.scope.module and not fixed and t.state in ("self", "after")
+    closed = not (is_local(t, defined) or fixed) and t.state in ("self", "after")
     around = {} if closed else t.used
     t.recursions = {**before, defined: frame}
     try:
         helper = infer_recursive_helper(t, defined, frame, around)
+    except UnreachableCode:  # it never returns, unless it awaits the type of an enclosing call
+        t.is_ill_typed |= all(x.result for x in before.values())
+        raise
     finally:
         t.recursions = before
     return lambda_lift(

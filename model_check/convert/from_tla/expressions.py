@@ -20,7 +20,9 @@ from ...tla.names import (
 from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
 from .code import SymbolicFunction, Thing, TypedCode, make_not
+from .context import unused_name
 from .identifiers import attribute_name
+from .lost_errors import may_fail
 from .restrictions import format_location
 from .types import (
     BOOL,
@@ -113,7 +115,7 @@ class ExpressionTranslator(BaseTranslator):
         if isinstance(inner, s.Choose) and self.levels.level_of(inner, around):
             return choose.translate_choose(self, inner, around, name)
         of = self.translate(record, scope)
-        if isinstance(of, SymbolicFunction):
+        if isinstance(of, SymbolicFunction) or only_alternative(of.type).kind == "fun":
             return self.apply_function(
                 of, self.to_code(self.literal(name)), describe_function(record)
             )
@@ -200,11 +202,29 @@ class ExpressionTranslator(BaseTranslator):
             )
         return made
 
+    def sort_for(self, e: s.Apply, scope: Scope, value: frozenset[Value]) -> Sort | None:
+        """Return the sort that stands for a named set, if any, and record what that assumes."""
+        narrowing = self.narrowing
+        constant = narrowing.aliased_constant(e, scope)
+        name = constant or e.name
+        if (sort := self.types.declare_sort(name, value)) is None:
+            return None
+        owner = narrowing.aliased_constant(*narrowing.sort_sources.setdefault(sort, (e, scope)))
+        if owner and (constant == owner or self.expand_aliases(e, scope)[0] == s.Apply(owner)):
+            return sort
+        if name == sort.name and not (constant or owner):
+            self.restrict_defined_sort(sort, e, scope)
+        else:
+            is_namesake = name == sort.name
+            narrowing.assume(
+                f"all sets called {name} are equal" if is_namesake else f"{name} is {sort.name}"
+            )
+            narrowing.equal.append(((e, scope), sort))
+        return sort
+
     def restrict_defined_sort(self, sort: Sort, e: s.Apply, scope: Scope) -> None:
         """Record what is assumed when a definition becomes a sort: that it is not empty, and that
         it equals the definitions of that name in other instances."""
-        if self.narrowing.aliased_constant(e, scope) is not None:
-            return
         body, inside = self.expand_aliases(e, scope)
         first_body, first_inside = self.narrowing.definitions.setdefault(sort, (body, inside))
         if first_body is not body or first_inside is not inside:
@@ -212,7 +232,8 @@ class ExpressionTranslator(BaseTranslator):
             self.narrowing.equal.append(((e, scope), sort))
         match body:  # an interval that counts its elements is empty only at size 0
             case s.SetLiteral() | s.Apply("SUBSET") | s.Apply("..", (s.Number(), s.Number())):
-                pass
+                if may_fail(self, body, inside, lambda _: False):
+                    self.narrowing.partial.add(e.name)
             case s.Apply(
                 "..", (s.Number(0), s.Apply("-", (size, s.Number(1)))) | (s.Number(0 | 1), size)
             ) if self.narrowing.aliased_constant(size, inside):
@@ -222,7 +243,8 @@ class ExpressionTranslator(BaseTranslator):
 
     def constant_for(self, e: s.Apply, scope: Scope, type_: Type, value: Value) -> TypedCode:
         """Declare the ``Const`` that stands for a name."""
-        made = self.declare_constant(e.name, type_, value)
+        origin = self.narrowing.aliased_constant(e, scope) or "a definition"
+        made = self.declare_constant(e.name, type_, value, origin)
         self.narrowing.constant_sources.setdefault(made.text.removeprefix("self."), (e, scope))
         return made
 
@@ -247,23 +269,17 @@ class ExpressionTranslator(BaseTranslator):
         value = None if e.args else self.constant_value(e, scope)
         if isinstance(value, frozenset):
             self.types.titles.setdefault(value, e.name)
-        if isinstance(value, frozenset) and (sort := self.types.declare_sort(e.name, value)):
-            self.narrowing.sort_sources.setdefault(sort, (e, scope))
-            if sort.name not in (e.name, self.narrowing.aliased_constant(e, scope)):
-                if self.expand_aliases(e, scope)[0] != s.Apply(sort.name):
-                    self.narrowing.assume(f"{e.name} is {sort.name}")
-                    self.narrowing.equal.append(((e, scope), sort))
-            else:
-                self.restrict_defined_sort(sort, e, scope)
-            return self.type_as_set(make_type("sort", sort))
+            if sort := self.sort_for(e, scope, value):
+                return self.type_as_set(make_type("sort", sort))
         if isinstance(meaning, DefinedOperator) and not isinstance(value, ModelValue | str):
             made = definitions.translate_call(self, meaning, e, scope)
             replaced = e.name != meaning.definition.name and not e.args
             if replaced and made.how[:1] == ("range",) and made.how[2].how == ("number",):
                 # The configuration has bounded a set of numbers: a proof is for every such bound.
-                self.narrowing.bounded[e.name] = f"{made.how[1].text}..Max{e.name}"
+                name = unused_name(f"Max{e.name}", {"", *self.narrowing.root.constants})
+                self.narrowing.bounded[e.name] = f"{made.how[1].text}..{name}"
                 return self.make_range(
-                    made.how[1], self.declare_constant(f"Max{e.name}", INT, made.how[2].value)
+                    made.how[1], self.declare_constant(name, INT, made.how[2].value)
                 )
             return made
         if meaning in self.instances:

@@ -34,10 +34,17 @@ def safe_identifier(name: str) -> str:
 
 
 def attribute_name(name: str) -> str:
-    """Make the name of a field or variable. It may equal the name of a Python built-in."""
+    """Make the name of a field or variable. It may equal the name of a Python built-in. Different
+    identifiers get different names.
+
+    >>> [attribute_name(x) for x in ("from", "from_", "1a", "x1a", "x1a_")]
+    ['from_', 'from__', 'x1a_', 'x1a', 'xx1a_']
+    """
     plain = re.sub(r"\W", "_", name)
-    plain = "x" * plain[:1].isdigit() + plain
-    return f"{plain}_" if keyword.iskeyword(plain) or plain in ("init", "self") else plain
+    stem = plain.rstrip("_")
+    if keyword.iskeyword(stem) or stem in ("init", "self") or plain[:1].isdigit():
+        plain += "_"
+    return f"x{plain}" if re.fullmatch(r"x*\d\w*_", plain) else plain
 
 
 def class_name(text: str, before: str = "Message") -> str:

@@ -15,9 +15,10 @@ from ...explore.search import Limits
 from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
+from ...tla.evaluate.order_dependence import model_values
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from ...tla.model import Formula, Model
-from ...tla.names import DefinedOperator, Scope
+from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Scope
 from ...tla_model import TlaModel
 from .base_translator import FieldTypes
 from .code import mentions_name
@@ -83,19 +84,22 @@ class ImportResult:
 
 
 def import_model(
-    model: Model, *, with_expectation: bool = True, careful: bool = False
+    model: Model, *, with_expectation: bool = True, careful: bool = False, for_proof: bool = False
 ) -> ImportResult:
     """Translate a model, and return the text together with what was left out.
     ``with_expectation`` searches the whole module for the model's ``expect``. ``careful`` leaves
-    out the shortcuts for undefined values, even if the configured instance allows them."""
+    out the shortcuts for undefined values, even if the configured instance allows them. A text
+    ``for_proof`` needs no condition on the order of elements: the prover lets none fail."""
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
     check(TlaModel.from_parsed(replace(model, symmetry=[])), limits=Limits(states=1))
     machine, lessons = Evaluator(model), RefutedGuesses(careful=careful)
     with locate_errors(model.next[0]), machine.translating_errors():
+        if any(isinstance(x, BuiltInOperator) and x.arity for x in model.root.replaced.values()):
+            raise cannot_import("an operator that is replaced by a built-in one")
         for _ in range(MOST_ATTEMPTS):
-            writer = _ModuleTranslator(machine, lessons)
+            writer = _ModuleTranslator(machine, lessons, for_proof=for_proof)
             try:
                 writer.translate_to_fixpoint()
                 results = compare_with_module(
@@ -115,7 +119,8 @@ class _ModuleTranslator:
     claims: PropertyTranslator
     fairness: FairnessTranslator
 
-    def __init__(self, machine: Evaluator, lessons: RefutedGuesses) -> None:
+    def __init__(self, machine: Evaluator, lessons: RefutedGuesses, *, for_proof: bool) -> None:
+        self.for_proof = for_proof
         self.machine, self.model, self.lessons = machine, machine.model, lessons
         self.root = root = machine.model.root
         self.name = class_name(root.module.name, "Module")
@@ -132,6 +137,13 @@ class _ModuleTranslator:
         ]
         values = {name: self.t.constant_value(s.Apply(name), root.scope) for name in given}
         self.constants = {name: value for name, value in values.items() if value is not None}
+        # TLC cannot compare a typed model value, such as s_1, with a value of another type.
+        lessons.mixes_kinds |= any(
+            x.type
+            for c in (*root.constants.values(), *root.replaced.values())
+            if isinstance(c, Constant) and c.bound
+            for x in model_values(c.value)
+        )
         self.sort_sources: dict[Sort, Formula] = {}
         sets = [name for name, value in values.items() if isinstance(value, frozenset)]
         for name in sorted(sets, key=lambda name: -len(values[name])):
@@ -161,7 +173,10 @@ class _ModuleTranslator:
         model, lessons = self.model, self.lessons
         self.claims = PropertyTranslator(self.protocol, self.translate_refinement)
         for claim in model.constraints:
+            risks = self.t.risks
             self.claims.add_property("constraint", claim)
+            if self.t.risks > risks:  # a proof does not evaluate it
+                self.t.narrowing.partial.add(claim.name)
             self.t.raise_deferred_errors()
         for claim in (*model.invariants, *model.properties):
             try:
@@ -403,6 +418,8 @@ class _ModuleTranslator:
         if self.lessons.mixes_kinds:
             self.t.narrowing.assume("no values of different kinds are compared")
             self.t.narrowing.assumes_values = True
+        if self.t.narrowing.depends_on_order and not self.for_proof:
+            self.t.narrowing.assume("no error depends on the order of a quantifier's elements")
         sizes, conditions = self.t.narrowing.sizes_and_conditions(general)
         model = self.model
         claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}

@@ -64,16 +64,25 @@ def is_partial(e: s.Apply) -> bool:
     return e.name in ("Tail", "SubSeq", "FoldBag", "SumBag")
 
 
+def expect_kind(t: BaseTranslator, operand: Thing, kind: str) -> Thing:
+    """Require what TLC does of an operand. None and boxes are cast, which is a proof obligation."""
+    if isinstance(operand, TypedCode) and any(
+        form.kind == "none" or (form.kind == "record" and form.of.box is not None)
+        for form in operand.type
+    ):
+        if kind == "seq" and TypeForm("none", ()) in operand.type:
+            t.expect_sequence(operand)  # retries with another representation of <<>>
+        operand = t.expect_family(operand, kind)
+    t.is_ill_typed |= not is_accepted(operand, kind)
+    return operand
+
+
 def is_accepted(operand: Thing, kind: str) -> bool:
-    """Whether TLC accepts an operand as a ``kind``. None and boxes are left to the cast, which is a
-    proof obligation."""
     if isinstance(operand, SymbolicFunction):
         over, *more = operand.domains
         return kind == "seq" and not more and over.how[:1] == ("range",) and over.how[1].text == "1"
     return all(
-        form.kind == "none"
-        or (form.kind == "record" and form.of.box is not None)
-        or (form.kind == "sort" and form.of.base is not None and kind == "set")
+        (form.kind == "sort" and form.of.base is not None and kind == "set")
         or (type_family(form) == kind and form.kind != "fun" and form.low == 1)
         for form in operand.type
     )
@@ -141,16 +150,15 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             raise cannot_import("a choice from an infinite set")
         case name, args if name in OPERATORS:
             operands = [t.translate(x, scope) for x in args]
-            t.is_ill_typed |= not all(map(is_accepted, operands, OPERAND_KINDS.get(name, ())))
+            for i, kind in enumerate(OPERAND_KINDS.get(name, ())[: len(args)]):
+                operands[i] = expect_kind(t, operands[i], kind)
             return OPERATORS[name](t, *operands)
         case _:
             raise cannot_import(f"the operator {e.name}")
 
 
 def translate_sequence(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
-    operand = t.translate(e, scope)
-    t.is_ill_typed |= not is_accepted(operand, "seq")
-    return t.expect_sequence(operand)
+    return t.expect_sequence(expect_kind(t, t.translate(e, scope), "seq"))
 
 
 def translate_primed(t: BaseTranslator, e: s.Expr, scope: Scope) -> Thing:

@@ -45,6 +45,7 @@ class Restrictions:
         self.sources: dict[str, list[Formula]] = {}
         self.definitions: dict[Sort, Formula] = {}  # the first definition that became each sort
         self.assumes_values = False  # some condition says that an expression has a value
+        self.depends_on_order = False  # a quantifier may stop before an element that fails in TLC
         # For validation in other configurations: what each sort and Const stands for, and the
         # declared conditions on sets.
         self.sort_sources: dict[Sort, Formula] = {}
@@ -63,10 +64,11 @@ class Restrictions:
 
     def fix_constants_of_text(self, text: str) -> None:
         """Call :meth:`fix_constants` for every expression that was translated to this text, or to
-        a name in it."""
-        for part in (text, *re.findall(r"\bself\.\w+(?:\(\))?", text)):
-            for formula in self.sources.pop(part, ()):
-                self.fix_constants(*formula)
+        a part of it."""
+        for part in [x for x in self.sources if x in text]:
+            if re.search(rf"(?<![\w.]){re.escape(part)}(?![\w.])", text):
+                for formula in self.sources.pop(part):
+                    self.fix_constants(*formula)
 
     def aliased_constant(self, e: s.Expr, scope: Scope) -> str | None:
         """Return the root module's constant for which an expression is just another name."""

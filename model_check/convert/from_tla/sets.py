@@ -69,6 +69,16 @@ class Comprehension:
         self.tests.append(test)
         self.t.facts = {**self.t.facts, **test.yes}
 
+    def may_differ_in_order(self) -> bool:
+        """Whether Python stops at the first element that decides a quantifier, and TLC may take the
+        elements in another order. In other sets, Python lets no element raise an error."""
+        return any(
+            bool(self.names[1:])
+            if over.how[:1] == ("range",)
+            else only_alternative(x.type).kind in ("sort", "label", "bool")
+            for x, over in self.names
+        )
+
     def add_loop(self, name: str, over: TypedCode) -> TypedCode:
         if not self.t.element_type(over):
             raise UnreachableCode
@@ -243,6 +253,7 @@ def translate_binder(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
 def translate_quantifier(loops: Comprehension, e: s.Quantified, scope: Scope) -> TypedCode:
     t, every = loops.t, e.kind == "\\A"
     body: s.Expr = e
+    risks = t.risks
     while isinstance(body, s.Quantified) and body.kind == e.kind and not loops.tests:
         scope, _ = loops.bind(body.bounds, scope)
         body = body.body
@@ -259,6 +270,7 @@ def translate_quantifier(loops: Comprehension, e: s.Quantified, scope: Scope) ->
             if every
             else make_junction("and", [test, made])
         )
+    t.narrowing.depends_on_order |= t.risks > risks and loops.may_differ_in_order()
     return TypedCode(f"{'all' if every else 'any'}({made.text} {loops})", BOOL)
 
 
@@ -314,11 +326,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             )
         case s.FunctionSet():
             test = partial(function_set_membership, t, inner, around)
-            return (
-                test(x)
-                if isinstance(x, SymbolicFunction) or t.record_classes(x)
-                else make_typed_membership_test(t, x, "seq", test)
-            )
+            return test(x) if isinstance(x, SymbolicFunction) else function_membership(t, x, test)
         case s.RecordSet(fields):
             return record_set_membership(t, dict(fields), around, t.to_code(x))
         case s.Apply("BOOLEAN"):
@@ -402,7 +410,23 @@ def make_typed_membership_test(
     t.types.lessons.mixes_kinds |= has_record(code.type)
     if kind == "int" and (numbers := t.types.numeric_members(only_alternative(code.type))):
         there = t.make_membership(code, t.make_set([t.enum_member(n) for n in numbers]))
-    return t.short_circuit("and", [lambda: there, lambda: test(t.expect_family(code, kind))])
+    return t.short_circuit(
+        "and", [lambda: there, lambda: test(t.expect_family(code, kind, is_tested=True))]
+    )
+
+
+def function_membership(
+    t: BaseTranslator, x: TypedCode, test: Callable[[TypedCode], TypedCode]
+) -> TypedCode:
+    """Build the test that a value is a record or another function, and passes ``test``."""
+    x = t.to_code(x)
+    records = frozenset(TypeForm("record", r) for r in t.record_classes(x))
+    parts = [lambda: t.type_test(x, records), lambda: test(t.downcast(t.to_code(x), records))]
+    ways: list[Callable[[], TypedCode]] = [partial(t.short_circuit, "and", parts)] * bool(records)
+    if not records or t.types.find_wrapper_record(x.type, "seq") or TypeForm("none", ()) in x.type:
+        ways.append(partial(make_typed_membership_test, t, x, "seq", test))
+    record_other_kinds(t, x.type - records, "seq")
+    return t.short_circuit("or", ways)
 
 
 def record_other_kinds(t: BaseTranslator, forms: Iterable[TypeForm], kind: str) -> None:
@@ -414,10 +438,17 @@ def translate_subset(t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scop
     return t.make_forall([items], partial(translate_membership, t, e, scope))
 
 
+def reject_bag(t: BaseTranslator, x: TypedCode) -> None:
+    """A bag can also be a sequence or a record, which only a set of pairs shows."""
+    if only_alternative(x.type).kind == "bag":
+        raise t.types.retry_without_bags()
+
+
 def sequence_membership(t: BaseTranslator, of: s.Expr, scope: Scope, f: TypedCode) -> TypedCode:
     """Build the test that a function has the domain ``1..n`` and its values in a set."""
+    reject_bag(t, f)
     form = only_alternative(f.type)
-    if form.low != 1 or (form.kind == "fun" and t.types.join(form.of[0]) != INT):
+    if form.low != 1 or (form.kind == "fun" and "int" not in t.types.kinds_of(form.of[0])):
         return make_comparison(length_of_sequence(f), "==", int_literal(0))
     if form.kind != "fun":
         return translate_subset(t, t.expect_sequence(f), of, scope)
@@ -513,14 +544,13 @@ def record_set_membership(
         )
         return make_junction("and", [domain, *entries])
 
+    reject_bag(t, x)
     record_other_kinds(t, x.type, "seq")
     t.types.lessons.mixes_kinds |= bool(t.types.key_kinds_of(x.type) - {"string"})
     records = [r for r in t.record_classes(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
     ways: list[Callable[[], TypedCode]] = [
         partial(class_membership, TypeForm("record", r)) for r in records
     ]
-    if any(f.kind == "fun" and any(map(t.types.may_be_string, f.of[0])) for f in x.type):
-        ways.append(
-            partial(make_typed_membership_test, t, x, "seq", pairs_membership)
-        )  # a function of strings
+    if t.types.has_function_of_strings(x.type):
+        ways.append(partial(make_typed_membership_test, t, x, "seq", pairs_membership))
     return t.short_circuit("or", ways)

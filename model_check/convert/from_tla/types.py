@@ -210,6 +210,8 @@ class TypeInference:
         self.records: dict[object, Record] = {}
         self.groups: dict[Value, frozenset[Value]] = {}  # labels that occur together
         self.names: dict[object, str] = {}
+        self.local_names: set[str] = set()
+        self.shadowed: set[str] = set()  # classes that were named after a local had their name
         self.titles: dict[frozenset[Value], str] = {}  # the module's names for constant sets
         self.changes = 0
 
@@ -265,6 +267,15 @@ class TypeInference:
             return bool(form.of.box) and any(map(self.may_be_string, form.of.fields["value"]))
         values = self.enumeration_of(form.of) if form.kind == "label" else [form.of]
         return any(isinstance(x, str) for x in values)
+
+    def has_function_of_strings(self, forms: Iterable[TypeForm]) -> bool:
+        """Whether a set of pairs, in a box or not, may stand for a record."""
+        return any(
+            self.has_function_of_strings(form.of.fields.get("value", NEVER))
+            if form.kind == "record" and form.of.box == "seq"
+            else form.kind == "fun" and any(map(self.may_be_string, form.of[0]))
+            for form in forms
+        )
 
     def kinds_of(self, forms: Iterable[TypeForm]) -> set[str]:
         """Return the kinds of values that TLC cannot compare with each other."""
@@ -344,10 +355,12 @@ class TypeInference:
             self.lessons.no_nones.add(other)
             raise RetryTranslation
         if len(kinds) > 1:
-            return frozenset([*nones, *self.join_families(kinds, bool(nones))])
-        return frozenset(
-            [*nones, *(f for kind, x in kinds.items() for f in self.join_within_family(kind, x))]
-        )
+            joined = self.join_families(kinds, bool(nones))
+        else:
+            joined = [f for kind, x in kinds.items() for f in self.join_within_family(kind, x)]
+        if has_record(joined) and self.has_function_of_strings(joined):
+            raise cannot_import("a place with records and with functions of strings")
+        return frozenset([*nones, *joined])
 
     def join_families(self, kinds: dict[object, list[TypeForm]], optional: bool) -> list[TypeForm]:
         """Join different families. A single name becomes None, names from several sets become one
@@ -374,9 +387,6 @@ class TypeInference:
         if others or kinds.keys() <= {*sorts, "label"}:
             raise self.retry_without_sort(*(others or sorts))
         found = kinds.pop("record", [])
-        keys = [k for f in kinds.get("seq", ()) if f.kind == "fun" for k in f.of[0]]
-        if any(map(self.may_be_string, keys)) and any(f.of.box is None for f in found):
-            raise cannot_import("a place with records and with functions of strings")
         for kind in sorted(kinds, key=lambda x: x.name if isinstance(x, Sort) else str(x)):
             box = self.records.setdefault(kind, Record(None, {}, kind))
             self.widen(box.fields, "value", frozenset(kinds[kind]))
@@ -422,6 +432,9 @@ class TypeInference:
                 number += 1
                 name = f"{base}{number}"
             self.names[what] = name
+            if name in self.local_names - self.shadowed:  # the next round renames the local
+                self.shadowed.add(name)
+                self.changes += 1
         return self.names[what]
 
     def member_name_for(self, value: Value) -> str:

@@ -36,7 +36,6 @@ from .types import (
     NEVER,
     Record,
     RetryTranslation,
-    Type,
     TypeForm,
     UnreachableCode,
     cannot_import,
@@ -54,20 +53,6 @@ MOST_LISTED = 130
 
 class ValueBuilder(TranslationContext):
     # --------------------------------------------------------------------------- constants
-    def declare_constant(self, name: str, type_: Type, value: Value) -> TypedCode:
-        """Declare a ``Const`` that the model binds."""
-        key = f"{name} = {value}"
-        if key not in self.constants:
-            self.constants[key] = TypedCode(f"self.{self.declare_member(name)}", type_, value=value)
-        return self.constants[key]
-
-    def type_as_set(self, type_: Type) -> TypedCode:
-        """Return the set of all values of a sort or an enumeration."""
-        value = frozenset(self.types.members(type_) or ())
-        return TypedCode(
-            self.types.annotation(type_), make_type("set", type_), ATOM, value, ("all",), loose=True
-        )
-
     def literal(self, value: Value) -> Thing:
         types = self.types
         match value:
@@ -304,12 +289,15 @@ class ValueBuilder(TranslationContext):
 
     # --------------------------------------------------------------------------- narrowing
 
-    def expect_family(self, thing: Thing, *kinds: str) -> TypedCode:
-        """Cast a value to one of these type families, by default a Boolean or a set."""
+    def expect_family(self, thing: Thing, *kinds: str, is_tested: bool = False) -> TypedCode:
+        """Cast a value to one of these type families, by default a Boolean or a set. The cast
+        cannot fail if the family ``is_tested`` before."""
         code, kinds = self.to_code(thing), kinds or ("bool", "set")
         if "int" in kinds and self.types.numeric_members(only_alternative(code.type)):
             return self.convert_enum_number(code, INT)
-        code = self.unbox(code, *kinds)
+        whole, code = code, self.unbox(code, *kinds)
+        if code.text != whole.text and not is_tested:
+            self.record_cast(code)
         if not any(type_family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
             self.spelling |= (
                 "seq" in kinds
@@ -340,38 +328,38 @@ class ValueBuilder(TranslationContext):
             return code
         return self.convert_to(code, make_type("seq", self.types.join(*form.of)))
 
-    def element_type(self, code: TypedCode) -> Type:
-        form = only_alternative(code.type)
-        if form.kind == "sort" and form.of.base:
-            return make_type("sort", form.of.base)
-        if form.kind not in ("set", "seq"):
-            raise cannot_import("a place with values of several kinds")
-        return self.types.join(form.of)
-
     # ----------------------------------------------------------------------------- reading
-    def record_classes(self, code: TypedCode) -> list[Record]:
-        return [
-            r
-            for r in self.types.records.values()
-            if TypeForm("record", r) in code.type and r.box is None
-        ]
-
     def dispatch_on_class(
-        self, code: TypedCode, make: Callable[[TypedCode, list[str]], Thing]
+        self,
+        code: TypedCode,
+        make: Callable[[TypedCode, list[str]], Thing],
+        make_other: Callable[[TypedCode], Thing] | None = None,
     ) -> TypedCode:
-        """Apply ``make`` to a record and its field names, for each class that it may have."""
+        """Apply ``make`` to a record and its field names, for each class that it may have; or
+        ``make_other`` to a function in a box. For any other value the result is an error."""
+        classes = self.record_classes(code)
+
+        def apply_to(record: Record) -> Thing:
+            whole, type_ = self.apply_narrowing(code), make_type("record", record)
+            cast = self.downcast(whole, type_)
+            made = make(cast, [*record.fields, *(record.tag or ())[:1]])
+            if record is not classes[-1] or len(code.type) == len(classes) or whole.type == type_:
+                return made
+            self.record_cast(cast)
+            if cast.text in (made := self.to_storable(made)).text:
+                return made
+            return TypedCode(f"({cast.text}, {made.text})[1]", made.type)
 
         def dispatch(records: list[Record]) -> Thing:
             first, *rest = records
-            type_, names = make_type("record", first), [*first.fields, *(first.tag or ())[:1]]
+            type_ = make_type("record", first)
             test = self.type_test(self.apply_narrowing(code), type_) if rest else TRUE
-            return self.make_conditional(
-                test,
-                lambda: make(self.downcast(self.apply_narrowing(code), type_), names),
-                lambda: dispatch(rest),
-            )
+            return self.make_conditional(test, lambda: apply_to(first), lambda: dispatch(rest))
 
-        return self.to_code(dispatch(self.record_classes(code)))
+        if make_other is None or (box := self.types.find_wrapper_record(code.type, "seq")) is None:
+            return self.to_code(dispatch(classes))
+        arms = lambda: make_other(self.unbox(self.to_code(code), "seq")), lambda: dispatch(classes)
+        return self.to_code(self.make_conditional(self.type_test(code, [box]), *arms))
 
     def read_field(self, thing: Thing, name: str) -> TypedCode:
         code = self.to_code(thing)
@@ -462,7 +450,7 @@ class ValueBuilder(TranslationContext):
             type_ = make_type("set", only_alternative(f.type).of)
             return TypedCode(f.text, type_, how=("bag",), loose=True)
         if self.record_classes(f):
-            return self.dispatch_on_class(f, lambda _, names: self.literal(frozenset(names)))
+            return self.dispatch_on_class(f, lambda _, xs: self.literal(frozenset(xs)), self.domain)
         if f.type == EMPTY:
             return self.make_set([])
         if any(form.kind == "fun" for form in f.type):
@@ -644,7 +632,8 @@ class ValueBuilder(TranslationContext):
                 ("put", f, key, new),
             )
         if self.record_classes(f) and only_alternative(key.type).kind != "int":
-            return self.dispatch_on_class(f, partial(self.update_field, key, new))
+            update = partial(self.update_entry, key=key, new=new)
+            return self.dispatch_on_class(f, partial(self.update_field, key, new), update)
         f = self.expect_family(f, "seq")
         form = only_alternative(f.type)
         if form.kind == "bag":

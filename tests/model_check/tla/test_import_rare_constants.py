@@ -1,0 +1,161 @@
+"""An import covers constants that translation validation does not try.
+
+``Rare`` holds only for ``N = 37``, which no literal of the module suggests. Each module holds as
+configured, with ``N = 1``, and fails with 37. So its import must fail too, or name a condition.
+"""
+
+import re
+from typing import NamedTuple
+
+import pytest
+
+from ballotproof.model_check.convert.from_tla.module import import_as_text
+from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.model import load
+
+from .test_command import run
+from .test_native import put
+
+OTHER = r"""---- MODULE Other ----
+EXTENDS Integers
+CONSTANT K
+Set == K
+Span == 1..2
+RECURSIVE Down(_)
+Down(n) == IF n = 0 THEN K ELSE Down(n - 1)
+====
+"""
+INSTANCE = "I(k) == INSTANCE Other WITH K <- k"
+ORDER = "no error depends on the order"
+
+
+class Case(NamedTuple):
+    """``claim`` is required if ``Rare``. ``other`` is another constant that changes with N."""
+
+    claim: str = "TRUE"
+    first: str = "0"
+    step: str = "x' = x"
+    more: str = ""
+    constants: tuple[str, ...] = ()
+    other: str = ""
+    configuration: str = ""
+
+    def write(self, folder):
+        given = ["N = 1", "Nil = Nil", "S = {a, b}", *self.constants]
+        text = rf"""EXTENDS Integers, FiniteSets, Sequences, SequencesExt, Bags
+CONSTANTS {", ".join(x.split()[0] for x in given)}  VARIABLES x, z
+Rare == LET twice == N IN twice + twice = 74  {self.more}
+Init == z = 0 /\ x = {self.first}
+Next == z' = 0 /\ {self.step}
+Inv == z = 0 /\ (Rare => {self.claim})"""
+        (folder / "Other.tla").write_text(OTHER, encoding="utf-8")
+        head = "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE"
+        path = put(folder, text, f"{head} CONSTANTS {' '.join(given)} {self.configuration}")
+        changes = [x for y in ("N = 37", self.other) if y for x in ("--const", y)]
+        assert run("check", str(path), "--engine", "interpret", *changes).exit_code in (12, 65)
+        return path
+
+
+def optional(value):
+    return f"IF Rare THEN Nil ELSE {value}"
+
+
+def imported(path):
+    return with_large_stack(lambda: import_as_text(load(path)))
+
+
+ELEMENTS = {"constants": ("A = a", "B = a"), "other": "B = b"}
+NUMBERS = {"constants": ("A = {1, 2}", "B = {1, 2}"), "other": "B = {1}"}
+RECORD_OR_EMPTY = "IF Rare THEN <<>> ELSE [f |-> 1]"
+FUNCTION_OR_ELEMENT = r'IF Rare THEN [k \in {"f"} |-> 1] ELSE A'
+NOT_PROVED = {
+    "two elements with one name": Case("(LET e == A IN e) = (LET e == B IN e)", **ELEMENTS),
+    "a CHOOSE and a constant with one name": Case(
+        r"(LET e == CHOOSE s \in S : TRUE IN e) = (LET e == B IN e)", **ELEMENTS),
+    "two sets with one name": Case(r"(LET T == A IN T) \subseteq (LET T == B IN T)", **NUMBERS),
+    "a constant is named like the bound of Nat": Case(
+        r"\A n \in Nat : n <= MaxNat", more="Few == 0..2", constants=("MaxNat = 2",),
+        other="MaxNat = 1", configuration="Nat <- Few"),
+    "a bound name is that of a class": Case(
+        r"\A Node \in {{1}} : \A m, n \in node : m = n", constants=("node = {c, d}",)),
+    "recursion captures an argument of its instance": Case(
+        r"\A n \in {1} : I(n)!Down(1) = 0", more=INSTANCE),
+    "DOMAIN of a record or a sequence": Case("DOMAIN x # {}", RECORD_OR_EMPTY),
+    "EXCEPT of a record or a sequence": Case("[x EXCEPT !.f = 2] # <<>>", RECORD_OR_EMPTY),
+    "a record or a sequence is a function": Case(r"x \notin [{} -> {1}]", RECORD_OR_EMPTY),
+    "None is no function": Case(
+        r'x \in [{"f"} -> BOOLEAN]', optional("[f |-> TRUE]")),
+    "a function in a box is a record": Case("x # [f |-> 1]", FUNCTION_OR_ELEMENT, **ELEMENTS),
+    "a function in a box is in a set of records": Case(
+        r"x \notin [f : {1}]", FUNCTION_OR_ELEMENT, **ELEMENTS),
+    "DOMAIN of None": Case("DOMAIN x # {}", optional("[f |-> 1]")),
+    "EXCEPT of None": Case(
+        first=optional("[f |-> 1]"), step="x' = IF Rare THEN [x EXCEPT !.f = 2] ELSE x"),
+    "an equivalence with None": Case(r"(x <=> TRUE) \/ z = 0", optional("TRUE")),
+    "fields that are Python keywords": Case("x.from = x.from_", "[from |-> 1, from_ |-> 0]"),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", NOT_PROVED)
+def test_a_module_that_fails_is_not_proved(name, tmp_path):
+    done = run("prove", str(NOT_PROVED[name].write(tmp_path)), "--jobs", "1", "--time", "1")
+    assert done.exit_code == 14, done.output
+
+
+@pytest.mark.parametrize("case", [
+    Case(r"x \in Seq({2})", "SetToBag({2})"),
+    Case(r"x \notin [f : {1}]", 'SetToBag({"f"})'),
+    Case(r"x \notin Seq({0})", r"[k \in IF Rare THEN {1} ELSE {Nil} |-> 0]"),
+    Case(first=optional("[f |-> 1]"), step=r"(\E s \in {z} : z = 0 \/ x.f > 0) /\ x' = x"),
+])  # fmt: skip
+def test_the_import_fails_as_the_module_does(case, tmp_path):
+    text = imported(case.write(tmp_path)).replace('"N": 1', '"N": 37')
+    (file := tmp_path / "rare.py").write_text(re.sub("expect=.*", "", text), encoding="utf-8")
+    done = run("check", str(file), "--engine", "interpret")
+    assert done.exit_code == 12 or "BP504" in done.output, done.output
+
+
+LOST_OPERAND = "each use of the operands at"
+UNDEFINED_FOR = "<<1>>[IF Rare /\\ {} THEN 2 ELSE 1] > 0".format
+
+
+@pytest.mark.parametrize(("case", "condition"), [
+    (Case(r"A \subseteq I(B)!Set", more=INSTANCE, constants=("Set = {c, d}", "A = {c, d}",
+        "B = {c, d}"), other="B = {c}"), "B is Set"),
+    (Case(r"\A n \in Span : n \in I(0)!Span", more=INSTANCE, constants=("Span = {1, 2}",),
+        other="Span = {3}"), "all sets called Span are equal"),
+    (Case(r"\A t \in T : t = t", more="T == {1, <<2>>[IF Rare THEN 2 ELSE 1]}"), "each use of T"),
+    (Case(r"0 \in DOMAIN x", r"[i \in {<<F(0), z>>[1]} |-> z]",
+        more="F(n) == n + IF Rare THEN 1 ELSE 0"), "N is 1"),
+    (Case("IsFiniteSet(x)", optional("{1}")), LOST_OPERAND),
+    (Case("Len(x) > z", optional("<<1, 2>>")), LOST_OPERAND),
+    (Case("z = IF x THEN 0 ELSE 0", optional("TRUE")), LOST_OPERAND),
+    (Case("[x EXCEPT !.f = z].f = 0", optional("[f |-> 1, g |-> 1]")), LOST_OPERAND),
+    (Case(first=optional("TRUE"), step="IF x THEN x' = x ELSE x' = x"), LOST_OPERAND),
+    (Case("[x EXCEPT !.f = z].f = 0", r'[k \in {IF Rare THEN "g" ELSE "f"} |-> z]'),
+        "each use of the function at"),
+    (Case("F(z) = 0", more="RECURSIVE F(_)  F(n) == F(n + 1)"), "ill-typed part"),
+    (Case(r'\A t \in T : t # "none"', constants=("T = {t_1, t_2}",)), "different kinds"),
+    (Case(first=optional("[f |-> 1]"), more="Small == x.f < 2", configuration="CONSTRAINT Small"),
+        "each use of Small"),
+    (Case(step=rf"""(\E k \in {{"p", "q"}} : {UNDEFINED_FOR('k = "q"')}) /\ x' = x"""), ORDER),
+    (Case(rf"\E i, j \in 1..2 : i # j /\ {UNDEFINED_FOR('i = 2')}"), ORDER),
+])  # fmt: skip
+def test_what_the_import_does_not_cover_is_declared(case, condition, tmp_path):
+    assert condition in imported(case.write(tmp_path))
+
+
+def test_a_proof_needs_no_condition_on_the_order_of_elements(tmp_path):
+    text = r"""EXTENDS Naturals  CONSTANTS S, Nil  VARIABLE x
+Init == x = [s \in S |-> Nil]
+Next == \E s \in S : x' = [x EXCEPT ![s] = [f |-> 1]]
+Inv == \A s \in S : x[s] # Nil => x[s].f > 0"""
+    path = put(tmp_path, text, "INIT Init NEXT Next INVARIANT Inv CONSTANTS S = {a, b} Nil = Nil")
+    done = run("prove", str(path), "--jobs", "1")
+    assert (done.exit_code, ORDER in " ".join(done.output.split())) == (0, False), done.output
+    assert ORDER in imported(path)
+
+
+def test_a_built_in_operator_cannot_replace_another(tmp_path):
+    path = Case("Head(x) = 0", "<<0, 1>>", configuration="Head <- Last").write(tmp_path)
+    assert "replaced by a built-in one" in " ".join(run("prove", str(path)).output.split())
