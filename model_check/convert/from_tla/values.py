@@ -632,6 +632,8 @@ class ValueBuilder(TranslationContext):
                 ("put", f, key, new),
             )
         if self.record_classes(f) and only_alternative(key.type).kind != "int":
+            # TLC rejects a string as a key of a tuple, even of <<>>.
+            self.is_ill_typed |= self.types.find_wrapper_record(f.type, "seq") is not None
             update = partial(self.update_entry, key=key, new=new)
             return self.dispatch_on_class(f, partial(self.update_field, key, new), update)
         f = self.expect_family(f, "seq")

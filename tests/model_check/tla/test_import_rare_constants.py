@@ -127,6 +127,7 @@ UNDEFINED_FOR = "<<1>>[IF Rare /\\ {} THEN 2 ELSE 1] > 0".format
     (Case(r"\A t \in T : t = t", more="T == {1, <<2>>[IF Rare THEN 2 ELSE 1]}"), "each use of T"),
     (Case(r"0 \in DOMAIN x", r"[i \in {<<F(0), z>>[1]} |-> z]",
         more="F(n) == n + IF Rare THEN 1 ELSE 0"), "N is 1"),
+    (Case("[x EXCEPT !.f = 2] # <<>>", RECORD_OR_EMPTY), "ill-typed part"),
     (Case("IsFiniteSet(x)", optional("{1}")), LOST_OPERAND),
     (Case("Len(x) > z", optional("<<1, 2>>")), LOST_OPERAND),
     (Case("z = IF x THEN 0 ELSE 0", optional("TRUE")), LOST_OPERAND),
