@@ -604,6 +604,9 @@ class ModelBuilder:
                     e.at,
                     "TLA108",
                 )
+            case s.Quantified("\\EE" | "\\AA" as kind):
+                advice = "name the formula under the quantifier, with its variables declared"
+                raise unsupported_construct(f"`{kind}` in a SPECIFICATION", advice, e.at)
             case s.Apply("/\\", args):
                 inner = [(part, scope) for part in args]
             case s.Quantified("\\A", bounds, body):

@@ -99,8 +99,17 @@ class TemporalDecomposer:
         level = self.levels.level_of(e, scope)
         if level & TEMPORAL:
             return False
+        if level & NEXT and not self.allows_stuttering(e, scope):
+            raise bare_action_error("PROPERTY", e)
         (found.steps if level & NEXT else found.invariants).append((e, scope))
         return True
+
+    def allows_stuttering(self, e: s.Expr, scope: Scope) -> bool:
+        """Whether an action has the form ``[A]_v``. SANY lets others pass in a LET or an argument."""
+        if isinstance(e, s.SubscriptedAction):
+            return not e.angle
+        opened = self.unfold_definition(e, scope)
+        return opened is not None and self.allows_stuttering(*opened)
 
     def unfold_definition(self, e: s.Expr, scope: Scope) -> Formula | None:
         """Return the formula that a name or a LET stands for; None for anything else."""

@@ -34,7 +34,7 @@ from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import compile_every_branch
 from .levels import NEXT, NOW, bound_names, count_uses, is_strict_in
-from .recursive_actions import RecursiveActions, simplify_forall
+from .recursive_actions import RecursiveActions, bind_value, simplify_forall
 from .strict import expect_set
 from .tlc_order import in_tlc_order
 
@@ -396,7 +396,7 @@ class ActionCompiler:
             case s.Quantified("\\A"):
                 return self.compile_forall(e, scope, frame, place, then)
             case s.FunctionApplication() if applied := self.unfold_function(e, scope):
-                return self.compile_action(*applied, frame, place, then)
+                return self.compile_action(*applied, frame, place.inside_action(), then)
             case s.If(test, yes, no):
                 return self.compile_branches([(test, yes)], no, scope, frame, place, then)
             case s.Case(arms, other):
@@ -706,9 +706,11 @@ class ActionCompiler:
                     return None
             case _:
                 return None
-        given = {n: Substitution(a, scope) for (n, _), a in zip(pairs, e.args, strict=True)}
+        given = {f"{i}": Substitution(a, scope) for i, a in enumerate(e.args)}
         tests = tuple(s.Apply("\\in", (s.Apply(n, at=e.at), of), at=e.at) for n, of in pairs)
-        guarded = s.Case(((s.Apply("/\\", tests, at=e.at), body),), None, at=e.at)
+        guarded: s.Expr = s.Case(((s.Apply("/\\", tests, at=e.at), body),), None, at=e.at)
+        for (n, _), arg in zip(pairs, given, strict=True):
+            guarded = bind_value(n, s.Apply(arg, at=e.at), guarded)
         return guarded, around.child_scope(given)
 
     def bind_arguments(
@@ -785,7 +787,7 @@ class ActionCompiler:
                 self.mode.duplicates or self.assigns(e.body, scope.child_scope(locals_), frame)
             ):
                 return self.compile_guard(e, scope, frame, place, then)
-            return self.compile_action(simplify_forall(e), scope, frame, place, then)
+            return self.compile_action(simplify_forall(e), scope, frame, place.inside_action(), then)
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}
         for value in in_tlc_order(expect_set(known[0])):

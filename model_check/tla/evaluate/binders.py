@@ -53,7 +53,7 @@ def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.
     known = x.known_value(e, scope)
     if known is not None and isinstance(known[0], frozenset) and len(known[0]) <= MANY:
         return x.code.call("iterate_constant_set", x.code.name(x.sorted_set_name(known[0])))
-    if known is None and isinstance(e, s.Apply) and e.name == "..":
+    if known is None and isinstance(e, s.Apply) and x.levels.is_interval(e, scope):
         low, high = (x.compile_number(a, scope, frame) for a in e.args)
         after = x.code.binary(high, ast.Add(), x.code.constant(1))
         return x.code.call("each", x.code.call("range", low, after))

@@ -33,7 +33,6 @@ from .binders import BINDERS, compile_domain_and_rule
 from .frames import CLOSED, Frame, WholeState
 from .levels import (
     DRAWN,
-    ENABLES,
     IMPURE,
     LOCAL,
     NEXT,
@@ -42,6 +41,7 @@ from .levels import (
     TEMPORAL,
     LevelAnalysis,
     count_uses,
+    has_forward_reference,
     is_strict_in,
 )
 from .library import MODULES
@@ -268,8 +268,6 @@ class ExpressionCompiler:
                     )
                 return self.compile_expression(inner, scope, frame.primed())
             case "UNCHANGED", (inner,):
-                if not self.levels.level_of(inner, scope):
-                    return self.code.constant(True)
                 now = self.compile_expression(inner, scope, frame)
                 then = self.compile_expression(s.Apply("'", (inner,), at=e.at), scope, frame)
                 return self.code.call("unchanged", now, then)
@@ -467,14 +465,8 @@ class ExpressionCompiler:
             self.impure = self.impure or "random values"
         if not level and not args:
             return self.compile_constant_definition(defined)
-        # ENABLED may prime an argument, or use it as an action.
-        by_name = level & ENABLES and any(self.levels.level_of(*arg) & (NOW | NEXT) for arg in args)
-        by_name = by_name and not count_uses(body, definition.name)
-        by_name = by_name or any(
-            p.arity and self.levels.level_of(*arg) & PRIMED
-            for p, arg in zip(definition.parameters, args, strict=True)
-        )
-        if by_name or level & PRIMED or (level & NEXT and frame.then is None):
+        by_name = self.levels.is_called_by_name(defined, args, e.at)
+        if by_name or (level & NEXT and frame.then is None):
             names = [p.name for p in definition.parameters]
             given = {n: Substitution(*a) for n, a in zip(names, args, strict=True)}
             return self.compile_expression(body, defined.scope.child_scope(given), frame)
@@ -642,6 +634,8 @@ class ExpressionCompiler:
         self, e: s.Let, scope: Scope, frame: Frame
     ) -> tuple[Scope, list[tuple[str, ast.expr]]]:
         """Return the scope of a LET, and the names and values that must be computed for it."""
+        if has_forward_reference(e):
+            return self.levels.let_scope(e.definitions, scope), []
         values = []
         for i, definition in enumerate(e.definitions):
             body = definition.body

@@ -6,11 +6,12 @@ temporal.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from ....spec.lang.errors import Span
 from .. import syntax as s
-from ..errors import TlaError
+from ..errors import TlaError, unsupported_construct
 from ..modules import RootModule
 from ..names import (
     BuiltInOperator,
@@ -38,12 +39,17 @@ __all__ = [
     "LevelAnalysis",
     "children",
     "count_uses",
+    "has_forward_reference",
     "is_strict_in",
 ]  # fmt: skip
 
 NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES, DRAWN = 1, 2, 4, 8, 16, 32, 64, 128
 """Bit flags for what an expression depends on: the current state, the next state, a behaviour, a
-parameter, a primed parameter, a name of the enclosing Python code, ENABLED, and randomness."""
+parameter, a primed parameter, a name of the enclosing Python code, ENABLED or action composition,
+and randomness."""
+SHIFTS = 256
+"""The flag of an expression that may read a parameter in a state other than the current one or the
+next: it composes actions, or primes a parameter under ENABLED."""
 
 TEMPORAL_OPERATORS = ("[]", "<>", "~>", "-+->")
 
@@ -100,7 +106,7 @@ class LevelAnalysis:
                 return inner | primed_level(self.level_of(subscript, scope))
             case s.Lambda(names, body):
                 level = self.level_of(body, self.operator_scope(e, scope, dict.fromkeys(names, 0)))
-                return self.level_of(body, self.binder_scope(e, scope)) | level & PRIMED
+                return self.level_of(body, self.binder_scope(e, scope)) | level & (PRIMED | SHIFTS)
             case s.Fairness():
                 return TEMPORAL | NOW
             case s.Quantified("\\AA" | "\\EE"):
@@ -137,17 +143,19 @@ class LevelAnalysis:
         meaning, _ = self.resolve_name(e, scope)
         if meaning is None:
             match e.name:
+                case "'" | "UNCHANGED" if not e.args:  # it is the argument of another operator
+                    return PRIMED
                 case "'":
                     return primed_level(level)
                 case "UNCHANGED":
                     return level | primed_level(level)
                 case "ENABLED":
-                    hidden = level & ~(NEXT | PRIMED | PARAMETER)
+                    hidden = level & ~(NEXT | PRIMED | PARAMETER) | (SHIFTS if level & PRIMED else 0)
                     return (
                         hidden | NOW | ENABLES | (PARAMETER if level & (PRIMED | PARAMETER) else 0)
                     )
                 case "\\cdot":
-                    return level | NEXT
+                    return level | NEXT | ENABLES | SHIFTS
                 case _:
                     pass
             return level | TEMPORAL if e.name in TEMPORAL_OPERATORS else level
@@ -181,6 +189,37 @@ class LevelAnalysis:
         """Whether a definition is given an operator that primes its arguments."""
         pairs = zip(defined.definition.parameters, args, strict=False)
         return any(p.arity and self.level_of(arg, scope) & PRIMED for p, arg in pairs)
+
+    def needs_expression(self, level: int, arg: s.Expr, scope: Scope) -> bool:
+        """Whether an operator of this level may give an argument a value that it does not have in
+        the current step."""
+        changing = (NEXT if level & ENABLES else 0) | (NOW if level & SHIFTS else 0)
+        return bool(self.level_of(arg, scope) & changing)
+
+    def is_called_by_name(
+        self, defined: DefinedOperator, args: Sequence[tuple[s.Expr, Scope]], at: Span
+    ) -> bool:
+        """Whether a call must be inlined, because an argument may be evaluated in another state.
+
+        **Errors** TlaError if the operator is recursive, and so cannot be inlined.
+        """
+        definition, level = defined.definition, self.definition_level(defined)
+        assert not isinstance(definition.body, s.Instance)
+        for parameter, arg in zip(definition.parameters, args, strict=True):
+            level |= self.level_of(*arg) & (PRIMED | ENABLES | SHIFTS) if parameter.arity else 0
+        if not (args and level & (PRIMED | ENABLES)):
+            return bool(level & PRIMED)
+        is_declared = definition.at in self.root.facts.recursive
+        if not (is_declared or count_uses(definition.body, definition.name)):
+            return bool(level & PRIMED) or any(self.level_of(*arg) & (NOW | NEXT) for arg in args)
+        if level & PRIMED or any(self.needs_expression(level, *arg) for arg in args):
+            what = f"an argument that the recursive {definition.name} may read in another state"
+            raise unsupported_construct(what, "pass only values, bound by `\\E v \\in {e}`", at)
+        return False
+
+    def is_interval(self, e: s.Apply, scope: Scope) -> bool:
+        """Whether this is ``a..b`` of Naturals. A module may define its own ``..`` instead."""
+        return e.name == ".." and self.resolve_name(e, scope)[0] is None
 
     def meaning_level(self, meaning: Meaning) -> int:
         """Return the level of a name without its arguments. PRIMED means that it primes a
@@ -266,8 +305,9 @@ class LevelAnalysis:
     # --------------------------------------------------------------------------- finding
     def resolve_name(self, e: s.Apply, scope: Scope) -> tuple[Meaning | None, Scope]:
         """Resolve an operator's name, also through instances. The meaning is None if built in."""
+        caller = scope
         for name, args in e.path:
-            scope = self.instance_scope(name, args, scope, e)
+            scope = self.instance_scope(scope.find(name), name, args, caller, e)
         found = scope.find(e.name)
         if found is None and e.path:
             raise TlaError(
@@ -279,10 +319,9 @@ class LevelAnalysis:
         return (None if found is None else self.root.apply_replacement(found)), scope
 
     def instance_scope(
-        self, name: str, args: tuple[s.Expr, ...], scope: Scope, e: s.Apply
+        self, meaning: Meaning | None, name: str, args: tuple[s.Expr, ...], scope: Scope, e: s.Apply
     ) -> Scope:
-        """Return the scope of an instance with these arguments."""
-        meaning = scope.find(name)
+        """Return the scope of an instance with these arguments, which were written in ``scope``."""
         if meaning is not None:
             meaning = self.root.apply_replacement(meaning)
         if not isinstance(meaning, DefinedOperator) or not isinstance(
@@ -448,6 +487,17 @@ def count_uses(e: s.Expr, name: str, *, repeated: bool = False) -> int:
         )
     again = bool(bound_names(e)) or isinstance(e, s.Let)
     return sum(count_uses(c, name, repeated=repeated or (again and x)) for c, x in children(e))
+
+
+def has_forward_reference(e: s.Let) -> bool:
+    """Whether a definition of a LET may use a later one, which RECURSIVE has declared."""
+    later = {declared.name for declared in e.recursive}
+    for definition in e.definitions:
+        later.discard(definition.name)
+        body = definition.body
+        if any(isinstance(body, s.Instance) or count_uses(body, name) for name in later):
+            return True
+    return False
 
 
 def is_strict_in(e: s.Expr, name: str) -> bool:

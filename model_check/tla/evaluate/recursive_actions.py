@@ -20,7 +20,7 @@ from .action_context import ActionContext, CompileMode, Continuation
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState
 
-__all__ = ["RecursiveActions", "simplify_forall"]
+__all__ = ["RecursiveActions", "bind_value", "simplify_forall"]
 
 MOST_NESTED = 16
 
@@ -80,12 +80,14 @@ class RecursiveActions:
         actions, code = self.actions, self.code
         values: list[ast.expr] = []
         by_name: dict[str, Substitution] = {}
+        level = self.x.levels.definition_level(defined)
         for parameter, arg in zip(defined.definition.parameters, e.args, strict=True):
-            if parameter.arity or (value := self.compile_value(arg, scope, frame)) is None:
+            is_expression = parameter.arity or self.x.levels.needs_expression(level, arg, scope)
+            if is_expression or (value := self.compile_value(arg, scope, frame)) is None:
                 by_name[parameter.name] = self.resolve_argument(arg, scope)
             else:
                 values.append(value)
-        may_assign = self.x.levels.definition_level(defined) & actions.assigning_level or any(
+        may_assign = level & actions.assigning_level or any(
             self.x.levels.meaning_level(arg) & actions.assigning_level for arg in by_name.values()
         )
         if actions.assigns_all_variables(frame) or not (may_assign or actions.mode.duplicates):
@@ -185,6 +187,12 @@ class RecursiveActions:
         return code.function_definition(function.name, parameters, [entry, *body])
 
 
+def bind_value(name: str, value: s.Expr, body: s.Expr) -> s.Expr:
+    r"""Return ``\E name \in {value} : body``. Unlike with LET, a prime leaves the name alone."""
+    bound = s.QuantifierBound((name,), s.SetLiteral((value,), at=value.at), at=value.at)
+    return s.Quantified("\\E", (bound,), body, at=body.at)
+
+
 def simplify_forall(e: s.Quantified) -> s.Expr:
     r"""Rewrite ``\A`` of several names to nested ones, and ``\A`` of one to a recursive action."""
     at, first = e.at, e.bounds[0]
@@ -195,12 +203,11 @@ def simplify_forall(e: s.Quantified) -> s.Expr:
     def apply(name: str, *args: s.Expr) -> s.Apply:
         return s.Apply(name, args, at=at)
 
-    def let(name: str, value: s.Expr, body: s.Expr, *parameters: s.Parameter) -> s.Let:
-        return s.Let((s.Definition(name, parameters, value, at=at),), body, at=at)
-
     loop, rest, element = f"all_{at.line}_{at.column}_", apply("rest_"), first.names[0]
     any_element = s.Choose(s.QuantifierBound(("any_",), rest, at=at), apply("TRUE"), at=at)
     others = apply("\\", rest, s.SetLiteral((apply(element),), at=at))
-    step = let(element, any_element, apply("/\\", e.body, apply(loop, others)))
+    step = bind_value(element, any_element, apply("/\\", e.body, apply(loop, others)))
     body = s.If(apply("=", rest, s.SetLiteral((), at=at)), apply("TRUE"), step, at=at)
-    return let(loop, body, apply(loop, first.domain), s.Parameter("rest_", at=at))
+    definition = s.Definition(loop, (s.Parameter("rest_", at=at),), body, at=at)
+    start = bind_value(f"{loop}set", first.domain, apply(loop, apply(f"{loop}set")))
+    return s.Let((definition,), start, at=at)

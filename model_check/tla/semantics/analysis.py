@@ -16,7 +16,7 @@ from typing import TypeVar, assert_never
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from .. import syntax as s
-from ..errors import TlaError
+from ..errors import TlaError, unsupported_construct
 from .symbols import (
     ACTION,
     BUILT_IN,
@@ -54,11 +54,13 @@ class AnalysisResult:
     """What semantic analysis found out for the evaluator.
 
     ``without_level`` holds the locations of the parameters whose level does not raise the level of
-    their operator. ``used`` names the operators of built-in modules that occur.
+    their operator. ``used`` names the operators of built-in modules that occur. ``recursive`` holds
+    the locations of the definitions that are declared RECURSIVE.
     """
 
     without_level: set[Span]
     used: set[str]
+    recursive: set[Span]
 
 
 def analyse(module: s.Module, find: Finder) -> AnalysisResult:
@@ -75,7 +77,7 @@ class _ModuleCache:
         self.find = find
         self.checked: dict[str, Exports] = {}
         self.open: list[str] = []
-        self.facts = AnalysisResult(set(), set())
+        self.facts = AnalysisResult(set(), set(), set())
 
     def exports_of(self, name: str, at: Span) -> Exports:
         if name in self.open:
@@ -100,6 +102,7 @@ class _ModuleAnalyser:
     def __init__(self, modules: _ModuleCache, table: SymbolTable) -> None:
         self.modules, self.table = modules, table
         self.announced: list[Symbol] = []  # declared RECURSIVE in the innermost LET or the module
+        self.arithmetic: set[str] = set()  # the built-in operators that inner modules see
 
     # ------------------------------------------------------------------------------- units
     def check_module(self) -> Exports:
@@ -130,6 +133,10 @@ class _ModuleAnalyser:
         for _, check in sorted(units, key=lambda unit: source_position(unit[0])):
             check()
         self.check_recursive_defined(module.recursive)
+        for name in sorted(self.arithmetic):  # the evaluator would look for it in this module
+            if (own := table.visible.get(name)) and not own.home:
+                what = f"a definition of {name} after an inner module that has the standard one"
+                raise unsupported_construct(what, "give the inner module its own file", module.at)
         return table.exports
 
     def imported_exports(self, name: str, at: Span) -> Exports:
@@ -142,6 +149,11 @@ class _ModuleAnalyser:
             )
         inner = _ModuleAnalyser(self.modules, SymbolTable(module, self.table))
         self.table.modules[module.name] = inner.check_module()
+        self.arithmetic |= inner.arithmetic | {
+            name
+            for name, symbol in inner.table.visible.items()
+            if symbol.home in ("Naturals", "Integers", "Reals") and not name.isidentifier()
+        }
 
     def declare(self, declared: s.Parameter, kind: SymbolKind, level: int) -> None:
         self.table.merge(parameter_symbol(declared, kind, level), declared.at, export=True)
@@ -199,6 +211,7 @@ class _ModuleAnalyser:
                 symbol.level = self.check_expression(body)
         if announced is not None:
             announced.pending = False
+            self.modules.facts.recursive.add(definition.at)
             if any(x.limit < ACTION for x in symbol.parameters):
                 advice = "prime the argument where the operator is called"
                 what = f"the recursive operator {name} primes a parameter"

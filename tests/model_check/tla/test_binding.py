@@ -1,0 +1,102 @@
+"""A name denotes what its scope says, and an argument is evaluated in the state where it is used.
+
+TLC reports a violation of ``Claim`` for each module here, unless a test says otherwise.
+"""
+
+import pytest
+
+from ballotproof.model_check.engine import Engine
+from benchmarks.tlc_oracle import our_answer
+
+from .test_native import put
+
+COUNTER = r"""EXTENDS Integers
+VARIABLES x, y
+Init == x = 0 /\ y = 0
+Inc == x < 3 /\ x' = x + 1 /\ y' = y
+Ap(F(_), a) == F(a)
+En(a) == ENABLED (a' = 5)
+Twice(A) == A \cdot A
+Second(v) == Inc \cdot (v = 1 /\ Inc)
+"""
+BARE = "VARIABLE x\nInit == x = 2\nNext == x' = x\n"
+LIBRARY = {"Outer": "N == 2\nJ(a) == INSTANCE Inner WITH c <- a", "Inner": "CONSTANT c\nVal == c"}
+RECURSION = "RECURSIVE R(_, _)\nR(a, n) == IF n > 0 THEN R(a, n - 1) ELSE "
+
+
+def answer(folder, text, engine=Engine.INTERPRET):
+    for name, body in LIBRARY.items():
+        (folder / f"{name}.tla").write_text(f"---- MODULE {name} ----\n{body}\n====\n")
+    text = text if text.startswith(BARE) else COUNTER + text
+    step = "Next" if "Next ==" in text else "Inc"
+    configuration = f"INIT Init NEXT {step} PROPERTY Claim CHECK_DEADLOCK FALSE"
+    return our_answer(put(folder, text, configuration), engine)
+
+
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize(
+    "text",
+    [
+        # An operator that is passed as an argument reads its own argument in another state.
+        "Claim == [][Ap(', x) = x]_x",
+        "Claim == [][Ap(UNCHANGED, x)]_x",
+        "Claim == [][~Ap(ENABLED, x' = 77)]_x",
+        "Claim == []~Ap(En, x)",
+        "Claim == []~Ap(LAMBDA a : ENABLED (a' = 5), x)",
+        # So does action composition.
+        "Claim == [][Twice(Inc)]_x",
+        "Next == x' = 2 /\\ y' = y\nClaim == [][~Second(x)]_x",
+        RECURSION + "Second(a)\nNext == R(x, 5)\nClaim == [](x # 2)",
+        # A bound name is a constant, whatever its value was computed from.
+        "F[i \\in 0..3] == x' = x + 1 /\\ y' = i'\nNext == x < 3 /\\ F[x]\nClaim == [](y = x)",
+        "Next == x < 3 /\\ x' = x + 1 /\\ \\A i \\in {x} : y' = i'\nClaim == [](y = x)",
+        "Next == \\A i \\in {x} : Inc \\cdot (i = 0 /\\ Inc)\nClaim == [](x = 0)",
+        # Scopes.
+        "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nB(n) == 0\nClaim == [](Op = 0)",
+        "N == 1\nI == INSTANCE Outer\nClaim == [](I!J(N)!Val = 2 \\/ x = 9)",
+        BARE + "a .. b == {a, b}\nClaim == [](\\A i \\in x .. 1 : FALSE)",
+        BARE + "a .. b == {a, b, 9}\nClaim == [](9 \\notin x .. 2)",
+    ],
+)
+def test_the_violation_is_found(text, engine, tmp_path):
+    assert answer(tmp_path, text, engine).verdict == "violated"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        RECURSION + "ENABLED a\nClaim == [][~R(x' = 77, 2)]_x",
+        "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(En)",
+        "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(LAMBDA b : En(b))",
+        "RECURSIVE A(_), B(_)\nA(a) == IF x = 9 THEN B(a) ELSE ENABLED a\nB(a) == A(a)\n"
+        "Claim == [][~B(x' = 77)]_x",
+        BARE + "---- MODULE In ----\nEXTENDS Naturals\nSum(a) == a + 1\n====\n"
+        "I == INSTANCE In\na + b == a\nClaim == [](I!Sum(x) = 2)",
+    ],
+)
+def test_what_cannot_be_evaluated_exactly_is_refused(text, tmp_path):
+    assert "is not supported" in answer(tmp_path, text).detail
+
+
+@pytest.mark.parametrize(
+    ("text", "why"),
+    [
+        ("Claim == [](LET a == 1 IN x' # x)", "is an action"),
+        ("Always(a) == []a\nClaim == Always(x' # x)", "is an action"),
+        ("Next == Inc /\\ UNCHANGED (1 \\div 0)\nClaim == [](x < 9)", "division by zero"),
+    ],
+)
+def test_an_error_in_tlc_is_an_error(text, why, tmp_path):
+    assert why in answer(tmp_path, text).detail
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        RECURSION + "a < 3 <=> ENABLED Inc\nClaim == []R(x, 2)",
+        "I == INSTANCE Outer\nClaim == [](I!J(x)!Val = x)",
+        "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nClaim == [](Op = x)",
+    ],
+)
+def test_a_true_claim_holds(text, tmp_path):
+    assert answer(tmp_path, text).verdict == "holds"
