@@ -33,7 +33,7 @@ from .binders import compile_bounds
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import compile_every_branch
-from .levels import NEXT, NOW, bound_names, count_uses, is_strict_in
+from .levels import NEXT, NOW, PRIMED, bound_names, count_uses, is_strict_in
 from .recursive_actions import RecursiveActions, bind_value, simplify_forall
 from .strict import expect_set
 from .tlc_order import in_tlc_order
@@ -701,8 +701,9 @@ class ActionCompiler:
             return None
         match self.x.levels.resolve_name(e.function, scope)[0]:
             case DefinedOperator(s.Definition(name, _, s.FunctionLiteral(bounds, body)), around):
-                pairs = [(n, b.domain) for b in bounds for n in b.names if b.domain and not b.tuple]
-                if len(pairs) != len(e.args) or count_uses(body, name):
+                pairs = [(n, b.domain) for b in bounds for n in b.names if b.domain]
+                has_pattern = any(b.tuple for b in bounds)
+                if has_pattern or len(pairs) != len(e.args) or count_uses(body, name):
                     return None
             case _:
                 return None
@@ -730,7 +731,7 @@ class ActionCompiler:
         for parameter, arg in zip(definition.parameters, e.args, strict=True):
             name = parameter.name
             level = self.x.levels.level_of(arg, scope)
-            if parameter.arity or level & NEXT or (self.mode.initial and level & NOW):
+            if parameter.arity or level & (NEXT | PRIMED) or (self.mode.initial and level & NOW):
                 found[name] = Substitution(arg, scope)
                 continue
             value = self.x.compile_argument((arg, scope), frame)

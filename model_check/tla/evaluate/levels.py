@@ -193,7 +193,8 @@ class LevelAnalysis:
     def needs_expression(self, level: int, arg: s.Expr, scope: Scope) -> bool:
         """Whether an operator of this level may give an argument a value that it does not have in
         the current step."""
-        changing = (NEXT if level & ENABLES else 0) | (NOW if level & SHIFTS else 0)
+        changing = NEXT | PRIMED if level & ENABLES else 0
+        changing |= NOW if level & (SHIFTS | PRIMED) else 0
         return bool(self.level_of(arg, scope) & changing)
 
     def is_called_by_name(

@@ -203,11 +203,12 @@ def simplify_forall(e: s.Quantified) -> s.Expr:
     def apply(name: str, *args: s.Expr) -> s.Apply:
         return s.Apply(name, args, at=at)
 
-    loop, rest, element = f"all_{at.line}_{at.column}_", apply("rest_"), first.names[0]
+    # No module can define a name with a space, so these shadow nothing.
+    loop, rest, element = f"all {at.line} {at.column}", apply("the rest"), first.names[0]
     any_element = s.Choose(s.QuantifierBound(("any_",), rest, at=at), apply("TRUE"), at=at)
     others = apply("\\", rest, s.SetLiteral((apply(element),), at=at))
     step = bind_value(element, any_element, apply("/\\", e.body, apply(loop, others)))
     body = s.If(apply("=", rest, s.SetLiteral((), at=at)), apply("TRUE"), step, at=at)
-    definition = s.Definition(loop, (s.Parameter("rest_", at=at),), body, at=at)
-    start = bind_value(f"{loop}set", first.domain, apply(loop, apply(f"{loop}set")))
+    definition = s.Definition(loop, (s.Parameter(rest.name, at=at),), body, at=at)
+    start = bind_value("the set", first.domain, apply(loop, apply("the set")))
     return s.Let((definition,), start, at=at)

@@ -103,6 +103,7 @@ class _ModuleAnalyser:
         self.modules, self.table = modules, table
         self.announced: list[Symbol] = []  # declared RECURSIVE in the innermost LET or the module
         self.arithmetic: set[str] = set()  # the built-in operators that inner modules see
+        self.imported: set[str] = set()  # the names of modules, also in inner modules
 
     # ------------------------------------------------------------------------------- units
     def check_module(self) -> Exports:
@@ -140,20 +141,20 @@ class _ModuleAnalyser:
         return table.exports
 
     def imported_exports(self, name: str, at: Span) -> Exports:
+        if name not in self.table.modules:
+            self.imported.add(name)
         return self.table.modules.get(name) or self.modules.exports_of(name, at)
 
     def check_inner_module(self, module: s.Module) -> None:
-        if module.name in self.table.modules:
+        if module.name in self.table.modules or module.name in self.imported:
             raise TlaError(
                 f"there is already a module {module.name}", "rename one", module.at, "TLA107"
             )
         inner = _ModuleAnalyser(self.modules, SymbolTable(module, self.table))
         self.table.modules[module.name] = inner.check_module()
-        self.arithmetic |= inner.arithmetic | {
-            name
-            for name, symbol in inner.table.visible.items()
-            if symbol.home in ("Naturals", "Integers", "Reals") and not name.isidentifier()
-        }
+        self.imported |= inner.imported
+        self.arithmetic |= inner.arithmetic
+        self.arithmetic.update(name for name, x in inner.table.visible.items() if x.is_arithmetic)
 
     def declare(self, declared: s.Parameter, kind: SymbolKind, level: int) -> None:
         self.table.merge(parameter_symbol(declared, kind, level), declared.at, export=True)

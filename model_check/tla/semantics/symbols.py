@@ -101,6 +101,11 @@ class Symbol:
     pending: bool = False
     indices: int = 0
 
+    @property
+    def is_arithmetic(self) -> bool:
+        """Whether this is an operator such as ``+``, which no scope of the evaluator contains."""
+        return self.home in ("Naturals", "Integers", "Reals") and not self.name.isidentifier()
+
 
 @dataclass(slots=True)
 class Exports:

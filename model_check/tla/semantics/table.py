@@ -66,6 +66,8 @@ class SymbolTable:
             old.kind is not symbol.kind or not alike or symbol.name in BUILT_IN
         ):
             raise duplicate_name_error(symbol, old, at)
+        if old.is_arithmetic and not symbol.home:  # the evaluator would take the later one
+            raise duplicate_name_error(symbol, old, at)
         if export and (old.home or old is symbol):
             self.exports.symbols.setdefault(symbol.name, old)
 

@@ -20,7 +20,11 @@ Twice(A) == A \cdot A
 Second(v) == Inc \cdot (v = 1 /\ Inc)
 """
 BARE = "VARIABLE x\nInit == x = 2\nNext == x' = x\n"
-LIBRARY = {"Outer": "N == 2\nJ(a) == INSTANCE Inner WITH c <- a", "Inner": "CONSTANT c\nVal == c"}
+LIBRARY = {
+    "Plus": "a + b == a",
+    "Outer": "N == 2\nJ(a) == INSTANCE Inner WITH c <- a",
+    "Inner": "CONSTANT c\nVal == c",
+}
 RECURSION = "RECURSIVE R(_, _)\nR(a, n) == IF n > 0 THEN R(a, n - 1) ELSE "
 
 
@@ -51,7 +55,10 @@ def answer(folder, text, engine=Engine.INTERPRET):
         "F[i \\in 0..3] == x' = x + 1 /\\ y' = i'\nNext == x < 3 /\\ F[x]\nClaim == [](y = x)",
         "Next == x < 3 /\\ x' = x + 1 /\\ \\A i \\in {x} : y' = i'\nClaim == [](y = x)",
         "Next == \\A i \\in {x} : Inc \\cdot (i = 0 /\\ Inc)\nClaim == [](x = 0)",
+        "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 5)\n"
+        "Next == x < 3 /\\ Op(LAMBDA b : x' = x + 1 /\\ y' = b')\nClaim == [](y < 3)",
         # Scopes.
+        "rest_ == 7\nNext == \\A i \\in {x} : x' = x /\\ y' = rest_\nClaim == [](y # 7)",
         "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nB(n) == 0\nClaim == [](Op = 0)",
         "N == 1\nI == INSTANCE Outer\nClaim == [](I!J(N)!Val = 2 \\/ x = 9)",
         BARE + "a .. b == {a, b}\nClaim == [](\\A i \\in x .. 1 : FALSE)",
@@ -68,6 +75,7 @@ def test_the_violation_is_found(text, engine, tmp_path):
         RECURSION + "ENABLED a\nClaim == [][~R(x' = 77, 2)]_x",
         "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(En)",
         "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(LAMBDA b : En(b))",
+        RECURSION + "ENABLED a\nOp(F(_)) == F(x)\nClaim == [][~R(Op(LAMBDA z : z' = 9), 1)]_x",
         "RECURSIVE A(_), B(_)\nA(a) == IF x = 9 THEN B(a) ELSE ENABLED a\nB(a) == A(a)\n"
         "Claim == [][~B(x' = 77)]_x",
         BARE + "---- MODULE In ----\nEXTENDS Naturals\nSum(a) == a + 1\n====\n"
@@ -82,12 +90,25 @@ def test_what_cannot_be_evaluated_exactly_is_refused(text, tmp_path):
     ("text", "why"),
     [
         ("Claim == [](LET a == 1 IN x' # x)", "is an action"),
+        (
+            "I == INSTANCE Outer\n---- MODULE Outer ----\n====\nClaim == [](x < 9)",
+            "already a module",
+        ),
+        (
+            "F[<<i, j>> \\in {<<1, 1>>}, k \\in {1}] == Inc\nNext == F[1]\nClaim == [](x < 9)",
+            "TLA300",
+        ),
         ("Always(a) == []a\nClaim == Always(x' # x)", "is an action"),
         ("Next == Inc /\\ UNCHANGED (1 \\div 0)\nClaim == [](x < 9)", "division by zero"),
     ],
 )
 def test_an_error_in_tlc_is_an_error(text, why, tmp_path):
     assert why in answer(tmp_path, text).detail
+
+
+def test_an_import_does_not_hide_standard_arithmetic(tmp_path):
+    found = answer(tmp_path, "INSTANCE Plus\nClaim == [](x + 1 = x)")
+    assert "defined by the module Naturals" in found.detail
 
 
 @pytest.mark.parametrize(
