@@ -105,7 +105,7 @@ class TemporalDecomposer:
         return True
 
     def allows_stuttering(self, e: s.Expr, scope: Scope) -> bool:
-        """Whether an action has the form ``[A]_v``. SANY lets others pass in a LET or an argument."""
+        """Whether an action has the form ``[A]_v``. SANY misses others in a LET or an argument."""
         if isinstance(e, s.SubscriptedAction):
             return not e.angle
         opened = self.unfold_definition(e, scope)
