@@ -788,7 +788,9 @@ class ActionCompiler:
                 self.mode.duplicates or self.assigns(e.body, scope.child_scope(locals_), frame)
             ):
                 return self.compile_guard(e, scope, frame, place, then)
-            return self.compile_action(simplify_forall(e), scope, frame, place.inside_action(), then)
+            return self.compile_action(
+                simplify_forall(e), scope, frame, place.inside_action(), then
+            )
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}
         for value in in_tlc_order(expect_set(known[0])):

@@ -150,7 +150,9 @@ class LevelAnalysis:
                 case "UNCHANGED":
                     return level | primed_level(level)
                 case "ENABLED":
-                    hidden = level & ~(NEXT | PRIMED | PARAMETER) | (SHIFTS if level & PRIMED else 0)
+                    hidden = level & ~(NEXT | PRIMED | PARAMETER) | (
+                        SHIFTS if level & PRIMED else 0
+                    )
                     return (
                         hidden | NOW | ENABLES | (PARAMETER if level & (PRIMED | PARAMETER) else 0)
                     )

@@ -277,7 +277,11 @@ def compile_membership(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> a
     r"""Compile ``x \in S``, without building S where its form allows a direct test."""
     code = x.code
     item, over = e.args
-    if isinstance(over, s.Apply) and x.levels.is_interval(over, scope) and not x.fold_constant(over, scope):
+    if (
+        isinstance(over, s.Apply)
+        and x.levels.is_interval(over, scope)
+        and not x.fold_constant(over, scope)
+    ):
         low, high = (x.compile_number(a, scope, frame) for a in over.args)
         value = x.compile_expression(item, scope, frame)
         return code.call("between", low, value, high)
