@@ -5,7 +5,7 @@ TLC reports a violation of ``Claim`` for each module here, unless a test says ot
 
 import pytest
 
-from ballotproof.model_check.engine import Engine
+from ballotproof.model_check.system_loading import Engine
 from benchmarks.tlc_oracle import our_answer
 
 from .test_native import put
