@@ -27,7 +27,7 @@ from ...native.search.memory_budget import resident_memory_bytes
 from ...native.search.store import Shard
 from ..evaluate.work_budget import DeadlineReached, check_deadline
 from ..system import TlaState, TlaSystem
-from .cross_check import SearchCrossCheck
+from .cross_check import CrossCheck, SearchCrossCheck
 from .fallback import Fallback, Trail, confirmed_path, disagreement
 from .garbage_collector import GarbageCollector
 from .graph import StateGraph
@@ -377,8 +377,11 @@ class TlaSearch(LevelSearch[StoredStates]):
             self.result.memory_bytes = max(self.result.memory_bytes, resident_memory_bytes())
             return resident_memory_bytes() < self.budget.limit
 
+        assert self.cross_check is not None
+        check = CrossCheck(self.fallback, self.result.transitions)
+        sample = [*map(self.stored.row, self.cross_check.checked)]
         self.kernel.runner.look = check_deadline
         try:
-            return holds_in_all_images(self.kernel, self.shard, has_memory)
+            return holds_in_all_images(check, self.shard, sample, has_memory)
         finally:
             self.kernel.runner.stop_polling()

@@ -6,22 +6,30 @@ Every other state is expanded here once more for each permutation, and so is eac
 this finds. In the end, by induction, every reachable state is in a stored orbit. Some of the new
 orbits may be unreachable, so a violation shows nothing. Properties and constraints must make no
 such choice.
+
+The predicate that exempts a state is validated: for a sample of the states, the evaluator must find
+that the steps of their images do mirror their own.
 """
 
 from __future__ import annotations
 
 from array import array
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from ctypes import string_at
-from functools import cache
+from functools import cache, partial
 from itertools import takewhile
 
 from ...native.search.batch_shard import BatchShard
+from ..errors import EvaluationError
+from ..evaluate.evaluator import State
+from ..evaluate.symmetry import make_permuter
+from ..evaluate.values import values_equal
 from ..symmetry import BLIND, find_asymmetry
+from .cross_check import CrossCheck
 from .heap import NotCompilable
 from .kernel import layout as at
-from .model_kernel import ModelKernel
+from .model_kernel import ModelKernel, Row
 from .terms import Term, TermFactory
 
 __all__ = ["holds_in_all_images"]
@@ -32,14 +40,18 @@ MOST_NEW = 2
 """The new orbits, which may have no end, can be this many times those of the search."""
 MOST_CHOOSING = 0.3
 """If more of the states may make a choice, a search that computes no keys is faster."""
+MOST_IMAGES = 5
+"""A sampled state is validated under this many permutations."""
 
 
 def holds_in_all_images(
-    kernel: ModelKernel, shard: BatchShard, has_memory: Callable[[], bool]
+    check: CrossCheck, shard: BatchShard, sample: Sequence[Row], has_memory: Callable[[], bool]
 ) -> bool:
     """Whether the result of a complete search without a violation, whose states are all in memory,
-    is certainly that of a search without SYMMETRY. New orbits stay in the shard as candidates."""
-    formulas = kernel.formulas
+    is certainly that of a search without SYMMETRY. New orbits stay in the shard as candidates.
+
+    **Errors** InternalError if the validation of the ``sample``, of expanded states, fails."""
+    kernel, formulas = check.kernel, check.formulas
     if formulas.view or kernel.machine.x.asks_level or find_asymmetry(formulas, choices=False):
         return False
     lines = formulas.arbitrary()
@@ -49,9 +61,27 @@ def holds_in_all_images(
         if not any(has_choice(kernel.term_of_formula(check)) for check in checks):
             test = _may_reach_choice(kernel.specialiser.t, kernel.next_term, has_choice)
             _Closure(kernel, shard, kernel.program.boolean_operand(test), has_memory).complete()
+            is_exempt = kernel.program.boolean_operand(kernel.specialiser.t.negation(test))
+            exempt = [kernel.decode(row) for row in sample if kernel.is_true(is_exempt, row, row)]
+            check.compare_each((x, list, partial(_compare_images, check, x)) for x in exempt)
             kernel.note_order_dependence()
             return formulas.arbitrary() == lines  # a new state may have made another choice
     return False
+
+
+def _compare_images(check: CrossCheck, state: State) -> None:
+    """Require that the successors of a state's images are the images of its successors."""
+    successors, group = check.machine.successors()[0], check.formulas.group
+    try:
+        targets = [target for _, target in successors(state)]
+        for permute in map(make_permuter, group[:: 1 + (len(group) - 1) // MOST_IMAGES]):
+            mirrored, image = [*map(permute, targets)], permute(state)
+            found = [target for _, target in successors(image)]
+            if not values_equal(frozenset(found), frozenset(mirrored)):
+                what = f"only the evaluator finds other steps in {check.format_state(image)}"
+                raise check.disagreement(f"{what} than SYMMETRY implies", state, check.next_span)
+    except EvaluationError:  # only some orders of the values meet it
+        raise _Undecided from None
 
 
 class _Undecided(Exception):

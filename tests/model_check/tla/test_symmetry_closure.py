@@ -14,6 +14,7 @@ from ballotproof.model_check.languages import tla
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import symmetry_closure
 from ballotproof.model_check.tla_model import TlaModel
+from ballotproof.spec.lang.errors import InternalError
 
 from .checking import report_of
 from .test_compression import compressing
@@ -108,6 +109,16 @@ def test_guards_limit_the_states_that_may_choose(share, said, tmp_path):
     with patch.object(symmetry_closure, "MOST_CHOOSING", share):
         reduced, _ = next(verdicts(tmp_path, more="CONSTRAINT Within"))
     assert said in report_of(reduced)
+
+
+@pytest.mark.parametrize("choice", CHOICES)
+def test_validation_stops_a_guard_that_exempts_a_choice(choice, tmp_path):
+    """No property is checked, so nothing else can notice."""
+    with (
+        patch.object(symmetry_closure, "_may_reach_choice", lambda t, *_: t.false),
+        pytest.raises(InternalError, match="than SYMMETRY implies"),
+    ):
+        next(verdicts(tmp_path, choice, more="CONSTRAINT Within"))
 
 
 def test_many_states_in_a_compressed_store(tmp_path):
