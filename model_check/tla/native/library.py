@@ -35,7 +35,8 @@ OTHERS = [KERNEL / "layout.py", KERNEL / "words.py"]
 OTHERS += map(KERNEL.with_name, ("library.py", "instructions.py", "to_llvm.py"))
 CALLED = {
     "intern_if_draft": 3, "index_values": 2, "evaluate_constant": 2, "evaluate_on_step": 2,
-    "has_rival": 6, "permute_rows": 4, "link_walks": 6,
+    "has_rival": 6, "has_tested_rival": 6,
+    "permute_rows": 4, "link_walks": 6,
     "generate_steps": 3, "generate_initial_states": 2,
     "begin_batch": 1, "expand_batch": 5, "tally_rows": 5, "append_buffered": 3, "check_rows": 5,
     "expand_stored_level": 5, "check_stored_rows": 5, "add_batch_edges": 5,

@@ -4,22 +4,31 @@ Of the states with one view, a breadth-first search explores the first. Every or
 the same level. So all orders agree, TLC's among them, unless two *rivals* meet: states of one level
 with one view, which differ in a variable that can influence a guard, a property or the view.
 
+A variable that is read only by tests of it alone, such as ``last # None``, makes rivals only if a
+test tells the two values apart. Otherwise both states have the same properties, and steps to states
+that agree in the same way: the variable keeps its value, or gets the same new one in both.
+
 **Source** for the variables, the cone of influence: E. M. Clarke, O. Grumberg, D. Peled, "Model
-Checking" (1999), section 13.1.
+Checking" (1999), section 13.1. For the tests, predicate abstraction: S. Graf, H. Saidi,
+"Construction of Abstract State Graphs with PVS" (CAV 1997).
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import reduce
 from operator import or_
 
 from ...native.search.batch_shard import Batch, BatchShard
+from .kernel import layout as at
 from .keys import view_components
 from .model_kernel import ModelKernel
 from .terms import Term, slots_of
 
 __all__ = ["RivalDetector"]
+
+MOST_TEST_COST = 200
+"""A costlier predicate is no test, since it is evaluated even where a guard would skip it."""
 
 
 class RivalDetector:
@@ -31,8 +40,14 @@ class RivalDetector:
         relevant = [*slots_of(find_cone_of_influence(kernel))]
         self._hidden = [i for i in relevant if kernel.specialiser.now[i] not in shown]
         others = [i for i in relevant if i not in self._hidden and kernel.formulas.group]
-        compared = [*self._hidden, *others]
-        self._variables = kernel.program.store_words([len(compared), *compared])
+        tests = {} if kernel.formulas.group else find_tests(kernel, self._hidden)
+        compared = [i for i in (*self._hidden, *others) if i not in tests]
+        program = kernel.program
+        self._checks = {"has_rival": program.store_words([len(compared), *compared])}
+        if tests:
+            results = kernel.specialiser.t("tuple", *(x for own in tests.values() for x in own))
+            table = [program.operand(results), len(tests), *tests]
+            self._checks["has_tested_rival"] = program.store_words(table)
         self._first = 0
 
     @property
@@ -51,15 +66,44 @@ class RivalDetector:
         if not self.is_watching:
             return
         rows = self.shard.fetch_stored_rows(batch, self._first)
-        given = batch.records, batch.size, rows, self._first, self._variables
-        if self.kernel.runner.call("has_rival", *given):
+        given = batch.records, batch.size, rows, self._first
+        if any(self.kernel.runner.call(name, *given, x) for name, x in self._checks.items()):
             self.assume_rivals()
+
+
+def find_tests(kernel: ModelKernel, variables: Sequence[int]) -> dict[int, list[Term]]:
+    """Return the tests of each of these variables that nothing but tests reads."""
+    width = kernel.width
+    tests: dict[int, list[Term]] = {1 << i: [] for i in variables}
+    watched = sum(bit | bit << width for bit in tests)  # with the primed ones
+    exposed, waiting, visited = 0, _list_search_terms(kernel), set[Term]()
+    while waiting:
+        term = waiting.pop()
+        if term in visited or not term.slots & watched:
+            continue
+        visited.add(term)
+        is_cheap = not (term.acts or term.calls) and term.cost <= MOST_TEST_COST
+        if term.slots in tests and is_cheap and term.is_boolean:
+            tests[term.slots].append(term)
+        elif term.op in ("slot", "call"):
+            exposed |= term.slots
+        else:
+            waiting += term.args
+    exposed |= exposed >> width & (1 << width) - 1
+    found = {i: tests[1 << i] for i in variables if not exposed >> i & 1}
+    return found if sum(map(len, found.values())) <= at.MOST_OPERANDS else {}
+
+
+def _list_search_terms(kernel: ModelKernel) -> list[Term]:
+    formulas = kernel.formulas
+    checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed, formulas.view
+    return [kernel.next_term, *map(kernel.term_of_formula, checks)]
 
 
 def find_cone_of_influence(kernel: ModelKernel) -> int:
     """Return a bit for each variable that can influence a guard, a property, a constraint or the
     VIEW, now or after some steps."""
-    width, formulas = kernel.width, kernel.formulas
+    width = kernel.width
     sources = [0] * (width + 1)  # of the new value of each variable, and last of all guards
     visited: set[object] = set()
 
@@ -84,8 +128,7 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
             for part in term.args:
                 visit(part, bound)
 
-    checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed, formulas.view
-    for term in (kernel.next_term, *map(kernel.term_of_formula, checks)):
+    for term in _list_search_terms(kernel):
         visit(term, {})
     cone = sources[width]
     for _ in range(width):

@@ -31,7 +31,8 @@ Jump == x' = (7 * x + 3) % 20 /\ y' = (y + 1) % 100 /\ hidden' = HIDDEN
 Next == Up \/ Jump
 Within == (x + y) % 7 # 3
 Inv == x # 11 \/ y # 43
-Reads == hidden < 2
+Reads == hidden + x < 99
+Tests == hidden = 1 \/ x >= 0
 View == <<x, y>>"""
 """It has 400 states in a level, many of which are found by Jump first and by Up later."""
 
@@ -101,10 +102,13 @@ def test_compression_does_not_change_where_batches_end(tmp_path):
     assert len(ends[0]) > 100
 
 
-def test_rivals_are_found_in_a_compressed_store(tmp_path):
+@pytest.mark.parametrize("invariant", ["Reads", "Tests"])
+def test_rivals_are_found_in_a_compressed_store(invariant, tmp_path):
     for hidden, rivals in (("0", []), ("1", [2])):
         with compressing() as counts:
-            _, search = checked(wide(tmp_path, "VIEW View INVARIANT Reads", hidden), "native")
+            _, search = checked(
+                wide(tmp_path, f"VIEW View INVARIANT {invariant}", hidden), "native"
+            )
         assert ([*search.kernel.formulas.rival_variables], max(counts) > 1000) == (rivals, True)
 
 

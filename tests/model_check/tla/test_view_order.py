@@ -39,13 +39,13 @@ def test_a_violation_is_found_whichever_rival_leads_to_it(guard, more, tmp_path)
 
 
 def test_a_search_of_all_rivals_removes_the_proviso(tmp_path):
-    verdict, _ = check_as_large(tmp_path, "hidden = <<1, 1>>", idle="TRUE")
+    verdict, _ = check_as_large(tmp_path, "hidden = <<step, step>>", idle="TRUE")
     assert (isinstance(verdict, Holds), verdict.evidence.states) == (True, 4)
     assert "is sound" not in report_of(verdict)
 
 
 def test_tlcs_order_decides_if_the_rivals_are_too_many(tmp_path):
-    verdict, _ = check_as_large(tmp_path, "hidden = <<1, 1>>", idle="count >= 0")
+    verdict, _ = check_as_large(tmp_path, "hidden = <<step, step>>", idle="count >= 0")
     assert (verdict.evidence.engine, verdict.evidence.states) == ("evaluate", 4)
     assert "if VIEW is sound" in report_of(verdict)
 
@@ -57,6 +57,48 @@ def test_one_search_is_enough_without_rivals(idle, more, tmp_path):
     verdict, search = check_as_large(tmp_path, "FALSE", idle, more)
     assert (verdict.evidence.engine, search.kernel.formulas.rival_variables) == ("native", ())
     assert "if VIEW is sound" in report_of(verdict)
+
+
+@pytest.mark.parametrize("guard", ["hidden = <<1, 1>>", "hidden[1] + hidden[2] > 1"])
+def test_values_that_no_test_tells_apart_are_no_rivals(guard, tmp_path):
+    verdict, search = check_as_large(tmp_path, guard)
+    assert (isinstance(verdict, Holds), search.kernel.formulas.rival_variables) == (True, ())
+    assert "if VIEW is sound" in report_of(verdict)
+
+
+@pytest.mark.parametrize("value", ["0", "1"])
+@pytest.mark.parametrize("guard", [
+    "hidden # <<>> /\\ hidden[1] = VALUE",
+    "hidden[1] = step - VALUE",
+    "\\E i \\in 1..step : hidden[i] = VALUE",
+    "LET f[n \\in Nat] == IF n = 0 THEN hidden[1] ELSE f[n - 1] IN f[step] = VALUE",
+])  # fmt: skip
+def test_every_way_to_read_a_hidden_variable_makes_rivals(guard, value, tmp_path):
+    verdict, _ = check_as_large(tmp_path, guard.replace("VALUE", value))
+    assert traces_of(verdict)["Inv"].states()[-1]["step"] == 2
+
+
+MANY = r"""EXTENDS Naturals
+VARIABLES step, hidden, copy
+Init == step = 0 /\ hidden = 0 /\ copy = 0
+Pick == step = 0 /\ hidden' \in 1..3000 /\ step' = 1 /\ copy' = copy
+Use == step \in 1..2 /\ step' = step + 1 /\ USE
+Next == Pick \/ Use
+View == step
+P == """
+
+
+@pytest.mark.parametrize(("use", "kind", "claim"), [
+    ("UNCHANGED <<hidden, copy>>", "INVARIANT", "hidden # 2777"),
+    ("hidden' = hidden /\\ copy' = hidden", "INVARIANT", "copy # 2777"),
+    ("hidden' = hidden + 5000 /\\ copy' = copy", "INVARIANT", "hidden # 7777"),
+    ("UNCHANGED <<hidden, copy>>", "PROPERTY", "[][step = 1 => hidden' # 2777]_step"),
+])  # fmt: skip
+def test_one_rival_among_many_equivalent_values_is_found(use, kind, claim, tmp_path):
+    given = f"INIT Init NEXT Next VIEW View CHECK_DEADLOCK FALSE {kind} P"
+    with patch.object(tla, "REPEATED_STEPS", 0):
+        verdict, _ = checked(put(tmp_path, MANY.replace("USE", use) + claim, given), "native")
+    assert [*traces_of(verdict)] == ["P"]
 
 
 def test_a_small_search_without_rivals_is_not_repeated(tmp_path):

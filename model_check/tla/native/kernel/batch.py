@@ -267,6 +267,32 @@ def has_rival(m: int, records: int, count: int, rows: int, first: int, variables
     return 0
 
 
+def has_tested_rival(m: int, records: int, count: int, rows: int, first: int, table: int) -> int:
+    """The same without SYMMETRY, if a node must also tell the two states apart, or be undefined.
+    The ``table`` has the node, and then the list of variables."""
+    every = ld(m, at.ALL_LANES)
+    offset = ld(m, at.STATE_OFFSET)
+    merged = ld(m, at.STACK)
+    ours = merged + COLUMN
+    free = ours + COLUMN
+    for part in range(count_batches(count)):
+        listed = 0
+        for i in range(LANES * part, min(count, LANES * part + LANES)):
+            record = records + ld(m, at.RECORD_BYTES) * i
+            row = rows + ld(m, at.ROW_BYTES) * i
+            if ld(record + ld(m, at.ROW_BYTES), 0) >= first:
+                sto32(merged, listed, i)
+                listed += 1 - are_interchangeable(m, record + offset, row + offset, table + 8)
+        bind_inputs(m, 0, records + offset, ld(m, at.RECORD_BYTES), merged, every, listed)
+        evaluate_into(m, ld(table, 0), every, listed, ours, free)
+        bind_inputs(m, 0, rows + offset, ld(m, at.ROW_BYTES), merged, every, listed)
+        theirs = evaluate_node(m, ld(table, 0), every, listed, free, free + COLUMN)
+        for j in range(listed):
+            if ld32(ours, j) == at.BAD or ld32(ours, j) != ld32(theirs, j):
+                return 1
+    return 0
+
+
 # ------------------------------------------- the hooks of native.program.batch_store.Hooks
 def expand_stored_level(m: int, rows: int, parents: int, first: int, end: int) -> int:
     """Make the records of the stored states from number ``first`` to ``end`` a batch. Return its
