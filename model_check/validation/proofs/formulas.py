@@ -117,7 +117,11 @@ class FormulaValidator:
         """
         for function, axioms in self.lowering.signature.axioms.items():
             for axiom in axioms:
-                if axiom not in self._checked_axioms and not self.structure.free_unknowns(axiom):
+                if (
+                    axiom not in self._checked_axioms
+                    and not self.structure.free_unknowns(axiom)
+                    and self.encoding.can_interpret(axiom)
+                ):
                     self._checked_axioms.add(axiom)
                     with self._handle_evaluation_errors(None):
                         if not self.structure.holds_on_samples(axiom, self._random):

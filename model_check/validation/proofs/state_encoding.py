@@ -235,6 +235,17 @@ class StateEncoding:
                     self.structure.members[member] = value
                 return self._literals[name, value]
 
+    def can_interpret(self, term: Term) -> bool:
+        """Tell whether a term is free of literals that only another instance has made.
+
+        Instances share one lowering, which keeps the functions that it defines for their literals.
+        """
+        return all(
+            x.sort in self._signature.enums or x in self.structure.members
+            for x in t.subterms(term)
+            if x.op == "member"
+        )
+
     def _record_sort_of(self, sort: s.Sort, value: Value) -> s.RecordSort:
         return next(r for r in s.records_of(sort) if self._tags[r.name] == value[0])
 
