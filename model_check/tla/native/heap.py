@@ -9,6 +9,7 @@ from ...native.machine.runtime import HUGE_PAGE, NativeMemory
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Function, LazyFunction, ModelValue, Value, sort_values
 from .kernel import layout as at
+from .kernel.words import sto
 from .library import native_function
 
 __all__ = ["Heap", "NotCompilable"]
@@ -70,19 +71,24 @@ class Heap:
         self.held[memory.address] = memory
         return memory.address
 
+    def allocate_cache(self, words: int) -> int:
+        """Allocate words for random access, aligned to a huge page."""
+        memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8, sparse=False))
+        address = memory.address + -memory.address % HUGE_PAGE
+        self.held[address] = memory
+        return address
+
     def allocate_table(self, words: int) -> int:
-        """Allocate words for random access, aligned to a huge page.
+        """Allocate words for random access that will all be used.
 
         Each page is written first, because a page that is read first is faulted in twice.
         """
         if 8 * words < HUGE_PAGE // (8 if self.room >= AMPLE else 1):
             return self.allocate(words)
-        memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8, sparse=False))
-        skipped = -memory.address % HUGE_PAGE
+        address = self.allocate_cache(words)
         for word in range(0, words, HUGE_PAGE // 8):
-            memory[skipped // 8 + word] = 0
-        self.held[memory.address + skipped] = memory
-        return memory.address + skipped
+            sto(address, word, 0)
+        return address
 
     def release(self, address: int) -> None:
         self.held.pop(address, None)

@@ -168,7 +168,7 @@ class ModelKernel:
         words[at.SUMMARIES] = allocate(steps // 2 + at.SLACK)
         if self.formulas.group:
             cache_bytes = shared[at.VECTORS] * shared[at.VECTOR_BYTES]
-            words[at.IMAGE_HASHES] = allocate(cache_bytes // 8, sparse=False)
+            words[at.IMAGE_HASHES] = self.heap.allocate_cache(cache_bytes // 8)
         words[at.PARENTS] = self.program.reserve_words(at.LANES * self.width // 2 + at.SLACK)
         words[at.POSITIONS] = self.program.reserve_words(at.LANES // 2 + at.SLACK)
         for register in (at.TALLY, at.TOTALS):

@@ -82,7 +82,7 @@ class NodeProgram:
         """Allocate a thread's working memory, and a share of ``room`` bytes for its results."""
         heap, width, arena = self.heap, self.width, min(room // 128, 1 << 26)
         words[at.STACK] = heap.allocate(at.STACK_BYTES // 8)
-        words[at.DERIVED] = heap.allocate(2 << at.DERIVED_BITS, sparse=False)
+        words[at.DERIVED] = heap.allocate_cache(2 << at.DERIVED_BITS)
         words[at.POSITION_KINDS] = heap.allocate(1 << at.POSITION_BITS - 1)
         words[at.MISSED_KEYS] = heap.allocate(1 << at.MISSED_KEY_BITS - 1)
         words[at.THREAD_LOCAL] = heap.allocate(at.MOST_OWNED // 8 + arena + at.SLACK)

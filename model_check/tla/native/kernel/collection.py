@@ -91,7 +91,8 @@ def sweep_value_table(m: int, marks: int) -> None:
     sto(m, at.VALUES_USED, kept)
     owners = ld(m, at.OWNERS)
     for i in range(1 << at.OWNER_BITS):
-        sto(owners, i, ld(owners, i) * mark_of(marks, ld(owners, i) & 0xFFFFFFFF))
+        if is_unmarked(marks, ld(owners, i) & 0xFFFFFFFF):
+            sto(owners, i, 0)
 
 
 def sweep_memo_table(marks: int, header: int, width: int) -> None:

@@ -37,7 +37,7 @@ COLUMN = 4 * LANES + SLACK
 # Functions of at least FEWEST_BORROWED values look for an owner in the cache OWNERS, whose entries
 # are of the same kind.
 VALUES, VALUE_PLACES, VALUES_ROOM, FEWEST_BORROWED, OWNERS = range(5)
-SMALL_TABLE, OWNER_BITS = 1 << 19, 17
+SMALL_TABLE, OWNER_BITS = 1 << 19, 18
 CACHED_PLACES, CACHED_VALUES = 1 << 15, 1 << 18  # up to which nothing is gained by prefetching
 
 # Registers that only the first thread has. STATES and OUTSIDE count packed states.

@@ -34,6 +34,19 @@ from .values import (
 from .words import ld, ld32, sto, sto32
 
 
+def copy_from_lanes(to: int, column: int, lanes: int, count: int) -> None:
+    """List the values of a column in some lanes, four at a time."""
+    i = 0
+    while i + 4 <= count:
+        sto32(to, i, ld32(column, ld32(lanes, i)))
+        sto32(to, i + 1, ld32(column, ld32(lanes, i + 1)))
+        sto32(to, i + 2, ld32(column, ld32(lanes, i + 2)))
+        sto32(to, i + 3, ld32(column, ld32(lanes, i + 3)))
+        i += 4
+    for j in range(i, count):
+        sto32(to, j, ld32(column, ld32(lanes, j)))
+
+
 def evaluate_bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
     """Evaluate the body for each element, with the bindings of the lane that owns it."""
     slots = ld(n, Y)
@@ -53,8 +66,7 @@ def evaluate_bodies(m: int, n: int, elements: int, owners: int, total: int, out:
             if ld32(owners, first) == ld32(owners, first + count - 1):
                 fill(free, ld32(around, ld32(owners, first)), count)
             else:
-                for i in range(count):
-                    sto32(free, i, ld32(around, ld32(owners + 4 * first, i)))
+                copy_from_lanes(free, around, owners + 4 * first, count)
             sto(m, ld(slots, j + 1), free)
             free += COLUMN
         sto(m, ld(n, X), elements + 4 * first)

@@ -66,8 +66,9 @@ def look_up_results(
         h = mix_hash(mix_hash(0, ld32(first, lane)), ld32(second, lane))
         h = mix_hash(h, ld32(third, lane)) if width > 3 else h
         h = mix_hash(h, ld32(fourth, lane)) if width > 4 else h
-        for j in range(5, width):
-            h = mix_hash(h, ld32(ld(keys, j), lane))
+        if width > 5:  # unlike the empty loop, this test is removed from specialised code
+            for j in range(5, width):
+                h = mix_hash(h, ld32(ld(keys, j), lane))
         place = width * (lshr(h, 40) & mask)
         sto32(to, i, place)
         prefetch_l2(table + 4 * place)
@@ -79,12 +80,13 @@ def look_up_results(
         differs |= ld32(entry, 2) ^ ld32(second, lane)
         differs |= ld32(entry, 3) ^ ld32(third, lane) if width > 3 else 0
         differs |= ld32(entry, 4) ^ ld32(fourth, lane) if width > 4 else 0
-        for j in range(5, width):
-            differs |= ld32(entry, j) ^ ld32(ld(keys, j), lane)
-        v = ld32(entry, 0) & -(differs == 0)
+        if width > 5:
+            for j in range(5, width):
+                differs |= ld32(entry, j) ^ ld32(ld(keys, j), lane)
+        v = ld32(entry, 0) & (differs & 0xFFFFFFFF) - 1 >> 63
         sto32(out, lane, v)
-        missed |= v == BAD
-    return lanes_equal_to(out, BAD, lanes, count, to) if missed else 0
+        missed |= (v & 0xFFFFFFFF) - 1
+    return lanes_equal_to(out, BAD, lanes, count, to) if missed < 0 else 0
 
 
 def evaluate_memo_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:

@@ -23,6 +23,7 @@ from .values import (
     enqueue_draft,
     finish_draft,
     finish_set_draft,
+    has_parts,
     intern_if_draft,
     intern_queue,
     item,
@@ -59,6 +60,9 @@ def apply_checked_equal_operator(m: int, a: int, b: int) -> int:
         return encode_boolean(a == b)
     if not a or not b:
         return BAD
+    of = category(m, a)
+    if of == category(m, b) and not has_parts(of):
+        return encode_boolean(a == b)
     return TRUE if a == b else BAD if values_clash(m, a, b) else FALSE
 
 
