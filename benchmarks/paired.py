@@ -35,7 +35,8 @@ MEDIAN_BAR, WORST_BAR = 0.95, 0.80
 STATES = re.compile(r"^  ([\d,]+) states?, depth", re.MULTILINE)
 MAIN = "import sys; from ballotproof.model_check.cli import main; sys.exit(main())"
 WARM_UP = (
-    "from ballotproof.model_check.tla.native import library as x; x.optimise(); x.packed_engine()"
+    "from ballotproof.model_check.tla.native import kernel_loader as x; "
+    "x.optimise(); x.load_packed_state_kernel()"
 )
 
 

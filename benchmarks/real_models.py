@@ -38,7 +38,7 @@ from typing import Any
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.explore.search import StopReason
-from ballotproof.model_check.tla.native.library import optimise, packed_engine
+from ballotproof.model_check.tla.native.kernel_loader import load_packed_state_kernel, optimise
 
 from . import tlc
 from .process import Failed, Took, ours, run
@@ -167,7 +167,7 @@ def run_ours(
 ) -> tuple[dict[str, Any], Took]:
     """Return the JSON of the model, and the cost. The kernel is in the cache."""
     optimise()
-    packed_engine()
+    load_packed_state_kernel()
     given = command, str(module), "--no-deadlock", *options
     ours(*given, "--max-states=20000", variables=variables, accepted=NO_VIOLATION)
     limits = [] if limit is None else [f"--max-states={limit}"]

@@ -1,7 +1,7 @@
 """Record the words of TLC's standard and community modules, which decide its order of strings.
 
 ``python -m benchmarks.tlc_words tla2tools.jar CommunityModules.jar`` rewrites the file that
-``model_check/tla/word_order.py`` reads.
+``model_check/tla/tlc_intern_order.py`` reads.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import sys
 from pathlib import PurePosixPath
 from zipfile import ZipFile
 
-from ballotproof.model_check.tla.word_order import WORDS, read_module_words
+from ballotproof.model_check.tla.tlc_intern_order import WORDS, read_module_words
 
 FOLDERS = (".", "tla2sany/StandardModules")
 

@@ -159,7 +159,7 @@ def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) ->
             loaded.compile()
             found = with_deep_stack(search, loaded)
     except LimitReached as stop:  # outside a search, which would have returned its counts
-        return Unknown(loaded.describe_instance(), stop.why)
+        return Unknown(loaded.build_instance_evidence(), stop.why)
     except RuntimeErrorFound as error:
         behaviour = None if error.path is None else behaviour_of(loaded.system, error.path)
         raise RuntimeErrorReport(error.error, behaviour) from error
@@ -212,19 +212,19 @@ def _walk_with_engine(loaded: Loaded) -> Exploration:
         first=walks.first,
         all_initial=loaded.walks_check_all_initial_states,
         whole_actions=loaded.walks_check_whole_actions,
-        on_walk=loaded.note_walk,
+        on_walk=loaded.on_walk_finished,
         keep_going=plan.keep_going,
         report=plan.report,
     )
 
 
 def _build_verdict(loaded: Loaded, found: Exploration) -> Verdict:
-    evidence = loaded.describe_search(found)
+    evidence = loaded.build_search_evidence(found)
     if not found.findings:
         return Holds(evidence) if found.stopped is None else Unknown(evidence, found.stopped)
     shortest = loaded.plan.is_breadth_first
     findings = found.findings if shortest else map(loaded.shorten, found.findings)
-    violations = tuple(map(loaded.describe_violation, findings))
+    violations = tuple(map(loaded.build_violation, findings))
     if all(v.kind is PropertyKind.DEADLOCK for v in violations):
         return Deadlocked(evidence, violations[0])
     return Violated(evidence, violations)

@@ -15,7 +15,7 @@ from .tla.evaluate.levels import children
 from .tla.evaluate.values import show, values_equal
 from .tla.model import Model, NamedFormula
 from .tla.names import DefinedOperator, Scope, Substitution
-from .tla.system import TlaState, TlaSystem, unwrap
+from .tla.system import TlaState, TlaSystem, as_tla_state
 from .tla_model import TlaModel
 from .trace_inclusion import TraceInclusion
 
@@ -59,7 +59,7 @@ class ModulePair(TraceInclusion[TlaSystem]):
     def project(self, state: State) -> State:
         if self.whole:
             return state
-        values = unwrap(state).values
+        values = as_tla_state(state).values
         return TlaState(tuple(values[position] for position in self._positions))
 
     def property_names(self) -> tuple[list[str], list[str]]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from html import escape
 
-from ballotproof.model_check.convert.formula import format_property, format_statements
+from ballotproof.model_check.convert.math_notation import format_property, format_statements
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang import Model, Protocol
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from ...spec.lang.errors import UsageError
 from ..tla.evaluate.values import Function, Value, function, sort_values
-from ..tla.notation import forced
+from ..tla.notation import force_if_lazy
 from ..tla_model import FoundModule
 from .counterexample import Behaviour, ViolatedProperty
 
@@ -85,7 +85,7 @@ def decode_value(raw: Any, where: str, model_values: Mapping[str, Value] | None 
 
 
 def encode_value(value: Value) -> Any:
-    value = forced(value)
+    value = force_if_lazy(value)
     match value:
         case bool() | str():
             return value

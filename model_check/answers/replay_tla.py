@@ -16,7 +16,7 @@ from ..explore.property_checks import PropertyKind, ViolatedProperty
 from ..explore.system import State, Transition
 from ..system_loading import load_with_properties
 from ..tla.evaluate.values import ModelValue, Value, values_equal
-from ..tla.system import TlaState, TlaSystem, unwrap
+from ..tla.system import TlaState, TlaSystem, as_tla_state
 from ..tla_model import TlaModel
 from .itf import ItfDocument
 from .itf_tla import decode_value, encode_value
@@ -79,7 +79,7 @@ class _TraceReplayer:
         return tuple(decode_value(raw[name], f"states[{index}].{name}") for name in names)
 
     def matches_recorded_state(self, state: State, recorded: Values) -> bool:
-        return values_equal(decode_value(encode_value(unwrap(state).values), ""), recorded)
+        return values_equal(decode_value(encode_value(as_tla_state(state).values), ""), recorded)
 
     def continue_from_invalid_state(self, recorded: Values) -> TlaState:
         """Continue from a state that the module does not allow; names become model values."""
@@ -121,7 +121,7 @@ class _TraceReplayer:
         if (
             found := next((s for s in initial if self.matches_recorded_state(s, recorded)), None)
         ) is not None:
-            self.append_replayed_state("initial state", unwrap(found))
+            self.append_replayed_state("initial state", as_tla_state(found))
             return
         state = self.continue_from_invalid_state(recorded)
         differences = self.describe_differences(initial[0], state) if len(initial) == 1 else []
@@ -136,7 +136,7 @@ class _TraceReplayer:
             step for step in steps if self.matches_recorded_state(step.target, recorded)
         ]:
             step = next((s for s in matching if self.format_call(s) == call), matching[0])
-            self.append_replayed_state(self.format_call(step), unwrap(step.target))
+            self.append_replayed_state(self.format_call(step), as_tla_state(step.target))
         elif self.matches_recorded_state(source, recorded):  # every behaviour may stutter
             self.append_replayed_state("(stuttering)", source)
         else:

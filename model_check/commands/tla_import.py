@@ -29,9 +29,9 @@ from ..check import check
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
 from ..convert.from_tla.cross_check import (
-    CrossChecked,
+    CrossCheckSummary,
     ImportDisagrees,
-    ModuleFails,
+    ModuleViolationFound,
     cross_check_import,
 )
 from ..explore.search import Limits
@@ -91,7 +91,9 @@ def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundPro
     """
     model, translation = _import_module_as_model(found, for_proof=for_every_size)
     try:
-        done = _cross_check(found.model, translation, model) if for_every_size else CrossChecked()
+        done = (
+            _cross_check(found.model, translation, model) if for_every_size else CrossCheckSummary()
+        )
     except (ImportDisagrees, TlaError):
         model, translation = _import_module_as_model(found, careful=True, for_proof=for_every_size)
         done = _cross_check(found.model, translation, model)
@@ -106,10 +108,10 @@ def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundPro
 
 def _cross_check(
     module: TlaModel, translation: translator.ImportResult, model: Model
-) -> CrossChecked:
+) -> CrossCheckSummary:
     try:
         done = with_large_stack(lambda: cross_check_import(translation.correspondence, model))
-    except ModuleFails as fails:
+    except ModuleViolationFound as fails:
         names = [x.partition("=")[0].strip() for x in fails.constants]
         kept = [x for x in module.constants if x.partition("=")[0].strip() not in names]
         words = ["ballotproof", "check", str(module.path), "--no-symmetry"]

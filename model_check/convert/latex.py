@@ -1,4 +1,4 @@
-"""Export a specification as a LaTeX document, in the notation of :mod:`.formula`.
+"""Export a specification as a LaTeX document, in the notation of :mod:`.math_notation`.
 
 The document needs amsmath and amssymb. Each definition is a separate environment, so that it can be
 copied into a paper.
@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .formula import format_member, format_property, format_statements
+from .math_notation import format_member, format_property, format_statements
 
 __all__ = ["export_latex"]
 

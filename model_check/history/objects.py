@@ -9,4 +9,4 @@ from ..observed.history.objects import (
     UnknownOperation,
 )
 
-__all__ = ["OBJECTS", "KEY_VALUE", "QUEUE", "REGISTER", "SharedObject", "UnknownOperation"]
+__all__ = ["KEY_VALUE", "OBJECTS", "QUEUE", "REGISTER", "SharedObject", "UnknownOperation"]

@@ -76,8 +76,8 @@ class LoadedModel(ABC, Generic[S]):
         """Return a context in which even one long evaluation stops at the time limit."""
         return nullcontext()
 
-    def assumption_false(self, name: str, doc: str) -> Verdict:
-        return AssumptionFalse(self.describe_instance(), name, doc)
+    def false_assumption_verdict(self, name: str, doc: str) -> Verdict:
+        return AssumptionFalse(self.build_instance_evidence(), name, doc)
 
     # ---------------------------------------------------------------------------------- search
     @abstractmethod
@@ -92,7 +92,7 @@ class LoadedModel(ABC, Generic[S]):
     def walk_natively(self) -> Exploration:
         """Take the planned random walks in native code. **Errors** Unsupported."""
 
-    def note_walk(self, states: Sequence[State]) -> None:  # optional
+    def on_walk_finished(self, states: Sequence[State]) -> None:  # optional
         """Take note of a finished random walk without native code."""
 
     def check_after_walks(self, found: Exploration) -> Exploration:
@@ -132,19 +132,19 @@ class LoadedModel(ABC, Generic[S]):
         return shorten(self.system, finding, deadlock=self.claims.deadlock)
 
     @abstractmethod
-    def describe_violation(self, finding: Finding) -> Violation:
+    def build_violation(self, finding: Finding) -> Violation:
         """Return a finding with its behaviour and its explanation."""
 
     @abstractmethod
-    def describe_instance(self) -> Evidence:
+    def build_instance_evidence(self) -> Evidence:
         """Return the evidence that does not depend on a search: names, bounds and engine."""
 
-    def describe_search(self, found: Exploration) -> Evidence:
+    def build_search_evidence(self, found: Exploration) -> Evidence:
         """Return the evidence of a finished search. A subclass adds its warnings."""
         walks = self.plan.walks
         replayable = walks is not None and found.halted and found.again
         return replace(
-            self.describe_instance(),
+            self.build_instance_evidence(),
             states=found.states,
             cross_checked=found.cross_checked,
             not_cross_checked=tuple(found.not_cross_checked),

@@ -65,7 +65,7 @@ class LoadedProtocol(SearchableProtocol):
         self._coverage: Coverage | None = None
         self._growing: tuple[str, ...] | None = None  # not computed yet
         if plan.report is not None:
-            self.report = self._report_with_growth
+            self.report = self._report_progress_and_growth
 
     def check_assumptions(self) -> Verdict | None:
         if not (self._false_assumptions and self.model.assume):
@@ -73,7 +73,7 @@ class LoadedProtocol(SearchableProtocol):
         name = self._false_assumptions[0]
         method = methods_of(self.model.protocol, "assumption").get(name)
         doc = LAW_OF_QUORUMS if method is None else docstring_summary(method)
-        return self.assumption_false(name, doc)
+        return self.false_assumption_verdict(name, doc)
 
     def compile(self) -> None:
         self.system = system_of(self.model, self.plan.engine)
@@ -104,7 +104,7 @@ class LoadedProtocol(SearchableProtocol):
         self.engine = Engine.NATIVE.value
         return found
 
-    def _report_with_growth(self, so_far: Exploration) -> None:
+    def _report_progress_and_growth(self, so_far: Exploration) -> None:
         """Report progress, and after some seconds also what seems to grow without bound."""
         assert self.plan.report is not None
         if self._growing is None and so_far.seconds >= LOOK_S:
@@ -153,7 +153,7 @@ class LoadedProtocol(SearchableProtocol):
         return self._coverage
 
     # ---------------------------------------------------------------------------------- report
-    def describe_violation(self, finding: Finding) -> Violation:
+    def build_violation(self, finding: Finding) -> Violation:
         system = self.system
         behaviour = (
             None if finding.path is None else behaviour_of(system, finding.path, finding.loop)
@@ -172,7 +172,7 @@ class LoadedProtocol(SearchableProtocol):
             claim = claim.with_abstract_states_as_reason(*images)
         return Violation(finding.kind, finding.name, Counterexample(claim, behaviour))
 
-    def describe_instance(self) -> Evidence:
+    def build_instance_evidence(self) -> Evidence:
         protocol, walks = self.model.protocol, self.plan.walks
         return Evidence(
             model=self.model.name,
@@ -193,13 +193,13 @@ class LoadedProtocol(SearchableProtocol):
         many = f"{self.permutations:,}" if digits < 24 else f"over 10^{digits}"
         return f", one state of each orbit of {many} permutations"
 
-    def describe_search(self, found: Exploration) -> Evidence:
+    def build_search_evidence(self, found: Exploration) -> Evidence:
         not_seen, unreached_lines = self._find_unreached_lines(found)
         dead = () if found.halted else _find_dead_actions(self.system, found)
         written = methods_of(self.model.protocol, "action")
         dead_faults = [a for a in dead if found.complete and a.name not in written]
         return replace(
-            super().describe_search(found),
+            super().build_search_evidence(found),
             cross_checked=self._cross_checked,
             dead=tuple(a for a in dead if a.name in written),
             not_seen=not_seen,
@@ -207,7 +207,7 @@ class LoadedProtocol(SearchableProtocol):
                 *warn_of_unused(self.model),
                 *unreached_lines,
                 *self.warn_of_blocking_constraints(found),
-                *self._find_blind_spots(found),
+                *self._find_coverage_warnings(found),
                 *map(self._warn_of_impossible_fault, dead_faults),
             ),
             cut_off=any(self.warn_of_blocking_constraints(found)),
@@ -229,7 +229,7 @@ class LoadedProtocol(SearchableProtocol):
                 message = f"{name} cuts off every step: only initial states were explored"
                 yield UnusedCodeWarning(message, span_of(method), "widen it, or no step is checked")
 
-    def _find_blind_spots(self, found: Exploration) -> list[UnusedCodeWarning]:
+    def _find_coverage_warnings(self, found: Exploration) -> list[UnusedCodeWarning]:
         """Warn where "holds" covers less than it seems to. This is a part of coverage."""
         if not self.plan.coverage or not found.complete or found.findings or not found.states:
             return []

@@ -67,12 +67,12 @@ def _search_protocol(loaded: SearchableProtocol) -> Exploration:
             resources=plan.resources,
         )
     if plan.engine is Engine.AUTO and plan.is_breadth_first and not expects_a_lasso(model):
-        return _search_with_takeover(loaded, symmetry)
+        return _interpret_until_native_takes_over(loaded, symmetry)
     orbit = None if symmetry is None else symmetry.orbit
     return loaded.search_interpreted(system, loaded.claims, plan.limits, orbit)
 
 
-def _search_with_takeover(
+def _interpret_until_native_takes_over(
     loaded: SearchableProtocol, symmetry: SymmetryGroup | None
 ) -> Exploration:
     """Search with the interpreter until the engine native takes over."""
@@ -150,7 +150,7 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
         report = enforce_liveness_memory_limit(plan.resources.memory_bytes, report)
     properties = PredicateLivenessProperties(loaded.system, fairness_assumptions(loaded.model))
     check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
-    find_order_errors = _prepare_order_check(loaded)
+    find_order_errors = _make_set_order_error_check(loaded)
     is_worth_sifting = found.transitions >= WORTH_SIFTING and find_order_errors is None
     if found.sifter and is_worth_sifting and not expects_a_lasso(loaded.model):
         checked = replace(found, findings=list(found.findings))
@@ -172,7 +172,9 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
     return found
 
 
-def _prepare_order_check(loaded: SearchableProtocol) -> Callable[[Iterable[State]], None] | None:
+def _make_set_order_error_check(
+    loaded: SearchableProtocol,
+) -> Callable[[Iterable[State]], None] | None:
     """Return what looks for an error that a liveness property raises in only some orders of a set;
     None if there can be none."""
     if loaded.plan.engine is Engine.PYTHON:

@@ -43,11 +43,11 @@ from ..tla.postconditions import (
     check_postconditions_of_walks,
 )
 from ..tla.side_effects import find_helper_call
-from ..tla.system import TlaSystem, unwrap
+from ..tla.system import TlaSystem, as_tla_state
 from ..tla.temporal import tautology_error
 from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
-from .tla_bounds import bounds_of_module
+from .tla_instance_bounds import bounds_of_module
 from .tla_warnings import warn_of_blocking_constraints, warn_of_configuration
 
 __all__ = ["LoadedModule"]
@@ -123,10 +123,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 confirm = self._confirm_natively if may_compile else None
                 false = find_false_assumption(self.machine, confirm)
         except DeadlineReached:
-            return Unknown(self.describe_instance(), StopReason.TIME)
+            return Unknown(self.build_instance_evidence(), StopReason.TIME)
         if false is not None:
             name, place = false
-            return self.assumption_false(name, f"It is false of these constants ({place}).")
+            return self.false_assumption_verdict(name, f"It is false of these constants ({place}).")
         has_behaviours = model.next is not None and (model.root.variables or model.initial)
         checks = model.invariants or model.properties or model.postconditions or model.possible
         if not has_behaviours and (model.root.variables or model.initial or checks):
@@ -135,14 +135,14 @@ class LoadedModule(LoadedModel[TlaSystem]):
         require_constants(self.machine)
         if has_behaviours:
             return None
-        evidence = self.describe_instance()
+        evidence = self.build_instance_evidence()
         remarks = replace(evidence.remarks, assumptions_only=True)
         return Holds(replace(evidence, complete=True, remarks=remarks))
 
     def _confirm_natively(self, assumption: Assumption) -> bool:
-        from ..tla.native.entry import confirm_natively  # noqa: PLC0415  # loads the kernel
+        from ..tla.native.entry_points import confirm_assumption_natively  # noqa: PLC0415  # loads the kernel
 
-        return confirm_natively(self.machine, assumption, self.plan.resources)
+        return confirm_assumption_natively(self.machine, assumption, self.plan.resources)
 
     @contextmanager
     def enforce_time_limit(self) -> Iterator[None]:
@@ -221,7 +221,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             found.checkpoint = str(resources.checkpoint)
         self._rests_on_view = system.formulas.view_may_merge
         if self._rests_on_view and self.engine != EVALUATOR and found.complete:
-            found = found if found.findings else self._confirm_view(found)
+            found = found if found.findings else self._confirm_view_order(found)
         self._after_search = dict(REGISTERS)
         self._exited = self._ordered is not None and self._ordered.exited
         if not (system.formulas.group and found.complete):
@@ -237,7 +237,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self._confirm_without_symmetry(found, replace(resources, resume=resumes_second))
         return found
 
-    def _confirm_view(self, found: Exploration) -> Exploration:
+    def _confirm_view_order(self, found: Exploration) -> Exploration:
         """Of the states that a VIEW merges, only the first is explored, and native code has its
         own order. Make sure that TLC's order finds no violation either."""
         if not (hidden := self.system.formulas.rival_variables):
@@ -328,7 +328,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         result = replace(again if again.findings else found, checkpoint=again.checkpoint)
         result.stopped, result.stopped_by = again.stopped, again.stopped_by
         result.seconds = found.seconds + again.seconds
-        _merge_validation(result, found, again)
+        _keep_largest_validation(result, found, again)
         return result
 
     def _run_engine(
@@ -382,7 +382,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self, system: TlaSystem, claims: PropertyChecker, resources: Resources, limits: Limits
     ) -> Exploration:
         self._refuse_side_effects(system)
-        from ..tla.native.entry import search_natively  # noqa: PLC0415  # loads the kernel
+        from ..tla.native.entry_points import search_natively  # noqa: PLC0415  # loads the kernel
 
         found = search_natively(
             system,
@@ -400,7 +400,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         plan = self.plan
         assert plan.walks is not None
         self._refuse_side_effects(self.system)
-        from ..tla.native.entry import walk_natively  # noqa: PLC0415  # loads the kernel
+        from ..tla.native.entry_points import walk_natively  # noqa: PLC0415  # loads the kernel
 
         found = walk_natively(
             self.system,
@@ -414,7 +414,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.engine = Engine.NATIVE.value
         return found
 
-    def note_walk(self, states: Sequence[State]) -> None:
+    def on_walk_finished(self, states: Sequence[State]) -> None:
         self._ends_of_walks[states[-1]] = None
         if self._witnesses is not None:
             self._witnesses.inspect_walk(states)
@@ -487,7 +487,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         for name, parts in system.parts.items():
             for formula in parts.initial:
                 holds = self.machine.compile_function(formula)
-                states = map(unwrap, system.initial())
+                states = map(as_tla_state, system.initial())
                 bad = next(
                     (s for s in states if system.evaluate(holds, 1, s.values) is not True), None
                 )
@@ -533,7 +533,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             report=self.report,
             sift=graph.sifter and graph.sifter(graph, names),
         )
-        _merge_validation(result, found, graph)
+        _keep_largest_validation(result, found, graph)
         merged = system.formulas.view_may_merge and not watches_queue
         if system.formulas.view is not None:  # one state may have other steps at another level
             merged |= bool(find_helper_call(self.machine, ["level"], self.machine.successors()[0]))
@@ -597,7 +597,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         except SpecError:  # in a state that the search has not visited
             return finding
 
-    def describe_violation(self, finding: Finding) -> Violation:
+    def build_violation(self, finding: Finding) -> Violation:
         model = self.model
         named = (*model.invariants, *model.properties, *model.postconditions, *model.possible)
         place = next((str(c.at) for c in named if c.name == finding.name), None)
@@ -609,7 +609,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         )
         return Violation(finding.kind, finding.name, Counterexample(claim, behaviour))
 
-    def describe_instance(self) -> Evidence:
+    def build_instance_evidence(self) -> Evidence:
         name, walks = self.model.root.module.name, self.plan.walks
         trusted = bool(self.asymmetric_line) and self.settings.symmetry is True
         unproved = {"SYMMETRY": trusted, "VIEW": self._rests_on_view}
@@ -644,8 +644,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
             states = self.unreduced[1].states
             yield f"so {states:,} states were searched without it; --symmetry takes it on trust"
 
-    def describe_search(self, found: Exploration) -> Evidence:
-        evidence = super().describe_search(found)
+    def build_search_evidence(self, found: Exploration) -> Evidence:
+        evidence = super().build_search_evidence(found)
         never_enabled = [name for name, count in found.actions.items() if not count.enabled_in]
         dead = [DeadAction(name, found.states - found.frontier, ()) for name in never_enabled]
         notes = (*evidence.remarks.notes, *[MORE_MEMORY] * (found.stopped is StopReason.MEMORY))
@@ -692,7 +692,7 @@ def _resumes_search_without_symmetry(resources: Resources) -> bool:
     return read_header(resources.checkpoint).generator.get("symmetry") is False
 
 
-def _merge_validation(result: Exploration, *searches: Exploration) -> None:
+def _keep_largest_validation(result: Exploration, *searches: Exploration) -> None:
     """Of several searches of one model, report the largest validated sample."""
     result.cross_checked = max(each.cross_checked for each in searches)
     left_out = (name for each in searches for name in each.not_cross_checked)

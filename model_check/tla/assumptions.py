@@ -62,14 +62,16 @@ def find_false_assumption(
     with machine.translating_errors():
         for name, e, scope in machine.model.root.assumptions:
             assumption = machine.compile_assumption(e, scope)
-            if not _is_true(assumption, None if machine.x.asks_level else confirm):
+            if not _is_assumption_true(assumption, None if machine.x.asks_level else confirm):
                 place = f"{e.at.file.rsplit('/', 1)[-1]}:{e.at.line}"
                 return name or f"ASSUME at {place}", place
     machine.x.impure = ""  # from here on it describes the search alone
     return None
 
 
-def _is_true(assumption: Assumption, confirm: Callable[[Assumption], bool] | None) -> bool:
+def _is_assumption_true(
+    assumption: Assumption, confirm: Callable[[Assumption], bool] | None
+) -> bool:
     if confirm is not None:
         registers = dict(REGISTERS)
         with suppress(BudgetExceeded), speculative():

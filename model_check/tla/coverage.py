@@ -34,10 +34,10 @@ def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
 
     Liveness properties are not evaluated. **Errors** TlaError.
     """
-    machine, found, counts = with_large_stack(lambda: _count_lines(load(), limits))
+    machine, found, counts = with_large_stack(lambda: _search_and_count_line_hits(load(), limits))
     heading = f"times that each line was evaluated, from {found.states:,} states"
     lines, file = [heading if found.complete else f"{heading} and not all"], ""
-    for number in sorted(set(_compiled_lines(machine))):
+    for number in sorted(set(_lines_of_generated_code(machine))):
         span = machine.x.code.span_of_line(number)
         text = linecache.getline(span.file, span.line).rstrip()
         if text and span.file.lower().endswith(".tla"):  # the others are names in the configuration
@@ -47,7 +47,9 @@ def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
     return lines
 
 
-def _count_lines(model: Model, limits: Limits) -> tuple[Evaluator, Exploration, Counter[int]]:
+def _search_and_count_line_hits(
+    model: Model, limits: Limits
+) -> tuple[Evaluator, Exploration, Counter[int]]:
     counts: Counter[int] = Counter()
 
     def trace(frame: FrameType, event: str, _: object) -> Any:
@@ -72,7 +74,7 @@ def _count_lines(model: Model, limits: Limits) -> tuple[Evaluator, Exploration, 
     return system.machine, found, counts
 
 
-def _compiled_lines(machine: Evaluator) -> Iterator[int]:
+def _lines_of_generated_code(machine: Evaluator) -> Iterator[int]:
     """Yield the line numbers of all generated code."""
     for definition in machine.x.sources.values():
         module = compile(ast.Module([definition], []), FILENAME, "exec")

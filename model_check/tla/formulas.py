@@ -6,9 +6,9 @@ from collections.abc import Sequence
 
 from . import syntax as s
 from .evaluate.evaluator import Evaluator
-from .evaluate.symmetry import Orbits, make_permuter
+from .evaluate.symmetry import OrbitCanonicaliser, make_permuter
 from .evaluate.values import ModelValue
-from .model import Formula, NamedFormula, unfold
+from .model import Formula, NamedFormula, unfold_application
 from .names import Meaning, Substitution, Variable
 
 __all__ = ["SearchFormulas"]
@@ -43,12 +43,14 @@ class SearchFormulas:
         self.within = machine.compile_conjunction(model.constraints)
         self.allowed = machine.compile_conjunction(model.action_constraints, steps=True)
         claim = model.view if view else None
-        shown = _extend_view(machine, claim, also_shown) if claim else None
+        shown = _add_variables_to_view(machine, claim, also_shown) if claim else None
         self.view = machine.compile_function(shown) if shown else None
         self.rival_variables: Sequence[int] = ()
         """What a native search has found that the VIEW hides: :mod:`.native.view_order`."""
         self.group = machine.symmetry_permutations() if symmetry else []
-        self.orbits = Orbits.from_group(self.group) if self.group and not self.view else None
+        self.orbits = (
+            OrbitCanonicaliser.from_group(self.group) if self.group and not self.view else None
+        )
         self.exchanges = [] if self.orbits else [make_permuter(exchange) for exchange in self.group]
         self.order_dependent_lines: set[int] = set()
         """The result of :meth:`arbitrary` for what native code has evaluated."""
@@ -69,10 +71,10 @@ class SearchFormulas:
                 meaning = machine.x.levels.resolve_name(e, scope)[0]
                 if isinstance(meaning, Variable):
                     kept.add(meaning)
-                waiting += filter(None, [unfold(meaning, e, scope)])
+                waiting += filter(None, [unfold_application(meaning, e, scope)])
         return len(kept) < len(machine.names)
 
-    def arbitrary(self) -> set[int]:
+    def lines_depending_on_order(self) -> set[int]:
         """Return the lines whose result has depended on the order of symmetric values."""
         choices, moved = self.machine.x.choices, set[ModelValue]().union(*self.group)
         assert choices is not None
@@ -80,7 +82,9 @@ class SearchFormulas:
         return lines | self.order_dependent_lines
 
 
-def _extend_view(machine: Evaluator, view: NamedFormula, variables: Sequence[int]) -> Formula:
+def _add_variables_to_view(
+    machine: Evaluator, view: NamedFormula, variables: Sequence[int]
+) -> Formula:
     if not variables:
         return view.formula, view.scope
     names: dict[str, Meaning] = {f"{i}": machine.model.root.variables[i] for i in variables}

@@ -23,7 +23,7 @@ from ..explore.system import State, System, key_function
 from .evaluate.registers import REGISTERS, unsupported_error
 from .evaluate.values import Value, values_equal
 from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
-from .system import TlaState, TlaSystem, unwrap
+from .system import TlaState, TlaSystem, as_tla_state
 
 __all__ = ["TlaProperties", "find_violations_among", "holds_without_ordered_search"]
 
@@ -77,18 +77,18 @@ class TlaProperties:
     def evaluate(
         self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
-        system, source = self._tla, unwrap(state)
+        system, source = self._tla, as_tla_state(state)
         results = []
         for number in atoms:
             _, of_step = system.reader.atoms[number]
-            values = (source.values, unwrap(target).values) if of_step else (source.values,)
+            values = (source.values, as_tla_state(target).values) if of_step else (source.values,)
             atom, seen = self._compile_atom(number), set[bool]()
             for size in self._queue_sizes.get(state, [None]):
                 if size is not None:
                     REGISTERS["queue"] = size
                 seen.add(system.evaluate(atom, source.level, *values) is True)
             results.append(
-                seen.pop() if len(seen) == 1 else _polarity(obligation.violation, number)
+                seen.pop() if len(seen) == 1 else _satisfying_polarity(obligation.violation, number)
             )
         return results
 
@@ -105,7 +105,7 @@ class TlaProperties:
         """
         system, key = self._tla, key_function(self._tla)
         actions = [system.machine.compile_fair_action(condition) for condition in self.fairness]
-        states = [unwrap(state) for state in graph.states]
+        states = [as_tla_state(state) for state in graph.states]
         numbers = {key(state): v for v, state in enumerate(states)}
         graph.strong = frozenset(i for i, each in enumerate(self.fairness) if each.strong)
         graph.enabled, graph.taken = array("i"), array("i")
@@ -191,7 +191,7 @@ def holds_without_ordered_search(
     )
 
 
-def _polarity(formulas: Collection[Ltl], number: int) -> bool:
+def _satisfying_polarity(formulas: Collection[Ltl], number: int) -> bool:
     """Return the value of an atom that helps to satisfy the formulas. **Errors** TlaError."""
     signs, waiting = set[bool](), list(formulas)
     for formula in waiting:  # grows while it is read

@@ -39,7 +39,7 @@ from .names import (
 )
 from .parse import parse_expression
 from .spellings import OPERATORS
-from .word_order import words_in_tlc_order
+from .tlc_intern_order import words_in_tlc_order
 
 __all__ = ["Fairness", "Model", "NamedFormula", "bare_action_error", "load", "select_properties"]
 
@@ -99,7 +99,7 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     ModelValue.restart_numbering()
     config = load_configuration(path, configuration)
     configured = config != Configuration()
-    config.constants = [replace(x, name=canonical_name(x.name)) for x in config.constants]
+    config.constants = [replace(x, name=canonical_operator_name(x.name)) for x in config.constants]
     for text in constants:
         name, _, value = text.partition("=")
         name = name.strip()
@@ -112,7 +112,7 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
     values = [given.text for given in config.constants if not given.replaces]
     TlcOrder.current = root.order = TlcOrder(words_in_tlc_order(root, values))
     unused = ConstantBinder(root).bind(config.constants)
-    return replace(ModelBuilder(root, config).read(), configured=configured, unused=unused)
+    return replace(ModelBuilder(root, config).build_model(), configured=configured, unused=unused)
 
 
 def load_configuration(module: Path, given: Path | None) -> Configuration:
@@ -130,7 +130,7 @@ def load_configuration(module: Path, given: Path | None) -> Configuration:
     return read_configuration(text or "", str(file))
 
 
-def canonical_name(text: str) -> str:
+def canonical_operator_name(text: str) -> str:
     """Return the one spelling of an infix operator; any other text as it is."""
     if not re.fullmatch(r"\\[a-z]+|[^\w\s]+", text):
         return text
@@ -207,7 +207,7 @@ class ConstantBinder:
             else:
                 waiting.append((given, e))
         for name in dict.fromkeys(x.name for x in constants if x.arguments is not None):
-            self.assign_table([x for x in constants if x.name == name])
+            self.define_operator_by_table([x for x in constants if x.name == name])
         for given in replacing:
             self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
         for given, e in waiting:
@@ -327,7 +327,7 @@ class ConstantBinder:
             if given.module is None:
                 self.values[given.name] = meaning
 
-    def assign_table(self, entries: list[ConstantAssignment]) -> None:
+    def define_operator_by_table(self, entries: list[ConstantAssignment]) -> None:
         """Define an operator by entries such as ``F(0) = 1``. Other arguments are an error."""
         first, arms = entries[0], list[tuple[s.Expr, s.Expr]]()
         count = arity(self.look_up_constant(first))
@@ -353,7 +353,7 @@ class ConstantBinder:
 
     def apply_replacement(self, given: ConstantAssignment, replaced: Collection[str]) -> None:
         """Apply ``name <- other``. ``replaced`` are the left sides of all replacements."""
-        if (symbol := canonical_name(given.text)) in OPERATORS.values():
+        if (symbol := canonical_operator_name(given.text)) in OPERATORS.values():
             left, right = s.Parameter("_0"), s.Parameter("_1")
             body = s.Apply(symbol, (s.Apply(left.name), s.Apply(right.name)), at=given.at)
             infix = s.Definition(given.name, (left, right), body, at=given.at)
@@ -452,7 +452,7 @@ class ModelBuilder:
         self.model = Model(root, configuration)
         self.levels = self.model.levels = LevelAnalysis(root)
 
-    def read(self) -> Model:
+    def build_model(self) -> Model:
         config, model = self.config, self.model
         if config.specification and (config.init or config.next):
             raise TlaError(
@@ -574,7 +574,7 @@ class ModelBuilder:
                 return
             case s.Apply() if not e.args or e.path or scope.find(e.name):
                 meaning, _ = self.levels.resolve_name(e, scope)
-                unfolded = unfold(meaning, e, scope)
+                unfolded = unfold_application(meaning, e, scope)
                 if unfolded is not None:
                     self.split_specification(*unfolded)
                     return
@@ -617,7 +617,7 @@ class ModelBuilder:
             case s.Subexpression():
                 inner = [self.levels.resolve_subexpression(e, scope)]
             case s.Apply():
-                if unfolded := unfold(self.levels.resolve_name(e, scope)[0], e, scope):
+                if unfolded := unfold_application(self.levels.resolve_name(e, scope)[0], e, scope):
                     inner = [unfolded]
             case _:
                 pass
@@ -636,7 +636,7 @@ def bare_action_error(keyword: str, e: s.Expr) -> TlaError:
     )
 
 
-def unfold(meaning: Any, e: s.Apply, scope: Scope) -> Formula | None:
+def unfold_application(meaning: Any, e: s.Apply, scope: Scope) -> Formula | None:
     """Return the body of the applied definition, in a scope that binds its arguments."""
     if isinstance(meaning, Substitution) and not e.args:
         return meaning.expression, meaning.scope

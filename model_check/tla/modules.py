@@ -20,7 +20,7 @@ from ...spec.lang.errors import Span, UsageError
 from ..text_files import read_text
 from . import syntax as s
 from .errors import TlaError
-from .evaluate.library import EXTENDS, MODULES
+from .evaluate.built_in_modules import EXTENDS, MODULES
 from .evaluate.standard_modules import OPERATORS
 from .evaluate.tlc_order import TlcOrder
 from .names import (
@@ -33,10 +33,10 @@ from .names import (
     Variable,
 )
 from .parse import parse
-from .pluscal import describe_stale_translation
 from .replacements import Context, Replacements
 from .semantics.analysis import analyse
 from .semantics.symbols import built_in_module
+from .stale_pluscal import describe_stale_translation
 
 __all__ = ["ModuleLoader", "RootModule", "read_file"]
 

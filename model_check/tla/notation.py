@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from .evaluate.sets import LazySet
 from .evaluate.values import Function, LazyFunction, Value, show, sort_values, values_equal
 
-__all__ = ["TLA_NOTATION", "changes", "forced"]
+__all__ = ["TLA_NOTATION", "describe_changes", "force_if_lazy"]
 
 WHOLE = 40
 """A record of at most this many characters is printed whole, and not field by field."""
@@ -30,7 +30,7 @@ class TlaNotation:
         lines: list[str] = []
         for name, value in after.items():
             if name in before:
-                lines += changes(name, before[name], value)
+                lines += describe_changes(name, before[name], value)
             else:  # an ALIAS has other fields here
                 lines.append(f"{name} = {show(value)}")
         return lines
@@ -39,9 +39,9 @@ class TlaNotation:
 TLA_NOTATION = TlaNotation()
 
 
-def changes(place: str, old: Value, new: Value) -> Iterator[str]:
+def describe_changes(place: str, old: Value, new: Value) -> Iterator[str]:
     """Yield the changes at one place, down to the argument or element that differs."""
-    old, new = forced(old), forced(new)
+    old, new = force_if_lazy(old), force_if_lazy(new)
     if values_equal(old, new):
         return
     match old, new:
@@ -50,14 +50,14 @@ def changes(place: str, old: Value, new: Value) -> Iterator[str]:
             yield from (f"{place}: + {show(x)}" for x in sort_values(new - old))
         case Function(), Function() if set(old) == set(new) and not both_fit_on_a_line(old, new):
             for key in new:
-                yield from changes(f"{place}{format_selector(key)}", old[key], new[key])
+                yield from describe_changes(f"{place}{format_selector(key)}", old[key], new[key])
         case tuple(), tuple() if not both_fit_on_a_line(old, new) or len(old) != len(new):
             yield from diff_sequences(place, old, new)
         case _:
             yield f"{place}: {show(old)} -> {show(new)}"
 
 
-def forced(value: Value) -> Value:
+def force_if_lazy(value: Value) -> Value:
     return value.force() if isinstance(value, LazySet | LazyFunction) else value
 
 
@@ -79,6 +79,6 @@ def diff_sequences(place: str, old: tuple[Value, ...], new: tuple[Value, ...]) -
         yield f"{place}: - [1] {show(old[0])}"
         return
     for i, (was, becomes) in enumerate(zip(old, new, strict=False), start=1):
-        yield from changes(f"{place}[{i}]", was, becomes)
+        yield from describe_changes(f"{place}[{i}]", was, becomes)
     yield from (f"{place}: - [{i + 1}] {show(old[i])}" for i in range(len(new), len(old)))
     yield from (f"{place}: + [{i + 1}] {show(new[i])}" for i in range(len(old), len(new)))

@@ -25,10 +25,10 @@ from ..explore.search import (
 )
 from ..explore.system import State, Transition, key_function
 from ..explore.visited_states import NO_PARENT, Store
-from .evaluate.registers import REGISTERS, count_if_true
+from .evaluate.registers import REGISTERS, count_possible_evaluation
 from .evaluate.symmetry import make_permuter
-from .postconditions import compile_possible
-from .system import TlaState, TlaSystem, unwrap
+from .postconditions import compile_possible_formulas
+from .system import TlaState, TlaSystem, as_tla_state
 
 __all__ = ["OrderedSearch"]
 
@@ -58,7 +58,7 @@ class OrderedSearch(Search):
         with machine.translating_errors():
             duplicates |= system.has_side_effects
             self._for_each_step = system.follow_tlc_order(duplicates=duplicates)
-            self._possible = compile_possible(machine)
+            self._possible = compile_possible_formulas(machine)
         self._permuters = [make_permuter(each) for each in formulas.group if formulas.view]
         self._store = Store()
         self._outside: set[State] = set()
@@ -72,7 +72,9 @@ class OrderedSearch(Search):
     def explore(self) -> None:
         result, store = self.result, self._store
         REGISTERS.update(dict.fromkeys(("distinct", "generated", "initial", "queue"), 0))
-        REGISTERS.update(diameter=1, exit=False, started=time.monotonic(), trace=self._trace)
+        REGISTERS.update(
+            diameter=1, exit=False, started=time.monotonic(), trace=self._trace_as_records
+        )
         self.system.for_each_initial(self._visit_initial)
         while self._expanded < len(store) and not REGISTERS["exit"]:
             result.frontier = len(store) - self._expanded
@@ -92,74 +94,78 @@ class OrderedSearch(Search):
             )
 
     def current_path(self) -> Path | None:
-        states = self._trail()
+        states = self._states_to_current()
         return path_through_states(self.system, states) if states else None
 
-    def _trail(self) -> list[State]:
+    def _states_to_current(self) -> list[State]:
         return [*self._store.path_to(self._expanding), *filter(None, [self._looking_at])]
 
-    def _trace(self) -> object:
-        return self.system.as_records(self._trail())
+    def _trace_as_records(self) -> object:
+        return self.system.behaviour_as_records(self._states_to_current())
 
-    def _path(self) -> Path:
-        return path_through_states(self.system, self._trail())
+    def _path_to_current_state(self) -> Path:
+        return path_through_states(self.system, self._states_to_current())
 
     def _visit_initial(self, state: State) -> None:
         REGISTERS["initial"] += 1
         self.report_progress()
-        state = self._looking_at = unwrap(state)
+        state = self._looking_at = as_tla_state(state)
         within = self._is_within(state)
         is_new = within and self._store_if_new(state)
         REGISTERS["queue"] += is_new
         self.result.initial = len(self._store)
         self._note_queue_size()
         if is_new or not within:
-            self.record_violations(self.claims.check_initial_state(state), self._path)
+            self.record_violations(
+                self.claims.check_initial_state(state), self._path_to_current_state
+            )
         self._looking_at = None
 
     def _expand(self, number: int) -> None:
         self._expanding, self._targets = number, [number]
         REGISTERS["queue"] -= 1
-        source, steps = unwrap(self._store.states[number]), list[Transition]()
+        source, steps = as_tla_state(self._store.states[number]), list[Transition]()
         self._for_each_step(source, partial(self._visit_step, source, steps))
         self.count_steps(steps)
         if not steps:
-            self.record_violations(self.claims.check_deadlock(source, 0), self._path)
+            self.record_violations(
+                self.claims.check_deadlock(source, 0), self._path_to_current_state
+            )
         self._note_queue_size()
 
     def _visit_step(self, source: TlaState, steps: list[Transition], step: Transition) -> None:
         result, system = self.result, self.system
         steps.append(step)
         counts = result.actions.setdefault(step.action, ActionCount())
-        target = self._looking_at = unwrap(step.target)
+        target = self._looking_at = as_tla_state(step.target)
         self.report_progress()
         if (admitted := self._is_within(target)) and not system.allows(source, target):
             admitted = False
             result.cut |= target != source
         if admitted:
-            self._count_possible(source, target)
+            self._count_possible_formulas(source, target)
             if system.reevaluates and system.liveness:
                 result.admitted_steps.add((source, target))
         is_new = admitted and self._store_if_new(target)
         counts.discovered += is_new
         if is_new or not admitted:
-            self.record_violations(self.claims.check_state(target), self._path)
-        self.record_violations(self.claims.check_step(source, target), self._path)
+            self.record_violations(self.claims.check_state(target), self._path_to_current_state)
+        self.record_violations(self.claims.check_step(source, target), self._path_to_current_state)
         REGISTERS["queue"] += is_new
         self._looking_at = None
 
     def _is_within(self, state: TlaState) -> bool:
         REGISTERS["generated"] += 1
         if within := self.system.within(state):
-            self._count_possible(state)
+            self._count_possible_formulas(state)
         else:
             self._outside.add(state)
         return within
 
-    def _count_possible(self, *states: TlaState) -> None:
+    def _count_possible_formulas(self, *states: TlaState) -> None:
         for name, formula in self._possible[len(states)]:
             values = [state.values for state in states]
-            count_if_true(name, self.system.evaluate(formula, states[0].level, *values))
+            count_possible_evaluation(name, self.system.evaluate(formula, states[0].level, *values))
 
     def _key(self, state: TlaState) -> Hashable:
         """TLC applies VIEW to the least state of a symmetry orbit."""

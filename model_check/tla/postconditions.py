@@ -15,13 +15,13 @@ from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT
 from .evaluate.registers import POSSIBLE, REGISTERS, unsupported_error
 from .side_effects import READERS, WRITERS, find_helper_call
-from .system import TlaSystem, unwrap
+from .system import TlaSystem, as_tla_state
 
 __all__ = [
     "PossibleWitnesses",
     "check_postconditions",
     "check_postconditions_of_walks",
-    "compile_possible",
+    "compile_possible_formulas",
 ]
 
 MOST_EXPANDED = 1 << 12
@@ -77,7 +77,9 @@ def _refuse_changed_registers(system: TlaSystem) -> None:
                 )
 
 
-def compile_possible(machine: Evaluator) -> dict[int, list[tuple[str, Callable[..., bool]]]]:
+def compile_possible_formulas(
+    machine: Evaluator,
+) -> dict[int, list[tuple[str, Callable[..., bool]]]]:
     """Return the named formulas of ``_POSSIBLE``, by the number of states that they take."""
     compiled: dict[int, list[tuple[str, Callable[..., bool]]]] = {1: [], 2: []}
     for claim in machine.model.possible:
@@ -92,7 +94,7 @@ class PossibleWitnesses:
 
     def __init__(self, system: TlaSystem) -> None:
         self._system = system
-        self._formulas = compile_possible(system.machine)
+        self._formulas = compile_possible_formulas(system.machine)
         self._expanded: set[State] = set()
         self.missing = dict.fromkeys(claim.name for claim in system.machine.model.possible)
 
@@ -118,7 +120,10 @@ class PossibleWitnesses:
         return [x for x in targets if system.within(x) and system.allows(state, x)]
 
     def _evaluate(self, *states: State) -> None:
-        level, values = unwrap(states[0]).level, [unwrap(state).values for state in states]
+        level, values = (
+            as_tla_state(states[0]).level,
+            [as_tla_state(state).values for state in states],
+        )
         for name, formula in self._formulas[len(states)]:
             if name in self.missing and self._system.evaluate(formula, level, *values) is True:
                 del self.missing[name]

@@ -19,14 +19,14 @@ from ...spec.lang.classes import dataclass
 from . import syntax as s
 from .names import BuiltInOperator, DefinedOperator, Meaning, Scope
 
-__all__ = ["Context", "Origin", "Replacements"]
+__all__ = ["Context", "DefinitionOrigin", "Replacements"]
 
 Context = Mapping[int, Meaning]
 """What the instances around a module substitute, by the identity of each declaration."""
 
 
 @dataclass(frozen=True, slots=True)
-class Origin:
+class DefinitionOrigin:
     """The definition ``node`` that a name denotes in one module.¶``bodies`` are the definition
     bodies that the node wraps, outermost first. The node is ``closed`` if its module declares no
     constants or variables. ``context`` belongs to the module that uses the name."""
@@ -50,24 +50,24 @@ class Replacements:
 
     def __init__(self, names: Collection[str]) -> None:
         self.names = names
-        self.origins: dict[int, Origin] = {}
+        self.origins: dict[int, DefinitionOrigin] = {}
         self.kept: list[Meaning] = []  # keeps the copies alive, so that no id is reused
         self.nodes: dict[Hashable, Meaning] = {}
         self.bodies: dict[Hashable, Meaning] = {}
 
-    def origin(self, meaning: Meaning) -> Origin | None:
+    def origin(self, meaning: Meaning) -> DefinitionOrigin | None:
         """Return where a definition comes from, or None for any other kind of meaning."""
         if id(meaning) in self.origins:
             return self.origins[id(meaning)]
         if isinstance(meaning, BuiltInOperator):
             node: Hashable = meaning.name, id(meaning.function)
-            return Origin(node, (node,), True, {})
+            return DefinitionOrigin(node, (node,), True, {})
         if isinstance(meaning, DefinedOperator):
             node = meaning.definition.name, meaning.definition.at
-            return Origin(node, (node,), not meaning.scope.declared, {})
+            return DefinitionOrigin(node, (node,), not meaning.scope.declared, {})
         return None
 
-    def copy_with_origin(self, meaning: Meaning, origin: Origin) -> Meaning:
+    def copy_with_origin(self, meaning: Meaning, origin: DefinitionOrigin) -> Meaning:
         made = copy(meaning)
         self.kept.append(made)
         self.origins[id(made)] = origin
@@ -77,7 +77,7 @@ class Replacements:
         """Record the context in which these names are used."""
         for name in self.names:
             if name in names and (old := self.origin(names[name])):
-                origin = Origin(old.node, old.bodies, old.closed, context)
+                origin = DefinitionOrigin(old.node, old.bodies, old.closed, context)
                 names[name] = self.copy_with_origin(names[name], origin)
 
     def instantiate(
@@ -91,7 +91,7 @@ class Replacements:
                     continue
                 node = instance.at, old.node
                 bodies = old.bodies if old.closed else (node, *old.bodies)
-                origin = Origin(node, bodies, not scope.declared, old.context)
+                origin = DefinitionOrigin(node, bodies, not scope.declared, old.context)
                 names[name] = self.copy_with_origin(names[name], origin)
 
     def replacement(self, meaning: Meaning) -> tuple[Meaning, Context] | None:

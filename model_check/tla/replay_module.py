@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..answers.counterexample import Behaviour
-from ..convert.to_tla.layout import format_multiline, hanging_indent
+from ..convert.to_tla.pretty_printer import format_multiline, hanging_indent
 from .config import ConstantAssignment
 from .evaluate.values import Function, ModelValue, Value, show
 from .model import STANDARD_SETS, Model
@@ -48,11 +48,11 @@ def build_replay_module(behaviour: Behaviour, model: Model, name: str) -> tuple[
     lines += ["", "===="]
     config = ["INIT ReplayInit", "NEXT ReplayNext", "INVARIANT Replaying"]
     config += [format_constant_entry(c) for c in model.configuration.constants]
-    config += [f"CONSTANT {x} = {x}" for x in declared if not is_configured(x, model)]
+    config += [f"CONSTANT {x} = {x}" for x in declared if not is_configured_constant(x, model)]
     return "\n".join(lines) + "\n", "\n".join(config) + "\n"
 
 
-def is_configured(name: str, model: Model) -> bool:
+def is_configured_constant(name: str, model: Model) -> bool:
     return any(c.name == name for c in model.configuration.constants)
 
 

@@ -107,11 +107,11 @@ def needs_reevaluation(
     if not x.asks_level or not (within or allowed):
         return False
     return bool(find_helper_call(machine, ["level"], holds)) or not (
-        within is None or only_bounds_level(machine, x.sources[within.__name__])
+        within is None or is_upper_bound_on_level(machine, x.sources[within.__name__])
     )
 
 
-def only_bounds_level(machine: Evaluator, code: ast.AST | None) -> bool:
+def is_upper_bound_on_level(machine: Evaluator, code: ast.AST | None) -> bool:
     """Whether a predicate that is false of a state is false of it at every deeper level too."""
 
     def is_level_free(tree: ast.AST) -> bool:
@@ -119,7 +119,7 @@ def only_bounds_level(machine: Evaluator, code: ast.AST | None) -> bool:
 
     def is_level(e: ast.expr) -> bool:
         match e:
-            case ast.Call(ast.Name("number"), [inner]):
+            case ast.Call(ast.Name("expect_number"), [inner]):
                 return is_level(inner)
             case ast.Call(ast.Name(name), []) if name not in machine.x.recursive:
                 match machine.x.sources.get(name):
@@ -133,15 +133,17 @@ def only_bounds_level(machine: Evaluator, code: ast.AST | None) -> bool:
     match code:
         case ast.AST() if is_level_free(code):
             return True
-        case ast.FunctionDef(body=[ast.Return(value)]) | ast.Call(ast.Name("truth"), [value]):
-            return only_bounds_level(machine, value)
+        case ast.FunctionDef(body=[ast.Return(value)]) | ast.Call(
+            ast.Name("expect_boolean"), [value]
+        ):
+            return is_upper_bound_on_level(machine, value)
         case ast.Call(ast.Name(name), args) if name in machine.x.sources and all(
             map(is_level_free, args)
         ):
             simple = name not in machine.x.recursive
-            return simple and only_bounds_level(machine, machine.x.sources[name])
+            return simple and is_upper_bound_on_level(machine, machine.x.sources[name])
         case ast.BoolOp(_, values):
-            return all(only_bounds_level(machine, value) for value in values)
+            return all(is_upper_bound_on_level(machine, value) for value in values)
         case ast.Compare(small, [ast.Lt() | ast.LtE()], [large]) | ast.Compare(
             large, [ast.Gt() | ast.GtE()], [small]
         ):

@@ -17,10 +17,10 @@ from ...spec.lang.errors import shown_path
 from .errors import TlaError
 from .evaluate import sets, standard_modules
 from .evaluate.ast_builder import FILE
+from .evaluate.built_in_modules import MODULES
 from .evaluate.evaluator import Evaluator
-from .evaluate.library import MODULES
 from .evaluate.operators import HELPERS
-from .evaluate.symmetry import Exchange, Orbits, make_permuter
+from .evaluate.symmetry import Exchange, OrbitCanonicaliser, make_permuter
 from .evaluate.values import Value, values_equal
 
 __all__ = ["BLIND", "find_asymmetry"]
@@ -55,15 +55,17 @@ class ReducedSearch(Protocol):
     allowed: Any
     view: Any
 
-    def arbitrary(self) -> set[int]: ...
+    def lines_depending_on_order(self) -> set[int]: ...
 
 
 def find_asymmetry(search: ReducedSearch, *, choices: bool = True) -> str:
     """Return the first line that may distinguish the permuted values; empty if none does. The
     monitored ``choices`` may be left out."""
-    whole = Orbits.from_group(search.group) is not None  # then swaps generate the whole group
+    whole = (
+        OrbitCanonicaliser.from_group(search.group) is not None
+    )  # then swaps generate the whole group
     exchanges = [make_permuter(moves) for moves in search.group if len(moves) == 2 or not whole]
-    arbitrary = search.arbitrary() if choices else set[int]()
+    arbitrary = search.lines_depending_on_order() if choices else set[int]()
     line = min(find_asymmetric_lines(search, exchanges, arbitrary), default=None)
     if line is None:
         return ""

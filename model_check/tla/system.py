@@ -15,9 +15,9 @@ from . import syntax as s
 from .evaluate.actions import ActionLabel
 from .evaluate.evaluator import Evaluator, Step
 from .evaluate.registers import REGISTERS
-from .evaluate.text import for_display
+from .evaluate.string_conversion import evaluate_for_display
 from .evaluate.tlc_order import TlcOrder
-from .evaluate.values import Function, ModelValue, UndefinedValue, Value, same_kinds
+from .evaluate.values import FailedArgument, Function, ModelValue, Value, have_same_kinds
 from .evaluate.work_budget import DeadlineReached
 from .formulas import SearchFormulas
 from .model import Fairness, NamedFormula
@@ -25,7 +25,7 @@ from .notation import TLA_NOTATION
 from .side_effects import find_helper_call, needs_reevaluation
 from .temporal import TemporalDecomposer
 
-__all__ = ["TlaState", "TlaSystem", "unwrap"]
+__all__ = ["TlaState", "TlaSystem", "as_tla_state"]
 
 Values = tuple[Value, ...]
 MERGED_STEP = "(a step of the same states under SYMMETRY or VIEW)"
@@ -54,28 +54,28 @@ class TlaState:
         return (
             isinstance(other, TlaState)
             and self.values == other.values
-            and same_kinds(self.values, other.values)
+            and have_same_kinds(self.values, other.values)
         )
 
     def __repr__(self) -> str:
         return f"TlaState({self.values!r}, {self.level})"
 
 
-def unwrap(state: State) -> TlaState:
+def as_tla_state(state: State) -> TlaState:
     """Narrow the type of a state that a :class:`TlaSystem` has produced."""
     assert isinstance(state, TlaState)
     return state
 
 
-class _Arguments(tuple[Value, ...]):
+class _StepArguments(tuple[Value, ...]):
     """The arguments of a step, with the definition of its action."""
 
     label: ActionLabel
 
 
-def _transition(labels: Sequence[ActionLabel], source: TlaState, step: Step) -> Transition:
+def _make_transition(labels: Sequence[ActionLabel], source: TlaState, step: Step) -> Transition:
     number, values, target = step
-    arguments = _Arguments(NO_VALUE if type(v) is UndefinedValue else v for v in values)
+    arguments = _StepArguments(NO_VALUE if type(v) is FailedArgument else v for v in values)
     label = arguments.label = labels[number]
     return Transition(label.name, arguments, TlaState(target, source.level + 1))
 
@@ -204,10 +204,10 @@ class TlaSystem:
             found[state] = None
             visit(state)
 
-        self._stream(self._starts, 1, visit=add)
+        self._evaluate_with_visitor(self._starts, 1, visit=add)
         self._initial = list(found)
 
-    def _stream(
+    def _evaluate_with_visitor(
         self,
         function: Callable[..., None],
         level: int,
@@ -222,12 +222,12 @@ class TlaSystem:
                 visit(result)
             except Exception as error:  # the search's own, which must not be blamed on the function
                 raised.append(error)
-                raise _VisitFailed from None
+                raise _VisitorRaised from None
             REGISTERS["level"] = level
 
         try:
             self.evaluate(function, level, *arguments, add)
-        except _VisitFailed:
+        except _VisitorRaised:
             raise raised[0] from raised[0].__cause__
 
     def follow_tlc_order(
@@ -235,7 +235,7 @@ class TlaSystem:
     ) -> Callable[[TlaState, Callable[[Transition], None]], None]:
         """Generate the initial states in TLC's order from now on. Return a function that does so
         for the steps out of a state, and calls a visitor before it computes the next."""
-        self._starts, ordered, labels = self.machine.in_tlc_order(duplicates=duplicates)
+        self._starts, ordered, labels = self.machine.compile_in_tlc_order(duplicates=duplicates)
         self._initial = None
         self._remembers_steps |= self.liveness_reads_counters  # native code cannot build that graph
 
@@ -245,10 +245,10 @@ class TlaSystem:
                 self._steps[source, source.level] = steps
 
             def add(step: Step) -> None:
-                steps.append(_transition(labels, source, step))
+                steps.append(_make_transition(labels, source, step))
                 visit(steps[-1])
 
-            self._stream(ordered, source.level, source.values, visit=add)
+            self._evaluate_with_visitor(ordered, source.level, source.values, visit=add)
 
         return for_each_step
 
@@ -259,7 +259,7 @@ class TlaSystem:
         return self._initial
 
     def successors(self, state: State) -> Sequence[Transition]:
-        source = unwrap(state)
+        source = as_tla_state(state)
         if not self._remembers_steps:
             return self.evaluate(self._labelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of transitions
         place = source, source.level
@@ -269,13 +269,13 @@ class TlaSystem:
 
     def _labelled_steps(self, source: TlaState) -> list[Transition]:
         steps = self.machine.steps_with_arguments(source.values)
-        return [_transition(self.machine.labels, source, step) for step in steps]
+        return [_make_transition(self.machine.labels, source, step) for step in steps]
 
     def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
         """Return the steps out of a state without their arguments."""
         if self._remembers_steps:
             return self.successors(state)
-        source = unwrap(state)
+        source = as_tla_state(state)
         return self.evaluate(self._unlabelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of triples
 
     def _unlabelled_steps(self, source: TlaState) -> list[tuple[str, Any, State]]:
@@ -297,14 +297,16 @@ class TlaSystem:
 
     # ---------------------------------------------------------------------------- constraints
     def within(self, state: State) -> bool:
-        within, state = self.formulas.within, unwrap(state)
+        within, state = self.formulas.within, as_tla_state(state)
         return within is None or self.evaluate(within, state.level, state.values) is True
 
     def allows(self, state: State, target: State) -> bool:
-        allowed, source = self.formulas.allowed, unwrap(state)
+        allowed, source = self.formulas.allowed, as_tla_state(state)
         if allowed is None:
             return True
-        holds = self.evaluate(allowed, source.level, source.values, unwrap(target).values) is True
+        holds = (
+            self.evaluate(allowed, source.level, source.values, as_tla_state(target).values) is True
+        )
         return holds or self._is_ignored_self_loop(state, target)
 
     def _is_ignored_self_loop(self, state: State, target: State) -> bool:
@@ -313,7 +315,7 @@ class TlaSystem:
 
     # ----------------------------------------------------------------------- VIEW and SYMMETRY
     def _compute_key(self, state: State) -> Hashable:
-        formulas, level = self.formulas, unwrap(state).level
+        formulas, level = self.formulas, as_tla_state(state).level
         if formulas.orbits is None and not self.reevaluates and not self.within(state):
             return None, state  # a state outside the constraints represents no other
         if formulas.view is not None:
@@ -346,24 +348,26 @@ class TlaSystem:
 
     # ----------------------------------------------------------------------------- properties
     def broken_invariants(self, state: State, only: Container[str] | None = None) -> Sequence[str]:
-        state, formulas = unwrap(state), self.formulas
+        state, formulas = as_tla_state(state), self.formulas
         if only is None or only == self.invariants:
-            return self._violated(formulas.invariants, formulas.holds, state)
+            return self._violated_formula_names(formulas.invariants, formulas.holds, state)
         claims = [claim for claim in formulas.invariants if claim.name in only]
-        return self._violated(claims, self.machine.compile_conjunction(claims), state)
+        return self._violated_formula_names(claims, self.machine.compile_conjunction(claims), state)
 
     def broken_step_invariants(
         self, state: State, target: State, only: Container[str] | None = None
     ) -> Sequence[str]:
         if self._is_ignored_self_loop(state, target) and not self.machine.x.asks_level:
             return ()
-        step, formulas = (unwrap(state), unwrap(target)), self.formulas
+        step, formulas = (as_tla_state(state), as_tla_state(target)), self.formulas
         if only is None or only == self.step_invariants:
-            return self._violated(formulas.step_claims, formulas.steps_hold, *step)
+            return self._violated_formula_names(formulas.step_claims, formulas.steps_hold, *step)
         claims = [claim for claim in formulas.step_claims if claim.name in only]
-        return self._violated(claims, self.machine.compile_conjunction(claims, steps=True), *step)
+        return self._violated_formula_names(
+            claims, self.machine.compile_conjunction(claims, steps=True), *step
+        )
 
-    def _violated(
+    def _violated_formula_names(
         self,
         claims: Sequence[NamedFormula],
         conjunction: Callable[..., Any] | None,
@@ -390,35 +394,37 @@ class TlaSystem:
 
     # --------------------------------------------------------------------------------- traces
     def show(self, state: State) -> Mapping[str, Any]:
-        return dict(zip(self.machine.names, unwrap(state).values, strict=True))
+        return dict(zip(self.machine.names, as_tla_state(state).values, strict=True))
 
-    def as_records(self, states: Sequence[State]) -> Value:
+    def behaviour_as_records(self, states: Sequence[State]) -> Value:
         """Return a behaviour as the operator Trace does."""
         return tuple(Function(self.show(state)) for state in states)
 
     def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
         arguments = transition.arguments
-        if not isinstance(arguments, _Arguments):
+        if not isinstance(arguments, _StepArguments):
             return {}
         return dict(zip(arguments.label.parameters, arguments, strict=True))
 
     def place_of(self, transition: Transition) -> Span | None:
         arguments = transition.arguments
-        if not isinstance(arguments, _Arguments) or arguments.label.at.file.startswith("<"):
+        if not isinstance(arguments, _StepArguments) or arguments.label.at.file.startswith("<"):
             return None
         return arguments.label.at
 
     def show_aliases(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
         """Apply ALIAS to each state. Where it has no value, the variables are shown."""
-        alias = for_display(self.machine.compile_alias)
+        alias = evaluate_for_display(self.machine.compile_alias)
         if alias is None:
             return None
         shown: list[Mapping[str, Any]] = []
-        REGISTERS["trace"] = lambda: self.as_records(states)
+        REGISTERS["trace"] = lambda: self.behaviour_as_records(states)
         for level, (state, after) in enumerate(pairwise([*states, states[-1]]), 1):
             REGISTERS["level"] = level
             try:
-                record = for_display(partial(alias, unwrap(state).values, unwrap(after).values))
+                record = evaluate_for_display(
+                    partial(alias, as_tla_state(state).values, as_tla_state(after).values)
+                )
             except (SpecError, ArithmeticError, LookupError, TypeError, AttributeError):
                 record = None
             if isinstance(record, Function) and all(isinstance(k, str) for k in record):
@@ -428,5 +434,5 @@ class TlaSystem:
         return shown
 
 
-class _VisitFailed(BaseException):
+class _VisitorRaised(BaseException):
     """Unwinds the evaluation of Init or Next, past every handler of evaluation errors."""

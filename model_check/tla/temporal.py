@@ -26,7 +26,7 @@ from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT, TEMPORAL
 from .evaluate.sets import LazySet
 from .evaluate.values import show
-from .model import Fairness, Formula, NamedFormula, bare_action_error, unfold
+from .model import Fairness, Formula, NamedFormula, bare_action_error, unfold_application
 from .names import Constant, Scope
 
 __all__ = ["PropertyParts", "TemporalDecomposer", "tautology_error"]
@@ -72,7 +72,7 @@ class TemporalDecomposer:
                     self.add_conjunct(arg, scope, found)
                 return
             case s.Apply("[]", (inner,)):
-                if self.add_always(inner, scope, found):
+                if self.try_add_always_formula(inner, scope, found):
                     return
             case s.Quantified("\\A") if level & TEMPORAL:
                 conjuncts = list(self.expand_quantifier(e, scope))
@@ -89,11 +89,11 @@ class TemporalDecomposer:
         else:
             found.long_run.append(self.to_ltl(e, scope))
 
-    def add_always(self, e: s.Expr, scope: Scope, found: PropertyParts) -> bool:
+    def try_add_always_formula(self, e: s.Expr, scope: Scope, found: PropertyParts) -> bool:
         """Add ``[]e`` to the parts and return True, unless ``e`` is a temporal formula other than a
         conjunction."""
         if isinstance(e, s.Apply) and e.name == "/\\":
-            rest = [a for a in e.args if not self.add_always(a, scope, found)]
+            rest = [a for a in e.args if not self.try_add_always_formula(a, scope, found)]
             found.long_run += [Always(self.to_ltl(a, scope)) for a in rest]
             return True
         level = self.levels.level_of(e, scope)
@@ -115,7 +115,7 @@ class TemporalDecomposer:
         """Return the formula that a name or a LET stands for; None for anything else."""
         match e:
             case s.Apply():
-                return unfold(self.levels.resolve_name(e, scope)[0], e, scope)
+                return unfold_application(self.levels.resolve_name(e, scope)[0], e, scope)
             case s.Subexpression():
                 return self.levels.resolve_subexpression(e, scope)
             case s.Let(definitions, body):

@@ -27,7 +27,9 @@ def prove_with_mutant(name, folder):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", IMPORT_MUTANTS)
 def test_without_validation_the_mutant_gives_a_false_proof(name, tmp_path):
-    with patch.object(tla_import, "cross_check_import", return_value=cross_check.CrossChecked(1)):
+    with patch.object(
+        tla_import, "cross_check_import", return_value=cross_check.CrossCheckSummary(1)
+    ):
         done = prove_with_mutant(name, tmp_path)
     assert done.exit_code == 0, done.output
     # These conditions are true of the failing constants.

@@ -150,9 +150,7 @@ class Explorer:
         broken += self.claims.check_deadlock(state, len(steps)) if inside else []
         choices: list[EnabledStep] = []
         for step in filter_by_step_constraint(self.system, state, steps):
-            breaks = [
-                self.describe_violation(b) for b in self.claims.check_step(state, step.target)
-            ]
+            breaks = [self.build_violation(b) for b in self.claims.check_step(state, step.target)]
             if step.target == state and not breaks:
                 continue  # it would only be in the way of the others
             behaviour = behaviour_of(self.system, Path(state, (step,)))
@@ -167,11 +165,11 @@ class Explorer:
             )
         return {
             **build_state_data(self.system.show(state), self.nodes, notation_of(self.system)),
-            "broken": [self.describe_violation(b) for b in broken],
+            "broken": [self.build_violation(b) for b in broken],
             "choices": choices,
         }
 
-    def describe_violation(self, broken: ViolatedProperty) -> str:
+    def build_violation(self, broken: ViolatedProperty) -> str:
         """Describe a violated property, quoting its docstring."""
         if broken.kind is PropertyKind.DEADLOCK:
             return "Nothing can happen any more."

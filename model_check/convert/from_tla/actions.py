@@ -14,19 +14,9 @@ from ...tla import syntax as s
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
 from ...tla.names import DefinedOperator, LocalBinding, Scope
 from .base_translator import BaseTranslator
-from .code import (
-    FALSE,
-    TRUE,
-    Thing,
-    TypedCode,
-    int_literal,
-    make_comparison,
-    make_junction,
-    make_not,
-)
 from .fields import FieldWriter
 from .identifiers import attribute_name
-from .lost_errors import may_fail
+from .lost_evaluation_errors import may_fail
 from .restrictions import format_location
 from .sets import Comprehension
 from .statements import (
@@ -40,6 +30,16 @@ from .statements import (
     assertions_in,
     evaluated_text,
     reachability_condition,
+)
+from .typed_code import (
+    FALSE,
+    TRUE,
+    Thing,
+    TypedCode,
+    int_literal,
+    make_comparison,
+    make_junction,
+    make_not,
 )
 from .types import BOOL, INT, NEVER, Type, UnreachableCode, cannot_import, locate_errors
 
@@ -107,7 +107,7 @@ class ActionTranslator:
                 raise cannot_import("an action with too many cases")
             if self.t.risky[earlier:] and e.at is not s.NOWHERE:
                 added = [x for way in found for x in way.body[len(m.body) :]]
-                self.t.require_operands(e, earlier, evaluated_text(added))
+                self.t.record_missing_operands(e, earlier, evaluated_text(added))
             return found
 
     def translate_conjuncts(
@@ -130,7 +130,7 @@ class ActionTranslator:
             if any(x.text in before for x in t.risky):
                 t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
         is_risky = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
-        if is_risky and not self.may_assign(e, scope) and self.has_choice(e, scope):
+        if is_risky and not self.may_assign(e, scope) and self.has_branching_guard(e, scope):
             self.enter_method(m)
             later = len(t.risky)
             if (cases := self.translate_effect(e, scope, replace(m, unnamed=False))) is not None:
@@ -142,32 +142,34 @@ class ActionTranslator:
                 t.narrowing.partial.add(f"the disjuncts at {format_location(e.at)}")
         return self.add_guard(test, m)
 
-    def has_choice(self, e: s.Expr, scope: Scope) -> bool:
+    def has_branching_guard(self, e: s.Expr, scope: Scope) -> bool:
         """Whether TLC branches in a guard, and Python would not evaluate each branch."""
         match e:
             case s.Apply("\\/", parts):
-                return len(parts) > 1 or any(self.has_choice(x, scope) for x in parts)
+                return len(parts) > 1 or any(self.has_branching_guard(x, scope) for x in parts)
             case s.Quantified("\\E", bounds) if self.t.types.lessons.careful or any(
                 isinstance(x, s.Apply) and x.name in ("..", "DOMAIN")
                 for x, _ in (self.t.expand_aliases(b.domain or e, scope) for b in bounds)
             ):  # for other sets, see Comprehension.may_differ_in_order
                 return True
             case s.Apply("/\\", parts):
-                return any(self.has_choice(part, scope) for part in parts)
+                return any(self.has_branching_guard(part, scope) for part in parts)
             case s.Apply("=>", (_, then)):
-                return self.has_choice(then, scope)
+                return self.has_branching_guard(then, scope)
             case s.If(_, then, orelse):
-                return self.has_choice(then, scope) or self.has_choice(orelse, scope)
+                return self.has_branching_guard(then, scope) or self.has_branching_guard(
+                    orelse, scope
+                )
             case s.Case(arms, other):
                 results: list[s.Expr] = [*(then for _, then in arms), *([other] if other else [])]
-                return any(self.has_choice(x, scope) for x in results)
+                return any(self.has_branching_guard(x, scope) for x in results)
             case s.Quantified("\\A" | "\\E", bounds, body):
                 names = {n: LocalBinding(n) for bound in bounds for n in bound.names}
-                return self.has_choice(body, scope.child_scope(names))
+                return self.has_branching_guard(body, scope.child_scope(names))
             case s.Let(definitions, body):
-                return self.has_choice(body, self.t.levels.let_scope(definitions, scope))
+                return self.has_branching_guard(body, self.t.levels.let_scope(definitions, scope))
             case s.Apply() if inner := self.t.expand_call(e, scope):
-                return self.has_choice(*inner)
+                return self.has_branching_guard(*inner)
             case _:
                 return False
 
@@ -289,7 +291,7 @@ class ActionTranslator:
             case "\\in", (left, right) if name := self.assigned_variable(left, scope, m):
                 loops, earlier = Comprehension(t), len(t.risky)
                 value = loops.iterate_over(name, right, scope)
-                loops.require_domains(right, earlier, 0)
+                loops.record_unevaluated_domains(right, earlier, 0)
                 return [self.add_assignment(name, value, x) for x in self.add_parameters(loops, m)]
             case "\\subseteq", (left, right) if self.assigned_variable(left, scope, m):
                 return self.translate_conjunct(

@@ -11,12 +11,12 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from .code import TRUE, Thing, TypedCode, add_constant, make_comparison, make_junction
 from .statements import Branch, FieldUpdate, Statement
+from .typed_code import TRUE, Thing, TypedCode, add_constant, make_comparison, make_junction
 from .types import INT, NEVER, make_type, only_alternative
 from .values import ValueBuilder
 
-__all__ = ["OPERATORS", "add_or_remove", "bag_update_statements", "singleton_bag"]
+__all__ = ["OPERATORS", "bag_update_statements", "singleton_bag", "translate_bag_add_or_remove"]
 
 
 def singleton_bag(t: ValueBuilder, thing: Thing) -> TypedCode:
@@ -28,7 +28,9 @@ def singleton_bag(t: ValueBuilder, thing: Thing) -> TypedCode:
     )
 
 
-def add_or_remove(how: str, t: ValueBuilder, bag: TypedCode, other: TypedCode) -> TypedCode:
+def translate_bag_add_or_remove(
+    how: str, t: ValueBuilder, bag: TypedCode, other: TypedCode
+) -> TypedCode:
     if other.how[:1] != ("one",) or bag.how[:1] not in (("field",), ("add",), ("remove",), ("if",)):
         raise t.types.retry_without_bags()
     type_ = t.types.join(bag.type, other.type)
@@ -97,14 +99,14 @@ def expect_bag(t: ValueBuilder, bag: TypedCode) -> TypedCode:
 
 
 def remove_copy(t: ValueBuilder, bag: TypedCode, x: TypedCode) -> TypedCode:
-    return add_or_remove("remove", t, bag, singleton_bag(t, t.make_set([x])))
+    return translate_bag_add_or_remove("remove", t, bag, singleton_bag(t, t.make_set([x])))
 
 
 OPERATORS: dict[str, Callable[..., Thing]] = {
     "EmptyBag": lambda _: TypedCode("Bag()", make_type("bag", NEVER), how=("empty",)),
     "SetToBag": singleton_bag,
-    "\\oplus": partial(add_or_remove, "add"),
-    "\\ominus": partial(add_or_remove, "remove"),
+    "\\oplus": partial(translate_bag_add_or_remove, "add"),
+    "\\ominus": partial(translate_bag_add_or_remove, "remove"),
     "BagCardinality": bag_size,
     "BagToSet": ValueBuilder.domain,
     "BagIn": lambda t, x, bag: t.make_membership(x, t.domain(expect_bag(t, bag))),

@@ -13,7 +13,7 @@ from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import ENABLES, NEXT, NOW, children, count_uses
 from ...tla.evaluate.values import ModelValue, Value, sort_values
-from ...tla.model import Formula, unfold
+from ...tla.model import Formula, unfold_application
 from ...tla.names import (
     BuiltInOperator,
     DefinedOperator,
@@ -22,11 +22,17 @@ from ...tla.names import (
     Scope,
     Substitution,
 )
-from .code import FALSE, TIMES, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .idioms import is_recursive
-from .library import library_definition
-from .lost_errors import RiskyOperand, count_guards, is_strict, may_fail, skipped_operands
+from .library_definitions import library_definition
+from .lost_evaluation_errors import (
+    PossiblyUndefinedOperand,
+    count_guards,
+    is_strict,
+    may_fail,
+    skipped_operands,
+)
 from .restrictions import Restrictions, format_location
+from .typed_code import FALSE, TIMES, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .types import (
     BOOL,
     NEVER,
@@ -43,7 +49,7 @@ from .types import (
 )
 from .values import ValueBuilder
 
-__all__ = ["BaseTranslator", "FieldTypes", "RecursiveCall"]
+__all__ = ["BaseTranslator", "FieldTypes", "PendingRecursiveHelper"]
 
 MAY_BE_UNDEFINED = s.Apply | s.Choose | s.FieldAccess | s.FunctionApplication
 DEEPEST = 60
@@ -85,7 +91,7 @@ class FieldTypes:
 
 
 @dataclass(slots=True)
-class RecursiveCall:
+class PendingRecursiveHelper:
     """A recursive helper under construction. ``fixed`` holds the operator and function arguments
     that it is specialised for, and ``types`` the types of its other parameters."""
 
@@ -118,7 +124,7 @@ class BaseTranslator(ValueBuilder, ABC):
         self.state = "self"
         self.nexts: Mapping[str, Callable[[], Thing]] | None = None
         self.middle: Mapping[str, Callable[[], Thing]] = {}
-        self.recursions: Mapping[DefinedOperator, RecursiveCall] = {}
+        self.recursions: Mapping[DefinedOperator, PendingRecursiveHelper] = {}
         self.instances: set[Meaning | None] = set()  # bound names with one fixed value for now
         self.in_place: set[object] = set()  # definitions that are always inlined
         self.operators: dict[
@@ -126,7 +132,7 @@ class BaseTranslator(ValueBuilder, ABC):
         ] = {}  # the operator form of each function definition
         self.asserts: dict[Span, None] = {}  # assertions that are left out
         self.spelled: s.Expr | None = None
-        self.risky: list[RiskyOperand] = []
+        self.risky: list[PossiblyUndefinedOperand] = []
         self.operand_risks = 0  # the part of ``risks`` that the current rule's operands have added
         self.evaluated: set[str] = set()  # the ``pending`` marks of functions that were built whole
         self.clock = 0
@@ -138,10 +144,10 @@ class BaseTranslator(ValueBuilder, ABC):
 
     def record_constant_dependence(self, *codes: TypedCode) -> None:
         for code in codes:
-            self.narrowing.fix_constants_of_text(code.text)
+            self.narrowing.record_fixed_constants_in(code.text)
 
     def record_cast(self, cast: TypedCode) -> None:
-        self.risky.append(RiskyOperand(cast.text, LONGEST))
+        self.risky.append(PossiblyUndefinedOperand(cast.text, LONGEST))
 
     def assume_equal_constant_sets(
         self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]
@@ -163,7 +169,7 @@ class BaseTranslator(ValueBuilder, ABC):
             self.state = before
 
     @contextmanager
-    def evaluated_elsewhere(self) -> Iterator[None]:
+    def translating_out_of_line(self) -> Iterator[None]:
         """Translate code that need not be part of the current text, such as a helper's body."""
         earlier = len(self.risky)
         try:
@@ -174,7 +180,9 @@ class BaseTranslator(ValueBuilder, ABC):
     def translate_lazy_operand(self, e: s.Expr, scope: Scope) -> Thing:
         """Translate a part of a strict expression that TLC too evaluates only if it is needed."""
         earlier, made = len(self.risky), self.translate(e, scope)
-        self.risky[earlier:] = [RiskyOperand(x.text, LONGEST) for x in self.risky[earlier:]]
+        self.risky[earlier:] = [
+            PossiblyUndefinedOperand(x.text, LONGEST) for x in self.risky[earlier:]
+        ]
         return made
 
     def bind(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
@@ -191,7 +199,9 @@ class BaseTranslator(ValueBuilder, ABC):
         for _ in range(DEEPEST):
             if not isinstance(e, s.Apply) or e.args:
                 break
-            if (inner := unfold(self.levels.resolve_name(e, scope)[0], e, scope)) is None:
+            if (
+                inner := unfold_application(self.levels.resolve_name(e, scope)[0], e, scope)
+            ) is None:
                 break
             e, scope = inner
         return e, scope
@@ -204,7 +214,7 @@ class BaseTranslator(ValueBuilder, ABC):
         if isinstance(meaning, DefinedOperator) and is_recursive(meaning):
             return None
         if not (isinstance(meaning, Substitution) and e.args):
-            return unfold(meaning, e, scope)
+            return unfold_application(meaning, e, scope)
         inner, args = meaning.expression, [Substitution(a, scope) for a in e.args]
         if isinstance(inner, s.Lambda):
             return inner.body, meaning.scope.child_scope(dict(zip(inner.names, args, strict=True)))
@@ -237,10 +247,10 @@ class BaseTranslator(ValueBuilder, ABC):
             is_first = inner.body == s.Apply("TRUE") and not around.find(value.name)
             if is_first and sort and self.narrowing.aliased_constant(over, around) == sort.name:
                 return sort
-        self.narrowing.fix_constants(e, scope)
+        self.narrowing.record_fixed_constants(e, scope)
         return None
 
-    def first_element(self, sort: Sort, make_constant: Callable[[], Thing]) -> Thing:
+    def translate_arbitrary_choose(self, sort: Sort, make_constant: Callable[[], Thing]) -> Thing:
         r"""Translate ``CHOOSE x \in S : TRUE`` of a sort. It is one constant wherever it occurs,
         or the least element if another CHOOSE has ordered the sort."""
         if sort.ordered:
@@ -261,7 +271,7 @@ class BaseTranslator(ValueBuilder, ABC):
         except TlaError:
             return None
         if sort := self.record_fixed_value(e, scope, value):
-            made = self.first_element(sort, lambda: self.literal(value))
+            made = self.translate_arbitrary_choose(sort, lambda: self.literal(value))
         self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
         return made
 
@@ -316,18 +326,18 @@ class BaseTranslator(ValueBuilder, ABC):
         self.narrowing.assumes_values = True
         return False
 
-    def declare_lost_operands(self, e: s.Expr, earlier: int) -> None:
+    def assume_operands_defined(self, e: s.Expr, earlier: int) -> None:
         """Declare that the risky operands from ``earlier`` on are assumed to have a value."""
         self.narrowing.partial.add(f"the operands at {format_location(e.at)}")
         del self.risky[earlier:]
 
-    def risky_operands(self, earlier: int = 0) -> list[RiskyOperand]:
+    def possibly_undefined_operands(self, earlier: int = 0) -> list[PossiblyUndefinedOperand]:
         return [x for x in self.risky[earlier:] if x.text not in self.evaluated]
 
-    def require_operands(self, e: s.Expr, earlier: int, text: str) -> None:
+    def record_missing_operands(self, e: s.Expr, earlier: int, text: str) -> None:
         """Declare it unless a text has all risky operands from ``earlier`` on."""
-        if any(x.text not in text for x in self.risky_operands(earlier)):
-            self.declare_lost_operands(e, earlier)
+        if any(x.text not in text for x in self.possibly_undefined_operands(earlier)):
+            self.assume_operands_defined(e, earlier)
 
     def record_skipped_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
         """Declare it if an operand that may be undefined was not translated since ``start``."""
@@ -338,7 +348,7 @@ class BaseTranslator(ValueBuilder, ABC):
         if e.at is not s.NOWHERE and any(
             may_fail(self, x, scope, is_translated) for x in skipped_operands(self, e, scope)
         ):
-            self.declare_lost_operands(e, len(self.risky))
+            self.assume_operands_defined(e, len(self.risky))
 
     def record_dropped_operands(
         self, e: s.Expr, scope: Scope, made: TypedCode, earlier: int, *, is_partial: bool
@@ -346,25 +356,25 @@ class BaseTranslator(ValueBuilder, ABC):
         """Declare it if the text of ``e`` may not evaluate a risky operand from ``earlier`` on, as
         when ``<<0, f[x]>>[1]`` becomes ``0``. ``is_partial`` says that the rule for ``e`` has added
         a risk of its own."""
-        operands, strict = self.risky_operands(earlier), is_strict(self, e, scope)
+        operands, strict = self.possibly_undefined_operands(earlier), is_strict(self, e, scope)
         counts = [count_guards(x.text, made.text) for x in operands]
         kept = [
-            RiskyOperand(x.text, n)
+            PossiblyUndefinedOperand(x.text, n)
             for x, n in zip(operands, counts, strict=True)
             if n is not None and (n <= x.guards or not strict)
         ]
         if made is TRUE or made is FALSE or len(kept) < len(operands):
-            self.declare_lost_operands(e, earlier)
+            self.assume_operands_defined(e, earlier)
             return
         self.risky[earlier:] = kept
         if isinstance(e, MAY_BE_UNDEFINED) and (not kept or (is_partial and made.level >= TIMES)):
-            self.risky.append(RiskyOperand(made.text))
+            self.risky.append(PossiblyUndefinedOperand(made.text))
 
-    def mark_risky_entries(self, f: SymbolicFunction) -> SymbolicFunction:
+    def mark_possibly_undefined_entries(self, f: SymbolicFunction) -> SymbolicFunction:
         """TLC evaluates all entries of a function. If one may be undefined, add an operand that no
         text has, so that every use of the function is declared unless it builds all of it."""
         risks, work, known = self.risks, self.work, (dict(self.helpers), set(self.members))
-        with self.nested_scope(), self.evaluated_elsewhere(), suppress(UnreachableCode):
+        with self.nested_scope(), self.translating_out_of_line(), suppress(UnreachableCode):
             try:
                 f.entry(self.iterate_product(f.domains, "k")[0])
             except TlaError:
@@ -373,7 +383,7 @@ class BaseTranslator(ValueBuilder, ABC):
         if self.risks == risks:
             return f
         self.clock += 1
-        self.risky.append(RiskyOperand(mark := f"\3{self.clock}"))
+        self.risky.append(PossiblyUndefinedOperand(mark := f"\3{self.clock}"))
         return replace(f, pending=(mark,))
 
     def to_code(self, thing: Thing) -> TypedCode:
@@ -381,7 +391,7 @@ class BaseTranslator(ValueBuilder, ABC):
         if isinstance(thing, SymbolicFunction):
             self.evaluated.update(thing.pending)
             self.risky[earlier:] = [
-                RiskyOperand(x.text, count_guards(x.text, made.text) or 0)
+                PossiblyUndefinedOperand(x.text, count_guards(x.text, made.text) or 0)
                 for x in self.risky[earlier:]
             ]
         return made
@@ -406,7 +416,7 @@ class BaseTranslator(ValueBuilder, ABC):
         kinds = set(map(type, value)) if isinstance(value, frozenset) else set()
         if int in kinds and kinds - {int} and kinds <= {int, str, ModelValue}:
             self.types.titles[value] = "Process" if e == s.Apply("ProcSet") else "Key"
-            self.narrowing.fix_constants(e, scope)
+            self.narrowing.record_fixed_constants(e, scope)
             return (self.enumeration_of_names_and_numbers(value),)
         return (self.translate_set_or_condition(e, scope),)
 
@@ -460,7 +470,7 @@ class BaseTranslator(ValueBuilder, ABC):
                 f.how[:1] == ("put",) and f.how[2].text == key.text
             )
             unchecked |= only_alternative(f.type).kind == "bag"
-            unchecked |= bool(self.record_classes(f)) and not isinstance(key.value, str)
+            unchecked |= bool(self.record_classes_of(f)) and not isinstance(key.value, str)
         else:
             over, *more = f.domains
             covered = not more and over.how[:1] == ("all",) and key.type <= self.element_type(over)
@@ -478,7 +488,7 @@ class BaseTranslator(ValueBuilder, ABC):
             if self.types.join(inner.type, of) != self.types.join(of):
                 raise self.type_error(inner)
             text = self.convert_to(inner, of).text
-            self.risky += [RiskyOperand(text)] * (self.risks > risks)
+            self.risky += [PossiblyUndefinedOperand(text)] * (self.risks > risks)
             yield text
 
     # ------------------------------------------------------------------------- definitions
@@ -518,7 +528,7 @@ class BaseTranslator(ValueBuilder, ABC):
             inner, body, risks = scope.child_scope({}), definition.body, self.risks
             inner.names[definition.name] = DefinedOperator(definition, inner)
             if not (definition.parameters or definition.function or isinstance(body, s.Instance)):
-                with suppress(UnreachableCode, TlaError), self.evaluated_elsewhere():
+                with suppress(UnreachableCode, TlaError), self.translating_out_of_line():
                     made = self.translate(body, scope)
                     plain = isinstance(made, TypedCode) and self.risks == risks
                     plain = plain and definition.at not in self.types.lessons.inlined

@@ -15,9 +15,18 @@ from ...tla import syntax as s
 from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.names import Scope
 from .base_translator import BaseTranslator
-from .code import FALSE, OR, TRUE, TypedCode, int_literal, make_comparison, make_junction, make_not
 from .context import HelperMethod
 from .sets import Comprehension
+from .typed_code import (
+    FALSE,
+    OR,
+    TRUE,
+    TypedCode,
+    int_literal,
+    make_comparison,
+    make_junction,
+    make_not,
+)
 from .types import (
     BOOL,
     INT,
@@ -55,7 +64,7 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
             among = f"{x} for {x} in {order} if any({made.text} == {x} {loops})"
             return TypedCode(f"tuple({among})[0]", made.type)
         if form.kind == "sort":
-            t.types.order_sort(form.of)
+            t.types.mark_sort_ordered(form.of)
         if form.kind in ("sort", "int"):
             return TypedCode(f"min({made.text} {loops})", made.type)
         if e.body != s.Apply("TRUE") and not t.types.lessons.ambiguous:
@@ -65,12 +74,12 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
             made = t.read_field(made, field) if field else made
             return TypedCode(f"the({made.text} {loops})", made.type)
     made = TypedCode(
-        f"self.{minimum_helper(t, made.type)}(frozenset({made.text} {loops}))", made.type
+        f"self.{define_minimum_helper(t, made.type)}(frozenset({made.text} {loops}))", made.type
     )
     return t.read_field(made, field) if field else made
 
 
-def minimum_helper(t: BaseTranslator, of: Type) -> str:
+def define_minimum_helper(t: BaseTranslator, of: Type) -> str:
     """Return the name of a helper method that takes the least element of a set."""
     if (key := ("least", of)) not in t.helpers:
         with t.nested_scope():
@@ -93,7 +102,7 @@ def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     match form.kind:
         case "int" | "sort":
             if form.kind == "sort":
-                t.types.order_sort(form.of)
+                t.types.mark_sort_ordered(form.of)
             return make_comparison(a, "<", b)
         case "bool":
             return make_junction("and", [make_not(a), b])
@@ -115,7 +124,7 @@ def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
             return compare_lexicographically(
                 t, [*zip(t.split_key(a, len(form.of)), t.split_key(b, len(form.of)), strict=True)]
             )
-        case _ if len(t.record_classes(a)) == len(a.type):
+        case _ if len(t.record_classes_of(a)) == len(a.type):
             return compare_records(t, a, b)
         case "fun":
             keys, k, j = (
@@ -174,7 +183,7 @@ def compare_lexicographically(
 def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Order records by their number of fields, then by field names, then by values."""
     groups: dict[tuple[str, ...], Type] = {}
-    for record in t.record_classes(a):
+    for record in t.record_classes_of(a):
         names = tuple(in_tlc_order([*record.fields, *(record.tag or ())[:1]]))
         groups[names] = groups.get(names, NEVER) | make_type("record", record)
 
@@ -187,13 +196,13 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     ways, later = [], a.type
     for names in in_tlc_order(groups):
         later -= groups[names]
-        first = t.type_test(a, groups[names])
+        first = t.make_type_test(a, groups[names])
         with t.nested_scope(first.yes):
             same = t.short_circuit(
-                "and", [partial(t.type_test, b, groups[names]), partial(compare_fields, names)]
+                "and", [partial(t.make_type_test, b, groups[names]), partial(compare_fields, names)]
             )
         ways.append(
-            make_junction("and", [first, make_junction("or", [same, t.type_test(b, later)])])
+            make_junction("and", [first, make_junction("or", [same, t.make_type_test(b, later)])])
         )
     return make_junction("or", ways)
 
@@ -209,11 +218,11 @@ def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode
         raise cannot_import("CHOOSE among values of several kinds")
     first, last = (b, a) if place else (a, b)
     inner: list[Callable[[], TypedCode]] = [
-        partial(t.type_test, first, [nothing]),
+        partial(t.make_type_test, first, [nothing]),
         lambda: less_than(t, t.unbox(t.to_code(a)), t.unbox(t.to_code(b))),
     ]
     return t.short_circuit(
-        "and", [partial(t.type_test, last, rest), partial(t.short_circuit, "or", inner)]
+        "and", [partial(t.make_type_test, last, rest), partial(t.short_circuit, "or", inner)]
     )
 
 

@@ -154,10 +154,10 @@ def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> 
     if not with_expectation:
         return "", said
     if violations_of(first):
-        return format_expectation(first, {name: name for name in trial.marked}), said
+        return format_expect_argument(first, {name: name for name in trial.marked}), said
     whole = theirs if complete else trial.check_module(COUNTED, safety=not late, keep_going=False)
     parts = Counter(x.claim for x in trial.marked.values())
-    return format_expectation(
+    return format_expect_argument(
         whole,
         {
             x.claim: m
@@ -177,7 +177,7 @@ def violation_depths(verdict: Verdict, depth: int) -> dict[str, int]:
     return {name: n for name, n in steps.items() if n < depth - 1}
 
 
-def format_expectation(verdict: Verdict, methods: Mapping[str, str]) -> str:
+def format_expect_argument(verdict: Verdict, methods: Mapping[str, str]) -> str:
     """Format the ``expect=`` value; empty if it is unknown which of the ``methods`` is violated."""
     for first in violations_of(verdict):
         if first.kind is PropertyKind.DEADLOCK:

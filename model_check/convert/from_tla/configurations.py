@@ -56,24 +56,27 @@ class ConfigurationGenerator:
     def single_changes(self) -> Iterator[Constants]:
         """Yield configurations that change one constant, and whatever else its type requires. The
         nearest values of all constants come first."""
-        options = {name: self._other_values(name, self._configured) for name in self._names}
+        options = {name: self._alternative_values(name, self._configured) for name in self._names}
         for i in range(max(map(len, options.values()), default=0)):
             for name, values in options.items():
-                yield from (self._complete({name: value}, 0) for value in values[i : i + 1])
+                yield from (
+                    self._assign_remaining_constants({name: value}, 0)
+                    for value in values[i : i + 1]
+                )
 
     def random_changes(self) -> Iterator[Constants]:
         """Yield configurations that change several constants at once, as an ASSUME may require."""
         for _ in range(RANDOM_CONFIGURATIONS if self._names[1:] else 0):
-            yield self._complete({}, 0.7)
+            yield self._assign_remaining_constants({}, 0.7)
 
-    def _complete(self, chosen: Constants, probability: float) -> Constants:
+    def _assign_remaining_constants(self, chosen: Constants, probability: float) -> Constants:
         """Assign the other constants. Each changes with a ``probability``, or if its type needs
         it."""
         values = {**self._configured, **chosen}
         for name in (name for name in self._names if name not in chosen):
             is_drawn = self._random.random() < probability
             if is_drawn or not self._keeps_its_type(name, values):
-                if options := self._other_values(name, values):
+                if options := self._alternative_values(name, values):
                     values[name] = self._random.choice(options) if is_drawn else options[0]
             elif self._is_majority_family(name):
                 values[name] = _majorities(self._current_sort(name, values))
@@ -111,14 +114,14 @@ class ConfigurationGenerator:
         return bool(sort) and self._configured[name] == _majorities(sort)
 
     # ------------------------------------------------------------------------------ values
-    def _other_values(self, name: str, values: Mapping[str, Value]) -> list[Value]:
+    def _alternative_values(self, name: str, values: Mapping[str, Value]) -> list[Value]:
         """List other values of a constant, given the sorts in ``values``; the nearest first."""
         value, sort = self._configured[name], self._current_sort(name, values)
         found: list[Value] = []
         if isinstance(value, bool):
             found = [not value]
         elif isinstance(value, int):
-            found = self._near(value)
+            found = self._nearby_integers(value)
         elif isinstance(value, ModelValue):
             found = sort[::-1]
         elif not isinstance(value, frozenset) or not value:
@@ -126,38 +129,40 @@ class ConfigurationGenerator:
         elif all(type(x) is int for x in value):
             low, high = min(value), max(value)
             found = [value | {high + 1}, frozenset({low}), value - {low}, value | {low - 1}]
-            found += [value | {x} for x in self._near(high)] + [frozenset()]
+            found += [value | {x} for x in self._nearby_integers(high)] + [frozenset()]
         elif self._is_whole_sort(name):
-            found = self._resized(sort) if self._first_with_same_sort(name) == name else []
+            found = self._resized_sorts(sort) if self._first_with_same_sort(name) == name else []
         elif sort and all(isinstance(x, ModelValue) for x in value):
             kept = value & frozenset(sort)
             found = [kept | {x} for x in sort if x not in kept][:1]
             found += map(frozenset, (sort[-1:], sort[:1], sort, ()))
         elif sort and value in self._sorts:
-            found = self._families(sort, intersecting=all(q & r for q in value for r in value))
+            found = self._subset_families(
+                sort, intersecting=all(q & r for q in value for r in value)
+            )
         return [x for x in dict.fromkeys(found) if x != value]
 
-    def _near(self, value: int) -> list[int]:
+    def _nearby_integers(self, value: int) -> list[int]:
         around = [x + step for x in self._numbers for step in (1, 0, -1)]
         return [value + 1, value - 1, *around, value + 2, 1, 0, -1, *range(2, LARGEST_SORT + 1)]
 
-    def _resized(self, members: list[Value]) -> list[frozenset[Value]]:
+    def _resized_sorts(self, members: list[Value]) -> list[frozenset[Value]]:
         """List larger and smaller sorts. Each keeps the elements that a fixed constant has."""
         used = {x.name for value in self._configured.values() for x in model_values(value)}
         prefix = "extra" if members[0].type is None else f"{members[0].type}_extra"
-        prefix += "" if not self._other_sorts_before(members) else f"_{members[0].name}_"
+        prefix += "" if not self._has_earlier_sort(members) else f"_{members[0].name}_"
         fresh = (ModelValue.named(x) for i in count(1) if (x := f"{prefix}{i}") not in used)
         size, pinned = len(members), self._pinned.intersection(members)
         largest = max(LARGEST_SORT, size + 1)
         pool = [*members, *islice(fresh, largest - size)]
-        sizes = [size + 1, 1, *self._near(size)]
+        sizes = [size + 1, 1, *self._nearby_integers(size)]
         return [frozenset(pool[:n]) | pinned for n in sizes if 0 < n <= largest]
 
-    def _other_sorts_before(self, members: list[Value]) -> bool:
+    def _has_earlier_sort(self, members: list[Value]) -> bool:
         first = next(name for name in self._names if self._is_whole_sort(name))
         return members[0] not in self._configured[first]
 
-    def _families(self, sort: list[Value], *, intersecting: bool) -> list[frozenset[Value]]:
+    def _subset_families(self, sort: list[Value], *, intersecting: bool) -> list[frozenset[Value]]:
         """List families of subsets. Quorums stay quorums, as the headline of the proof says."""
         whole, first = frozenset(sort), frozenset(sort[:1])
         found = [_majorities(sort), frozenset({whole}), frozenset({first, whole})]

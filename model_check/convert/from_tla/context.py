@@ -9,8 +9,18 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
 from ...tla.evaluate.values import Value
-from .code import ATOM, FALSE, IF, OR, TRUE, TypedCode, add_constant, make_comparison, make_junction
 from .identifiers import safe_identifier
+from .typed_code import (
+    ATOM,
+    FALSE,
+    IF,
+    OR,
+    TRUE,
+    TypedCode,
+    add_constant,
+    make_comparison,
+    make_junction,
+)
 from .types import (
     BOOL,
     EMPTY,
@@ -141,14 +151,14 @@ class TranslationContext(ABC):
             raise cannot_import("a place with values of several kinds")
         return self.types.join(form.of)
 
-    def record_classes(self, code: TypedCode) -> list[Record]:
+    def record_classes_of(self, code: TypedCode) -> list[Record]:
         return [
             r
             for r in self.types.records.values()
             if TypeForm("record", r) in code.type and r.box is None
         ]
 
-    def type_test(self, code: TypedCode, forms: Iterable[TypeForm]) -> TypedCode:
+    def make_type_test(self, code: TypedCode, forms: Iterable[TypeForm]) -> TypedCode:
         """Build the test that a value has one of these forms: None, or certain classes."""
         wanted = code.type.intersection(forms)
         if wanted in (NEVER, code.type):
@@ -167,7 +177,7 @@ class TranslationContext(ABC):
             made = replace(
                 make_junction("or", [TypedCode(x, BOOL) for x in tests]), how=("class", code.text)
             )
-        if not code.is_path:
+        if not code.is_narrowable:
             return made
         return replace(made, yes={code.text: wanted}, no={code.text: code.type - wanted})
 
@@ -200,7 +210,7 @@ class TranslationContext(ABC):
         self.risks += 1
         if (key := (code.type, wanted)) not in self.helpers:
             test, text = (
-                self.type_test(TypedCode("value", code.type), wanted),
+                self.make_type_test(TypedCode("value", code.type), wanted),
                 self.types.annotation(wanted),
             )
             lines = [
@@ -249,7 +259,7 @@ class TranslationContext(ABC):
                 how=("if", test, a, b),
             )
         if len(code.type) > 1:
-            test = self.type_test(code, [f for f in code.type if f.kind == "none"])
+            test = self.make_type_test(code, [f for f in code.type if f.kind == "none"])
             with self.nested_scope(test.no):
                 inner = self.convert_to(self.unbox(self.apply_narrowing(code)), to)
             return TypedCode(f"None if {test.text} else {inner.text}", to, IF)

@@ -57,7 +57,7 @@ class ImportedInstance:
         names = of.t.types.names
         self._meanings: dict[str, Any] = {name: what for what, name in names.items()}
         self._members: dict[Sort, list[Value]] = {}
-        self._value, self._key = cache(self._convert), cache(self._convert_key)
+        self._value, self._key = cache(self._to_tla_value), cache(self._convert_key)
         for sort in sorted(of.t.types.sorts.values(), key=lambda x: bool(x.base)):
             self._members[sort] = list(in_tlc_order(self._sort_value(sort)))
 
@@ -80,7 +80,7 @@ class ImportedInstance:
         return not all(self._members.values())
 
     @property
-    def largest_sort(self) -> int:
+    def largest_sort_size(self) -> int:
         return max(map(len, self._members.values()), default=0)
 
     def keeps_types(self, configured: Value, value: Value) -> bool:
@@ -116,28 +116,28 @@ class ImportedInstance:
             sizes[cls] = len(self._members[self._meanings[cls.__name__]])
         for cls in quorums:
             sort = self._meanings[cls.__name__]
-            sets = [[self._position(x, sort.base) + 1 for x in q] for q in self._members[sort]]
+            sets = [[self._index_in_sort(x, sort.base) + 1 for x in q] for q in self._members[sort]]
             quorums[cls] = explicit(*sets)
         constants = dict(self._template.constants)
         for code in self._t.constants.values():
             if (name := code.text.removeprefix("self.")) in constants:
                 source = self._t.narrowing.constant_sources.get(name)
                 value = code.value if source is None else self._evaluate(source)
-                constants[name] = self._constant(value, code.type)
+                constants[name] = self._to_model_constant(value, code.type)
         return replace(self._template, sizes=sizes, quorums=quorums, constants=constants)
 
-    def _position(self, value: Value, sort: Sort) -> int:
+    def _index_in_sort(self, value: Value, sort: Sort) -> int:
         if value not in self._members[sort]:
             raise NoCounterpart(f"{show(value)} is not in the sort {sort.name}")
         return self._members[sort].index(value)
 
-    def _constant(self, value: Value, type_: Type) -> Any:
+    def _to_model_constant(self, value: Value, type_: Type) -> Any:
         """Convert a value to the form in which a ``Model`` takes it."""
         (form,) = type_
         if form.kind == "set" and isinstance(value, frozenset):
-            return {self._constant(x, form.of) for x in value}
+            return {self._to_model_constant(x, form.of) for x in value}
         if form.kind == "sort":
-            return self._position(value, form.of) + (not form.of.ordered)
+            return self._index_in_sort(value, form.of) + (not form.of.ordered)
         if form.kind == "label" and value in (group := self._t.types.enumeration_of(form.of)):
             return self._classes[self._t.types.names[group]][self._t.types.member_name_for(value)]
         if form.kind != type(value).__name__:
@@ -145,7 +145,7 @@ class ImportedInstance:
         return value
 
     # ------------------------------------------------------------------------------ states
-    def module_state(self, fields: Mapping[str, Any], like: Sequence[Value]) -> tuple[Value, ...]:
+    def to_tla_state(self, fields: Mapping[str, Any], like: Sequence[Value]) -> tuple[Value, ...]:
         """Return the values of the variables that the fields of a state stand for.
 
         A ``Map`` has an entry for every key of its type. It stands for a function with the same
@@ -157,15 +157,15 @@ class ImportedInstance:
             if isinstance(value, lang.Map):
                 shape = [len(domains) for domains in self._t.fields.keys[name]]
                 entries = {self._key(key): self._value(x, type_) for key, x in value.items()}
-                found.append(_nest(entries, shape, (), other))
+                found.append(_nest_map_entries(entries, shape, (), other))
             else:
-                found.append(self._convert(value, type_))
+                found.append(self._to_tla_value(value, type_))
         return tuple(found)
 
     def _convert_key(self, key: Any) -> tuple[Value, ...]:
         return tuple(self._value(x, frozenset()) for x in (key if type(key) is tuple else [key]))
 
-    def _convert(self, x: Any, type_: Type) -> Value:
+    def _to_tla_value(self, x: Any, type_: Type) -> Value:
         """Convert a Python value. Its type tells what None, a tuple and a set stand for."""
         if isinstance(x, int):
             return x
@@ -186,10 +186,10 @@ class ImportedInstance:
             return Function({**parts, **dict([meaning.tag] if meaning.tag else [])})
         for form in type_:
             if (form.kind == "none") == (x is None) and form.kind != "record":
-                return form.of if x is None else self._collection(x, form)
+                return form.of if x is None else self._to_tla_collection(x, form)
         raise NoCounterpart(f"{x} is not of the type that was inferred")
 
-    def _collection(self, x: Any, form: TypeForm) -> Value:
+    def _to_tla_collection(self, x: Any, form: TypeForm) -> Value:
         match form.kind:
             case "tuple":
                 return tuple(map(self._value, x, form.of))
@@ -206,7 +206,7 @@ class ImportedInstance:
                 return frozenset(self._value(y, form.of) for y in x)
 
 
-def _nest(
+def _nest_map_entries(
     entries: Mapping[tuple[Value, ...], Value],
     shape: Sequence[int],
     prefix: tuple[Value, ...],
@@ -221,5 +221,5 @@ def _nest(
     nested = {}
     for key in domain(like):
         parts = key if shape[0] > 1 else (key,)
-        nested[key] = _nest(entries, shape[1:], (*prefix, *parts), apply(like, key))
+        nested[key] = _nest_map_entries(entries, shape[1:], (*prefix, *parts), apply(like, key))
     return function(nested)

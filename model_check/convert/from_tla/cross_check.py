@@ -33,15 +33,15 @@ from ...tla.evaluate.tlc_order import TlcOrder
 from ...tla.evaluate.values import Value, show
 from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
 from ...tla.names import Constant
-from ...tla.system import TlaState, TlaSystem, unwrap
+from ...tla.system import TlaState, TlaSystem, as_tla_state
 from ...validation.proofs.random_states import RandomStateGenerator
 from ...validation.reference import PythonReference
+from .boundary_values import boundary_values_of, literals_in
 from .configurations import ConfigurationGenerator
 from .correspondence import Correspondence, ImportedInstance, NoCounterpart
 from .restrictions import format_location
-from .thresholds import literals_in, thresholds_of
 
-__all__ = ["CrossChecked", "ImportDisagrees", "ModuleFails", "cross_check_import"]
+__all__ = ["CrossCheckSummary", "ImportDisagrees", "ModuleViolationFound", "cross_check_import"]
 
 SINGLE_CHANGES, RANDOM_CHANGES = 24, 8
 """The greatest numbers of configurations that change one constant, and several."""
@@ -60,7 +60,7 @@ EVALUATOR_WORK = 20
 
 
 @dataclass(slots=True)
-class CrossChecked:
+class CrossCheckSummary:
     """How much was compared. ``undefined`` are places where the module can lack a value while the
     import, which declares such restrictions, has one."""
 
@@ -69,7 +69,7 @@ class CrossChecked:
     undefined: set[str] = field(default_factory=set[str])
 
 
-class ModuleFails(Exception):
+class ModuleViolationFound(Exception):
     """With the changed ``constants``, the module reaches a violation or an error."""
 
     def __init__(self, constants: Sequence[str], failure: str) -> None:
@@ -81,29 +81,33 @@ class ImportDisagrees(InternalError):
     """The import differs from the module; exit code 70."""
 
 
-def cross_check_import(of: Correspondence, model: lang.Model) -> CrossChecked:
+def cross_check_import(of: Correspondence, model: lang.Model) -> CrossCheckSummary:
     """Compare the imported ``model`` with its module. Call this on a large stack.
 
-    **Errors** ModuleFails; ImportDisagrees; TlaError for an evaluation error that the import loses,
-    or that the configured instance reaches.
+    **Errors** ModuleViolationFound; ImportDisagrees; TlaError for an evaluation error that the
+    import loses, or that the configured instance reaches.
     """
-    chance, done, spec = random.Random(0), CrossChecked(), read(model.protocol, model)
+    chance, done, spec = random.Random(0), CrossCheckSummary(), read(model.protocol, model)
     configurations = _choose_configurations(of, model, chance)
     calls, searched = CALLS // len(configurations), SEARCHED // len(configurations)
     first_error: ImportDisagrees | TlaError | None = None  # a failing run would explain more
     for constants in configurations:
-        with _bound(of, constants) as machine, suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
-            changed = _assignments(of, constants)
+        with (
+            _with_constants_rebound(of, constants) as machine,
+            suppress(BudgetExceeded),
+            limit_work(EVALUATOR_WORK),
+        ):
+            changed = _format_changed_constants(of, constants)
             try:
                 with machine.translating_errors():
                     module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
                 violated, path = _find_violation(module, of.omitted, searched, chance) or ("", [])
             except TlaError as error:
                 if changed:
-                    raise ModuleFails(changed, error.message) from None
+                    raise ModuleViolationFound(changed, error.message) from None
                 raise
             if violated and changed:
-                raise ModuleFails(changed, f"{violated} is violated")
+                raise ModuleViolationFound(changed, f"{violated} is violated")
             instance = ImportedInstance(of, model, machine)
             if first_error or not instance.meets_conditions:
                 continue
@@ -128,7 +132,7 @@ def _choose_configurations(
     largest = LARGEST_BOUND if of.iterates_over_numbers else LARGEST_NUMBER
     source = of.t.machine.model
     integers = sorted(name for name in of.general if type(of.configured[name]) is int)
-    numbers = [x for name in integers for x in thresholds_of(source, name, largest) if x > 1]
+    numbers = [x for name in integers for x in boundary_values_of(source, name, largest) if x > 1]
     numbers += sorted((x for x in literals_in(source) if 1 < x <= largest), reverse=True)
     sorts = of.t.types.sorts.values()
     generator = ConfigurationGenerator(of.configured, of.general, sorts, numbers, chance)
@@ -148,12 +152,14 @@ def _choose_configurations(
     ]
 
 
-def _assignments(of: Correspondence, constants: Mapping[str, Value]) -> list[str]:
+def _format_changed_constants(of: Correspondence, constants: Mapping[str, Value]) -> list[str]:
     return [f"{name} = {show(x)}" for name, x in constants.items() if x != of.configured[name]]
 
 
 @contextmanager
-def _bound(of: Correspondence, constants: Mapping[str, Value]) -> Iterator[Evaluator]:
+def _with_constants_rebound(
+    of: Correspondence, constants: Mapping[str, Value]
+) -> Iterator[Evaluator]:
     """Give the general constants other values in the parsed module, so that the formulas which the
     translator has recorded can be evaluated with them."""
     model = of.t.machine.model
@@ -170,7 +176,11 @@ def _bound(of: Correspondence, constants: Mapping[str, Value]) -> Iterator[Evalu
 
 def _is_admissible(of: Correspondence, model: lang.Model, constants: Mapping[str, Value]) -> bool:
     """Whether the assumptions and types hold, and no sort is of size 0 or too large to search."""
-    with _bound(of, constants) as machine, suppress(TlaError, BudgetExceeded), limit_work(1):
+    with (
+        _with_constants_rebound(of, constants) as machine,
+        suppress(TlaError, BudgetExceeded),
+        limit_work(1),
+    ):
         if find_false_assumption(machine):
             return False
         instance = ImportedInstance(of, model, machine)
@@ -179,7 +189,8 @@ def _is_admissible(of: Correspondence, model: lang.Model, constants: Mapping[str
         changed = (x for name, x in constants.items() if x != of.configured[name])
         is_size_zero = any(x <= 0 if type(x) is int else x == frozenset() for x in changed)
         return (
-            not (is_size_zero and instance.has_empty_sort) and instance.largest_sort <= LARGEST_SORT
+            not (is_size_zero and instance.has_empty_sort)
+            and instance.largest_sort_size <= LARGEST_SORT
         )
     return False
 
@@ -190,7 +201,7 @@ def _initial_states(module: TlaSystem) -> list[TlaState]:
     found: dict[TlaState, None] = {}
 
     def add(state: object) -> None:
-        found[unwrap(state)] = None
+        found[as_tla_state(state)] = None
         if len(found) > MOST_INITIAL:
             raise BudgetExceeded
 
@@ -201,7 +212,7 @@ def _initial_states(module: TlaSystem) -> list[TlaState]:
 def _successors(module: TlaSystem, state: TlaState) -> dict[TlaState, str]:
     """Return each successor with its action."""
     steps = module.successor_tuples(state)
-    return {unwrap(target): name for name, _, target in steps if module.allows(state, target)}
+    return {as_tla_state(target): name for name, _, target in steps if module.allows(state, target)}
 
 
 def _shuffled(states: Sequence[TlaState], chance: random.Random) -> list[TlaState]:
@@ -240,7 +251,7 @@ def _find_violation(
 
 
 # --------------------------------------------------------------------------- the comparison
-class _Pair(NamedTuple):
+class _CorrespondingStates(NamedTuple):
     python: PythonState
     module: TlaState
 
@@ -256,26 +267,28 @@ class _Comparison:
         module: TlaSystem,
         instance: ImportedInstance,
         changed: Sequence[str],
-        done: CrossChecked,
+        done: CrossCheckSummary,
     ) -> None:
         self.of, self.module, self.instance = of, module, instance
         self.changed, self.done, self.source = changed, done, module.machine.model
         self.like: tuple[Value, ...] = ()
-        self.successors: dict[PythonState, list[_Pair]] = {}
+        self.successors: dict[PythonState, list[_CorrespondingStates]] = {}
 
-    def compare_path(self, initial: list[_Pair], path: Sequence[TlaState]) -> None:
+    def compare_path(self, initial: list[_CorrespondingStates], path: Sequence[TlaState]) -> None:
         ahead = initial
         for state in path:
             ahead = [x for pair in ahead if pair.module == state for x in self.compare_state(pair)]
 
-    def compare_sample(self, initial: list[_Pair], calls: int, chance: random.Random) -> None:
+    def compare_sample(
+        self, initial: list[_CorrespondingStates], calls: int, chance: random.Random
+    ) -> None:
         """Compare alternately the next state of a random walk, and a mutation of a state that was
         compared before."""
         if not initial:
             return
         self.done.configurations += 1
         mutator = RandomStateGenerator(self.python.codec, chance)
-        limit, known, ahead = self.python.calls + calls, list[_Pair](), initial
+        limit, known, ahead = self.python.calls + calls, list[_CorrespondingStates](), initial
         for turn in range(calls // CALLS_PER_TURN):
             if turn % 2 == 0:
                 fresh = [x for x in ahead if x.python not in self.successors]
@@ -284,15 +297,15 @@ class _Comparison:
             else:
                 with suppress(NoCounterpart):
                     state = mutator.mutate_state(chance.choice(known).python, chance.randint(1, 3))
-                    known += self.compare_state(self.pair_of(state))[:1]
+                    known += self.compare_state(self.pair_with_module_state(state))[:1]
             if self.python.calls > limit and turn > 4:
                 break
 
-    def pair_of(self, state: PythonState) -> _Pair:
+    def pair_with_module_state(self, state: PythonState) -> _CorrespondingStates:
         fields = self.python.show_state(state)
-        return _Pair(state, TlaState(self.instance.module_state(fields, self.like)))
+        return _CorrespondingStates(state, TlaState(self.instance.to_tla_state(fields, self.like)))
 
-    def compare_initial_states(self, spec: n.Spec) -> list[_Pair]:
+    def compare_initial_states(self, spec: n.Spec) -> list[_CorrespondingStates]:
         """Instantiate the import, whose IR is ``spec``, and return its initial states."""
         try:
             model = self.instance.model()
@@ -307,19 +320,19 @@ class _Comparison:
             return []
         self.like = theirs[0].values
         at = self.source.initial[0][0].at
-        ours = self.pairs_of(states, at, None)
-        self.require_equal(dict.fromkeys(theirs, ""), ours, None, is_complete=is_complete)
+        ours = self.pair_with_module_states(states, at, None)
+        self.require_equal_states(dict.fromkeys(theirs, ""), ours, None, is_complete=is_complete)
         return ours
 
-    def pairs_of(
-        self, states: Sequence[PythonState], at: Span, source: _Pair | None
-    ) -> list[_Pair]:
+    def pair_with_module_states(
+        self, states: Sequence[PythonState], at: Span, source: _CorrespondingStates | None
+    ) -> list[_CorrespondingStates]:
         try:
-            return [self.pair_of(state) for state in dict.fromkeys(states)]
+            return [self.pair_with_module_state(state) for state in dict.fromkeys(states)]
         except NoCounterpart as error:
             raise self.disagreement(f"in the import, {error}", at, source) from None
 
-    def compare_state(self, state: _Pair) -> list[_Pair]:
+    def compare_state(self, state: _CorrespondingStates) -> list[_CorrespondingStates]:
         """Compare the properties of a state and, if they hold, its steps. Return its successors.
 
         An error of the import is no disagreement: the prover has to exclude it.
@@ -331,7 +344,7 @@ class _Comparison:
                 self.successors[state.python] = self.compare_steps(state)
         return self.successors[state.python]
 
-    def compare_invariants(self, state: _Pair) -> bool:
+    def compare_invariants(self, state: _CorrespondingStates) -> bool:
         """Return whether all invariants hold."""
         methods = self.python.python.invariants
         ours = {
@@ -343,7 +356,7 @@ class _Comparison:
             theirs = set(self.module.broken_invariants(state.module))
         except TlaError as error:
             if not ours:
-                self.lose(error, state)
+                self.handle_module_only_error(error, state)
             return False
         plain = {claim.name for claim in self.source.invariants}
         if ours and theirs:  # one may have no value where another is false
@@ -353,29 +366,33 @@ class _Comparison:
                 raise self.property_disagreement(name, state, holds_in_module=name in ours)
         return not ours
 
-    def is_false_in_python(self, claim: str, state: _Pair) -> bool:
+    def is_false_in_python(self, claim: str, state: _CorrespondingStates) -> bool:
         methods = (name for name, x in self.of.marked.items() if x.claim == claim)
         return any(self.python.holds(name, state.python) is False for name in methods)
 
-    def compare_steps(self, state: _Pair) -> list[_Pair]:
+    def compare_steps(self, state: _CorrespondingStates) -> list[_CorrespondingStates]:
         assert self.source.next is not None
         try:
             steps = [self.python.action_steps(x, state.python) for x in self.python.spec.actions]
         except SpecError:
             return []
         targets = [target for x in steps for target in x.targets.values()]
-        ours = self.pairs_of(targets, self.source.next[0].at, state)
+        ours = self.pair_with_module_states(targets, self.source.next[0].at, state)
         try:
             theirs = _successors(self.module, state.module)
-            self.require_equal(theirs, ours, state, is_complete=all(x.tried is None for x in steps))
+            self.require_equal_states(
+                theirs, ours, state, is_complete=all(x.tried is None for x in steps)
+            )
             for target in ours if self.module.step_invariants else ():
                 self.compare_step_properties(state, target)
         except TlaError as error:
-            self.lose(error, state)
+            self.handle_module_only_error(error, state)
             return []
         return ours
 
-    def compare_step_properties(self, state: _Pair, target: _Pair) -> None:
+    def compare_step_properties(
+        self, state: _CorrespondingStates, target: _CorrespondingStates
+    ) -> None:
         """Require that the import violates a property on each step on which the module does."""
         python = self.python
         for name in self.module.broken_step_invariants(state.module, target.module):
@@ -390,11 +407,11 @@ class _Comparison:
                 if not python.python.broken_refinements(before, after):
                     raise self.property_disagreement(name, state, holds_in_module=False)
 
-    def require_equal(
+    def require_equal_states(
         self,
         theirs: Mapping[TlaState, str],
-        ours: Sequence[_Pair],
-        source: _Pair | None,
+        ours: Sequence[_CorrespondingStates],
+        source: _CorrespondingStates | None,
         *,
         is_complete: bool,
     ) -> None:
@@ -411,7 +428,9 @@ class _Comparison:
             names = self.module.machine.names
             if source is None:
                 what = f"this state is initial in {sides}"
-                raise self.disagreement(what, self.source.initial[0][0].at, _Pair((), state))
+                raise self.disagreement(
+                    what, self.source.initial[0][0].at, _CorrespondingStates((), state)
+                )
             changes = [
                 f"{name}' = {show(new)}"
                 for name, old, new in zip(names, source.module.values, state.values, strict=True)
@@ -428,13 +447,13 @@ class _Comparison:
             raise self.disagreement(f"a step with {step} is possible in {sides}", at, source)
 
     # ------------------------------------------------------------------------------ errors
-    def lose(self, error: TlaError, state: _Pair) -> None:
+    def handle_module_only_error(self, error: TlaError, state: _CorrespondingStates) -> None:
         """Handle an evaluation error that the import does not have. **Errors** TlaError, unless
         the import declares that some expressions are assumed to have a value."""
         if not self.of.t.narrowing.assumes_values and not self.of.omitted:
             raise TlaError(
                 f"no proof can exclude this error, which the import does not have: {error.message}"
-                f"\n{self.describe(state)}",
+                f"\n{self.describe_constants_and_state(state)}",
                 "guard the expression, or name an INVARIANT that excludes this state",
                 error.span,
                 error.code,
@@ -444,7 +463,7 @@ class _Comparison:
             self.done.undefined.add(place)
 
     def property_disagreement(
-        self, name: str, state: _Pair, *, holds_in_module: bool
+        self, name: str, state: _CorrespondingStates, *, holds_in_module: bool
     ) -> ImportDisagrees:
         claims = (*self.source.invariants, *self.source.properties)
         at = next(claim.at for claim in claims if claim.name == name)
@@ -454,16 +473,17 @@ class _Comparison:
         )
 
     def disagreement(
-        self, what: str, at: Span | None = None, state: _Pair | None = None
+        self, what: str, at: Span | None = None, state: _CorrespondingStates | None = None
     ) -> ImportDisagrees:
         at = at or self.source.root.module.at
         return ImportDisagrees(
-            f"{at}: translation validation failed: {what}\n{self.describe(state)}\n"
+            f"{at}: translation validation failed: {what}\n"
+            f"{self.describe_constants_and_state(state)}\n"
             "  This is a bug in ballotproof, so there is no verdict. `ballotproof check` runs the "
             "module without importing it."
         )
 
-    def describe(self, state: _Pair | None) -> str:
+    def describe_constants_and_state(self, state: _CorrespondingStates | None) -> str:
         lines = [f"  with {', '.join(self.changed) or 'the configured constants'}"]
         if state is not None:
             lines[0] += ", in the state"

@@ -13,12 +13,11 @@ from dataclasses import replace
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import ENABLES, LOCAL, NEXT, NOW, PRIMED
-from ...tla.model import unfold
+from ...tla.model import unfold_application
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
 from . import bags
-from .base_translator import BaseTranslator, RecursiveCall
+from .base_translator import BaseTranslator, PendingRecursiveHelper
 from .choose import translate_extremum
-from .code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .context import HelperMethod
 from .idioms import (
     applications_in,
@@ -29,6 +28,7 @@ from .idioms import (
 )
 from .sets import Comprehension
 from .statements import StatementScheduler
+from .typed_code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .types import INT, Type, UnreachableCode, cannot_import, is_incomplete
 
 __all__ = ["translate_call", "translate_fold", "translate_fold_as_sum"]
@@ -52,8 +52,10 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
         how, place = change
         t.narrowing.assume(f"{defined.definition.name} is an operation on bags, as on samples")
         one = bags.singleton_bag(t, t.make_set([t.translate(e.args[1 - place], scope)]))
-        return bags.add_or_remove(how, t, t.translate_to_code(e.args[place], scope), one)
-    definition, body = defined.definition, unfold(defined, e, scope)
+        return bags.translate_bag_add_or_remove(
+            how, t, t.translate_to_code(e.args[place], scope), one
+        )
+    definition, body = defined.definition, unfold_application(defined, e, scope)
     if body is None:
         raise cannot_import("an instance as a value")
     level = t.levels.definition_level(defined)
@@ -62,7 +64,7 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     if is_recursive(defined):
         if by_name:
             raise cannot_import("recursion with ENABLED and an argument that reads a variable")
-        with t.evaluated_elsewhere():
+        with t.translating_out_of_line():
             if (terms := recognise_sum(definition)) is None:
                 made = t.evaluate_as_literal(e, scope)
             else:
@@ -71,14 +73,14 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     if by_name or level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.translate(*body)
     with suppress(UnreachableCode):
-        with t.evaluated_elsewhere():  # TLC evaluates an argument only where it is used
+        with t.translating_out_of_line():  # TLC evaluates an argument only where it is used
             risks, things = t.risks, [t.translate(a, scope) for a in e.args]
         lazy = t.types.lessons.careful and t.risks > risks
         if not lazy and not any(
             isinstance(x, SymbolicFunction) or is_incomplete(x.type) for x in things
         ):
             args = [t.to_storable(x) if x.loose else x for x in map(t.to_code, things)]
-            inner = is_local(t, defined)
+            inner = may_read_bound_names(t, defined)
             if inner or t.state in ("self", "after") or not level & NOW:
                 if made := (call_local_helper if inner else call_module_helper)(
                     t, defined, e.name, args
@@ -94,7 +96,7 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     return t.translate(*body)
 
 
-def is_local(t: BaseTranslator, defined: DefinedOperator) -> bool:
+def may_read_bound_names(t: BaseTranslator, defined: DefinedOperator) -> bool:
     """Whether a definition may read bound names, as in a LET or through an instance."""
     return defined.scope.module is None or bool(t.levels.definition_level(defined) & LOCAL)
 
@@ -108,7 +110,7 @@ def build_helper(
         p.name: t.declare_local(p.name, x.type)
         for p, x in zip(definition.parameters, args, strict=True)
     }
-    with t.evaluated_elsewhere():
+    with t.translating_out_of_line():
         lines, made = t.translate_body(
             definition.body, t.bind(defined.scope, given), tables=bool(args)
         )
@@ -213,8 +215,11 @@ def call_recursive_helper(
     if any(p.arity and p.name not in fixed for p in definition.parameters):
         raise cannot_import("recursion with ever new operators")
     args = {n: t.to_storable(t.translate(x, scope)) for n, x in given.items() if n not in fixed}
-    frame, before = RecursiveCall(fixed, {n: x.type for n, x in args.items()}), t.recursions
-    closed = not (is_local(t, defined) or fixed) and t.state in ("self", "after")
+    frame, before = (
+        PendingRecursiveHelper(fixed, {n: x.type for n, x in args.items()}),
+        t.recursions,
+    )
+    closed = not (may_read_bound_names(t, defined) or fixed) and t.state in ("self", "after")
     around = {} if closed else t.used
     t.recursions = {**before, defined: frame}
     try:
@@ -234,7 +239,10 @@ def call_recursive_helper(
 
 
 def infer_recursive_helper(
-    t: BaseTranslator, defined: DefinedOperator, frame: RecursiveCall, around: Mapping[str, Type]
+    t: BaseTranslator,
+    defined: DefinedOperator,
+    frame: PendingRecursiveHelper,
+    around: Mapping[str, Type],
 ) -> HelperMethod:
     """Generate a recursive helper repeatedly, until its recursive calls widen no type."""
     definition = defined.definition

@@ -19,11 +19,11 @@ from ...tla.names import (
 )
 from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
-from .code import SymbolicFunction, Thing, TypedCode, make_not
 from .context import unused_name
 from .identifiers import attribute_name
-from .lost_errors import may_fail
+from .lost_evaluation_errors import may_fail
 from .restrictions import format_location
+from .typed_code import SymbolicFunction, Thing, TypedCode, make_not
 from .types import (
     BOOL,
     EMPTY,
@@ -183,7 +183,7 @@ class ExpressionTranslator(BaseTranslator):
             if overs[1:]
             else self.translate_domain(*overs[0])
         )
-        return self.mark_risky_entries(SymbolicFunction(domains, translate_entry))
+        return self.mark_possibly_undefined_entries(SymbolicFunction(domains, translate_entry))
 
     def translate_except(
         self, f: Thing, path: Sequence[s.Expr], new: s.Expr, scope: Scope
@@ -290,7 +290,7 @@ class ExpressionTranslator(BaseTranslator):
             declare = partial(self.constant_for, e, scope, make_type("sort", sort), value)
             if self.narrowing.aliased_constant(e, scope) is None:
                 if self.record_fixed_value(e, scope, value):
-                    return self.first_element(sort, declare)
+                    return self.translate_arbitrary_choose(sort, declare)
             return declare()
         made = self.literal(value)
         kind = ""

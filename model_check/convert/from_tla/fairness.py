@@ -118,7 +118,7 @@ class FairnessTranslator:
                 [replace(x, name=f"{x.name}_fair", comment=said) for x in ways], each
             )
             self.added += names
-            self.add_obligation(e, partial)
+            self.add_fairness_obligation(e, partial)
         given = [f"{self.protocol.name}.{name}" for name in dict.fromkeys(names)]
         if each := [name for name in each if name]:
             given.append(f"each={json.dumps(each if each[1:] else each[0])}")
@@ -140,7 +140,7 @@ class FairnessTranslator:
                     return name, [names.get(n, "") for n in each]
         return "", []
 
-    def add_obligation(self, e: s.Fairness, partial: bool) -> None:
+    def add_fairness_obligation(self, e: s.Fairness, partial: bool) -> None:
         assert self.model.next is not None
         for f in (*self.model.fairness, *self.reader.split_fairness(self.model.behaviours)[0]):
             if f.action is e.action:

@@ -11,7 +11,8 @@ from functools import partial, reduce
 
 from . import bags
 from .base_translator import BaseTranslator, FieldTypes
-from .code import (
+from .statements import Branch, FieldUpdate, Statement
+from .typed_code import (
     FALSE,
     TRUE,
     SymbolicFunction,
@@ -21,7 +22,6 @@ from .code import (
     make_junction,
     mentions_name,
 )
-from .statements import Branch, FieldUpdate, Statement
 from .types import RetryTranslation, Type, only_alternative
 
 __all__ = ["FieldWriter"]
@@ -69,7 +69,7 @@ class FieldWriter:
             return []
         if not all(over.value and t.types.members(t.element_type(over)) for over in value.domains):
             return []
-        with t.nested_scope(), t.evaluated_elsewhere():
+        with t.nested_scope(), t.translating_out_of_line():
             key = t.join_key([t.declare_local("k", t.element_type(over)) for over in value.domains])
             return [value.domains, *self.map_domains(value.entry(key))]
 
@@ -118,14 +118,14 @@ class FieldWriter:
             case _:
                 pass
         if keys and depth + 1 == len(shape) and isinstance(value, SymbolicFunction):
-            return self.write_row(name, keys, value)
+            return self.write_map_row_reset(name, keys, value)
         return (
             None
             if depth < len(shape)
-            else [FieldUpdate(name, keys, "=", self.stored_text(name, value))]
+            else [FieldUpdate(name, keys, "=", self.storable_value_text(name, value))]
         )
 
-    def write_row(
+    def write_map_row_reset(
         self, name: str, keys: tuple[str, ...], value: SymbolicFunction
     ) -> list[Statement] | None:
         """Generate a loop that resets the entries with these leading keys."""
@@ -134,7 +134,7 @@ class FieldWriter:
             return None
         with t.nested_scope():
             key, loop = t.iterate_product(value.domains, "other")
-            text = self.stored_text(name, value.entry(key))
+            text = self.storable_value_text(name, value.entry(key))
         t.evaluated.update(value.pending)
         return (
             None
@@ -142,7 +142,7 @@ class FieldWriter:
             else [FieldUpdate(name, (*keys, key.text), "=", text, loop)]
         )
 
-    def stored_text(self, name: str, value: Thing) -> str:
+    def storable_value_text(self, name: str, value: Thing) -> str:
         t, code = self.t, self.t.to_storable(value)
         if only_alternative(code.type).kind == "bag" and (
             self.fields.keys[name] or code.how[:1] != ("field",)
@@ -177,7 +177,7 @@ class FieldWriter:
         entries outside the TLA+ domain never change."""
         t, names, keys, inside = self.t, list[TypedCode](), list[TypedCode](), list[TypedCode]()
         if not self.fields.keys[name]:
-            return self.stored_text(name, value)
+            return self.storable_value_text(name, value)
         with t.nested_scope():
             for depth, domains in enumerate(self.fields.keys[name]):
                 if not isinstance(value, SymbolicFunction) or not t.assume_equal_constant_sets(
@@ -208,7 +208,7 @@ class FieldWriter:
                 if (blank := self.default_value(self.fields.types[name])) is None:
                     raise self.retry_without_map(name, 0)
                 value = t.make_conditional(test, lambda: new, lambda: blank)
-            text = self.stored_text(name, value)
+            text = self.storable_value_text(name, value)
         sorts = [t.types.annotation(x.type) for x in names]
         if len(names) <= 3 and not any(mentions_name(x.text, text) for x in names):
             return (

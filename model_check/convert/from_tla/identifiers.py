@@ -13,10 +13,10 @@ __all__ = [
     "attribute_name",
     "class_name",
     "comment_paragraphs",
+    "enum_member_name",
     "format_comment",
     "format_docstring",
     "inline_comment",
-    "member_name",
     "safe_identifier",
 ]
 
@@ -56,7 +56,7 @@ def class_name(text: str, before: str = "Message") -> str:
     return safe_identifier(made)
 
 
-def member_name(text: str) -> str:
+def enum_member_name(text: str) -> str:
     """Convert ``waiting for vote`` to ``WAITING_FOR_VOTE``."""
     made = re.sub(r"\W+", "_", re.sub(r"(?<=[a-z])(?=[A-Z])", "_", text)).strip("_").upper()
     if not made:

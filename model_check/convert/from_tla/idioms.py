@@ -48,7 +48,7 @@ def recognise_extremum(
         return None
     if machine.x.levels.definition_level(defined) or not needs_choose_or_recursion(definition.body):
         return None
-    return None if may_read_constant(defined) else sample_extremum(machine, defined)
+    return None if may_read_constant(defined) else detect_extremum_by_sampling(machine, defined)
 
 
 def applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
@@ -85,10 +85,10 @@ def needs_choose_or_recursion(e: s.Expr) -> bool:
             return any(needs_choose_or_recursion(inner) for inner, _ in children(e))
 
 
-def sample_extremum(
+def detect_extremum_by_sampling(
     machine: Evaluator, defined: DefinedOperator
 ) -> tuple[str, int | None, bool] | None:
-    found = [evaluate_at(machine, defined, numbers) for numbers in SETS]
+    found = [evaluate_definition_at(machine, defined, numbers) for numbers in SETS]
     empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
     if not isinstance(empty, int | None):
         return None
@@ -97,11 +97,11 @@ def sample_extremum(
             if empty is None:
                 return word, None, False
             past = frozenset({empty - pick(1, -1)})
-            return word, empty, evaluate_at(machine, defined, past) == empty
+            return word, empty, evaluate_definition_at(machine, defined, past) == empty
     return None
 
 
-def evaluate_at(machine: Evaluator, defined: DefinedOperator, *args: Value) -> Value:
+def evaluate_definition_at(machine: Evaluator, defined: DefinedOperator, *args: Value) -> Value:
     definition = defined.definition
     assert not isinstance(definition.body, s.Instance)
     pairs = zip(definition.parameters, args, strict=True)
@@ -128,7 +128,7 @@ def recognise_bag_operator(machine: Evaluator, defined: DefinedOperator) -> tupl
 
     for (how, more), place in itertools.product((("add", 1), ("remove", -1)), (0, 1)):
         if all(
-            evaluate_at(machine, defined, *(sample_bag(n, m), "it")[:: 1 - 2 * place])
+            evaluate_definition_at(machine, defined, *(sample_bag(n, m), "it")[:: 1 - 2 * place])
             == sample_bag(n + more, m)
             for n, m in itertools.product((0, 1, 2, 3, 10**6), (0, 2))
         ):

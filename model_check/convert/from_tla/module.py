@@ -21,16 +21,16 @@ from ...tla.model import Formula, Model
 from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Scope
 from ...tla_model import TlaModel
 from .base_translator import FieldTypes
-from .code import mentions_name
 from .comparison import NOT_COMPARED, Comparison, TranslationRejected, compare_with_module
 from .correspondence import Correspondence
 from .expressions import ExpressionTranslator
 from .fairness import FairnessTranslator
 from .identifiers import attribute_name, class_name, format_comment, format_docstring
-from .layout import wrap_line
+from .line_wrapping import wrap_line
 from .properties import PropertyTranslator
 from .protocol import ProtocolWriter
 from .refinement import AbstractSpec, add_refinement, match_abstract_spec
+from .typed_code import mentions_name
 from .types import (
     Record,
     RefutedGuesses,
@@ -388,7 +388,7 @@ class _ModuleTranslator:
             if x in blocks
         ]
         general = {*(x.name for x in sorts), *constants}
-        classes += self.restrict_call(general)
+        classes += self.format_restrict_call(general)
         text = "\n\n\n".join(
             [*classes, "\n".join(self.model_definitions(settings, expected, compared))]
         )
@@ -413,7 +413,7 @@ class _ModuleTranslator:
         ]
         return "\n".join([*head, "", "", text]) + "\n"
 
-    def restrict_call(self, general: set[str]) -> list[str]:
+    def format_restrict_call(self, general: set[str]) -> list[str]:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
         if self.lessons.mixes_kinds:
             self.t.narrowing.assume("no values of different kinds are compared")

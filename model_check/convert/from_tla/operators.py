@@ -11,7 +11,8 @@ from ...tla import syntax as s
 from ...tla.names import Scope, Substitution
 from . import actions, bags, choose, definitions, sets
 from .base_translator import BaseTranslator
-from .code import (
+from .library_definitions import library_definition
+from .typed_code import (
     ADD,
     ATOM,
     FALSE,
@@ -28,7 +29,6 @@ from .code import (
     make_junction,
     make_not,
 )
-from .library import library_definition
 from .types import (
     BOOL,
     EMPTY,
@@ -55,7 +55,7 @@ OPERAND_KINDS: dict[str, tuple[str, ...]] = {
 """What TLC requires of the first operands, where Python's counterpart accepts more."""
 
 
-def is_partial(e: s.Apply) -> bool:
+def may_hide_tlc_error(e: s.Apply) -> bool:
     """Whether the translation may have a value where TLC stops with an error."""
     if e.name in ("%", "^"):
         return not (isinstance(e.args[1], s.Number) and e.args[1].value)
@@ -73,11 +73,11 @@ def expect_kind(t: BaseTranslator, operand: Thing, kind: str) -> Thing:
         if kind == "seq" and TypeForm("none", ()) in operand.type:
             t.expect_sequence(operand)  # retries with another representation of <<>>
         operand = t.expect_family(operand, kind)
-    t.is_ill_typed |= not is_accepted(operand, kind)
+    t.is_ill_typed |= not is_operand_of_kind(operand, kind)
     return operand
 
 
-def is_accepted(operand: Thing, kind: str) -> bool:
+def is_operand_of_kind(operand: Thing, kind: str) -> bool:
     if isinstance(operand, SymbolicFunction):
         over, *more = operand.domains
         return kind == "seq" and not more and over.how[:1] == ("range",) and over.how[1].text == "1"
@@ -89,7 +89,7 @@ def is_accepted(operand: Thing, kind: str) -> bool:
 
 
 def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
-    if is_partial(e):
+    if may_hide_tlc_error(e):
         t.narrowing.partial.add(e.name)
     match e.name, e.args:
         case "/\\" | "\\/", parts:

@@ -25,10 +25,10 @@ from ...tla.model import Formula, NamedFormula
 from ...tla.names import Scope
 from ...tla.temporal import TemporalDecomposer
 from .actions import ActionTranslator, PartialMethod
-from .code import TRUE, TypedCode, make_junction, make_not
 from .protocol import ProtocolWriter
 from .sets import Comprehension
 from .statements import reachability_condition
+from .typed_code import TRUE, TypedCode, make_junction, make_not
 from .types import BOOL, UnreachableCode, cannot_import, only_alternative
 
 __all__ = ["PropertyMethod", "PropertyTranslator"]
@@ -65,7 +65,7 @@ class FormulaContext:
     start: str = ""  # a condition on the initial state
 
 
-class NeedsExpansion(Exception):
+class QuantifierNeedsExpansion(Exception):
     """A bound name cannot be a property's parameter, so its quantifier must be expanded."""
 
 
@@ -220,9 +220,9 @@ class PropertyTranslator:
             case s.Apply("<>", (a,)):
                 self.add_liveness_property(*self.expand_top_level(a, scope), around)
             case _:
-                self.omit(e, around)
+                self.omit_formula(e, around)
 
-    def omit(self, e: s.Expr, around: FormulaContext, why: str = "") -> None:
+    def omit_formula(self, e: s.Expr, around: FormulaContext, why: str = "") -> None:
         usual = (
             "fairness as a property"
             if isinstance(e, s.Fairness)
@@ -248,7 +248,7 @@ class PropertyTranslator:
             none, inside = self.t.machine.conjunction(goals)
             self.add_liveness_property(replace(negate(none), at=e.at), inside, around)
         else:
-            self.omit(e, around)
+            self.omit_formula(e, around)
 
     def add_premise(self, e: s.Expr, scope: Scope, around: FormulaContext) -> FormulaContext:
         if self.t.levels.level_of(e, scope) & (NOW | NEXT):
@@ -269,8 +269,8 @@ class PropertyTranslator:
                     around, loops=(*around.loops, *loops.names), fixed=(*around.fixed, *loops.tests)
                 )
                 self.translate_formula(e.body, inside, inner)
-        except NeedsExpansion:
-            if not can_be_parameters(around) or any(
+        except QuantifierNeedsExpansion:
+            if not can_bound_names_be_parameters(around) or any(
                 b.domain and self.t.levels.level_of(b.domain, scope) for b in e.bounds
             ):
                 if around.loops:
@@ -283,7 +283,7 @@ class PropertyTranslator:
                 [*self.reader.expand_quantifier(e, scope)],
             )
             for bound in e.bounds:
-                self.t.narrowing.fix_constants(bound.domain or e, scope)
+                self.t.narrowing.record_fixed_constants(bound.domain or e, scope)
             if len(cases) > MOST_INSTANCES:
                 raise cannot_import("a liveness property quantified over too many values") from None
             shown = {
@@ -331,7 +331,7 @@ class PropertyTranslator:
             if around.loops or around.fixed or around.premises:
                 earlier = len(self.t.risky)
                 lines = [f"return {self.quantify_over_context(e, scope, around).text}"]
-                self.t.require_operands(e, earlier, lines[0])
+                self.t.record_missing_operands(e, earlier, lines[0])
             else:
                 lines, _ = self.t.translate_body(*self.t.expand_aliases(e, scope))
         if lines == ["return True"]:
@@ -344,19 +344,19 @@ class PropertyTranslator:
         if isinstance(e, s.Apply) and e.name == "[]" and not around.premises:
             e, stays = e.args[0], True
         if self.is_temporal(e, scope):
-            self.omit(e, around)
+            self.omit_formula(e, around)
         elif any(t.levels.level_of(*x) & NEXT for x in ((e, scope), *around.premises)):
-            self.omit(e, around, "a liveness property about steps")
+            self.omit_formula(e, around, "a liveness property about steps")
         elif t.types.lessons.unfair:
-            self.omit(e, around, t.types.lessons.unfair)
+            self.omit_formula(e, around, t.types.lessons.unfair)
         elif stays:
             self.add_method(
                 "eventually_always",
                 replace(around, loops=()),
                 [f"return {self.quantify_over_context(e, scope, around).text}"],
             )
-        elif not can_be_parameters(around):
-            raise NeedsExpansion
+        elif not can_bound_names_be_parameters(around):
+            raise QuantifierNeedsExpansion
         else:
             meant = make_junction(
                 "and", [*(t.make_membership(*x) for x in around.loops), *around.fixed]
@@ -383,7 +383,7 @@ class PropertyTranslator:
                 )
 
 
-def can_be_parameters(around: FormulaContext) -> bool:
+def can_bound_names_be_parameters(around: FormulaContext) -> bool:
     return all(only_alternative(x.type).kind in ("sort", "label", "bool") for x, _ in around.loops)
 
 

@@ -12,7 +12,6 @@ from ...tla.model import Formula
 from ...tla.names import DefinedOperator
 from .actions import ActionTranslator, PartialMethod
 from .base_translator import BaseTranslator
-from .code import mentions_name
 from .identifiers import (
     attribute_name,
     comment_paragraphs,
@@ -20,8 +19,9 @@ from .identifiers import (
     format_docstring,
     inline_comment,
 )
-from .layout import wrap_line
+from .line_wrapping import wrap_line
 from .statements import StatementScheduler, has_guard_after
+from .typed_code import mentions_name
 from .types import RetryTranslation, Type
 
 __all__ = ["ProtocolWriter"]
@@ -168,7 +168,9 @@ class ProtocolWriter:
     def class_text(self) -> str:
         t, types = self.t, self.types
         body = [x for n, lines in self.methods.items() if n not in self.variants for x in lines]
-        variants = [line for name in self.variants for line in self.variant_class(name)]
+        variants = [
+            line for name in self.variants for line in self.format_init_variant_subclass(name)
+        ]
         needed = StatementScheduler(t.helpers).members_used("\n".join(body + variants))
         for h in t.helpers.values():
             if h.name in needed:
@@ -185,7 +187,7 @@ class ProtocolWriter:
         head = [f"class {self.name}(Protocol):", *said, "", *constants, *[""] * bool(constants)]
         return "\n".join([*head, *self.field_declarations(), "", *body[:-1], *variants])
 
-    def variant_class(self, claim: str) -> list[str]:
+    def format_init_variant_subclass(self, claim: str) -> list[str]:
         name, test = self.variants[claim]
         lines = [f"super().init({', '.join(self.choices)})", f"require({test})"]
         head = [

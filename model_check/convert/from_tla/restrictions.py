@@ -58,17 +58,17 @@ class Restrictions:
     def assume(self, condition: str) -> None:
         self.conditions[condition] = None
 
-    def fix_constants(self, e: s.Expr, scope: Scope) -> None:
+    def record_fixed_constants(self, e: s.Expr, scope: Scope) -> None:
         """Record that this expression's value in the configured model was used."""
         self.fixed.update(self.constants_in(e, scope))
 
-    def fix_constants_of_text(self, text: str) -> None:
-        """Call :meth:`fix_constants` for every expression that was translated to this text, or to
-        a part of it."""
+    def record_fixed_constants_in(self, text: str) -> None:
+        """Call :meth:`record_fixed_constants` for every expression that was translated to this
+        text, or to a part of it."""
         for part in [x for x in self.sources if x in text]:
             if re.search(rf"(?<![\w.]){re.escape(part)}(?![\w.])", text):
                 for formula in self.sources.pop(part):
-                    self.fix_constants(*formula)
+                    self.record_fixed_constants(*formula)
 
     def aliased_constant(self, e: s.Expr, scope: Scope) -> str | None:
         """Return the root module's constant for which an expression is just another name."""

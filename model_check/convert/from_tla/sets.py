@@ -11,7 +11,7 @@ from ...tla.evaluate.sets import Integers, Subsets
 from ...tla.evaluate.values import sort_values
 from ...tla.names import BuiltInOperator, Scope
 from .base_translator import BaseTranslator
-from .code import (
+from .typed_code import (
     FALSE,
     OR,
     TRUE,
@@ -104,16 +104,16 @@ class Comprehension:
                     )
                 else:
                     things[name] = last
-        self.require_domains(bounds[0].domain or s.Apply("TRUE"), earlier, first)
+        self.record_unevaluated_domains(bounds[0].domain or s.Apply("TRUE"), earlier, first)
         return self.t.bind(scope, things), last
 
-    def require_domains(self, e: s.Expr, earlier: int, first: int) -> None:
+    def record_unevaluated_domains(self, e: s.Expr, earlier: int, first: int) -> None:
         """TLC evaluates all sets of a binder, whereas Python is certain to evaluate only the set
         of the ``first`` loop, and the tests if it is the only one. Declare the other risky operands
         from ``earlier`` on."""
         sets = [over for _, over in self.names[first:]]
         evaluated = sets[:1] if sets[1:] else sets + self.tests
-        self.t.require_operands(e, earlier, "\n".join(x.text for x in evaluated))
+        self.t.record_missing_operands(e, earlier, "\n".join(x.text for x in evaluated))
 
     def iterate_over(self, name: str, e: s.Expr, scope: Scope) -> Thing:
         """Add loops over a set and return its element. A symbolic set is iterated by component."""
@@ -326,7 +326,11 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             )
         case s.FunctionSet():
             test = partial(function_set_membership, t, inner, around)
-            return test(x) if isinstance(x, SymbolicFunction) else function_membership(t, x, test)
+            return (
+                test(x)
+                if isinstance(x, SymbolicFunction)
+                else make_function_membership_test(t, x, test)
+            )
         case s.RecordSet(fields):
             return record_set_membership(t, dict(fields), around, t.to_code(x))
         case s.Apply("BOOLEAN"):
@@ -341,7 +345,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
         case _:
             pass
     if isinstance(known := t.constant_value(e, scope), Integers):
-        t.narrowing.fix_constants(e, scope)
+        t.narrowing.record_fixed_constants(e, scope)
         natural = known.low == 0
         return make_typed_membership_test(
             t,
@@ -350,7 +354,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             lambda y: (
                 make_comparison(t.expect_integer(y), ">=", int_literal(0))
                 if natural
-                else t.type_test(t.expect_integer(y), INT)
+                else t.make_type_test(t.expect_integer(y), INT)
             ),
         )
     return t.make_membership(x, t.translate_set_or_condition(e, scope))
@@ -405,8 +409,8 @@ def make_typed_membership_test(
             "seq" if form.kind == "bag" else type_family(form)
         ) or form == t.types.find_wrapper_record(code.type, kind)
 
-    there = t.type_test(code, filter(is_in_family, code.type))
-    record_other_kinds(t, (form for form in code.type if not is_in_family(form)), kind)
+    there = t.make_type_test(code, filter(is_in_family, code.type))
+    record_mixed_kind_membership(t, (form for form in code.type if not is_in_family(form)), kind)
     t.types.lessons.mixes_kinds |= has_record(code.type)
     if kind == "int" and (numbers := t.types.numeric_members(only_alternative(code.type))):
         there = t.make_membership(code, t.make_set([t.enum_member(n) for n in numbers]))
@@ -415,21 +419,21 @@ def make_typed_membership_test(
     )
 
 
-def function_membership(
+def make_function_membership_test(
     t: BaseTranslator, x: TypedCode, test: Callable[[TypedCode], TypedCode]
 ) -> TypedCode:
     """Build the test that a value is a record or another function, and passes ``test``."""
     x = t.to_code(x)
-    records = frozenset(TypeForm("record", r) for r in t.record_classes(x))
-    parts = [lambda: t.type_test(x, records), lambda: test(t.downcast(t.to_code(x), records))]
+    records = frozenset(TypeForm("record", r) for r in t.record_classes_of(x))
+    parts = [lambda: t.make_type_test(x, records), lambda: test(t.downcast(t.to_code(x), records))]
     ways: list[Callable[[], TypedCode]] = [partial(t.short_circuit, "and", parts)] * bool(records)
     if not records or t.types.find_wrapper_record(x.type, "seq") or TypeForm("none", ()) in x.type:
         ways.append(partial(make_typed_membership_test, t, x, "seq", test))
-    record_other_kinds(t, x.type - records, "seq")
+    record_mixed_kind_membership(t, x.type - records, "seq")
     return t.short_circuit("or", ways)
 
 
-def record_other_kinds(t: BaseTranslator, forms: Iterable[TypeForm], kind: str) -> None:
+def record_mixed_kind_membership(t: BaseTranslator, forms: Iterable[TypeForm], kind: str) -> None:
     """Record it if TLC cannot tell whether values of these forms are in a set of another kind."""
     t.types.lessons.mixes_kinds |= bool(t.types.kinds_of(forms) - {kind})
 
@@ -438,7 +442,7 @@ def translate_subset(t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scop
     return t.make_forall([items], partial(translate_membership, t, e, scope))
 
 
-def reject_bag(t: BaseTranslator, x: TypedCode) -> None:
+def retry_if_bag(t: BaseTranslator, x: TypedCode) -> None:
     """A bag can also be a sequence or a record, which only a set of pairs shows."""
     if only_alternative(x.type).kind == "bag":
         raise t.types.retry_without_bags()
@@ -446,7 +450,7 @@ def reject_bag(t: BaseTranslator, x: TypedCode) -> None:
 
 def sequence_membership(t: BaseTranslator, of: s.Expr, scope: Scope, f: TypedCode) -> TypedCode:
     """Build the test that a function has the domain ``1..n`` and its values in a set."""
-    reject_bag(t, f)
+    retry_if_bag(t, f)
     form = only_alternative(f.type)
     if form.low != 1 or (form.kind == "fun" and "int" not in t.types.kinds_of(form.of[0])):
         return make_comparison(length_of_sequence(f), "==", int_literal(0))
@@ -535,7 +539,7 @@ def record_set_membership(
 
     def class_membership(form: TypeForm) -> TypedCode:
         tests = [partial(field_membership, form, name) for name in fields]
-        return t.short_circuit("and", [lambda: t.type_test(t.to_code(x), [form]), *tests])
+        return t.short_circuit("and", [lambda: t.make_type_test(t.to_code(x), [form]), *tests])
 
     def pairs_membership(f: TypedCode) -> TypedCode:
         domain = t.make_equality(t.domain(f), t.literal(frozenset(fields)))
@@ -544,10 +548,10 @@ def record_set_membership(
         )
         return make_junction("and", [domain, *entries])
 
-    reject_bag(t, x)
-    record_other_kinds(t, x.type, "seq")
+    retry_if_bag(t, x)
+    record_mixed_kind_membership(t, x.type, "seq")
     t.types.lessons.mixes_kinds |= bool(t.types.key_kinds_of(x.type) - {"string"})
-    records = [r for r in t.record_classes(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
+    records = [r for r in t.record_classes_of(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
     ways: list[Callable[[], TypedCode]] = [
         partial(class_membership, TypeForm("record", r)) for r in records
     ]

@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ....spec.lang.errors import Span
-from .code import FALSE, OR, TRUE, UNION, TypedCode, make_junction, make_not, mentions_name
 from .context import HelperMethod
+from .typed_code import FALSE, OR, TRUE, UNION, TypedCode, make_junction, make_not, mentions_name
 from .types import BOOL
 
 __all__ = [
@@ -165,13 +165,17 @@ def has_guard_after(parts: Sequence[Statement], texts: Sequence[str]) -> bool:
             return True
         if isinstance(x, Branch) and any(has_guard_after(arm, texts) for arm in (x.then, x.orelse)):
             return True
-        is_after |= bool(written_fields(x)) and any(_contains(x, text) for text in texts)
+        is_after |= bool(written_fields(x)) and any(
+            _statement_contains_text(x, text) for text in texts
+        )
     return False
 
 
-def _contains(x: Statement, text: str) -> bool:
+def _statement_contains_text(x: Statement, text: str) -> bool:
     if isinstance(x, Branch):
-        return text in x.test.text or any(_contains(y, text) for y in x.then + x.orelse)
+        return text in x.test.text or any(
+            _statement_contains_text(y, text) for y in x.then + x.orelse
+        )
     return text in (str(x) if isinstance(x, FieldUpdate) else x.text)
 
 

@@ -17,7 +17,7 @@ from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError, unsupported_construct
 from ...tla.evaluate.values import ModelValue, Value, sort_values
-from .identifiers import class_name, member_name
+from .identifiers import class_name, enum_member_name
 
 __all__ = [
     "BOOL",
@@ -309,7 +309,7 @@ class TypeInference:
             ours, theirs = kinds_of(a), kinds_of(b)
             self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
 
-    def order_sort(self, sort: Sort) -> None:
+    def mark_sort_ordered(self, sort: Sort) -> None:
         self.changes += not sort.ordered
         sort.ordered = True
 
@@ -439,8 +439,10 @@ class TypeInference:
 
     def member_name_for(self, value: Value) -> str:
         """Return the name of a value in its enumeration."""
-        name = member_name(str(value))
-        alike = [x for x in sort_values(self.enumeration_of(value)) if member_name(str(x)) == name]
+        name = enum_member_name(str(value))
+        alike = [
+            x for x in sort_values(self.enumeration_of(value)) if enum_member_name(str(x)) == name
+        ]
         return name + "_" * alike.index(value)
 
     def annotation(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:

@@ -9,7 +9,9 @@ from functools import partial
 
 from ...tla.evaluate.sets import LazySet
 from ...tla.evaluate.values import Function, ModelValue, Value, sort_values
-from .code import (
+from .context import HelperMethod, TranslationContext
+from .identifiers import attribute_name
+from .typed_code import (
     ADD,
     ATOM,
     COMPARE,
@@ -27,8 +29,6 @@ from .code import (
     make_junction,
     make_not,
 )
-from .context import HelperMethod, TranslationContext
-from .identifiers import attribute_name
 from .types import (
     BOOL,
     EMPTY,
@@ -337,7 +337,7 @@ class ValueBuilder(TranslationContext):
     ) -> TypedCode:
         """Apply ``make`` to a record and its field names, for each class that it may have; or
         ``make_other`` to a function in a box. For any other value the result is an error."""
-        classes = self.record_classes(code)
+        classes = self.record_classes_of(code)
 
         def apply_to(record: Record) -> Thing:
             whole, type_ = self.apply_narrowing(code), make_type("record", record)
@@ -353,13 +353,13 @@ class ValueBuilder(TranslationContext):
         def dispatch(records: list[Record]) -> Thing:
             first, *rest = records
             type_ = make_type("record", first)
-            test = self.type_test(self.apply_narrowing(code), type_) if rest else TRUE
+            test = self.make_type_test(self.apply_narrowing(code), type_) if rest else TRUE
             return self.make_conditional(test, lambda: apply_to(first), lambda: dispatch(rest))
 
         if make_other is None or (box := self.types.find_wrapper_record(code.type, "seq")) is None:
             return self.to_code(dispatch(classes))
         arms = lambda: make_other(self.unbox(self.to_code(code), "seq")), lambda: dispatch(classes)
-        return self.to_code(self.make_conditional(self.type_test(code, [box]), *arms))
+        return self.to_code(self.make_conditional(self.make_type_test(code, [box]), *arms))
 
     def read_field(self, thing: Thing, name: str) -> TypedCode:
         code = self.to_code(thing)
@@ -367,7 +367,7 @@ class ValueBuilder(TranslationContext):
             return self.to_code(code.how[1][name])
         if any(form.kind == "fun" for form in code.type):
             return self.to_code(self.read_entry(code, self.to_code(self.literal(name))))
-        records = self.record_classes(code)
+        records = self.record_classes_of(code)
         tags = {TypeForm("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
         if tags and any(name in r.fields for r in records):  # another field is their tag
             self.types.lessons.no_tags.add(name)
@@ -376,7 +376,7 @@ class ValueBuilder(TranslationContext):
             self.is_ill_typed |= code.type != tags.keys()
             labels = [(form, self.to_code(self.literal(tag))) for form, tag in tags.items()]
             text = "".join(
-                f"{x.text} if {self.type_test(code, [f]).text} else " for f, x in labels[:-1]
+                f"{x.text} if {self.make_type_test(code, [f]).text} else " for f, x in labels[:-1]
             )
             type_ = self.types.join(*[x.type for _, x in labels])
             made = TypedCode(text + labels[-1][1].text, type_, IF) if text else labels[0][1]
@@ -397,7 +397,7 @@ class ValueBuilder(TranslationContext):
             return self.read_entry(f.how[1], self.expect_integer(key))
         if f.how[:1] == ("put",) and f.how[2].text == key.text:
             return self.to_code(f.how[3])
-        if self.record_classes(f) and only_alternative(key.type).kind != "int":
+        if self.record_classes_of(f) and only_alternative(key.type).kind != "int":
             if isinstance(key.value, str):
                 return self.read_field(f, key.value)
             return self.dispatch_on_class(
@@ -449,7 +449,7 @@ class ValueBuilder(TranslationContext):
                 raise self.types.retry_without_bags()
             type_ = make_type("set", only_alternative(f.type).of)
             return TypedCode(f.text, type_, how=("bag",), loose=True)
-        if self.record_classes(f):
+        if self.record_classes_of(f):
             return self.dispatch_on_class(f, lambda _, xs: self.literal(frozenset(xs)), self.domain)
         if f.type == EMPTY:
             return self.make_set([])
@@ -475,12 +475,12 @@ class ValueBuilder(TranslationContext):
             body = test(key)
         return body if body is TRUE else TypedCode(f"all({body.text} {loops})", BOOL)
 
-    def is_total(self, f: Thing) -> bool:
+    def map_matches_domain(self, f: Thing) -> bool:
         """Whether a map has no entries outside the domains of the function that it stands for."""
         if not isinstance(f, SymbolicFunction):
             return True
         with self.nested_scope():
-            return all(x.how[:1] == ("all",) for x in f.domains) and self.is_total(
+            return all(x.how[:1] == ("all",) for x in f.domains) and self.map_matches_domain(
                 f.entry(self.iterate_product(f.domains, "k")[0])
             )
 
@@ -497,7 +497,7 @@ class ValueBuilder(TranslationContext):
                 and {a.how[1], b.how[1]}
                 == {f"{x}.{a.how[1].partition('.')[2]}" for x in ("self", "after")}
                 and "[" not in a.how[1]
-                and self.is_total(a)
+                and self.map_matches_domain(a)
             ):
                 return make_comparison(TypedCode(a.how[1], NEVER), "==", TypedCode(b.how[1], NEVER))
             f, g = a.entry, b.entry
@@ -514,13 +514,13 @@ class ValueBuilder(TranslationContext):
             return TRUE
         for one, other in ((a, b), (b, a)):
             if one.how[:1] == ("tag",) and other.value is not None:
-                return self.type_test(
+                return self.make_type_test(
                     one.how[1], [f for f, x in one.how[2].items() if x == other.value]
                 )
             if only_alternative(other.type).kind == "none":
                 if only_alternative(other.type).of == ():  # an empty sequence is equal to it
                     self.types.join(one.type, other.type)
-                return self.type_test(one, other.type)
+                return self.make_type_test(one, other.type)
             if other.how in (("set",), ("tuple",)) and only_alternative(one.type).kind in (
                 "set",
                 "seq",
@@ -572,7 +572,7 @@ class ValueBuilder(TranslationContext):
             return self.short_circuit(
                 "and",
                 [
-                    lambda: self.type_test(x, [box]),
+                    lambda: self.make_type_test(x, [box]),
                     lambda: self.make_membership(self.unbox(self.to_code(x), kind), over),
                 ],
             )
@@ -617,7 +617,9 @@ class ValueBuilder(TranslationContext):
             ends = over.how[1].as_operand(ADD), item.as_operand(ADD), over.how[2].as_operand(ADD)
             return TypedCode(" <= ".join(ends), BOOL, COMPARE)
 
-        return self.short_circuit("and", [lambda: self.type_test(x, possible), membership_test])
+        return self.short_circuit(
+            "and", [lambda: self.make_type_test(x, possible), membership_test]
+        )
 
     # ---------------------------------------------------------------------------- updating
     def update_entry(self, f: Thing, key: TypedCode, new: Thing) -> Thing:
@@ -631,7 +633,7 @@ class ValueBuilder(TranslationContext):
                 ),
                 ("put", f, key, new),
             )
-        if self.record_classes(f) and only_alternative(key.type).kind != "int":
+        if self.record_classes_of(f) and only_alternative(key.type).kind != "int":
             # TLC rejects a string as a key of a tuple, even of <<>>.
             self.is_ill_typed |= self.types.find_wrapper_record(f.type, "seq") is not None
             update = partial(self.update_entry, key=key, new=new)

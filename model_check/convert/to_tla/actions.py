@@ -233,8 +233,8 @@ class ActionWriter:
         """Execute all iterations of a loop at once. They must be independent of each other."""
         made = self.w.fresh_name(loop.name, scope)
         other = self.w.fresh_name(f"{made}_", scope)
-        changes = list(self.iteration_updates(loop.body, scope.bind(**{loop.name: made}), ()))
-        twins = list(self.iteration_updates(loop.body, scope.bind(**{loop.name: other}), ()))
+        changes = list(self.updates_of_iteration(loop.body, scope.bind(**{loop.name: made}), ()))
+        twins = list(self.updates_of_iteration(loop.body, scope.bind(**{loop.name: other}), ()))
         over = (
             None if isinstance(loop.domain, n.All) else self.w.write_element_set(loop.domain, scope)
         )
@@ -251,7 +251,7 @@ class ActionWriter:
             scope = scope.assign_field(change.field, text)
         return scope
 
-    def iteration_updates(
+    def updates_of_iteration(
         self, body: Block, scope: Scope, tests: tuple[str, ...]
     ) -> Iterable[_LoopUpdate]:
         """Yield the updates of one iteration, each with the conditions under which it happens."""
@@ -265,8 +265,8 @@ class ActionWriter:
                     scope = scope.bind(**{name: self.w.write(value, scope)})
                 case n.Branch(test, then, orelse):
                     asked = self.w.write(test, scope)
-                    yield from self.iteration_updates(then, scope, (*tests, asked))
-                    yield from self.iteration_updates(orelse, scope, (*tests, f"~{asked}"))
+                    yield from self.updates_of_iteration(then, scope, (*tests, asked))
+                    yield from self.updates_of_iteration(orelse, scope, (*tests, f"~{asked}"))
                 case n.Assign(field, n.Put(n.Field(), key, value)):
                     if (read - {field}) & changed:
                         raise Unsupported("cannot export a loop that reads a field it has changed")

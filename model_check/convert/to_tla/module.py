@@ -26,8 +26,8 @@ from ...tla import syntax as s
 from ...tla.parse import parse_definitions, parse_expression
 from .actions import STEP, ActionWriter
 from .expressions import HELPERS, NOTHING, ExpressionWriter, Scope
-from .layout import format_definition, format_multiline, hanging_indent
 from .names import NameTable, camel_case
+from .pretty_printer import format_definition, format_multiline, hanging_indent
 from .simplify import simplify
 
 __all__ = ["ExportedModule", "export"]

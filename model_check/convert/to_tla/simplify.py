@@ -70,12 +70,12 @@ def simplify_node(e: s.Expr) -> s.Expr:
         case s.If(test, s.If(also, then, other), orelse) if other == orelse:
             return s.If(s.Apply("/\\", (test, also)), then, orelse)
         case s.FunctionApplication(s.Except(function, (s.ExceptUpdate((key,), value),)), args) if (
-            args == update_path_keys(key)
+            args == keys_of_except_update(key)
         ):
             before = s.FunctionApplication(function, args)
             return substitute(value, lambda x: before if x == s.Apply(s.AT) else None)
         case s.Except(function, (s.ExceptUpdate((key,), value),)):
-            before = s.FunctionApplication(function, update_path_keys(key))
+            before = s.FunctionApplication(function, keys_of_except_update(key))
             same = substitute(value, lambda x: s.Apply(s.AT) if x == before else None)
             return e if same == value else s.Except(function, (s.ExceptUpdate((key,), same),))
         case s.Let():
@@ -148,7 +148,7 @@ def simplify_junction(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr
     return e if tuple(parts) == args else s.Apply(name, tuple(parts))
 
 
-def update_path_keys(key: s.Expr) -> tuple[s.Expr, ...]:
+def keys_of_except_update(key: s.Expr) -> tuple[s.Expr, ...]:
     """Return the keys of an update: ``![a, b]`` stores them as a tuple, ``f[a, b]`` as
     arguments."""
     return key.items if isinstance(key, s.TupleLiteral) else (key,)

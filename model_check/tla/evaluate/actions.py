@@ -29,12 +29,16 @@ from ..names import (
 )
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_trivial
-from .binders import compile_bounds
+from .binders import compile_quantifier_bounds
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import compile_every_branch
 from .levels import NEXT, NOW, PRIMED, bound_names, count_uses, is_strict_in
-from .recursive_actions import RecursiveActions, bind_value, simplify_forall
+from .recursive_actions import (
+    RecursiveActions,
+    bind_with_singleton_exists,
+    rewrite_forall_as_recursion,
+)
 from .strict import expect_set
 from .tlc_order import in_tlc_order
 
@@ -53,18 +57,18 @@ def raise_unassigned_variable(name: str, action: str) -> None:
     )
 
 
-def reparent_scope(scope: Scope, to: dict[Scope, Scope]) -> Scope:
+def copy_scope_with_new_parent(scope: Scope, to: dict[Scope, Scope]) -> Scope:
     """Copy a scope and the arguments in it, replacing the enclosing module scopes."""
     if scope not in to and scope.module is None and scope.outer is not None:
-        made = to[scope] = reparent_scope(scope.outer, to).child_scope(scope.names)
+        made = to[scope] = copy_scope_with_new_parent(scope.outer, to).child_scope(scope.names)
         for name, meaning in scope.names.items():
             if isinstance(meaning, Substitution):
                 made.names[name] = Substitution(
-                    meaning.expression, reparent_scope(meaning.scope, to)
+                    meaning.expression, copy_scope_with_new_parent(meaning.scope, to)
                 )
             elif isinstance(meaning, DefinedOperator):
                 made.names[name] = DefinedOperator(
-                    meaning.definition, reparent_scope(meaning.scope, to)
+                    meaning.definition, copy_scope_with_new_parent(meaning.scope, to)
                 )
     return to.get(scope, scope)
 
@@ -118,7 +122,7 @@ class ActionCompiler:
         body = self.compile_action(
             e, scope, frame, ActionContext("Next"), Continuation(self.emit_state, small=True)
         )
-        return self.define_collector("steps", [now], body), self.mode.labels
+        return self.define_list_returning_function("steps", [now], body), self.mode.labels
 
     def compile_ordered_successors(
         self, e: s.Expr, scope: Scope, *, duplicates: bool
@@ -134,7 +138,9 @@ class ActionCompiler:
         self.x.define_function(self.code.function_definition(made, [now, "add"], body))
         return made, self.mode.labels
 
-    def define_collector(self, name: str, parameters: list[str], body: list[ast.stmt]) -> str:
+    def define_list_returning_function(
+        self, name: str, parameters: list[str], body: list[ast.stmt]
+    ) -> str:
         code, made = self.code, self.code.fresh_name(name)
         whole = [
             code.assign("found", ast.List([], ast.Load(), **code.where)),
@@ -181,7 +187,7 @@ class ActionCompiler:
         body: list[ast.stmt] = []
         seen = self.scope_with_own_variables(scope)
         if seen is not None and now is not None:
-            self.refuse_aliases(e, scope, [v.name for v, _ in seen[1]])
+            self.refuse_aliased_instance_variables(e, scope, [v.name for v, _ in seen[1]])
             scope, more = seen
             values = [self.x.compile_expression(m.expression, m.scope, frame) for _, m in more]
             self.variables = [*variables, *(v for v, _ in more)]
@@ -229,7 +235,9 @@ class ActionCompiler:
         self.x.globals.setdefault(made, None)
         return code.call(made, *[code.name(n) for n in names])
 
-    def refuse_aliases(self, e: s.Expr, scope: Scope, replaced: list[str]) -> None:
+    def refuse_aliased_instance_variables(
+        self, e: s.Expr, scope: Scope, replaced: list[str]
+    ) -> None:
         """Reject a case in which TLC departs from TLA+.
 
         If WITH substitutes one variable for two, TLC keeps them apart under ENABLED, except in an
@@ -273,7 +281,7 @@ class ActionCompiler:
         if id(at) not in self.seen:
             self.seen[id(at)] = self.elaborate_with_own_variables(at, at.module)
         made = self.seen[id(at)]
-        return None if made is None else (reparent_scope(scope, {at: made[0]}), made[1])
+        return None if made is None else (copy_scope_with_new_parent(scope, {at: made[0]}), made[1])
 
     def elaborate_with_own_variables(
         self, scope: Scope, module: s.Module
@@ -338,7 +346,7 @@ class ActionCompiler:
         """Whether every variable has been assigned."""
         return len(self.state_being_assigned(frame).codes) == len(self.variables)
 
-    def assigns(self, e: s.Expr, scope: Scope, frame: Frame) -> bool:
+    def may_assign_variable(self, e: s.Expr, scope: Scope, frame: Frame) -> bool:
         """Whether an action may assign a variable here. It is compiled on trial to find out."""
         assigned = [len(self.state_being_assigned(frame).codes)]
 
@@ -354,7 +362,7 @@ class ActionCompiler:
                 self.compile_action(e, scope, frame, place, Continuation(count_assigned, True))
         return max(assigned) > assigned[0]
 
-    def call_statement(self, called: ast.expr) -> ast.stmt:
+    def call_action_function(self, called: ast.expr) -> ast.stmt:
         """Call a function that runs part of an action. Under ENABLED the first step ends it."""
         code = self.code
         if self.mode.enabled:
@@ -521,7 +529,7 @@ class ActionCompiler:
                     parts = parts.with_variable(i, code.fresh_name(self.variables[i].name))
                 found[new] = code.fresh_name("then"), self.with_state_being_assigned(frame, parts)
             called = code.call(found[new][0], *[code.name(codes[i]) for i in new])
-            return [self.call_statement(called)]
+            return [self.call_action_function(called)]
 
         body = make(Continuation(call_continuation, small=True))
         place = replace(place, head=False, loops=0)
@@ -600,7 +608,7 @@ class ActionCompiler:
             return [code.assign(name, value), *then.make(inner, place)]
         if e.name == "\\subseteq":
             value = code.call("Subsets", value)
-        value = code.call("each", value)
+        value = code.call("charge_iteration", value)
         return self.nest_loops([(code.store(name), value)], place, lambda p: then.make(inner, p))
 
     def nest_loops(
@@ -618,7 +626,10 @@ class ActionCompiler:
         code = self.code
         if deep:
             name = code.fresh_name("inside")
-            body = [code.function_definition(name, [], body), self.call_statement(code.call(name))]
+            body = [
+                code.function_definition(name, [], body),
+                self.call_action_function(code.call(name)),
+            ]
         if self.mode.ordered or self.mode.enabled:  # in TLC the first name varies fastest
             targets = [(name, code.call("in_tlc_order", over)) for name, over in targets[::-1]]
         for target, over in reversed(targets):
@@ -678,7 +689,9 @@ class ActionCompiler:
                         definition.name, len(definition.parameters), len(e.args), e
                     )
                 outer = place.unfolding
-                if outer.count(id(meaning)) >= MOST_UNFOLDINGS or self.recursions.is_open(meaning):
+                if outer.count(id(meaning)) >= MOST_UNFOLDINGS or self.recursions.is_being_compiled(
+                    meaning
+                ):
                     return self.recursions.compile_call(meaning, e, scope, frame, place, then)
                 found, chosen, values = self.bind_arguments(definition, e, scope, frame, place)
                 if place.head:
@@ -711,7 +724,7 @@ class ActionCompiler:
         tests = tuple(s.Apply("\\in", (s.Apply(n, at=e.at), of), at=e.at) for n, of in pairs)
         guarded: s.Expr = s.Case(((s.Apply("/\\", tests, at=e.at), body),), None, at=e.at)
         for (n, _), arg in zip(pairs, given, strict=True):
-            guarded = bind_value(n, s.Apply(arg, at=e.at), guarded)
+            guarded = bind_with_singleton_exists(n, s.Apply(arg, at=e.at), guarded)
         return guarded, around.child_scope(given)
 
     def bind_arguments(
@@ -761,7 +774,7 @@ class ActionCompiler:
         then: Continuation,
     ) -> list[ast.stmt]:
         r"""Compile ``\E`` to a loop, which gives one step for each choice."""
-        over, inside = compile_bounds(self.x, e.bounds, scope, frame, e)
+        over, inside = compile_quantifier_bounds(self.x, e.bounds, scope, frame, e)
         if place.head:
             chosen = [(n, m.code) for n, m in inside.names.items() if isinstance(m, LocalBinding)]
             place = replace(place, arguments=(*place.arguments, *chosen))
@@ -785,11 +798,12 @@ class ActionCompiler:
         if known is None or len(bound_names(e)) > 1:
             locals_ = {name: LocalBinding(self.code.fresh_name(name)) for name in bound_names(e)}
             if not (
-                self.mode.duplicates or self.assigns(e.body, scope.child_scope(locals_), frame)
+                self.mode.duplicates
+                or self.may_assign_variable(e.body, scope.child_scope(locals_), frame)
             ):
                 return self.compile_guard(e, scope, frame, place, then)
             return self.compile_action(
-                simplify_forall(e), scope, frame, place.inside_action(), then
+                rewrite_forall_as_recursion(e), scope, frame, place.inside_action(), then
             )
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}

@@ -15,10 +15,15 @@ from .levels import count_uses
 from .sets import MANY, LazySet
 from .values import function
 
-__all__ = ["BINDERS", "compile_bounds", "compile_domain_and_rule", "compile_ordered_generators"]
+__all__ = [
+    "BINDERS",
+    "compile_domain_and_rule",
+    "compile_ordered_generators",
+    "compile_quantifier_bounds",
+]
 
 
-def compile_bounds(
+def compile_quantifier_bounds(
     x: Compiler, bounds: Sequence[s.QuantifierBound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[tuple[ast.expr, ast.expr]], Scope]:
     """Compile quantifier bounds. Return the loop target and the set for each name or pattern, and
@@ -36,7 +41,7 @@ def compile_bounds(
         codes = {name: x.code.fresh_name(name) for name in bound.names}
         names.update({name: LocalBinding(code) for name, code in codes.items()})
         if bound.tuple:
-            tuples = x.code.call("each_tuple", over)
+            tuples = x.code.call("expect_tuples", over)
             found.append((tuple_target(x, list(codes.values())), tuples))
         else:
             found += [(x.code.store(code), over) for code in codes.values()]
@@ -56,14 +61,14 @@ def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.
     if known is None and isinstance(e, s.Apply) and x.levels.is_interval(e, scope):
         low, high = (x.compile_number(a, scope, frame) for a in e.args)
         after = x.code.binary(high, ast.Add(), x.code.constant(1))
-        return x.code.call("each", x.code.call("range", low, after))
-    return x.code.call("each", x.compile_expression(e, scope, frame))
+        return x.code.call("charge_iteration", x.code.call("range", low, after))
+    return x.code.call("charge_iteration", x.compile_expression(e, scope, frame))
 
 
 def compile_generators(
     x: Compiler, bounds: Sequence[s.QuantifierBound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[ast.comprehension], Scope]:
-    found, inside = compile_bounds(x, bounds, scope, frame, e)
+    found, inside = compile_quantifier_bounds(x, bounds, scope, frame, e)
     return [ast.comprehension(target, over, [], 0) for target, over in found], inside
 
 
@@ -104,14 +109,16 @@ def compile_choose(
         )
         return x.code.call(x.code.lambda_([name], body), value)
     over = x.compile_expression(e.bound.domain, scope, frame)
-    test = compile_predicate(x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame)
+    test = compile_predicate_lambda(
+        x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame
+    )
     if x.choices is None:
         return x.code.call("choose", over, test)
     line = x.code.constant(x.code.where["lineno"])
     return x.code.call("chosen", line, over, test, x.code.constant(field))
 
 
-def compile_predicate(
+def compile_predicate_lambda(
     x: Compiler, bound: s.QuantifierBound, body: s.Expr, scope: Scope, frame: Frame
 ) -> ast.expr:
     """Compile to ``lambda x: body``, where ``x`` may be a tuple pattern."""
@@ -126,10 +133,14 @@ def compile_set_filter(x: Compiler, e: s.SetFilter, scope: Scope, frame: Frame) 
     known = x.known_value(e.bound.domain, scope)
     if known is not None and isinstance(known[0], LazySet) and not known[0].finite:
         over = x.compile_expression(e.bound.domain, scope, frame)
-        return x.code.call("Filtered", over, compile_predicate(x, e.bound, e.body, scope, frame))
+        return x.code.call(
+            "Filtered", over, compile_predicate_lambda(x, e.bound, e.body, scope, frame)
+        )
     (target,), inside = compile_generators(x, (e.bound,), scope, frame, e)
     target.ifs = [x.compile_boolean(e.body, inside, frame)]
-    return x.code.call("set_of", x.code.comprehension(load_target(x, target.target), [target]))
+    return x.code.call(
+        "set_of", x.code.comprehension(target_as_load_expression(x, target.target), [target])
+    )
 
 
 def compile_set_map(x: Compiler, e: s.SetMap, scope: Scope, frame: Frame) -> ast.expr:
@@ -150,7 +161,7 @@ def compile_function_literal(
         return code.call("LazyFunction", *compile_domain_and_rule(x, e, scope, frame))
     over, inside = compile_generators(x, e.bounds, scope, frame, e)
     body = x.compile_expression(e.body, inside, frame)
-    keys = [load_target(x, g.target) for g in over]
+    keys = [target_as_load_expression(x, g.target) for g in over]
     key = keys[0] if len(keys) == 1 else code.tuple(keys)
     if known is not None and len(over) == 1 and len(known):
         shape = function(dict.fromkeys(known, 0))
@@ -169,9 +180,9 @@ def constant_domain(x: Compiler, e: s.FunctionLiteral, scope: Scope) -> Any:
     return None if known is None else known[0]
 
 
-def load_target(x: Compiler, target: Any) -> ast.expr:
+def target_as_load_expression(x: Compiler, target: Any) -> ast.expr:
     if isinstance(target, ast.Tuple):
-        return x.code.tuple([load_target(x, i) for i in target.elts])
+        return x.code.tuple([target_as_load_expression(x, i) for i in target.elts])
     return x.code.name(target.id)
 
 
@@ -183,10 +194,10 @@ def compile_domain_and_rule(
     if len(e.bounds) == 1 and len(e.bounds[0].names) == 1:
         domain = e.bounds[0].domain
         assert domain is not None
-        return x.compile_expression(domain, scope, frame), compile_predicate(
+        return x.compile_expression(domain, scope, frame), compile_predicate_lambda(
             x, e.bounds[0], e.body, scope, frame
         )
-    _, inside = compile_bounds(x, e.bounds, scope, frame, e)
+    _, inside = compile_quantifier_bounds(x, e.bounds, scope, frame, e)
     names = [n for b in e.bounds for n in b.names]
     codes = {n: inside.names[n].code for n in names}  # type: ignore[union-attr]  # bind makes Locals
     body, parameters = x.compile_expression(e.body, inside, frame), []

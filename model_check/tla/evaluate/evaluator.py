@@ -54,7 +54,7 @@ class Evaluator:
             self._starts = self.steps_of.compile_init(*self.conjunction(self.model.initial))
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
-    def in_tlc_order(
+    def compile_in_tlc_order(
         self, *, duplicates: bool
     ) -> tuple[Callable[..., None], Callable[..., None], list[ActionLabel]]:
         """Return functions that give a visitor each initial state, and each :data:`Step` out of a

@@ -30,6 +30,7 @@ from ..names import (
 )
 from .ast_builder import FILENAME, AstBuilder, is_trivial
 from .binders import BINDERS, compile_domain_and_rule
+from .built_in_modules import MODULES
 from .frames import CLOSED, Frame, WholeState
 from .levels import (
     DRAWN,
@@ -44,9 +45,8 @@ from .levels import (
     has_forward_reference,
     is_strict_in,
 )
-from .library import MODULES
 from .memoisation import (
-    charge_per_call,
+    charge_work_per_call,
     is_expensive,
     lazy_constant,
     memoise_by_arguments,
@@ -56,7 +56,7 @@ from .operators import ANY, BUILT_IN, HELPERS
 from .order_dependence import IN_ORDER, OrderDependence
 from .tlc_operators import compile_tlc_operator, wrap_arguments
 from .tlc_order import in_tlc_order
-from .values import UndefinedValue, Value
+from .values import FailedArgument, Value
 from .work_budget import BudgetExceeded, speculative
 
 __all__ = ["ExpressionCompiler"]
@@ -66,8 +66,8 @@ Given = tuple[s.Expr, Scope]
 
 PLAIN = (int, str, bool)
 TESTS = frozenset({
-    "all", "any", "any_of", "any_of_all", "between", "equivalent", "equal", "member", "subset",
-    "truth", "unchanged",
+    "all", "any", "eager_or", "eager_exists", "between", "equivalent", "equal", "member", "subset",
+    "expect_boolean", "unchanged",
 })  # fmt: skip
 COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 
@@ -86,7 +86,7 @@ class ExpressionCompiler:
         self.levels = levels or LevelAnalysis(root)
         self.code = AstBuilder()
         self.globals: dict[str, Any] = dict(HELPERS)
-        self.globals["unset"] = UndefinedValue(
+        self.globals["unset"] = FailedArgument(
             EvaluationError(
                 "a variable is used before it has a value", "give it one in an earlier conjunct"
             )
@@ -114,7 +114,7 @@ class ExpressionCompiler:
         """Compile an expression to a Python syntax tree."""
         before = self.code.move_to(e.at)
         try:
-            return self.fold_constant(e, scope) or self.compile_unfolded(e, scope, frame)
+            return self.fold_constant(e, scope) or self.compile_by_node_type(e, scope, frame)
         finally:
             self.code.where = before
 
@@ -126,14 +126,14 @@ class ExpressionCompiler:
             case ast.Compare() | ast.BoolOp() | ast.UnaryOp(ast.Not()) | ast.Constant(bool()):
                 return code
             case _:
-                return ast.copy_location(self.code.call("truth", code), code)
+                return ast.copy_location(self.code.call("expect_boolean", code), code)
 
     def compile_number(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         code = self.compile_expression(e, scope, frame)
         sure = isinstance(e, s.Number) or isinstance(code, ast.BinOp)
-        return code if sure else self.code.call("number", code)
+        return code if sure else self.code.call("expect_number", code)
 
-    def compile_unfolded(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+    def compile_by_node_type(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         match e:
             case s.Number(value) | s.String(value):
                 return self.code.constant(value)
@@ -172,7 +172,7 @@ class ExpressionCompiler:
             self.kept += (e, scope)
             self.constants[key] = None  # while it is being computed
             try:
-                code = self.compile_unfolded(e, scope, CLOSED)
+                code = self.compile_by_node_type(e, scope, CLOSED)
                 self.constants[key] = self.define_constant(code, "k")
             except TlaError as error:
                 if not isinstance(error, EvaluationError):
@@ -219,7 +219,7 @@ class ExpressionCompiler:
         return (
             known[0]
             if known is not None
-            else self.run_code(self.compile_unfolded(e, scope, CLOSED))
+            else self.run_code(self.compile_by_node_type(e, scope, CLOSED))
         )
 
     def store_global(self, value: Value, name: str) -> str:
@@ -476,7 +476,7 @@ class ExpressionCompiler:
         """Compile a constant definition, whose value is computed once, on first use."""
         key = id(defined)
         if key in self.unfinished:  # it is defined through another constant that uses it
-            forward = self.unfinished[key] or self.store_global(raise_circular, "forward")
+            forward = self.unfinished[key] or self.store_global(raise_circular_constant, "forward")
             self.unfinished[key] = forward
             return self.code.call(forward)
         if key not in self.values:
@@ -597,7 +597,7 @@ class ExpressionCompiler:
         )
         assert not isinstance(definition.body, s.Instance)
         if made.calls:
-            self.globals[made.name] = charge_per_call(self.globals[made.name])
+            self.globals[made.name] = charge_work_per_call(self.globals[made.name])
         if here is None and is_expensive(definition.body):
             if not locals_ and level & (NOW | NEXT | DRAWN) == NOW:
                 self.globals[made.name] = memoise_by_state(self.globals[made.name])
@@ -664,7 +664,7 @@ class ExpressionCompiler:
         return scope, values
 
 
-def raise_circular() -> Value:
+def raise_circular_constant() -> Value:
     raise EvaluationError("this constant needs its own value", "give the recursion an end")
 
 

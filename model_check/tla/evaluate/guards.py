@@ -38,7 +38,7 @@ class _GuardCompiler:
     def compile(self, e: s.Expr, scope: Scope) -> ast.expr | None:
         x, before = self.x, self.code.move_to(e.at)
         try:
-            found = self.compile_unfolded(e, scope)
+            found = self.compile_by_node_type(e, scope)
             if found is not None and not x.levels.level_of(e, scope):
                 with suppress(EvaluationError, ArithmeticError, LookupError, TypeError, NameError):
                     return x.load_constant(x.define_constant(found, "k"))
@@ -46,29 +46,33 @@ class _GuardCompiler:
         finally:
             self.code.where = before
 
-    def compile_plain(self, e: s.Expr, scope: Scope) -> ast.expr:
+    def compile_short_circuiting(self, e: s.Expr, scope: Scope) -> ast.expr:
         return self.x.compile_boolean(e, scope, self.frame)
 
-    def compile_each(self, parts: Sequence[s.Expr], scope: Scope) -> list[ast.expr]:
+    def compile_formulas(self, parts: Sequence[s.Expr], scope: Scope) -> list[ast.expr]:
         """Compile several formulas; the result is empty if none has a choice."""
         found = [self.compile(part, scope) for part in parts]
         pairs = zip(found, parts, strict=True) if any(found) else ()
-        return [code or self.compile_plain(part, scope) for code, part in pairs]
+        return [code or self.compile_short_circuiting(part, scope) for code, part in pairs]
 
-    def compile_unfolded(self, e: s.Expr, scope: Scope) -> ast.expr | None:
+    def compile_by_node_type(self, e: s.Expr, scope: Scope) -> ast.expr | None:
         x, code = self.x, self.code
         match e:
             case s.Apply() if (meaning := x.levels.resolve_name(e, scope)[0]) is not None:
                 return self.compile_name(meaning, e, scope)
             case s.Apply("\\/", parts):
-                found = (self.compile(p, scope) or self.compile_plain(p, scope) for p in parts)
-                return code.call("any_of", *found)
-            case s.Apply("/\\", parts) if conjuncts := self.compile_each(parts, scope):
+                found = (
+                    self.compile(p, scope) or self.compile_short_circuiting(p, scope) for p in parts
+                )
+                return code.call("eager_or", *found)
+            case s.Apply("/\\", parts) if conjuncts := self.compile_formulas(parts, scope):
                 return code.and_(conjuncts)
             case s.Apply("=>", (left, right)) if then := self.compile(right, scope):
-                return code.or_([code.unary(ast.Not(), self.compile_plain(left, scope)), then])
-            case s.If(test, yes, no) if arms := self.compile_each((yes, no), scope):
-                return code.conditional(self.compile_plain(test, scope), *arms)
+                return code.or_(
+                    [code.unary(ast.Not(), self.compile_short_circuiting(left, scope)), then]
+                )
+            case s.If(test, yes, no) if arms := self.compile_formulas((yes, no), scope):
+                return code.conditional(self.compile_short_circuiting(test, scope), *arms)
             case s.Case():
                 return self.compile_case(e, scope)
             case s.Quantified("\\E" | "\\A"):
@@ -85,14 +89,14 @@ class _GuardCompiler:
                 return None
 
     def compile_case(self, e: s.Case, scope: Scope) -> ast.expr | None:
-        arms = self.compile_each(
+        arms = self.compile_formulas(
             [*(arm for _, arm in e.arms), *([e.other] if e.other else [])], scope
         )
         if not arms:
             return None
         found = self.code.call("raise_no_case") if e.other is None else arms.pop()
         for (test, _), arm in zip(reversed(e.arms), reversed(arms), strict=True):
-            found = self.code.conditional(self.compile_plain(test, scope), arm, found)
+            found = self.code.conditional(self.compile_short_circuiting(test, scope), arm, found)
         return found
 
     def compile_quantifier(self, e: s.Quantified, scope: Scope) -> ast.expr | None:
@@ -100,8 +104,8 @@ class _GuardCompiler:
         body = self.compile(e.body, inside)
         if e.kind == "\\A":
             return body and self.code.call("all", self.code.generator(body, over))
-        body = body or self.compile_plain(e.body, inside)
-        return self.code.call("any_of_all", self.code.generator(body, over))
+        body = body or self.compile_short_circuiting(e.body, inside)
+        return self.code.call("eager_exists", self.code.generator(body, over))
 
     def compile_name(self, meaning: Meaning, e: s.Apply, scope: Scope) -> ast.expr | None:
         given = [Substitution(arg, scope) for arg in e.args]

@@ -192,7 +192,7 @@ class LevelAnalysis:
         pairs = zip(defined.definition.parameters, args, strict=False)
         return any(p.arity and self.level_of(arg, scope) & PRIMED for p, arg in pairs)
 
-    def needs_expression(self, level: int, arg: s.Expr, scope: Scope) -> bool:
+    def needs_argument_by_name(self, level: int, arg: s.Expr, scope: Scope) -> bool:
         """Whether an operator of this level may give an argument a value that it does not have in
         the current step."""
         changing = NEXT | PRIMED if level & ENABLES else 0
@@ -215,7 +215,7 @@ class LevelAnalysis:
         is_declared = definition.at in self.root.facts.recursive
         if not (is_declared or count_uses(definition.body, definition.name)):
             return bool(level & PRIMED) or any(self.level_of(*arg) & (NOW | NEXT) for arg in args)
-        if level & PRIMED or any(self.needs_expression(level, *arg) for arg in args):
+        if level & PRIMED or any(self.needs_argument_by_name(level, *arg) for arg in args):
             what = f"an argument that the recursive {definition.name} may read in another state"
             raise unsupported_construct(what, "pass only values, bound by `\\E v \\in {e}`", at)
         return False
@@ -364,7 +364,7 @@ class LevelAnalysis:
             given = dict(zip(names, e.whole.args, strict=True))
             inside = inside.child_scope({n: Substitution(a, scope) for n, a in given.items()})
         for step in e.steps:
-            parts = numbered_parts(body)
+            parts = selectable_subexpressions(body)
             number = int(step) if step != ">>" else 2 if len(parts) == 2 else 0
             if not 0 < number <= len(parts):
                 raise TlaError(
@@ -453,7 +453,7 @@ def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
             pass
 
 
-def numbered_parts(e: s.Expr) -> list[s.Expr]:
+def selectable_subexpressions(e: s.Expr) -> list[s.Expr]:
     """Return what ``!1``, ``!2`` and so on select; nothing where that is not supported."""
     if e.bullets:
         return [replace(e, bullets=e.bullets - 1)]

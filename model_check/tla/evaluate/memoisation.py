@@ -8,11 +8,11 @@ from functools import cache
 from .. import syntax as s
 from ..errors import EvaluationError
 from .levels import bound_names, children
-from .values import Value, same_kinds
-from .work_budget import charge_long_work, charge_work
+from .values import Value, have_same_kinds
+from .work_budget import charge_work, check_budget_before_long_work
 
 __all__ = [
-    "charge_per_call",
+    "charge_work_per_call",
     "is_expensive",
     "lazy_constant",
     "memoise_by_arguments",
@@ -51,7 +51,7 @@ def memoise_by_arguments(function: Callable[..., Value]) -> Callable[..., Value]
     def memoised(*args: Value) -> Value:
         try:
             asked, value = known[args]
-            if same_kinds(asked, args):
+            if have_same_kinds(asked, args):
                 return value
         except KeyError:
             pass
@@ -65,7 +65,7 @@ def memoise_by_arguments(function: Callable[..., Value]) -> Callable[..., Value]
     return memoised
 
 
-def charge_per_call(function: Callable[..., Value]) -> Callable[..., Value]:
+def charge_work_per_call(function: Callable[..., Value]) -> Callable[..., Value]:
     """Count each call of a recursive function as work."""
 
     def charged(*args: Value) -> Value:
@@ -80,7 +80,7 @@ def lazy_constant(function: Callable[[], Value]) -> Callable[[], Value]:
 
     @cache
     def value() -> Value:
-        charge_long_work()
+        check_budget_before_long_work()
         return function()
 
     return value

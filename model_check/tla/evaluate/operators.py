@@ -12,9 +12,9 @@ from .. import syntax as s
 from ..errors import EvaluationError
 from ..names import DefinedOperator, LocalBinding, Scope
 from . import strict
+from .comparability import is_element
 from .compiler_interface import Compiler
 from .frames import Frame, unassigned_read_message
-from .kinds import is_element
 from .registers import (
     REGISTERS,
     get_register,
@@ -25,13 +25,13 @@ from .registers import (
 )
 from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
 from .standard_modules import choose, expect_sequence
-from .text import for_display
+from .string_conversion import evaluate_for_display
 from .tlc_order import in_tlc_order
 from .values import (
+    FailedArgument,
     Function,
     LazyFunction,
     ModelValue,
-    UndefinedValue,
     Value,
     apply,
     contains,
@@ -51,13 +51,13 @@ def put(f: Value, key: Value, value: Value) -> Value:
     nothing."""
     if f.__class__ is Function:
         if not contains(f, key):
-            return skip_update(f, key)
+            return ignore_update_outside_domain(f, key)
         made = Function(f)
         made[key] = value
         return made
     if f.__class__ is tuple:
         if key.__class__ is not int:
-            return skip_update(f, key)
+            return ignore_update_outside_domain(f, key)
         if not 0 < key <= len(f):
             return f
         return (*f[: key - 1], value, *f[key:])
@@ -71,7 +71,7 @@ def put(f: Value, key: Value, value: Value) -> Value:
     )
 
 
-def skip_update(f: Value, key: Value) -> Value:
+def ignore_update_outside_domain(f: Value, key: Value) -> Value:
     """Return a function for whose domain a key was not found. **Errors** KindError for a key of
     another kind, as in TLC."""
     is_element(key, domain(f))
@@ -82,7 +82,7 @@ def update_path(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]
     """Compute an EXCEPT with a path of keys, where ``new`` maps the old value to the new one."""
     key, *rest = path
     if not contains(domain(f), key):
-        return skip_update(f, key)
+        return ignore_update_outside_domain(f, key)
     old = apply(f, key)
     return put(f, key, update_path(old, tuple(rest), new) if rest else new(old))
 
@@ -100,7 +100,7 @@ def unpack_argument(f: Callable[..., Value]) -> Callable[[Value], Value]:
     return lambda parts: f(*expect_sequence(parts))
 
 
-def each_tuple(values: Iterable[Value]) -> list[Value]:
+def expect_tuples(values: Iterable[Value]) -> list[Value]:
     """Check the elements that a pattern ``<<x, y>>`` matches. Python unpacks any collection."""
     return list(map(expect_sequence, values))
 
@@ -126,7 +126,7 @@ def defer_error(make: Callable[[], Value]) -> Value:
     try:
         return make()
     except (EvaluationError, ArithmeticError, LookupError, TypeError, AttributeError) as error:
-        return UndefinedValue(error)
+        return FailedArgument(error)
 
 
 def unbounded_choose(where: str) -> Value:
@@ -151,12 +151,12 @@ def raise_no_case() -> Value:
 def union(s: Any) -> Any:
     """Compute ``UNION s``."""
     if all(not isinstance(x, LazySet) or x.finite for x in strict.expect_set(s)):
-        return strict.set_of([x for part in s for x in strict.each(part)])
+        return strict.set_of([x for part in s for x in strict.charge_iteration(part)])
     return reduce(or_, s)
 
 
 def between(low: int, x: Value, high: int) -> bool:
-    if isinstance(x, UndefinedValue):
+    if isinstance(x, FailedArgument):
         raise x.error
     if x.__class__ is int:
         return bool(low <= x <= high)
@@ -174,12 +174,12 @@ def raise_unassigned_read(name: str) -> Value:
 
 
 def equivalent(a: Value, b: Value) -> bool:
-    return strict.truth(a) is strict.truth(b)
+    return strict.expect_boolean(a) is strict.expect_boolean(b)
 
 
 def power(a: int, b: int) -> int:
-    strict.number(a)
-    if strict.number(b) < 0:
+    strict.expect_number(a)
+    if strict.expect_number(b) < 0:
         raise EvaluationError(f"{a} ^ {b} is not an integer", "use exponents from 0 on")
     if a == b == 0:
         raise EvaluationError("0 ^ 0 is undefined", "guard the expression with a condition")
@@ -187,8 +187,8 @@ def power(a: int, b: int) -> int:
 
 
 def remainder(a: int, b: int) -> int:
-    strict.number(a)
-    if strict.number(b) <= 0:
+    strict.expect_number(a)
+    if strict.expect_number(b) <= 0:
         raise EvaluationError(f"{a} % {b}: the divisor must be positive", "use a positive divisor")
     return a % b
 
@@ -213,7 +213,7 @@ HELPERS: dict[str, Any] = {
     "choose": choose,
     "domain": domain,
     "function": function,
-    "for_display": for_display,
+    "evaluate_for_display": evaluate_for_display,
     "in_tlc_order": in_tlc_order,
     "interval": interval,
     "raise_no_case": raise_no_case,
@@ -227,7 +227,7 @@ HELPERS: dict[str, Any] = {
     "union": union,
     "check_chosen_value": check_chosen_value,
     "between": between,
-    "each_tuple": each_tuple,
+    "expect_tuples": expect_tuples,
     "iterate_constant_set": iterate_constant_set,
     "raise_unassigned_read": raise_unassigned_read,
     "enter_recursive_action": lambda: charge_work(1),
@@ -250,14 +250,14 @@ Make = Callable[[Compiler, s.Apply, Scope, Frame], ast.expr]
 ELEMENT = s.Apply("the element")
 
 
-def as_helper_call(name: str) -> Make:
+def make_helper_call_compiler(name: str) -> Make:
     """Create the compiler for an operator that calls the run-time helper ``name``."""
     return lambda x, e, scope, frame: x.code.call(
         name, *[x.compile_expression(a, scope, frame) for a in e.args]
     )
 
 
-def as_comparison(op: Callable[[], ast.cmpop]) -> Make:
+def make_comparison_compiler(op: Callable[[], ast.cmpop]) -> Make:
     def compile_comparison(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
         left, right = (x.compile_number(a, scope, frame) for a in e.args)
         return x.code.compare(left, op(), right)
@@ -265,7 +265,7 @@ def as_comparison(op: Callable[[], ast.cmpop]) -> Make:
     return compile_comparison
 
 
-def as_arithmetic(op: Callable[[], ast.operator]) -> Make:
+def make_arithmetic_compiler(op: Callable[[], ast.operator]) -> Make:
     def compile_arithmetic(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
         left, right = (x.compile_number(a, scope, frame) for a in e.args)
         return x.code.binary(left, op(), right)
@@ -285,7 +285,7 @@ def compile_membership(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> a
         low, high = (x.compile_number(a, scope, frame) for a in over.args)
         value = x.compile_expression(item, scope, frame)
         return code.call("between", low, value, high)
-    if (test := membership_condition(x, over, scope)) is not None:
+    if (test := rewrite_membership(x, over, scope)) is not None:
         name = code.fresh_name("element")
         body = x.compile_boolean(
             test[0], test[1].child_scope({ELEMENT.name: LocalBinding(name)}), frame
@@ -296,7 +296,7 @@ def compile_membership(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> a
     )
 
 
-def membership_condition(x: Compiler, e: s.Expr, scope: Scope) -> tuple[s.Expr, Scope] | None:
+def rewrite_membership(x: Compiler, e: s.Expr, scope: Scope) -> tuple[s.Expr, Scope] | None:
     r"""Rewrite the membership of ELEMENT in sets such as ``{f \in [S -> T] : P}`` and ``UNION {[S
     -> T] : ...}``. These serve as types, and are far too large to enumerate."""
     match e:
@@ -305,16 +305,16 @@ def membership_condition(x: Compiler, e: s.Expr, scope: Scope) -> tuple[s.Expr, 
         ):
             body = found.definition.body
             return (
-                None if isinstance(body, s.Instance) else membership_condition(x, body, found.scope)
+                None if isinstance(body, s.Instance) else rewrite_membership(x, body, found.scope)
             )
-        case s.SetFilter(s.QuantifierBound((name,), domain, False), test) if domain and is_large(
-            domain
+        case s.SetFilter(s.QuantifierBound((name,), domain, False), test) if (
+            domain and is_large_set_expression(domain)
         ):
             named = s.Let((s.Definition(name, (), ELEMENT, at=e.at),), test, at=e.at)
             return s.Apply(
                 "/\\", (s.Apply("\\in", (ELEMENT, domain), at=e.at), named), at=e.at
             ), scope
-        case s.Apply("UNION", (s.SetMap(part, bounds),)) if is_large(part):
+        case s.Apply("UNION", (s.SetMap(part, bounds),)) if is_large_set_expression(part):
             return s.Quantified(
                 "\\E", bounds, s.Apply("\\in", (ELEMENT, part), at=e.at), at=e.at
             ), scope
@@ -322,16 +322,16 @@ def membership_condition(x: Compiler, e: s.Expr, scope: Scope) -> tuple[s.Expr, 
             return None
 
 
-def is_large(e: s.Expr) -> bool:
+def is_large_set_expression(e: s.Expr) -> bool:
     match e:
         case s.Apply("UNION", (s.SetMap(part),)):
-            return is_large(part)
+            return is_large_set_expression(part)
         case _:
             pass
     return isinstance(e, s.FunctionSet) or (isinstance(e, s.Apply) and e.name in ("SUBSET", "Seq"))
 
 
-def as_negation(make: Make) -> Make:
+def make_negated_compiler(make: Make) -> Make:
     return lambda x, e, scope, frame: x.code.unary(ast.Not(), make(x, e, scope, frame))
 
 
@@ -359,31 +359,31 @@ BUILT_IN: dict[tuple[str, int], Make] = {
     ("/\\", ANY): compile_junction,
     ("\\/", ANY): compile_junction,
     ("=>", 2): compile_implication,
-    ("<=>", 2): as_helper_call("equivalent"),
+    ("<=>", 2): make_helper_call_compiler("equivalent"),
     ("~", 1): compile_not,
-    ("=", 2): as_helper_call("equal"),
-    ("#", 2): as_negation(as_helper_call("equal")),
+    ("=", 2): make_helper_call_compiler("equal"),
+    ("#", 2): make_negated_compiler(make_helper_call_compiler("equal")),
     ("\\in", 2): compile_membership,
-    ("\\notin", 2): as_negation(compile_membership),
-    ("<", 2): as_comparison(ast.Lt),
-    (">", 2): as_comparison(ast.Gt),
-    ("<=", 2): as_comparison(ast.LtE),
-    (">=", 2): as_comparison(ast.GtE),
-    ("\\subseteq", 2): as_helper_call("subset"),
-    ("\\cup", 2): as_helper_call("cup"),
-    ("\\cap", 2): as_helper_call("cap"),
-    ("\\", 2): as_helper_call("without"),
-    ("+", 2): as_arithmetic(ast.Add),
-    ("-", 2): as_arithmetic(ast.Sub),
-    ("*", 2): as_arithmetic(ast.Mult),
-    ("\\div", 2): as_arithmetic(ast.FloorDiv),
-    ("%", 2): as_helper_call("remainder"),
-    ("^", 2): as_helper_call("power"),
+    ("\\notin", 2): make_negated_compiler(compile_membership),
+    ("<", 2): make_comparison_compiler(ast.Lt),
+    (">", 2): make_comparison_compiler(ast.Gt),
+    ("<=", 2): make_comparison_compiler(ast.LtE),
+    (">=", 2): make_comparison_compiler(ast.GtE),
+    ("\\subseteq", 2): make_helper_call_compiler("subset"),
+    ("\\cup", 2): make_helper_call_compiler("cup"),
+    ("\\cap", 2): make_helper_call_compiler("cap"),
+    ("\\", 2): make_helper_call_compiler("without"),
+    ("+", 2): make_arithmetic_compiler(ast.Add),
+    ("-", 2): make_arithmetic_compiler(ast.Sub),
+    ("*", 2): make_arithmetic_compiler(ast.Mult),
+    ("\\div", 2): make_arithmetic_compiler(ast.FloorDiv),
+    ("%", 2): make_helper_call_compiler("remainder"),
+    ("^", 2): make_helper_call_compiler("power"),
     ("-.", 1): compile_unary_minus,
-    ("..", 2): as_helper_call("interval"),
-    ("UNION", 1): as_helper_call("union"),
-    ("DOMAIN", 1): as_helper_call("domain"),
-    ("SUBSET", 1): as_helper_call("Subsets"),
-    ("\\X", ANY): as_helper_call("Products"),
+    ("..", 2): make_helper_call_compiler("interval"),
+    ("UNION", 1): make_helper_call_compiler("union"),
+    ("DOMAIN", 1): make_helper_call_compiler("domain"),
+    ("SUBSET", 1): make_helper_call_compiler("Subsets"),
+    ("\\X", ANY): make_helper_call_compiler("Products"),
 }
 """The compiler for each operator, by name and number of arguments; ANY means any number."""

@@ -8,7 +8,7 @@ from .operators import defer_error
 from .sets import LazySet
 from .standard_modules import choose
 from .strict import set_of
-from .values import Function, LazyFunction, ModelValue, UndefinedValue, Value, apply
+from .values import FailedArgument, Function, LazyFunction, ModelValue, Value, apply
 
 __all__ = ["IN_ORDER", "OrderDependence"]
 
@@ -42,7 +42,7 @@ class OrderDependence:
         fitting = defer_error(
             lambda: set_of([apply(x, field) if field else x for x in s if test(x)])
         )
-        if isinstance(fitting, UndefinedValue):
+        if isinstance(fitting, FailedArgument):
             self.record_traversal(line, s)
         elif len(fitting) > 1:
             self.record_traversal(line, frozenset(filter(test, s)) if field else fitting)

@@ -20,12 +20,12 @@ from .action_context import ActionContext, CompileMode, Continuation
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState
 
-__all__ = ["RecursiveActions", "bind_value", "simplify_forall"]
+__all__ = ["RecursiveActions", "bind_with_singleton_exists", "rewrite_forall_as_recursion"]
 
 MOST_NESTED = 16
 
 
-class _Actions(Protocol):
+class _ActionCompilerInterface(Protocol):
     """What this module uses of :class:`.actions.ActionCompiler`."""
 
     x: ExpressionCompiler
@@ -41,15 +41,15 @@ class _Actions(Protocol):
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]: ...
     def as_variable(self, e: s.Expr, scope: Scope, *, primed: bool) -> Variable | None: ...
-    def assigns(self, e: s.Expr, scope: Scope, frame: Frame) -> bool: ...
-    def call_statement(self, called: ast.expr) -> ast.stmt: ...
+    def may_assign_variable(self, e: s.Expr, scope: Scope, frame: Frame) -> bool: ...
+    def call_action_function(self, called: ast.expr) -> ast.stmt: ...
     def assigns_all_variables(self, frame: Frame) -> bool: ...
     def state_being_assigned(self, frame: Frame) -> PartialState: ...
     def with_state_being_assigned(self, frame: Frame, parts: PartialState) -> Frame: ...
 
 
 @dataclass(slots=True)
-class _Function:
+class _RecursiveActionFunction:
     """A generated function. Each of its ``exits`` lists the variables that a call may assign."""
 
     name: str
@@ -60,11 +60,11 @@ class _Function:
 class RecursiveActions:
     """The recursive actions whose bodies are being compiled."""
 
-    def __init__(self, actions: _Actions) -> None:
+    def __init__(self, actions: _ActionCompilerInterface) -> None:
         self.actions, self.x, self.code = actions, actions.x, actions.x.code
-        self.open: dict[Hashable, _Function] = {}
+        self.open: dict[Hashable, _RecursiveActionFunction] = {}
 
-    def is_open(self, defined: DefinedOperator) -> bool:
+    def is_being_compiled(self, defined: DefinedOperator) -> bool:
         return any(function.defined is defined for function in self.open.values())
 
     def compile_call(
@@ -82,8 +82,13 @@ class RecursiveActions:
         by_name: dict[str, Substitution] = {}
         level = self.x.levels.definition_level(defined)
         for parameter, arg in zip(defined.definition.parameters, e.args, strict=True):
-            is_expression = parameter.arity or self.x.levels.needs_expression(level, arg, scope)
-            if is_expression or (value := self.compile_value(arg, scope, frame)) is None:
+            is_expression = parameter.arity or self.x.levels.needs_argument_by_name(
+                level, arg, scope
+            )
+            if (
+                is_expression
+                or (value := self.compile_argument_by_value(arg, scope, frame)) is None
+            ):
                 by_name[parameter.name] = self.resolve_argument(arg, scope)
             else:
                 values.append(value)
@@ -93,13 +98,13 @@ class RecursiveActions:
         if actions.assigns_all_variables(frame) or not (may_assign or actions.mode.duplicates):
             return actions.compile_guard(e, scope, frame, place, then)
         target = actions.state_being_assigned(frame)
-        identities = [(name, self.identify(arg)) for name, arg in by_name.items()]
+        identities = [(name, self.argument_key(arg)) for name, arg in by_name.items()]
         source = None if actions.mode.initial else frame.now
         key = defined, actions.mode, source, *target.codes.items(), *identities
         statements = []
         if (function := self.open.get(key)) is None:
-            function = _Function(code.fresh_name(defined.definition.name), defined)
-            statements.append(self.define(key, function, by_name, frame))
+            function = _RecursiveActionFunction(code.fresh_name(defined.definition.name), defined)
+            statements.append(self.define_recursive_function(key, function, by_name, frame))
         place = replace(place, head=False, loops=0)
         for assigned in list(function.exits):
             after = replace(target, branched=target.branched or len(function.exits) > 1)
@@ -111,15 +116,15 @@ class RecursiveActions:
                 code.function_definition(name, [after.codes[i] for i in assigned], body)
             )
             values.append(code.name(name))
-        return [*statements, actions.call_statement(code.call(function.name, *values))]
+        return [*statements, actions.call_action_function(code.call(function.name, *values))]
 
-    def compile_value(self, arg: s.Expr, scope: Scope, frame: Frame) -> ast.expr | None:
+    def compile_argument_by_value(self, arg: s.Expr, scope: Scope, frame: Frame) -> ast.expr | None:
         """Compile an argument that has a value already; None for one that may assign a variable."""
         actions = self.actions
         variable = actions.as_variable(arg, scope, primed=not actions.mode.initial)
         if variable is not None and variable.index not in actions.state_being_assigned(frame).codes:
             return None
-        if actions.assigns(arg, scope, frame):
+        if actions.may_assign_variable(arg, scope, frame):
             return None
         try:
             value = self.x.compile_expression(arg, scope, frame)
@@ -135,7 +140,7 @@ class RecursiveActions:
                 return self.resolve_argument(meaning.expression, meaning.scope)
         return Substitution(arg, scope)
 
-    def identify(self, arg: Substitution) -> Hashable:
+    def argument_key(self, arg: Substitution) -> Hashable:
         """Return what is equal for arguments that are certainly the same."""
         e, scope = arg.expression, arg.scope
         variable = self.actions.as_variable(e, scope, primed=not self.actions.mode.initial)
@@ -143,8 +148,12 @@ class RecursiveActions:
             return self.x.levels.resolve_name(e, scope)[0] or e.name
         return variable or (id(e), scope)
 
-    def define(
-        self, key: Hashable, function: _Function, by_name: dict[str, Substitution], frame: Frame
+    def define_recursive_function(
+        self,
+        key: Hashable,
+        function: _RecursiveActionFunction,
+        by_name: dict[str, Substitution],
+        frame: Frame,
     ) -> ast.stmt:
         actions, code, definition = self.actions, self.code, function.defined.definition
         assert not isinstance(definition.body, s.Instance)
@@ -169,7 +178,7 @@ class RecursiveActions:
                 function.exits.append(assigned)
             exit_name = f"{function.name}_exit{function.exits.index(assigned)}"
             values = [code.name(codes[i]) for i in assigned]
-            return [actions.call_statement(code.call(exit_name, *values))]
+            return [actions.call_action_function(code.call(exit_name, *values))]
 
         self.open[key] = function
         place, then = ActionContext(definition.name, head=False), Continuation(leave, small=True)
@@ -187,13 +196,13 @@ class RecursiveActions:
         return code.function_definition(function.name, parameters, [entry, *body])
 
 
-def bind_value(name: str, value: s.Expr, body: s.Expr) -> s.Expr:
+def bind_with_singleton_exists(name: str, value: s.Expr, body: s.Expr) -> s.Expr:
     r"""Return ``\E name \in {value} : body``. Unlike with LET, a prime leaves the name alone."""
     bound = s.QuantifierBound((name,), s.SetLiteral((value,), at=value.at), at=value.at)
     return s.Quantified("\\E", (bound,), body, at=body.at)
 
 
-def simplify_forall(e: s.Quantified) -> s.Expr:
+def rewrite_forall_as_recursion(e: s.Quantified) -> s.Expr:
     r"""Rewrite ``\A`` of several names to nested ones, and ``\A`` of one to a recursive action."""
     at, first = e.at, e.bounds[0]
     if len(bounds := [replace(b, names=(name,)) for b in e.bounds for name in b.names]) > 1:
@@ -207,8 +216,10 @@ def simplify_forall(e: s.Quantified) -> s.Expr:
     loop, rest, element = f"all {at.line} {at.column}", apply("the rest"), first.names[0]
     any_element = s.Choose(s.QuantifierBound(("any_",), rest, at=at), apply("TRUE"), at=at)
     others = apply("\\", rest, s.SetLiteral((apply(element),), at=at))
-    step = bind_value(element, any_element, apply("/\\", e.body, apply(loop, others)))
+    step = bind_with_singleton_exists(
+        element, any_element, apply("/\\", e.body, apply(loop, others))
+    )
     body = s.If(apply("=", rest, s.SetLiteral((), at=at)), apply("TRUE"), step, at=at)
     definition = s.Definition(loop, (s.Parameter(rest.name, at=at),), body, at=at)
-    start = bind_value("the set", first.domain, apply(loop, apply("the set")))
+    start = bind_with_singleton_exists("the set", first.domain, apply(loop, apply("the set")))
     return s.Let((definition,), start, at=at)

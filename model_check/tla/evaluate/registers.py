@@ -22,7 +22,7 @@ __all__ = [
     "POSSIBLE",
     "REGISTERS",
     "CounterUnavailable",
-    "count_if_true",
+    "count_possible_evaluation",
     "get_register",
     "get_trace",
     "is_user_register",
@@ -142,7 +142,7 @@ def update_register(
     return old
 
 
-def count_if_true(name: str, is_true: bool) -> None:
+def count_possible_evaluation(name: str, is_true: bool) -> None:
     """Count one evaluation of a formula of ``_POSSIBLE``."""
     counts = Function(REGISTERS.get(POSSIBLE, ()))
     counts[name] = counts.get(name, 0) + is_true

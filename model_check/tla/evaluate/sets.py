@@ -12,12 +12,20 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ..errors import EvaluationError
-from .kinds import KindError, are_elements, equal, has_kind, is_element, is_mixed, require_one_kind
+from .comparability import (
+    KindError,
+    are_elements,
+    equal,
+    has_kind,
+    has_mixed_kinds,
+    is_element,
+    require_one_kind,
+)
 from .tlc_order import in_tlc_order
 from .values import (
+    FailedArgument,
     Function,
     LazyFunction,
-    UndefinedValue,
     Value,
     apply,
     contains,
@@ -26,7 +34,7 @@ from .values import (
     show,
     type_error,
 )
-from .work_budget import charge_long_work, charge_work
+from .work_budget import charge_work, check_budget_before_long_work
 
 __all__ = [
     "BOOLEAN",
@@ -127,7 +135,7 @@ class LazySet:
             not isinstance(x, LazySet) or (x.finite and x.size_bound() < 200) for x in (self, other)
         ):
             listed = self.force() | force_set(other)
-            if not is_mixed(listed):
+            if not has_mixed_kinds(listed):
                 return listed
         return Union(self, other)
 
@@ -174,7 +182,7 @@ class NonSet(LazySet):
         return show(self.value)
 
 
-def _as_component(s: Value) -> Any:
+def _wrap_if_not_set(s: Value) -> Any:
     return s if isinstance(s, (frozenset, LazySet)) else NonSet(s)
 
 
@@ -182,7 +190,7 @@ def _require_sets(s: Any) -> None:
     """Check that a set is built from sets. **Errors** EvaluationError."""
     if isinstance(s, NonSet):
         raise type_error(s.value, "set")
-    for component in _components(s).values():
+    for component in _constituent_sets(s).values():
         _require_sets(component)
 
 
@@ -205,7 +213,7 @@ def is_finite(s: Any) -> bool:
     return _is_enumerable(s)
 
 
-def _components(s: LazySet) -> dict[object, Any]:
+def _constituent_sets(s: LazySet) -> dict[object, Any]:
     match s:
         case Subsets() | Sequences():
             return {"of": s.of}
@@ -231,7 +239,8 @@ def _is_certainly_infinite(s: Any) -> bool:
     if isinstance(s, Functions) and _is_enumerable(s.range) and len(s.range) < 2:
         return False
     return all(
-        bool(x) if _is_enumerable(x) else _is_certainly_infinite(x) for x in _components(s).values()
+        bool(x) if _is_enumerable(x) else _is_certainly_infinite(x)
+        for x in _constituent_sets(s).values()
     )
 
 
@@ -241,7 +250,7 @@ def _normal_form(s: Any) -> object:
         return force_set(s)
     if isinstance(s, Filtered | Union) or not _is_certainly_infinite(s):
         return None
-    forms = {name: _normal_form(x) for name, x in _components(s).items()}
+    forms = {name: _normal_form(x) for name, x in _constituent_sets(s).items()}
     if any(form is None for form in forms.values()):
         return None
     return (type(s), forms) if forms else repr(s)
@@ -260,7 +269,7 @@ def _is_certainly_equal(a: Any, b: Any) -> bool:
         )
     if isinstance(a, Union):
         return _is_certainly_equal(a.left, b.left) and _is_certainly_equal(a.right, b.right)
-    mine, theirs = _components(a), _components(b)
+    mine, theirs = _constituent_sets(a), _constituent_sets(b)
     if not mine:
         return repr(a) == repr(b)
     return mine.keys() == theirs.keys() and all(
@@ -328,7 +337,7 @@ class GeneratedSet(LazySet):
             pass
         size = self.size_bound()
         if size > MANY:
-            charge_long_work()
+            check_budget_before_long_work()
         if size > MOST_KEPT or not hasattr(self, "_seen"):
             self._seen = True
             return self.generate_with_budget()
@@ -341,7 +350,7 @@ class GeneratedSet(LazySet):
             yield x
 
 
-def _power(base: int, exponent: int) -> int:
+def _size_power_or_overflow(base: int, exponent: int) -> int:
     """Compute the size of a set. **Errors** OverflowError, before that would take long."""
     if base > 1 and exponent >= sys.maxsize.bit_length():
         raise OverflowError("the set has too many elements to count")
@@ -382,7 +391,7 @@ class Subsets(GeneratedSet):
     __slots__ = ("finite", "of")
 
     def __init__(self, of: Any) -> None:
-        self.of = _as_component(of)
+        self.of = _wrap_if_not_set(of)
         self.finite = _is_enumerable(self.of)
 
     def __contains__(self, x: object) -> bool:
@@ -396,7 +405,7 @@ class Subsets(GeneratedSet):
             yield from map(frozenset, itertools.combinations(items, size))
 
     def __len__(self) -> int:
-        return _power(2, len(self.of))
+        return _size_power_or_overflow(2, len(self.of))
 
     def __le__(self, other: Any) -> bool:
         if isinstance(other, Subsets):
@@ -413,9 +422,9 @@ class Functions(GeneratedSet):
     __slots__ = ("domain", "finite", "range")
 
     def __init__(self, domain: Any, range_: Any) -> None:
-        self.domain = _as_component(domain)
-        self.range = _as_component(range_)
-        if isinstance(domain, frozenset) and not domain and not isinstance(range_, UndefinedValue):
+        self.domain = _wrap_if_not_set(domain)
+        self.range = _wrap_if_not_set(range_)
+        if isinstance(domain, frozenset) and not domain and not isinstance(range_, FailedArgument):
             self.range = domain  # the only function is the empty one
         self.finite = _is_enumerable(self.domain) and _is_enumerable(self.range)
 
@@ -430,7 +439,7 @@ class Functions(GeneratedSet):
             yield function(dict(zip(keys, chosen, strict=True)))
 
     def __len__(self) -> int:
-        return _power(len(self.range), len(self.domain))
+        return _size_power_or_overflow(len(self.range), len(self.domain))
 
     def __repr__(self) -> str:
         return f"[{show(self.domain)} -> {show(self.range)}]"
@@ -442,7 +451,7 @@ class Records(GeneratedSet):
     __slots__ = ("fields", "finite")
 
     def __init__(self, fields: Mapping[str, Any]) -> None:
-        self.fields = {name: _as_component(of) for name, of in fields.items()}
+        self.fields = {name: _wrap_if_not_set(of) for name, of in fields.items()}
         self.finite = all(map(_is_enumerable, self.fields.values()))
 
     def __contains__(self, x: Value) -> bool:
@@ -470,7 +479,7 @@ class Products(GeneratedSet):
     __slots__ = ("finite", "parts")
 
     def __init__(self, *parts: Any) -> None:
-        self.parts = tuple(map(_as_component, parts))
+        self.parts = tuple(map(_wrap_if_not_set, parts))
         self.finite = all(map(_is_enumerable, self.parts))
 
     def __contains__(self, x: Value) -> bool:
@@ -495,7 +504,7 @@ class Sequences(LazySet):
     finite = False
 
     def __init__(self, of: Any) -> None:
-        self.of = _as_component(of)
+        self.of = _wrap_if_not_set(of)
 
     def __contains__(self, x: Value) -> bool:
         if isinstance(x, LazyFunction):

@@ -15,7 +15,7 @@ from functools import reduce
 from typing import Any
 
 from ..errors import EvaluationError
-from .kinds import is_element, require_countable
+from .comparability import is_element, require_distinguishable_elements
 from .registers import (
     get_register,
     get_trace,
@@ -37,14 +37,14 @@ from .sets import (
     Subsets,
     is_finite,
 )
-from .strict import cup, each, equal, expect_set, number, set_of, truth
-from .text import to_string
+from .strict import charge_iteration, cup, equal, expect_boolean, expect_number, expect_set, set_of
+from .string_conversion import to_string
 from .tlc_order import in_tlc_order
 from .values import (
+    FailedArgument,
     Function,
     LazyFunction,
     ModelValue,
-    UndefinedValue,
     Value,
     apply,
     domain,
@@ -102,7 +102,7 @@ def length(q: Value) -> int:
 
 
 def sub_seq(q: Value, low: int, high: int) -> Value:
-    if number(low) > number(high):
+    if expect_number(low) > expect_number(high):
         return expect_sequence_or_string(q)[:0]
     if low < 1 or high > len(expect_sequence_or_string(q)):
         raise evaluation_error(f"SubSeq({show(q)}, {low}, {high}) reaches beyond the sequence")
@@ -121,14 +121,14 @@ SEQUENCES: dict[str, Operator] = {
     "Head": head,
     "Tail": tail,
     "SubSeq": sub_seq,
-    "SelectSeq": lambda q, test: tuple(x for x in expect_sequence(q) if truth(test(x))),
+    "SelectSeq": lambda q, test: tuple(x for x in expect_sequence(q) if expect_boolean(test(x))),
 }
 
 
 # -------------------------------------------------------------------------------- FiniteSets
 def cardinality(s: Any) -> int:
     if s.__class__ is frozenset:
-        require_countable(s)
+        require_distinguishable_elements(s)
     return len(expect_set(s))
 
 
@@ -167,7 +167,7 @@ def tlc_assert(test: bool, message: Value) -> bool:
 
 
 def assert_error(_: Value, x: Value) -> bool:
-    if isinstance(x, UndefinedValue):
+    if isinstance(x, FailedArgument):
         raise evaluation_error(
             "AssertError compares with the text of TLC's error message, which is not known",
             "check this formula with TLC, or leave it out",
@@ -180,7 +180,7 @@ def refuse_fingerprint(_: Value) -> int:
 
 
 def pick_successor(automatic: Value) -> bool:
-    if not truth(automatic):
+    if not expect_boolean(automatic):
         what = "PickSuccessor with a question to the user"
         raise unsupported_error(what, "choose the steps with `ballotproof explore`")
     return True
@@ -215,7 +215,7 @@ def sort_seq(q: Value, less: Callable[[Value, Value], bool]) -> Value:
     found: list[Value] = []
     for x in expect_sequence(q):
         place = len(found)
-        while place and truth(less(x, found[place - 1])):
+        while place and expect_boolean(less(x, found[place - 1])):
             place -= 1
         found.insert(place, x)
     return tuple(found)
@@ -256,17 +256,17 @@ def make_bag(counts: dict[Value, int]) -> Value:
 
 
 def is_bag(b: Value) -> bool:
-    if not isinstance(b, tuple | Function | LazyFunction | UndefinedValue):
+    if not isinstance(b, tuple | Function | LazyFunction | FailedArgument):
         return False
     return all(n.__class__ is int and n > 0 for _, n in function_entries(b))
 
 
 def bag_entries(b: Value) -> list[tuple[Value, int]]:
-    return [(x, number(n)) for x, n in function_entries(b)]
+    return [(x, expect_number(n)) for x, n in function_entries(b)]
 
 
 def copies_in(b: Value, x: Value) -> int:
-    return number(apply(b, x)) if is_element(x, domain(b)) else 0
+    return expect_number(apply(b, x)) if is_element(x, domain(b)) else 0
 
 
 def bag_sum(a: Value, b: Value) -> Value:
@@ -331,7 +331,7 @@ BAGS: dict[str, Operator] = {
 # ------------------------------------------------------------------------------------ choice
 def choose(s: Any, test: Callable[[Value], bool]) -> Value:
     r"""Evaluate ``CHOOSE x \in s : test(x)``: the first fitting element in TLC's order."""
-    if len(each(s)) == 1:
+    if len(charge_iteration(s)) == 1:
         found = next(iter(s))
         if test(found):
             return found

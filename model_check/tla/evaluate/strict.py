@@ -9,24 +9,24 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from ..errors import EvaluationError
-from .kinds import are_elements, equal, is_element, require_one_kind
+from .comparability import are_elements, equal, is_element, require_one_kind
 from .sets import Filtered, LazySet
 from .values import Value, contains, show, type_error
-from .work_budget import charge_long_work, charge_work
+from .work_budget import charge_work, check_budget_before_long_work
 
 __all__ = [
-    "any_of",
-    "any_of_all",
     "cap",
+    "charge_iteration",
     "cup",
-    "each",
+    "eager_exists",
+    "eager_or",
     "equal",
+    "expect_boolean",
+    "expect_number",
     "expect_set",
     "member",
-    "number",
     "set_of",
     "subset",
-    "truth",
     "unchanged",
     "without",
 ]
@@ -42,13 +42,13 @@ class BooleanIntegerClash(EvaluationError):
         )
 
 
-def truth(value: Value) -> bool:
+def expect_boolean(value: Value) -> bool:
     if isinstance(value, bool):
         return value
     raise type_error(value, "truth value")
 
 
-def number(value: Value) -> Value:
+def expect_number(value: Value) -> Value:
     if value.__class__ is int or value.__class__ is float:
         return value
     raise type_error(value, "number")
@@ -60,7 +60,7 @@ def expect_set(value: Value) -> Any:
     raise type_error(value, "set")
 
 
-def each(s: Value) -> Any:
+def charge_iteration(s: Value) -> Any:
     """Charge the work of iterating over a set, and return it. A lazy set charges for itself."""
     if isinstance(s, (frozenset, range)):
         charge_work(len(s) + 1)
@@ -72,12 +72,12 @@ def unchanged(a: Value, b: Value) -> bool:
     return equal(b, a)
 
 
-def any_of(*disjuncts: bool) -> bool:
+def eager_or(*disjuncts: bool) -> bool:
     """Evaluate a disjunction of which every part must have a value."""
     return any(disjuncts)
 
 
-def any_of_all(results: Iterable[bool]) -> bool:
+def eager_exists(results: Iterable[bool]) -> bool:
     r"""Evaluate an ``\E`` whose body must have a value for every element."""
     return any(list(results))
 
@@ -97,7 +97,7 @@ def check_distinct(s: frozenset[Value], items: Collection[Value]) -> None:
     """
     for x in items:
         if not contains(s, x):
-            charge_long_work()
+            check_budget_before_long_work()
             raise BooleanIntegerClash(x)
 
 
@@ -132,7 +132,7 @@ def subset(a: Value, b: Value) -> bool:
     expect_set(b)
     if isinstance(expect_set(a), LazySet):
         return bool(a <= b)
-    return are_elements((x, b) for x in each(a))
+    return are_elements((x, b) for x in charge_iteration(a))
 
 
 def member(x: Value, s: Value) -> bool:

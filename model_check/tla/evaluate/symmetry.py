@@ -10,7 +10,7 @@ from ..errors import EvaluationError
 from .sets import LazySet
 from .values import Function, LazyFunction, ModelValue, Value, contains, function, show, sort_values
 
-__all__ = ["Exchange", "Orbits", "generate_group", "make_permuter"]
+__all__ = ["Exchange", "OrbitCanonicaliser", "generate_group", "make_permuter"]
 
 Exchange = dict[ModelValue, ModelValue]
 
@@ -72,7 +72,7 @@ def make_permuter(exchange: Exchange) -> Callable[[Value], Value]:
     return permute
 
 
-class Orbits:
+class OrbitCanonicaliser:
     """Finds a representative of the states that differ only by permuting some sets.
 
     In each state every element gets a signature, which describes where it occurs but not which
@@ -87,7 +87,7 @@ class Orbits:
         self.permuters: dict[tuple[ModelValue, ...], Callable[[Value], Value]] = {}
 
     @classmethod
-    def from_group(cls, exchanges: Sequence[Exchange]) -> Orbits | None:
+    def from_group(cls, exchanges: Sequence[Exchange]) -> OrbitCanonicaliser | None:
         """Return None unless the group consists of all permutations within some disjoint sets."""
         sets: list[set[ModelValue]] = []
         for exchange in exchanges:

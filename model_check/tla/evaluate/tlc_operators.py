@@ -15,7 +15,7 @@ from ..names import Constant, Scope, Variable
 from .compiler_interface import Compiler
 from .frames import Frame, PartialState, WholeState
 from .registers import COUNTERS, REGISTERS, is_user_register, unsupported_error
-from .text import Layout, Origin, to_string
+from .string_conversion import Layout, ValueOrigin, to_string
 
 __all__ = ["compile_tlc_operator", "wrap_arguments"]
 
@@ -31,11 +31,11 @@ def compile_tlc_operator(
     known = x.known_value(*args[0]) if name in ("TLCGet", "TLCSet", "TLCEvalDefinition") else None
     match name, known:
         case "ToString", _ if isinstance(frame.now, WholeState | None):
-            layout = find_layout(x, *args[0])
+            layout = infer_tlc_value_layout(x, *args[0])
             helper = x.store_global(partial(to_string, layout=layout), "op")
             return code.call(helper, x.compile_argument(args[0], frame))
         case "TLCGet", ("level",):
-            return compile_level(x, e, frame)
+            return compile_tlcget_level(x, e, frame)
         case "TLCGet", ("config",):
             return code.name(x.store_global(REGISTERS["config"], "config"))
         case "TLCGet", (str(key),) if key in COUNTERS:
@@ -80,32 +80,34 @@ def wrap_arguments(x: Compiler, name: str, given: list[ast.expr]) -> list[ast.ex
     if name == "AssertError":
         return [code.call("defer_error", code.lambda_([], a)) for a in given]
     if name in DISPLAYED and "ToString" in x.root.facts.used:
-        given[DISPLAYED[name]] = code.call("for_display", code.lambda_([], given[DISPLAYED[name]]))
+        given[DISPLAYED[name]] = code.call(
+            "evaluate_for_display", code.lambda_([], given[DISPLAYED[name]])
+        )
     return given
 
 
-def find_layout(x: Compiler, e: s.Expr, scope: Scope) -> Layout:
+def infer_tlc_value_layout(x: Compiler, e: s.Expr, scope: Scope) -> Layout:
     """Return what the form of an expression says about how TLC stores its value."""
     match e:
         case s.SetLiteral() | s.SetMap() | s.SetFilter():
-            return Origin.BRACES
+            return ValueOrigin.BRACES
         case s.TupleLiteral(items):
-            return {i: find_layout(x, item, scope) for i, item in enumerate(items, 1)}
+            return {i: infer_tlc_value_layout(x, item, scope) for i, item in enumerate(items, 1)}
         case s.RecordLiteral(fields):
-            return {name: find_layout(x, value, scope) for name, value in fields}
+            return {name: infer_tlc_value_layout(x, value, scope) for name, value in fields}
         case s.FunctionApplication(whole) | s.FieldAccess(whole):
-            is_stored = find_layout(x, whole, scope) is Origin.STORED
+            is_stored = infer_tlc_value_layout(x, whole, scope) is ValueOrigin.STORED
         case s.Apply(name, args):
             meaning = x.levels.resolve_name(e, scope)[0]
             if meaning is None and name == "..":
-                return Origin.INTERVAL
+                return ValueOrigin.INTERVAL
             is_stored = not args and isinstance(meaning, Variable | Constant)
         case _:
             is_stored = False
-    return Origin.STORED if is_stored else Origin.UNKNOWN
+    return ValueOrigin.STORED if is_stored else ValueOrigin.UNKNOWN
 
 
-def compile_level(x: Compiler, e: s.Expr, frame: Frame) -> ast.expr:
+def compile_tlcget_level(x: Compiler, e: s.Expr, frame: Frame) -> ast.expr:
     """Compile ``TLCGet("level")``: 0 for constants and in Init, else the depth of the state."""
     code, state = x.code, frame.now
     if state is None or (isinstance(state, PartialState) and not state.prime):

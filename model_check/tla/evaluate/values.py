@@ -24,16 +24,16 @@ from ..errors import EvaluationError
 from .work_budget import charge_work
 
 __all__ = [
+    "FailedArgument",
     "Function",
     "LazyFunction",
     "ModelValue",
-    "UndefinedValue",
     "Value",
     "apply",
     "contains",
     "domain",
     "function",
-    "same_kinds",
+    "have_same_kinds",
     "show",
     "sort_values",
     "type_error",
@@ -132,7 +132,7 @@ class LazyFunction:
         return show(self.force())
 
 
-class UndefinedValue:
+class FailedArgument:
     """An argument whose evaluation failed. Passing it is fine; using it raises the error."""
 
     def __init__(self, error: Exception) -> None:
@@ -148,17 +148,17 @@ class UndefinedValue:
     __add__ = __radd__ = __sub__ = __rsub__ = __or__ = __ror__ = __and__ = __bool__ = _raise_error
 
 
-def same_kinds(a: Value, b: Value) -> bool:
+def have_same_kinds(a: Value, b: Value) -> bool:
     """Given two values that Python considers equal, check that neither has TRUE for a 1."""
     if a is b or isinstance(a, (int, str)):
         return a.__class__ is b.__class__
     if a.__class__ is not b.__class__ or hasattr(a, "force"):
         a, b = (x.force() if getattr(x, "finite", hasattr(x, "force")) else x for x in (a, b))
     if isinstance(a, tuple):
-        return all(map(same_kinds, a, b))
+        return all(map(have_same_kinds, a, b))
     if isinstance(a, dict):
         for key, x in a.items():
-            if not (x is b[key] or same_kinds(x, b[key])):
+            if not (x is b[key] or have_same_kinds(x, b[key])):
                 return False
             if not (key.__class__ is str or key.__class__ is ModelValue or contains(b, key)):
                 return False
@@ -167,7 +167,7 @@ def same_kinds(a: Value, b: Value) -> bool:
 
 
 def values_equal(a: Value, b: Value) -> bool:
-    return bool(a == b) and same_kinds(a, b)
+    return bool(a == b) and have_same_kinds(a, b)
 
 
 class _ExactKey:
@@ -232,7 +232,7 @@ def apply(f: Value, argument: Value) -> Value:
 
 
 def type_error(value: Value, wanted: str) -> Exception:
-    if isinstance(value, UndefinedValue):
+    if isinstance(value, FailedArgument):
         return value.error
     return EvaluationError(
         f"{show(value)} is not a {wanted}",

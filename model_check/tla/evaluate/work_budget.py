@@ -15,8 +15,8 @@ from contextvars import ContextVar
 __all__ = [
     "BudgetExceeded",
     "DeadlineReached",
-    "charge_long_work",
     "charge_work",
+    "check_budget_before_long_work",
     "check_deadline",
     "limit_time",
     "limit_work",
@@ -80,7 +80,7 @@ def check_deadline() -> None:
         raise DeadlineReached
 
 
-def charge_long_work() -> None:
+def check_budget_before_long_work() -> None:
     """Call this before starting expensive work. **Errors** BudgetExceeded if the evaluation is
     speculative or out of budget; DeadlineReached."""
     RATION.set(RATION.get() - 1)
@@ -96,4 +96,4 @@ def charge_work(elements: int) -> None:
     LEFT.set(BRIEF if left < 0 else left)
     if left < 0:
         RATION.set(RATION.get() - -left // BRIEF)
-        charge_long_work()
+        check_budget_before_long_work()

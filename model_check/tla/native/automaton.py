@@ -35,17 +35,17 @@ class Automaton:
         self.triggers: list[int] = []
         for i, (goal, trigger) in enumerate(recurrences):
             for words, proposition in ((self.goals, goal), (self.triggers, trigger or TRUE)):
-                for atoms in _list_conjunctions(proposition):
+                for atoms in _disjunctive_normal_form(proposition):
                     words += [*self._encode_atoms(atoms), 1 << i]
         self.first_moves, self.moves = [0], list[int]()
-        self._add_states(start, len(recurrences))
+        self._build_tableau_states(start, len(recurrences))
 
     def _encode_atoms(self, atoms: Iterable[Atom]) -> tuple[int, int]:
         """Return the bits that a conjunction tests, and their required values."""
         bits = [(self.atoms.setdefault(a.number, 1 << len(self.atoms)), a.true) for a in atoms]
         return sum(bit for bit, _ in bits), sum(bit for bit, true in bits if true)
 
-    def _add_states(self, start: frozenset[Ltl], first_bit: int) -> None:
+    def _build_tableau_states(self, start: frozenset[Ltl], first_bit: int) -> None:
         bits: dict[Ltl, int] = {}  # of the eventualities
         states, numbers = [start], {start: 0}
         for obliged in states:  # grows while it is read
@@ -61,12 +61,12 @@ class Automaton:
                 raise NotCompilable(TOO_LARGE)
 
 
-def _list_conjunctions(proposition: Ltl) -> list[frozenset[Atom]]:
+def _disjunctive_normal_form(proposition: Ltl) -> list[frozenset[Atom]]:
     """Return the disjunctive normal form, without contradictions. **Errors** NotCompilable."""
     if isinstance(proposition, Atom):
         return [frozenset([proposition])]
     assert isinstance(proposition, Conjunction | Disjunction)
-    parts = [*map(_list_conjunctions, proposition.parts)]
+    parts = [*map(_disjunctive_normal_form, proposition.parts)]
     if isinstance(proposition, Disjunction):
         return [conjunction for part in parts for conjunction in part]
     if prod(map(len, parts)) > MOST_MOVES:

@@ -28,14 +28,14 @@ from ..evaluate.work_budget import BudgetExceeded, limit_time, limit_work
 from ..model import NamedFormula
 from ..symmetry import find_asymmetry
 from ..system import TlaState
-from .fallback import Fallback, Trail
+from .cross_check_sample import Sample
+from .evaluator_fallback import EvaluatorFallback, Trail
 from .graph import StateGraph
 from .heap import NotCompilable
 from .kernel import layout
 from .model_kernel import Row
 from .perturbation import perturb_states
 from .probes import PackedProbe, Probe
-from .sample import Sample
 
 __all__ = ["CrossCheck", "SearchCrossCheck"]
 
@@ -60,24 +60,26 @@ class CrossCheck:
     checks_every_target = False
     """Whether the run has checked the invariants of all successors of the states it expanded."""
 
-    def __init__(self, fallback: Fallback, transitions: int) -> None:
+    def __init__(self, fallback: EvaluatorFallback, transitions: int) -> None:
         self.fallback, self.kernel = fallback, fallback.kernel
         self.machine, self.formulas = self.kernel.machine, self.kernel.formulas
         self.left_out: list[str] = []
         self._ration, self._spent = RATION + transitions // STEPS_FOR_ONE_MORE, 0.0
 
-    def compare_each(self, comparisons: Iterable[tuple[State, Trail, Callable[[], None]]]) -> None:
+    def compare_within_budget(
+        self, comparisons: Iterable[tuple[State, Trail, Callable[[], None]]]
+    ) -> None:
         """Run one comparison for each state, until the evaluator has used up its work budget."""
         with suppress(BudgetExceeded):
             for i, (state, trail, compare) in enumerate(comparisons):
                 if i > 1 and self._spent > 2 * self._ration:
                     break
-                with self.evaluating(state, 1 if i else FIRST_RATIONS, trail):
+                with self.running_evaluator(state, 1 if i else FIRST_RATIONS, trail):
                     compare()
                 self._spent *= i > 0  # the first state has paid for the constants
 
     @contextmanager
-    def evaluating(
+    def running_evaluator(
         self, state: State, rations: int = 1, trail: Trail | None = None
     ) -> Iterator[None]:
         """Run the evaluator where the kernel has met no error. The kernel may skip a part without a
@@ -98,7 +100,7 @@ class CrossCheck:
                     self.fallback.trail = trail or list
                     raise
                 what = f"the evaluator finds an error ({error.message}), native code none"
-                raise self.disagreement(what, state, error.span) from error
+                raise self.disagreement_error(what, state, error.span) from error
 
     def _evaluator_can_replay(self, trail: Trail) -> bool:
         """Whether the evaluator takes every step of a path."""
@@ -111,7 +113,9 @@ class CrossCheck:
             return True
         return False
 
-    def disagreement(self, what: str, state: State, at: Span | None) -> TlaError | InternalError:
+    def disagreement_error(
+        self, what: str, state: State, at: Span | None
+    ) -> TlaError | InternalError:
         """Return the error to raise."""
         if self.kernel.heap.conflated:
             return BooleanIntegerClash(state)
@@ -127,7 +131,7 @@ class CrossCheck:
         return " /\\ ".join(f"{name} = {show(value)}" for name, value in pairs)
 
     @property
-    def next_span(self) -> Span | None:
+    def span_of_next_action(self) -> Span | None:
         step = self.machine.model.next
         return step and step[0].at
 
@@ -146,7 +150,9 @@ class CrossCheck:
         if native is not None:
             self._require_same_steps(values, steps, [(a, kernel.decode(x)) for a, x in native])
         if expanded and self.fallback.claims.deadlock and not steps:
-            raise self.disagreement("only the evaluator finds a deadlock", values, self.next_span)
+            raise self.disagreement_error(
+                "only the evaluator finds a deadlock", values, self.span_of_next_action
+            )
         return [(a, kernel.encode(x)) for a, x in steps] if native is None else native
 
     def require_true(self, claims: Sequence[NamedFormula], *states: State) -> None:
@@ -167,7 +173,7 @@ class CrossCheck:
         if not true and len(claims) == 1:
             to = f" of the step to {self.format_state(states[1])}" if steps else ""
             what = f"only the evaluator finds {claims[0].name} false{to}"
-            raise self.disagreement(what, states[0], claims[0].at)
+            raise self.disagreement_error(what, states[0], claims[0].at)
         for claim in () if true else claims:
             self.require_true([claim], *states)
 
@@ -181,8 +187,8 @@ class CrossCheck:
                     name = self.kernel.actions[step[0]]
                     at = next(x.at for x in self.machine.successors()[1] if x.name == name)
                     what = f"only {who} has a step of {name} to {self.format_state(step[1])}"
-                    at_source = self.next_span if at.file.startswith("<") else at
-                    raise self.disagreement(what, state, at_source)
+                    at_source = self.span_of_next_action if at.file.startswith("<") else at
+                    raise self.disagreement_error(what, state, at_source)
 
     def compare_steps(self, state: TlaState, steps: NativeSteps) -> Iterator[Row]:
         """Compare the properties of some steps of an expanded state, and yield the targets that the
@@ -211,10 +217,12 @@ class CrossCheck:
             if self._spent > self._ration:
                 break
             with suppress(NotCompilable):
-                self._require_rejected(kernel.invariants, layout.HOLDS, changed)
-                self._require_rejected(kernel.step_claims, layout.STEP_HOLDS, state, changed)
+                self._require_native_rejection(kernel.invariants, layout.HOLDS, changed)
+                self._require_native_rejection(
+                    kernel.step_claims, layout.STEP_HOLDS, state, changed
+                )
 
-    def _require_rejected(
+    def _require_native_rejection(
         self, claims: Sequence[NamedFormula], register: int, *states: State
     ) -> None:
         """Native code must not find a formula true that the evaluator finds false, nor the
@@ -231,7 +239,7 @@ class CrossCheck:
                 what = (
                     f"only the evaluator finds {claim.name} false{to}, which need not be reachable"
                 )
-                raise self.disagreement(what, states[0], claim.at)
+                raise self.disagreement_error(what, states[0], claim.at)
 
     def _try_to_evaluate(self, claim: NamedFormula, states: Sequence[State]) -> bool | None:
         """Return the value of a formula in states that may make no sense; None if it has none."""
@@ -247,7 +255,7 @@ class CrossCheck:
         except (BudgetExceeded, TlaError):
             return None
 
-    def compare_marks(
+    def compare_liveness_marks(
         self,
         what: str,
         at: Span,
@@ -257,9 +265,11 @@ class CrossCheck:
         """Compare what the kernel has noted for a formula in some nodes of the liveness graph."""
         with suppress(BudgetExceeded):
             for number, state in nodes:
-                with self.evaluating(state):
+                with self.running_evaluator(state):
                     if not agrees(number, state):
-                        raise self.disagreement(f"they give {what} different values", state, at)
+                        raise self.disagreement_error(
+                            f"they give {what} different values", state, at
+                        )
 
     def compare_drawn_step(
         self, state: TlaState, steps: NativeSteps, drawn: tuple[int, Row] | None
@@ -276,10 +286,10 @@ class CrossCheck:
         else:
             self.require_true(self.kernel.invariants, self.kernel.decode(drawn[1]))
         if what:
-            raise self.disagreement(what, state.values, self.next_span)
+            raise self.disagreement_error(what, state.values, self.span_of_next_action)
 
 
-class _Lookup(NamedTuple):
+class _ExpectedState(NamedTuple):
     """A state that must be in the store, as a ``row`` of the store. It is a successor of the state
     numbered ``source``, or else initial."""
 
@@ -294,37 +304,40 @@ class SearchCrossCheck(CrossCheck):
     checks_every_target = True
 
     def __init__(
-        self, fallback: Fallback, transitions: int, probe: Probe, graph: StateGraph | None
+        self, fallback: EvaluatorFallback, transitions: int, probe: Probe, graph: StateGraph | None
     ) -> None:
         super().__init__(fallback, transitions)
         self.probe, self.stored, self.graph = probe, probe.stored, graph
         self.checked: list[int] = []
         self._exchanges = [make_permuter(exchange) for exchange in self.formulas.group]
-        self._lookups: list[_Lookup] = []
+        self._lookups: list[_ExpectedState] = []
 
     def run(self, sample: Sample, initial: int | None) -> None:
         """``initial`` is the number of initial states, if all of them are stored."""
         stored = self.stored
-        self.compare_each(
+        self.compare_within_budget(
             (
                 stored.state(number).values,
                 partial(stored.path, number),
-                partial(self._compare_stored, number, expanded=number < sample.expanded_end),
+                partial(self._compare_stored_state, number, expanded=number < sample.expanded_end),
             )
             for number in sample.inside
         )
         outside = [*map(stored.row, sample.outside)]
         with suppress(BudgetExceeded):
-            for row in (*outside, *self.probe.packed_outside(len(sample.inside) // 4 + 1)):
-                with self.evaluating(state := self.kernel.decode(row)):
-                    self._compare_outside(state)
+            for row in (
+                *outside,
+                *self.probe.sample_rows_outside_constraints(len(sample.inside) // 4 + 1),
+            ):
+                with self.running_evaluator(state := self.kernel.decode(row)):
+                    self._compare_state_outside_constraints(state)
         if initial is not None:
-            with suppress(BudgetExceeded), self.evaluating((), 0):
+            with suppress(BudgetExceeded), self.running_evaluator((), 0):
                 self._compare_initial_states(len(sample.inside), initial)
-        self._look_up_all()
+        self._look_up_expected_states()
         self.compare_on_perturbed([stored.state(number).values for number in self.checked])
 
-    def _compare_stored(self, number: int, *, expanded: bool) -> None:
+    def _compare_stored_state(self, number: int, *, expanded: bool) -> None:
         state = self.stored.state(number)
         steps = self.compare_state(state, partial(self.probe.steps, number), expanded=expanded)
         if expanded and isinstance(self.probe, PackedProbe):
@@ -334,21 +347,25 @@ class SearchCrossCheck(CrossCheck):
                 self._expect_stored(row, state.level + 1, number)
         self.checked.append(number)
 
-    def _compare_outside(self, state: State) -> None:
+    def _compare_state_outside_constraints(self, state: State) -> None:
         if self.machine.x.asks_level:
             return  # a packed state does not say at which level it was found
         self.require_true(self.kernel.invariants, state)
         if self.formulas.within(state) is True:
             claim = self.machine.model.constraints[0]
-            raise self.disagreement("only native code finds a constraint false", state, claim.at)
+            raise self.disagreement_error(
+                "only native code finds a constraint false", state, claim.at
+            )
 
     def _compare_packed_successors(
         self, probe: PackedProbe, state: State, steps: NativeSteps
     ) -> None:
         if not (steps and probe.has_steps):
             return
-        if probe.count_unseen():
-            raise self.disagreement("native code has left out a successor", state, self.next_span)
+        if probe.count_unstored_targets():
+            raise self.disagreement_error(
+                "native code has left out a successor", state, self.span_of_next_action
+            )
         for step, (_, row) in enumerate(steps[:MOST_SUCCESSORS] if self._exchanges else ()):
             image, target = (
                 (len(self.checked) + step) % len(self._exchanges),
@@ -357,7 +374,7 @@ class SearchCrossCheck(CrossCheck):
             permuted = self.kernel.decode(probe.permuted_target(step, image + 1))
             if not values_equal(permuted, self._exchanges[image](target)):
                 what = f"native code applies SYMMETRY wrongly to {self.format_state(target)}"
-                raise self.disagreement(what, state, self.machine.model.symmetry[0].at)
+                raise self.disagreement_error(what, state, self.machine.model.symmetry[0].at)
 
     def _compare_initial_states(self, most: int, stored: int) -> None:
         """Expect some of the initial states that the evaluator lists quickly in the store."""
@@ -383,43 +400,47 @@ class SearchCrossCheck(CrossCheck):
     # ---------------------------------------------------------------------------- the store
     def _expect_stored(self, row: Row, level: int, source: int | None) -> None:
         if (stored := self.kernel.stored_row(row)) is not None:
-            self._lookups.append(_Lookup(stored, TlaState(self.kernel.decode(row), level), source))
+            self._lookups.append(
+                _ExpectedState(stored, TlaState(self.kernel.decode(row), level), source)
+            )
 
-    def _look_up_all(self) -> None:
+    def _look_up_expected_states(self) -> None:
         """Look the expected states up together, which reads the disk only once."""
         numbers = self.stored.shard.find_state_numbers([lookup.row for lookup in self._lookups])
         for lookup, number in zip(self._lookups, numbers, strict=True):
-            with suppress(BudgetExceeded), self.evaluating(lookup.state.values):
+            with suppress(BudgetExceeded), self.running_evaluator(lookup.state.values):
                 if number < 0 or self.stored.is_outside_constraint(number):
-                    self._report_missing(lookup)
+                    self._report_missing_state(lookup)
                 else:
-                    self._compare_found(lookup, number)
+                    self._compare_looked_up_state(lookup, number)
 
-    def _source_values(self, lookup: _Lookup) -> State:
+    def _source_values(self, lookup: _ExpectedState) -> State:
         return () if lookup.source is None else self.stored.state(lookup.source).values
 
-    def _report_missing(self, lookup: _Lookup) -> None:
+    def _report_missing_state(self, lookup: _ExpectedState) -> None:
         model = self.machine.model
         if self.formulas.group and model.constraints and find_asymmetry(self.formulas):
             return  # the constraints may exclude the state that stands for this one
         claims = (*model.action_constraints, *model.constraints)
-        origin = model.initial[0][0].at if lookup.source is None else self.next_span
+        origin = model.initial[0][0].at if lookup.source is None else self.span_of_next_action
         what = f"native code has left out {self.format_state(lookup.state.values)}"
         at = claims[0].at if claims else origin
-        raise self.disagreement(what, self._source_values(lookup), at)
+        raise self.disagreement_error(what, self._source_values(lookup), at)
 
-    def _compare_found(self, lookup: _Lookup, number: int) -> None:
+    def _compare_looked_up_state(self, lookup: _ExpectedState, number: int) -> None:
         model, target, graph = self.machine.model, lookup.state.values, self.graph
         if self.stored.has_row(number):
             found = self.stored.state(number)
             if not self._have_same_key(lookup.state, found):
                 what = f"native code takes {self.format_state(found.values)} for the same state"
                 claim = model.view or next(iter(model.symmetry), None)
-                raise self.disagreement(what, target, claim.at if claim else None)
+                raise self.disagreement_error(what, target, claim.at if claim else None)
         if graph is not None and lookup.source is not None:
             if number not in map(graph.target, graph.edges(lookup.source)):
                 what = f"the graph of native code lacks the step to {self.format_state(target)}"
-                raise self.disagreement(what, self._source_values(lookup), self.next_span)
+                raise self.disagreement_error(
+                    what, self._source_values(lookup), self.span_of_next_action
+                )
 
     def _have_same_key(self, state: TlaState, stored: TlaState) -> bool:
         """Whether VIEW and SYMMETRY take two states for the same."""

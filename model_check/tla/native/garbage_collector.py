@@ -23,7 +23,7 @@ from ctypes import memset
 
 from ...native.search.batch_shard import BatchShard
 from .kernel import layout as at
-from .library import native_function
+from .kernel_loader import native_function
 from .model_kernel import ModelKernel
 
 __all__ = ["GarbageCollector"]
@@ -85,7 +85,7 @@ class GarbageCollector:
 
     def _clear_caches(self) -> None:
         kernel, words = self._kernel, self._heap.words
-        self._heap.forget_decoded()
+        self._heap.clear_decoding_cache()
         for own in kernel.runner.threads:
             memset(own[at.DERIVED], 0, 16 << at.DERIVED_BITS)
             if own[at.IMAGE_HASHES]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ...native.search.batch_shard import Batch, BatchShard
 from .kernel import layout as at
 from .kernel.words import ld, ld32
-from .library import native_function
+from .kernel_loader import native_function
 from .model_kernel import MOST_NUMBERS, ModelKernel
 
 __all__ = ["StateGraph"]
@@ -26,16 +26,16 @@ class StateGraph:
 
     def add_edges(self, batch: Batch) -> None:
         """Add the steps of a batch of the frontier that has just been inserted."""
-        self._add(batch.records, batch.size, self.shard.first + batch.end)
+        self._add_edges_of_records(batch.records, batch.size, self.shard.first + batch.end)
 
-    def _add(self, records: int, count: int, end: int) -> None:
+    def _add_edges_of_records(self, records: int, count: int, end: int) -> None:
         native_function("add_edges")(self.kernel.heap.m, records, count, self.shard.first, end)
         if self._words[at.FULL] and self.kernel.runner.error is None:
             raise MemoryError
 
     def complete(self) -> None:
         """Finish the graph of a complete search."""
-        self._add(0, 0, self.shard.count)
+        self._add_edges_of_records(0, 0, self.shard.count)
         if self.shard.inside_count < self.shard.count:
             self.kernel.runner.call("drop_outside_edges", self.shard.parents.address)
 

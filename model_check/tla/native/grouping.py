@@ -49,7 +49,7 @@ class TermGrouper:
     def count_bits(self, leaves: int) -> int:
         return self.parts.mask(leaves).bit_count()
 
-    def group_term(self, term: Term, *, acts: bool) -> dict[Term, int]:
+    def split_into_groups(self, term: Term, *, acts: bool) -> dict[Term, int]:
         """Return the groups of a term, each with the leaves that it reads.
 
         An action is the disjunction of its groups. A property has the least of their values, if all
@@ -68,7 +68,7 @@ class TermGrouper:
                 joined[best].append(leaves)
             else:
                 joined.append([leaves])
-        found = [self.join_pieces([x for one in some for x in alike[one]], acts) for some in joined]
+        found = [self.join_terms([x for one in some for x in alike[one]], acts) for some in joined]
         return {group: self.reads(group) for group in found if acts or group is not self.t.true}
 
     def merge_cost(self, host: int, guest: int, acts: bool) -> float:
@@ -86,7 +86,7 @@ class TermGrouper:
             return 1
         return 1 - before / self.count_distinct_reads(host | guest)
 
-    def join_pieces(self, pieces: list[Term], acts: bool) -> Term:
+    def join_terms(self, pieces: list[Term], acts: bool) -> Term:
         t = self.t
         pieces.sort(key=lambda piece: piece.number)
         if len(pieces) == 1:
@@ -137,7 +137,7 @@ class TermGrouper:
         part = self.reads.part_at_path(over)
         if not part or part.children or part.path in self.growing:
             return [loop]
-        if not (numbers := self.seen_elements(part)):
+        if not (numbers := self.set_elements_seen_in_leaf(part)):
             return [loop]
         elements = [t.constant(self.parts.heap.decode(x)) for x in sorted(numbers)]
         usual = t.false if acts else t.true
@@ -151,7 +151,7 @@ class TermGrouper:
         ]
         return [*found, t("if", t("subset", over, t("set", *elements)), usual, t.bad)]
 
-    def seen_elements(self, leaf: StatePart) -> set[int] | None:
+    def set_elements_seen_in_leaf(self, leaf: StatePart) -> set[int] | None:
         heap, found = self.parts.heap, set[int]()
         for v in self.parts.seen_values(leaf):
             if v & 1 or heap.halves[v] != at.SET:
@@ -161,7 +161,9 @@ class TermGrouper:
                 return None
         return found
 
-    def outgrown_parts(self) -> set[Path]:
+    def parts_with_new_elements(self) -> set[Path]:
         return {
-            part.path for part, known in self.assumed.items() if self.seen_elements(part) != known
+            part.path
+            for part, known in self.assumed.items()
+            if self.set_elements_seen_in_leaf(part) != known
         }

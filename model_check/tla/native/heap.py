@@ -10,7 +10,7 @@ from ..evaluate.sets import LazySet
 from ..evaluate.values import Function, LazyFunction, ModelValue, Value, sort_values
 from .kernel import layout as at
 from .kernel.words import sto
-from .library import native_function
+from .kernel_loader import native_function
 
 __all__ = ["Heap", "NotCompilable"]
 
@@ -93,7 +93,7 @@ class Heap:
     def release(self, address: int) -> None:
         self.held.pop(address, None)
 
-    def allow_borrowing(self) -> None:
+    def allow_borrowed_items(self) -> None:
         """Let new functions borrow the values of others. A checkpoint cannot hold such a heap."""
         self.words[at.FEWEST_BORROWED] = FEWEST_BORROWED
 
@@ -102,7 +102,7 @@ class Heap:
         self.pinned.add(number)
         return number
 
-    def forget_decoded(self) -> None:
+    def clear_decoding_cache(self) -> None:
         self.values, self.numbers = {}, {}
 
     def intern(self, shape: int, items: Sequence[int]) -> int:
@@ -161,15 +161,15 @@ class Heap:
         self.atoms[value] = found
         return found
 
-    def _owner(self, number: int) -> int:
+    def _owner_of_items(self, number: int) -> int:
         size = self.halves[number + 1]
         return number if size >= 0 else ~size
 
     def size(self, number: int) -> int:
-        return self.halves[self._owner(number) + 1]
+        return self.halves[self._owner_of_items(number) + 1]
 
     def items(self, number: int) -> list[int]:
-        start = self._owner(number) + 2
+        start = self._owner_of_items(number) + 2
         return self.halves[start : start + self.halves[start - 1]].tolist()
 
     def decode(self, number: int) -> Value:
@@ -178,12 +178,12 @@ class Heap:
         found = self.values.get(number)
         if found is None:
             if len(self.values) > MOST_KEPT:
-                self.forget_decoded()
+                self.clear_decoding_cache()
             found = self.values[number] = self.decode_uncached(number)
             self.numbers[id(found)] = number
         return found
 
-    def check_no_collision(self, value: Value, number: int) -> Value:
+    def record_true_one_collision(self, value: Value, number: int) -> Value:
         """Record if a set or function has lost an element, because Python equates TRUE and 1."""
         self.conflated |= len(value) < self.size(number)
         return value
@@ -198,12 +198,14 @@ class Heap:
             case at.MODEL:
                 return self.models[number]
             case at.SET:
-                return self.check_no_collision(frozenset(items), number)
+                return self.record_true_one_collision(frozenset(items), number)
             case at.TUPLE:
                 return tuple(items)
             case domain if domain > at.FUNCTION:
                 keys = map(self.decode, self.items(domain))
-                return self.check_no_collision(Function(zip(keys, items, strict=True)), number)
+                return self.record_true_one_collision(
+                    Function(zip(keys, items, strict=True)), number
+                )
             case _:
                 raise NotCompilable("an expression without a value")
 

@@ -31,8 +31,8 @@ from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, ld32
 from .model_kernel import MOST_NUMBERS, ModelKernel
+from .python_to_terms import ANYTHING
 from .search import TlaSearch
-from .specialise import ANYTHING
 from .stored_states import LazyStates
 
 __all__ = ["NativeLiveness", "ProductSearch"]
@@ -63,15 +63,15 @@ class ProductSearch(ABC):
         self._compile_atom = cache(self._compile_atom_uncached)
 
     @abstractmethod
-    def _call_on_rows(self, name: str, *arguments: int) -> int:
+    def _call_kernel_on_rows(self, name: str, *arguments: int) -> int:
         """Call the kernel with the rows of the nodes, their parents, and these arguments."""
 
     @abstractmethod
-    def _values_of(self, node: int) -> State:
+    def _state_of_node(self, node: int) -> State:
         """Return the state of a node."""
 
     @abstractmethod
-    def _compare_marks(
+    def _cross_check_marks(
         self, what: str, span: Span, agrees: Callable[[int, State], bool], among: int
     ) -> None:
         """Validate the marks of one formula ``among`` several, in a sample of the nodes."""
@@ -85,7 +85,9 @@ class ProductSearch(ABC):
     def _cycle_kernel(self) -> CompiledProgram:
         return compile_cycle_kernel()
 
-    def _reserve_finder(self, nodes: int, arcs: int, poll: Callable[[], None]) -> FairCycleFinder:
+    def _allocate_cycle_finder(
+        self, nodes: int, arcs: int, poll: Callable[[], None]
+    ) -> FairCycleFinder:
         """Return the memories for a product. Those of the last one are used again if they suffice,
         because the system takes as long to provide fresh pages as the kernel takes to fill them."""
         if nodes > WORTH_OPTIMISING:
@@ -113,7 +115,7 @@ class ProductSearch(ABC):
         for i, fair in enumerate(self.system.fairness[0]):
             action = self._compile_fair_action(i)
             node = kernel.program.compile_action(kernel.term_of_formula(action))
-            enabled = self._call_on_rows("mark_action", node, bit, anything)
+            enabled = self._call_kernel_on_rows("mark_fair_action", node, bit, anything)
             if enabled < 0:
                 return False
             self._validate_fairness(action, fair.action.at, bit if enabled else 0)
@@ -133,7 +135,7 @@ class ProductSearch(ABC):
             holds = self._compile_atom(number)
             node = kernel.program.boolean_operand(kernel.term_of_formula(holds))
             name = "mark_step_atom" if of_step else "mark_state_atom"
-            if kernel.machine.x.asks_level or not self._call_on_rows(name, node, bit):
+            if kernel.machine.x.asks_level or not self._call_kernel_on_rows(name, node, bit):
                 raise NotCompilable("this temporal formula")
             self._validate_atom(holds, formula[0].at, bit, of_step=of_step)
 
@@ -150,7 +152,7 @@ class ProductSearch(ABC):
             raise NotCompilable("so little memory")
         self._mark_atoms(automaton.atoms)
         arcs = min(nodes + self.words[at.EDGES_USED] * first_moves[-1], self.heap.room // 4 // 8)
-        finder = self._reserve_finder(nodes, arcs, poll)
+        finder = self._allocate_cycle_finder(nodes, arcs, poll)
         memory, labels = self._cycle_kernel.allocate, max(LEAST_LABELS, 1 << nodes.bit_length())
         pair_nodes, node_pairs = memory(nodes, half=True), memory(nodes, half=True)
         label_index, finder.concerns = memory(2 * labels, half=True), memory(2 * (ROWS + labels))
@@ -182,11 +184,13 @@ class ProductSearch(ABC):
         return {node_pairs[node] >> shift for node in finder.with_ancestors(component, roots)}
 
     # ----------------------------------------------------------------- translation validation
-    def _flagged_edges(self, v: int, register: int, bit: int) -> Iterator[tuple[State, bool]]:
+    def _edge_targets_with_flag(
+        self, v: int, register: int, bit: int
+    ) -> Iterator[tuple[State, bool]]:
         """Yield the target of each edge of a state, and whether the edge has a bit in a list."""
         first = self.words[at.FIRST_EDGE]
         for edge in range(ld(first, v), ld(first, v + 1)):
-            target = self._values_of(ld32(self.words[at.EDGES], edge))
+            target = self._state_of_node(ld32(self.words[at.EDGES], edge))
             yield target, bool(ld(self.words[register], edge) & bit)
 
     def _validate_fairness(
@@ -197,11 +201,11 @@ class ProductSearch(ABC):
         def agrees(v: int, state: State) -> bool:
             steps = action(state)  # None stands for any value
             return bool(steps) == bool(ld(self.words[at.ENABLED], v) & bit) and all(
-                taken == any(all(map(matches_value, step, target)) for step in steps)
-                for target, taken in islice(self._flagged_edges(v, at.TAKEN, bit), 1, None)
+                taken == any(all(map(matches_unless_unassigned, step, target)) for step in steps)
+                for target, taken in islice(self._edge_targets_with_flag(v, at.TAKEN, bit), 1, None)
             )
 
-        self._compare_marks("a fair action", span, agrees, len(self.system.fairness[0]))
+        self._cross_check_marks("a fair action", span, agrees, len(self.system.fairness[0]))
 
     def _validate_atom(
         self, holds: Callable[..., Any], span: Span, bit: int, *, of_step: bool
@@ -209,13 +213,13 @@ class ProductSearch(ABC):
         """**Errors** InternalError if the evaluator gives a part of a formula another value."""
 
         def agrees(v: int, state: State) -> bool:
-            edges = self._flagged_edges(v, at.TRUTHS, bit)
+            edges = self._edge_targets_with_flag(v, at.TRUTHS, bit)
             if of_step:
                 return all(true == (holds(state, target) is True) for target, true in edges)
             return {true for _, true in edges} <= {holds(state) is True}
 
         what = "a part of a temporal formula"
-        self._compare_marks(what, span, agrees, len(self.system.reader.atoms))
+        self._cross_check_marks(what, span, agrees, len(self.system.reader.atoms))
 
 
 class NativeLiveness(ProductSearch):
@@ -246,20 +250,22 @@ class NativeLiveness(ProductSearch):
                     return CycleCandidates(True, [*map(self.stored.state, numbers)], self.states)
         return CycleCandidates(True, self.states, self.states)
 
-    def _call_on_rows(self, name: str, *arguments: int) -> int:
+    def _call_kernel_on_rows(self, name: str, *arguments: int) -> int:
         shard = self.search.shard
         return self.kernel.runner.call(name, shard.keys.address, shard.parents.address, *arguments)
 
-    def _values_of(self, node: int) -> State:
+    def _state_of_node(self, node: int) -> State:
         return self.stored.state(node).values
 
-    def _compare_marks(
+    def _cross_check_marks(
         self, what: str, span: Span, agrees: Callable[[int, State], bool], among: int
     ) -> None:
         if (check := self.search.cross_check) is not None:
             nodes = check.checked[: 2 + len(check.checked) // among]
-            check.compare_marks(what, span, agrees, ((n, self._values_of(n)) for n in nodes))
+            check.compare_liveness_marks(
+                what, span, agrees, ((n, self._state_of_node(n)) for n in nodes)
+            )
 
 
-def matches_value(wanted: Value, value: Value) -> bool:
+def matches_unless_unassigned(wanted: Value, value: Value) -> bool:
     return wanted is None or values_equal(wanted, value)

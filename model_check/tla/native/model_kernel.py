@@ -20,9 +20,9 @@ from ..system import TlaSystem
 from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld
-from .keys import canonical_key, view_components
-from .library import function_address, native_function
-from .runner import KernelRunner
+from .kernel_calls import KernelRunner
+from .kernel_loader import function_address, native_function
+from .state_keys import canonical_key, view_components
 from .terms import Term
 from .thread_pool import ThreadPool
 
@@ -82,7 +82,7 @@ class ModelKernel:
         return self._terms[of]
 
     @property
-    def next_term(self) -> Term:
+    def next_action_term(self) -> Term:
         return self.term_of_formula(self.machine.successors()[0], labelled=True)
 
     def choose_row_layout(self, *, reduced: bool) -> None:
@@ -124,25 +124,25 @@ class ModelKernel:
         self.words[at.DEADLOCK] = deadlock
         sees_level = self.steps_hold and self.machine.x.asks_level
         self.words[at.CHECKS_STUTTERS] = bool(self.formulas.allowed or sees_level)
-        self._lay_out_terms()
+        self._compile_terms_to_nodes()
 
-    def _lay_out_terms(self) -> None:
+    def _compile_terms_to_nodes(self) -> None:
         words, program, formulas = self.words, self.program, self.formulas
-        words[at.NEXT] = program.compile_action(self.next_term)
+        words[at.NEXT] = program.compile_action(self.next_action_term)
         words[at.HOLDS] = program.invariant_operand(self.term_of_formula(self.holds))
         words[at.WITHIN] = program.boolean_operand(self.term_of_formula(formulas.within))
         if formulas.allowed or self.steps_hold or words[at.STEP_HOLDS]:
             words[at.ALLOWED] = program.boolean_operand(self.term_of_formula(formulas.allowed))
             words[at.STEP_HOLDS] = program.boolean_operand(self.term_of_formula(self.steps_hold))
 
-    def unroll_if_long(self) -> None:
+    def unroll_loops_if_search_is_long(self) -> None:
         """Unroll further loops once the search has done enough work to pay for that."""
         if self.runner.work_done > LONG_WORK and self.specialiser.unroll_more():
             self._terms.clear()
             with suppress(NotCompilable):  # the terms so far will do
-                self._lay_out_terms()
+                self._compile_terms_to_nodes()
 
-    def lay_out_keys(self, first: Row) -> None:
+    def compile_state_keys(self, first: Row) -> None:
         """Lay out the term for keys. The first initial state decides the order of their parts."""
         if not self._key_parts:
             return
@@ -194,7 +194,9 @@ class ModelKernel:
         if not self.formulas.group:
             return self.formulas.view is not None
         self.note_order_dependence()
-        return bool(self.formulas.view or self.formulas.arbitrary() or self._looks_asymmetric)
+        return bool(
+            self.formulas.view or self.formulas.lines_depending_on_order() or self._looks_asymmetric
+        )
 
     @cached_property
     def _looks_asymmetric(self) -> bool:
@@ -211,7 +213,9 @@ class ModelKernel:
 
     def expand(self, thread: int, rows: int, parents: int, first: int, end: int) -> Batch:
         m = self.heap.m + thread * at.THREAD
-        return self.batch(native_function("expand_batch")(m, rows, parents, first, end), thread)
+        return self.collected_batch(
+            native_function("expand_batch")(m, rows, parents, first, end), thread
+        )
 
     def check(self, thread: int, rows: int, count: int, verdicts: int) -> None:
         m = self.heap.m + thread * at.THREAD
@@ -224,17 +228,17 @@ class ModelKernel:
         words[at.WITHIN], words[at.HOLDS] = within, holds
         self.check(0, rows, count, verdicts.buffer_info()[0])
         words[at.WITHIN], words[at.HOLDS] = before
-        self.runner.finish_call()
+        self.runner.raise_deferred_exception()
         return verdicts.tobytes()
 
-    def prepare_hooks(self, level: int, *, adds_edges: bool) -> GeneratorCallbacks:
+    def prepare_store_callbacks(self, level: int, *, adds_edges: bool) -> GeneratorCallbacks:
         """Return the functions by which the store searches the levels from this one on."""
         self.words[at.NEXT_LEVEL] = level if self.machine.x.asks_level else 0
         expand, check = map(function_address, ("expand_stored_level", "check_stored_rows"))
         inserted = function_address("add_batch_edges") if adds_edges else 0
         return GeneratorCallbacks(self.heap.m, expand, inserted, check, self.action_count)
 
-    def batch(self, end: int = 0, thread: int = 0) -> Batch:
+    def collected_batch(self, end: int = 0, thread: int = 0) -> Batch:
         """Return the records that a thread has collected."""
         own = self.runner.threads[thread]
         return Batch(own[at.RECORDS], own[at.RECORDS_USED], own[at.TOTALS], end)
@@ -269,7 +273,7 @@ class ModelKernel:
         words, expanded, enabling = self.words, 0, [0] * self.action_count
         ranges = [range(first, min(first + at.LANES, end)) for first in range(0, end, at.LANES)]
         for part in ranges:  # grows while it is read
-            if self.runner.call("tally_rows", rows, parents, part.start, part.stop):
+            if self.runner.call("count_steps_of_rows", rows, parents, part.start, part.stop):
                 expanded += words[at.PARENT_COUNT]
                 enabling = [n + ld(words[at.TALLY], 3 * i + 1) for i, n in enumerate(enabling)]
             elif len(part) > 1:
@@ -281,7 +285,7 @@ class ModelKernel:
         _, action, *rest = array("i", string_at(self.words[at.STEPS] + size * number, size))
         return action, tuple(rest[: self.width])
 
-    def _buffer(self, steps: Sequence[tuple[int, Row]], parent: int) -> None:
+    def _write_steps_to_buffer(self, steps: Sequence[tuple[int, Row]], parent: int) -> None:
         if len(steps) > self.words[at.STEPS_ROOM]:
             raise MemoryError
         key = [0] * len(self._key_parts)
@@ -291,10 +295,10 @@ class ModelKernel:
 
     def append_steps(self, steps: Sequence[tuple[int, Row]], parent: int) -> bool:
         """Append steps to the first thread's batch, and return whether each target has a key."""
-        self._buffer(steps, parent)
+        self._write_steps_to_buffer(steps, parent)
         if self.words[at.RECORDS_USED] + len(steps) > self.words[at.RECORDS_ROOM]:
             raise MemoryError
-        return bool(self.runner.call("append_buffered", 0, len(steps)))
+        return bool(self.runner.call("append_buffered_steps", 0, len(steps)))
 
     def stored_row(self, row: Row) -> bytes | None:
         """Return a state as the store would have it; None if its key cannot be computed."""
@@ -303,10 +307,14 @@ class ModelKernel:
         self.words[at.RECORDS_USED] = 0
         return string_at(self.words[at.RECORDS], 8 * self.row_words) if has_key else None
 
-    def batch_buffered(self, first: int, count: int) -> Batch | None:
+    def buffered_steps_as_batch(self, first: int, count: int) -> Batch | None:
         """Return some buffered steps as a batch; None if the key of one cannot be computed."""
         self.runner.call("begin_batch")
-        return self.batch() if self.runner.call("append_buffered", first, count) else None
+        return (
+            self.collected_batch()
+            if self.runner.call("append_buffered_steps", first, count)
+            else None
+        )
 
     def buffered_rows(self, first: int, count: int) -> Iterator[Row]:
         return (self._buffered_step(i)[1] for i in range(first, first + count))
@@ -319,16 +327,16 @@ class ModelKernel:
         init, formulas = self.term_of_formula(self.machine.compile_initial()), self.formulas
         self.words[at.INIT] = self.program.compile_initial(init)
         alone = self.pool.wanted == 1 or formulas.view or formulas.group or self.program.python
-        if not alone and init.cost >= LONG_INIT and self._divide_initial_states():
+        if not alone and init.cost >= LONG_INIT and self._list_initial_states_in_parallel():
             return True
         if self.runner.call("generate_steps", self.words[at.INIT], 1):
             return True
         states: list[State] = []
         self.system.evaluate(self.machine.compile_initial(), 1, states.append)
-        self._buffer([(0, self.encode(values)) for values in states], 0)
+        self._write_steps_to_buffer([(0, self.encode(values)) for values in states], 0)
         return False
 
-    def _divide_initial_states(self) -> bool:
+    def _list_initial_states_in_parallel(self) -> bool:
         """Let all threads list initial states, and return whether they could."""
         words, threads = self.words, self.runner.threads
         self.pool.start()

@@ -6,11 +6,11 @@ import operator
 from collections.abc import Callable, Mapping, Sequence
 
 from ..evaluate import operators, sets, standard_modules, strict, values
-from ..evaluate.library import MODULES
+from ..evaluate.built_in_modules import MODULES
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Value
 from ..evaluate.work_budget import BudgetExceeded, speculative
-from .community import COMMUNITY
+from .community_terms import COMMUNITY
 from .kernel import layout as at
 from .terms import Term, TermFactory
 
@@ -96,14 +96,14 @@ def contains(t: TermFactory, s: Term, x: Term) -> Term:
         return t("in_domain", s.args[0], x, data=(1,))
     if not s.is_lazy_set:
         return t("in", x, s)
-    return t.let(x, lambda named: is_in_described_set(t, expand_lazy_constant(t, s), named))
+    return t.let(x, lambda named: symbolic_membership_term(t, expand_lazy_constant(t, s), named))
 
 
 def is_range(s: Value, low: int) -> bool:
     return isinstance(s, frozenset) and all(type(x) is int and 0 <= x - low < len(s) for x in s)
 
 
-def is_in_described_set(t: TermFactory, s: Term, x: Term) -> Term:
+def symbolic_membership_term(t: TermFactory, s: Term, x: Term) -> Term:
     def if_kind(kinds: Sequence[int], then: Term, sample: Value) -> Term:
         """A value of another kind is compared with a sample, which is false or undefined."""
         return t("if", has_kind(t, x, *kinds), then, t("checked_equal", x, t.constant(sample)))
@@ -114,14 +114,14 @@ def is_in_described_set(t: TermFactory, s: Term, x: Term) -> Term:
         case "sequences", (of,):
             indices = t("interval", t.constant(1), t("size", t("domain", x), data=(at.SET,)))
             other = if_kind([at.FUNCTION], t("checked_equal", t("domain", x), indices), ())
-            return t("if", has_kind(t, x, at.TUPLE), values_in(t, x, of), other)
+            return t("if", has_kind(t, x, at.TUPLE), all_values_in_set(t, x, of), other)
         case "cup", (a, b):
             return t("either_true", contains(t, a, x), contains(t, b, x))
         case "minus", (a, b):
             return t.conjunction(contains(t, a, x), t.negation(contains(t, b, x)))
         case "product", (of,):
             if of.op == "function":
-                domain, parts = of.args[0], [values_in(t, x, of.args[1])]
+                domain, parts = of.args[0], [all_values_in_set(t, x, of.args[1])]
             else:
                 keys: Sequence[Value] = of.data or range(1, len(of.args) + 1)
                 domain = t.constant(frozenset(keys))
@@ -148,7 +148,7 @@ def subset(t: TermFactory, a: Term, b: Term) -> Term:
     return t("subset", a, b)
 
 
-def values_in(t: TermFactory, f: Term, s: Term) -> Term:
+def all_values_in_set(t: TermFactory, f: Term, s: Term) -> Term:
     return t.loop("all_values", f, lambda x: contains(t, s, x))
 
 
@@ -184,14 +184,14 @@ DIRECT: dict[object, str] = {
 COMPOSED: dict[object, Callable[..., Term]] = {
     strict.equal: equal,
     strict.unchanged: equal,
-    strict.truth: lambda t, x: x if x.is_boolean else t("as_boolean", x),
-    strict.number: lambda _, x: x,
+    strict.expect_boolean: lambda t, x: x if x.is_boolean else t("as_boolean", x),
+    strict.expect_number: lambda _, x: x,
     operator.gt: lambda t, a, b: t("less", b, a),
     operator.ge: lambda t, a, b: t("at_most", b, a),
     operator.neg: lambda t, a: t("subtract", t.constant(0), a),
     operator.not_: TermFactory.negation,
     strict.member: lambda t, x, s: contains(t, s, x),
-    strict.any_of: TermFactory.strict_disjunction,
+    strict.eager_or: TermFactory.strict_disjunction,
     strict.cap: intersection,
     strict.without: difference,
     strict.subset: subset,

@@ -14,7 +14,7 @@ from .grouping import TermGrouper
 from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, ld32
-from .library import function_address, native_function
+from .kernel_loader import function_address, native_function
 from .model_kernel import BUFFERED, ModelKernel, Row
 from .state_layout import Path, StateLayout
 from .terms import Term
@@ -38,7 +38,7 @@ SLOWER = 64
 MOST_BATCH = at.LANES
 
 
-def draw_indices(count: int, most: int) -> list[int]:
+def sample_indices(count: int, most: int) -> list[int]:
     return Random(0).sample(range(count), min(count, most))
 
 
@@ -80,7 +80,7 @@ class PackedStore:
             raise NotCompilable("such states")
         if self.heap.room < max(LEAST_ROOM, 4 * shard.used_bytes()):
             raise NotCompilable("so little memory")
-        drawn = draw_indices(shard.count, min(SAMPLE * shard.count // self.inside, 16 * SAMPLE))
+        drawn = sample_indices(shard.count, min(SAMPLE * shard.count // self.inside, 16 * SAMPLE))
         sample = [
             kernel.decode_stored_row(shard.key(n))
             for n in drawn
@@ -145,7 +145,9 @@ class PackedStore:
         counts, actions, stride = shard.action_counts(), kernel.action_count, shard.source.actions
         for i in range(3 * actions):
             self._counts[i] = counts[i // actions * stride + i % actions]
-        self.regroup(self.inside)  # validation needs groups even if no level is expanded
+        self.regroup_actions_and_properties(
+            self.inside
+        )  # validation needs groups even if no level is expanded
 
     def _allocate_thread_buffers(self) -> None:
         self.kernel.pool.start()
@@ -208,14 +210,14 @@ class PackedStore:
     def list_steps(self, first: int, count: int) -> list[tuple[int, int]] | None:
         """Compute the steps out of some states, without taking them. Return the action of each and
         the offset of its state; None if the kernel cannot compute them."""
-        if not self.runner.call("probe_steps", first, count):
+        if not self.runner.call("record_steps_for_probe", first, count):
             return None
         words = self.words
         flips = array("q", string_at(words[at.FLIPS], 8 * self.span * words[at.STEPS_USED]))
         origins = array("i", string_at(words[at.SCRATCH] + at.ORIGINS, 4 * words[at.STEPS_USED]))
         return [(x & at.TAG, lane) for x, lane in zip(flips[:: self.span], origins, strict=True)]
 
-    def find_enabling(self, level: range, actions: Sequence[int]) -> dict[int, int]:
+    def find_enabling_states(self, level: range, actions: Sequence[int]) -> dict[int, int]:
         """For each of these actions that has been taken by now, find a state that enables it."""
         wanted, found = {a for a in actions if self._counts[a]}, dict[int, int]()
         first, size = level.start, 1
@@ -232,12 +234,14 @@ class PackedStore:
         return found
 
     # ------------------------------------------------------------------------------ groups
-    def regroup(self, end: int) -> None:
+    def regroup_actions_and_properties(self, end: int) -> None:
         kernel, words, program = self.kernel, self.words, self.kernel.program
-        states = (string_at(self.address_of(v), 8 * self.width) for v in draw_indices(end, SAMPLE))
+        states = (
+            string_at(self.address_of(v), 8 * self.width) for v in sample_indices(end, SAMPLE)
+        )
         self.grouping.set_sample([int.from_bytes(state, "little") for state in states])
         roots = {
-            at.NEXT_GROUPS: kernel.next_term,
+            at.NEXT_GROUPS: kernel.next_action_term,
             at.HOLDS_GROUPS: kernel.term_of_formula(kernel.holds),
             at.WITHIN_GROUPS: kernel.term_of_formula(kernel.formulas.within),
         }
@@ -248,20 +252,20 @@ class PackedStore:
         idle = set(self.groups)
         for register, root in roots.items():
             acts = register == at.NEXT_GROUPS
-            terms = self.grouping.group_term(root, acts=acts)
+            terms = self.grouping.split_into_groups(root, acts=acts)
             for term, leaves in terms.items():
                 idle.discard((term, acts))
                 if (term, acts) not in self.groups:
                     room = self.heap.room // 256 // len(terms)
-                    self.groups[term, acts] = self.group(term, acts, leaves, room)
-                    self.parts.track_mask(self.groups[term, acts], leaves)
+                    self.groups[term, acts] = self.create_group_cache(term, acts, leaves, room)
+                    self.parts.keep_mask_updated(self.groups[term, acts], leaves)
             words[register] = program.store_words([*(self.groups[term, acts] for term in terms), 0])
         for key in idle:
             self.release_group_cache(self.groups.pop(key))
         share = self.heap.room // 128 // len(self.groups) // self.threads
         words[at.SHARE], words[at.TRIAL], self.grouped = min(share, MOST_SHARE), TRIAL, end
 
-    def group(self, term: Term, acts: bool, leaves: int, room: int) -> int:
+    def create_group_cache(self, term: Term, acts: bool, leaves: int, room: int) -> int:
         """Its address. What is found directly may take about ``room`` words."""
         program, made = self.kernel.program, [0] * at.GROUP
         made[at.NODE] = program.compile_action(term) if acts else program.boolean_operand(term)
@@ -290,7 +294,7 @@ class PackedStore:
         self._before = end, words[at.OUTSIDE], self._counts[:]
         self.expanded = first
         if end >= GROWTH * self.grouped:
-            self.regroup(end)
+            self.regroup_actions_and_properties(end)
         if words[at.STAMP] + words[at.ACTIONS] > at.TAG:
             if end - self.unstamped > words[at.LINES]:
                 self.runner.call("clear_stamps")
@@ -332,7 +336,9 @@ class PackedStore:
     def needs_new_layout(self) -> bool:
         """Whether another layout would do better."""
         return bool(
-            self.parts.overflown or self.parts.mismatched_parts() or self.grouping.outgrown_parts()
+            self.parts.overflown
+            or self.parts.mismatched_parts()
+            or self.grouping.parts_with_new_elements()
         )
 
     # ---------------------------------------------------------------------------- unpacking
@@ -341,21 +347,23 @@ class PackedStore:
         self.words[at.STATES], self.words[at.OUTSIDE], counts = self._before
         memmove(self._counts.buffer_info()[0], counts.tobytes(), 8 * len(counts))
 
-    def unpack_inside(self, number: int, count: int, parents_start: int) -> Batch | None:
+    def unpack_states_within_constraints(
+        self, number: int, count: int, parents_start: int
+    ) -> Batch | None:
         """Return some states of one level as a batch. Their parents' level begins at a number."""
         origins = self._numbers.buffer_info()[0] if parents_start < self.first_new else 0
         start = parents_start if origins else self.index_of(parents_start)
         self.runner.call("unpack_steps", self.index_of(number), count, origins, start)
-        return self.kernel.batch_buffered(0, count)
+        return self.kernel.buffered_steps_as_batch(0, count)
 
-    def unpack_outside(self) -> Iterator[Batch | None]:
+    def unpack_states_outside_constraints(self) -> Iterator[Batch | None]:
         """Yield the states outside the constraints that were found while packed."""
         room = self.words[at.PACKED_ROOM]
         end = room - self.outside
         for first in range(room - self.words[at.OUTSIDE], end, BUFFERED):
             count = min(BUFFERED, end - first)
             self.runner.call("unpack_steps", first, count, 0, -1)
-            yield self.kernel.batch_buffered(0, count)
+            yield self.kernel.buffered_steps_as_batch(0, count)
 
     def copy_counts_to(self, shard: BatchShard) -> None:
         actions, stride = self.kernel.action_count, shard.source.actions

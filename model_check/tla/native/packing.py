@@ -17,7 +17,7 @@ from ...native.program.batch_store import CandidateStatus
 from ...native.search import rounds
 from ...native.search.batch_shard import Batch
 from ...native.search.store import Shard
-from .fallback import disagreement, extend_trail
+from .evaluator_fallback import engine_disagreement_error, extend_trail
 from .heap import NotCompilable
 from .kernel import layout as at
 from .model_kernel import BUFFERED, MOST_NUMBERS
@@ -69,9 +69,9 @@ class PackingSearch(TlaSearch):
     def _expand_level(self) -> bool:
         while self.packed or self._is_worth_packing():
             with suppress(NotCompilable):
-                if self._expand_packed(self.packed or self._pack()):
+                if self._expand_packed_level(self.packed or self._switch_to_packed_store()):
                     return self.result.states > self._inside
-            if not self._unpack():
+            if not self._switch_to_shared_store():
                 self._next_attempt = PAUSE * self._inside
                 break
         return super()._expand_level()
@@ -109,7 +109,7 @@ class PackingSearch(TlaSearch):
         long = kernel.runner.work_done * end >= worth * (end - levels[-1] or end)
         return long and end >= self._next_attempt and levels[-1] >= WIDE
 
-    def _pack(self) -> PackedStore:
+    def _switch_to_packed_store(self) -> PackedStore:
         """Copy all states into a packed store. **Errors** NotCompilable."""
         from .packed import PackedStore  # noqa: PLC0415  # a short search does without
 
@@ -120,7 +120,7 @@ class PackingSearch(TlaSearch):
         self.stored.packed = packed
         return packed
 
-    def _expand_packed(self, packed: PackedStore) -> bool:
+    def _expand_packed_level(self, packed: PackedStore) -> bool:
         """Expand the frontier, and return whether that was done. If not, the level is rolled back,
         unless the search ends here. **Errors** NotCompilable."""
         result, limits = self.result, self.limits
@@ -129,16 +129,18 @@ class PackingSearch(TlaSearch):
         most = self._inside if at_limit else min(limits.states or MOST_NUMBERS, MOST_NUMBERS)
         frontier = range(self._inside - result.levels[result.depth - 1], self._inside)
         if not packed.expand_level(frontier, most):
-            self._explain_halt(packed, StopReason.DEPTH if at_limit else StopReason.STATES)
+            self._replay_halt_in_evaluator(
+                packed, StopReason.DEPTH if at_limit else StopReason.STATES
+            )
             return False
-        for action, index in packed.find_enabling(frontier, self._never_taken).items():
-            self.note_witness(action, packed.number_of(index))
+        for action, index in packed.find_enabling_states(frontier, self._never_taken).items():
+            self.note_enabling_state(action, packed.number_of(index))
         self.expanded_end = self.starts[-1][0]
         self._update_statistics()
         result.depth = len(result.levels)
         return True
 
-    def _explain_halt(self, packed: PackedStore, limit: StopReason) -> None:
+    def _replay_halt_in_evaluator(self, packed: PackedStore, limit: StopReason) -> None:
         """Show the evaluator what has halted the level. That usually ends the search, which saves
         unpacking all states. **Errors** LimitReached if nothing but a limit has."""
         halt = packed.describe_halt()
@@ -162,14 +164,14 @@ class PackingSearch(TlaSearch):
             fallback.is_within(target, extend_trail(trail, target))
 
     # ---------------------------------------------------------------------------- unpacking
-    def _unpack(self) -> bool:
+    def _switch_to_shared_store(self) -> bool:
         """Return to the shared store, and return whether another layout would do better."""
         packed, self._attempt = self._attempt, None
         if packed is None:
             return False
         at_fault = packed.needs_new_layout()
         self.whole |= packed.parts.mismatched_parts()
-        self.growing |= packed.grouping.outgrown_parts()
+        self.growing |= packed.grouping.parts_with_new_elements()
         self.packed_width <<= packed.parts.overflown
         self.failed_layouts += 1
         packed.release_tables()
@@ -191,19 +193,22 @@ class PackingSearch(TlaSearch):
             parents, first, end = starts[level - 1 : level + 2]
             for number in range(first, end, BUFFERED):
                 count = min(BUFFERED, end - number)
-                self._append(packed.unpack_inside(number, count, parents), CandidateStatus.INSIDE)
+                self._append_batch_to_shard(
+                    packed.unpack_states_within_constraints(number, count, parents),
+                    CandidateStatus.INSIDE,
+                )
             if end == starts[-1]:
-                for batch in packed.unpack_outside():
-                    self._append(batch, CandidateStatus.OUTSIDE)
+                for batch in packed.unpack_states_outside_constraints():
+                    self._append_batch_to_shard(batch, CandidateStatus.OUTSIDE)
             shard.begin_level(first)
         self.starts[-1] = [shard.count]
         packed.copy_counts_to(shard)
         if shard.inside_count != self._inside or shard.meta[Meta.NEXT]:
-            raise disagreement("the number of packed states")
+            raise engine_disagreement_error("the number of packed states")
 
-    def _append(self, batch: Batch | None, verdict: CandidateStatus) -> None:
+    def _append_batch_to_shard(self, batch: Batch | None, verdict: CandidateStatus) -> None:
         if batch is None:
-            raise disagreement("the key of a packed state")
+            raise engine_disagreement_error("the key of a packed state")
         self.shard.has_room_for(batch.size)
         self._make_room()
         self.shard.insert(batch)

@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from random import Random
 
+from ..evaluate.comparability import has_mixed_kinds
 from ..evaluate.evaluator import State
-from ..evaluate.kinds import is_mixed
 from ..evaluate.values import Function, ModelValue, Value, sort_values
 from .terms import Term
 
@@ -97,4 +97,4 @@ class _Perturber:
             return s
         x = random.choice(known)
         changed = s ^ {random.choice([x, self.change(x, random.choice(known))])}
-        return s if is_mixed(changed) else changed
+        return s if has_mixed_kinds(changed) else changed

@@ -27,7 +27,7 @@ class Probe:
         evaluator."""
         return self.kernel.compute_steps(self.stored.row(number))
 
-    def packed_outside(self, most: int) -> list[Row]:
+    def sample_rows_outside_constraints(self, most: int) -> list[Row]:
         """Return some of the states outside the constraints that are not in the shared store."""
         return []
 
@@ -59,16 +59,17 @@ class PackedProbe(Probe):
         state = array("q", [ld(address, j) ^ ld(flips, j) for j in range(width)])
         return self.packed.unpack(state.buffer_info()[0])
 
-    def count_unseen(self) -> int:
+    def count_unstored_targets(self) -> int:
         """Return how many of the last :meth:`steps` lead to a state that is not stored."""
         return self.kernel.runner.call("count_unseen_targets")
 
     def permuted_target(self, step: int, image: int) -> Row:
-        """After :meth:`count_unseen`, return a step's target under a permutation, from 1 on."""
+        """After :meth:`count_unstored_targets`, return a step's target under a permutation,
+        from 1 on."""
         address = self.words[at.SCRATCH] + at.IMAGES + 8 * self.packed.width * image
         return self._apply_step_bits(address, step, image)
 
-    def packed_outside(self, most: int) -> list[Row]:
+    def sample_rows_outside_constraints(self, most: int) -> list[Row]:
         count, end = self.words[at.OUTSIDE], self.words[at.PACKED_ROOM]
         indices = range(end - count, end, max(1, count // most))
         return [self.packed.unpack(self.packed.address_of(i)) for i in indices]

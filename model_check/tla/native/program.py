@@ -16,7 +16,7 @@ from ..evaluate.values import Value
 from .heap import Heap, NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld32, sto
-from .library import function_address, optimise
+from .kernel_loader import function_address, optimise
 from .operators import expand_lazy_constant
 from .terms import LOOPS, Procedure, Term, TermFactory, slots_of
 
@@ -36,7 +36,7 @@ MADE_OF = {
     "any": at.ANY | SETS, "all": at.ALL | SETS, "all_values": at.ALL | TUPLES | FUNCTIONS,
     "choose": at.CHOOSE | TUPLES, "filter": at.FILTER | SETS, "select_seq": at.FILTER | TUPLES,
     "image": at.IMAGE | SETS, "function": at.MAP | SETS,
-    "any_of_all": at.ANY | SETS | at.STRICT,
+    "eager_exists": at.ANY | SETS | at.STRICT,
 }  # fmt: skip
 WORK = {
     "memo": 0, "shared_path": 0, "field": 2, "apply": 3, "in": 4, "in_domain": 3, "loop": 6,
@@ -270,12 +270,12 @@ class NodeProgram:
         (slot,) = term.data
         read = [at.SLOTS + i for i in slots_of(term.args[1].slots) if i != slot]
         operands = self.operand(over or term.args[0]), body, *guard
-        op = "constant_loop" if self.is_serial(term) else "loop"
+        op = "constant_loop" if self.iterates_one_at_a_time(term) else "loop"
         return self.emit_node(
             op, operands, at.SLOTS + slot, self.store_words([len(read), *read]), what
         )
 
-    def is_serial(self, loop: Term) -> bool:
+    def iterates_one_at_a_time(self, loop: Term) -> bool:
         """Whether a loop is a quantifier or an action that takes one element at a time."""
         over = loop.args[0].value
         if loop.op not in ("any", "all") or not isinstance(over, frozenset):
@@ -289,7 +289,7 @@ class NodeProgram:
         fewer slots than the rest, whose bindings are then copied only where those guards hold."""
         t, (over, body) = self.t, term.args
         slots, guards = 0, list[Term]()
-        for part in body.args if body.op == "and" and not self.is_serial(term) else ():
+        for part in body.args if body.op == "and" and not self.iterates_one_at_a_time(term) else ():
             slots |= part.slots
             if part.acts or 2 * slots.bit_count() > body.slots.bit_count():
                 break
@@ -343,7 +343,7 @@ class NodeProgram:
         if term.op == "guard_bits" or term in self.of_elements:
             return tuple(map(self.t.slot, slots_of(term.slots)))
         by_root: dict[Term, list[Term]] = {}
-        for path in self.read_paths(term):
+        for path in self.state_paths_read_by(term):
             root = path
             while root.args:
                 root = root.args[0]
@@ -354,23 +354,23 @@ class NodeProgram:
                 for path in paths:
                     whole |= path.slots
         parts = sorted(
-            (p for p in self.read_paths(term) if p.slots & ~whole), key=lambda p: p.number
+            (p for p in self.state_paths_read_by(term) if p.slots & ~whole), key=lambda p: p.number
         )
         return (*map(self.t.slot, slots_of(whole)), *parts)
 
-    def read_paths(self, term: Term) -> frozenset[Term]:
+    def state_paths_read_by(self, term: Term) -> frozenset[Term]:
         """Return the longest paths in a term that do not depend on its bound names."""
         if term not in self.paths:
             found: set[Term] = set()
-            if term.path and term.slots and can_be_key(term):
+            if term.path and term.slots and can_be_memo_key(term):
                 found.add(term)
             elif term.op == "let" or term.op in LOOPS:
-                found.update(self.read_paths(term.args[0]))
+                found.update(self.state_paths_read_by(term.args[0]))
                 for body in term.args[1:]:
-                    for path in self.read_paths(body):
+                    for path in self.state_paths_read_by(body):
                         found.update(subpaths_without_slot(path, 1 << term.data[0]))
             else:
-                found.update(*map(self.read_paths, term.args))
+                found.update(*map(self.state_paths_read_by, term.args))
                 if term.op == "call":
                     found.update(map(self.t.slot, slots_of(term.data[0].around)))
             self.paths[term] = frozenset(found)
@@ -453,9 +453,9 @@ def has_no_parts(value: Value) -> bool:
     return type(value) in (int, bool, str) or (type(value) in (tuple, frozenset) and not value)
 
 
-def can_be_key(path: Term) -> bool:
+def can_be_memo_key(path: Term) -> bool:
     """Whether a path can be a key: none of its constants is a lazy set."""
-    return not path.is_lazy_set and all(map(can_be_key, path.args))
+    return not path.is_lazy_set and all(map(can_be_memo_key, path.args))
 
 
 def subpaths_without_slot(path: Term, slot: int) -> Iterator[Term]:

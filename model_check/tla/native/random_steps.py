@@ -30,7 +30,7 @@ def compile_random_step(program: NodeProgram, action: Term) -> int:
         match term.op:
             case _ if not term.acts:  # it is false, or an error
                 return emit("if", [program.boolean_operand(term), bad, false])
-            case "action" if _has_choice(args[0]):
+            case "action" if _may_have_several_steps(args[0]):
                 return emit("draw_action", [compile_once(args[0]), program.compile_action(args[0])])
             case "action":
                 return compile_once(args[0])
@@ -58,9 +58,11 @@ def compile_random_step(program: NodeProgram, action: Term) -> int:
     return compile_once(action)
 
 
-def _has_choice(action: Term) -> bool:
+def _may_have_several_steps(action: Term) -> bool:
     """Whether an action may have several steps out of a state."""
-    return action.acts and (action.op in ("or", "any") or any(map(_has_choice, action.args)))
+    return action.acts and (
+        action.op in ("or", "any") or any(map(_may_have_several_steps, action.args))
+    )
 
 
 def _next_prime(least: int) -> int:

@@ -28,20 +28,20 @@ from ...native.search.store import Shard
 from ..evaluate.work_budget import DeadlineReached, check_deadline
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck, SearchCrossCheck
-from .fallback import Fallback, Trail, confirmed_path, disagreement
+from .cross_check_sample import choose_sample
+from .evaluator_fallback import EvaluatorFallback, Trail, confirmed_path, engine_disagreement_error
 from .garbage_collector import GarbageCollector
 from .graph import StateGraph
 from .kernel import layout as at
 from .kernel.words import ld
 from .model_kernel import BUFFERED, ModelKernel, Row
 from .probes import Probe
-from .sample import choose_sample
 from .stored_states import LazyStates, StoredStates
-from .view_order import RivalDetector
+from .view_order import ViewRivalDetector
 
 if TYPE_CHECKING:
     from ...native.search.checkpoint import Header
-    from .saved_tables import SavedTables
+    from .checkpoint_tables import CheckpointTables
 
 __all__ = ["TlaSearch"]
 
@@ -76,10 +76,10 @@ class TlaSearch(LevelSearch[StoredStates]):
     ) -> None:
         super().__init__(system, claims, limits, keep_going=keep_going, report=report)
         self.kernel = kernel = ModelKernel(system, room, resources.threads, self._poll)
-        self.fallback = Fallback(kernel, claims, self._report_violation)
-        self._tables = self._open_tables(resources)
+        self.fallback = EvaluatorFallback(kernel, claims, self._report_violation)
+        self._tables = self._open_checkpoint_tables(resources)
         if self._tables is None:
-            kernel.heap.allow_borrowing()
+            kernel.heap.allow_borrowed_items()
         kernel.choose_row_layout(reduced=True)
         self.fallback.select_properties()
         if self._tables is not None:
@@ -88,7 +88,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         fresh = self.marks is None and not resources.resume
         self.graph = StateGraph(kernel, self.shard) if keeps_graph and fresh else None
         self.shard.freezes = self.marks is None and self.graph is None  # a graph reads all rows
-        self.rivals = RivalDetector(kernel, self.shard) if system.formulas.view else None
+        self.rivals = ViewRivalDetector(kernel, self.shard) if system.formulas.view else None
         if self.rivals is not None and not fresh:
             self.rivals.assume_rivals()
         can_free = self.marks is None and self._tables is None  # a checkpoint appends the values
@@ -104,14 +104,14 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._violating_parent: int | None = None
         self._never_taken = list(range(kernel.action_count))
 
-    def _open_tables(self, resources: Resources) -> SavedTables | None:
+    def _open_checkpoint_tables(self, resources: Resources) -> CheckpointTables | None:
         folder = resources.checkpoint
         if folder is None:
             return None
         from ...native.search.checkpoint import read_header  # noqa: PLC0415  # few searches save
-        from .saved_tables import SavedTables  # noqa: PLC0415  # likewise
+        from .checkpoint_tables import CheckpointTables  # noqa: PLC0415  # likewise
 
-        tables = SavedTables(self.kernel, self.claims, folder)
+        tables = CheckpointTables(self.kernel, self.claims, folder)
         if resources.resume:
             tables.load(read_header(folder))
         return tables
@@ -149,7 +149,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             raise LimitReached(StopReason.TIME) from None
 
     def current_path(self) -> Path | None:
-        return self.fallback.here()
+        return self.fallback.path_to_last_state()
 
     # ------------------------------------------------------------------------------- levels
     def _store_initial_states(self) -> None:
@@ -160,24 +160,24 @@ class TlaSearch(LevelSearch[StoredStates]):
         total = kernel.words[at.STEPS_USED]
         if total:
             (self._first,) = kernel.buffered_rows(0, 1)
-            kernel.lay_out_keys(self._first)
+            kernel.compile_state_keys(self._first)
         shard.meta[Meta.DEEPER] = self.limits.depth is None or self.limits.depth > 0
         self._configure_shards()
         for first in range(0, total, BUFFERED):
-            self._insert_initial(first, min(BUFFERED, total - first))
+            self._insert_initial_states(first, min(BUFFERED, total - first))
         self._deduplicate_against_disk()
         shard.counts[2 * shard.source.actions] = 0  # no action has discovered them
         self._update_statistics()
         self.result.initial = shard.inside_count
 
-    def _insert_initial(self, first: int, count: int) -> None:
+    def _insert_initial_states(self, first: int, count: int) -> None:
         self.shard.has_room_for(count)
         self._update_statistics()
         self.report_progress()
         self._make_room()
-        batch = self.kernel.batch_buffered(first, count)
+        batch = self.kernel.buffered_steps_as_batch(first, count)
         if batch is None:
-            self.fallback.explain_missing_key([*self.kernel.buffered_rows(first, count)], 1, list)
+            self.fallback.raise_view_key_error([*self.kernel.buffered_rows(first, count)], 1, list)
         self.shard.insert(batch)
         if self.rivals is not None:
             self.rivals.inspect(batch)
@@ -189,7 +189,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.shard.meta[Meta.LIMIT] = NEVER if limit is None else limit
 
     def _expand_level(self) -> bool:
-        self.kernel.unroll_if_long()
+        self.kernel.unroll_loops_if_search_is_long()
         if self.rivals is not None:
             self.rivals.begin_level()
         self.kernel.set_tlcget_levels(self.result.depth, self.result.depth + 1)
@@ -201,37 +201,37 @@ class TlaSearch(LevelSearch[StoredStates]):
             self._collector.collect_if_due()
         is_watched = self.rivals is not None and self.rivals.is_watching
         if self.archive is None and self.shard.is_at_thin_level and not is_watched:
-            self._expand_thin_levels()
+            self._expand_small_levels_natively()
         with self.disk.stop_on_os_error():
             status = self.shard.expand()
         return None if status is Status.EDGE else (self.shard, status)
 
-    def _expand_thin_levels(self) -> None:
+    def _expand_small_levels_natively(self) -> None:
         """Search without Python for as long as levels are thin, and nothing unusual happens."""
         kernel, result, stored = self.kernel, self.result, self.stored
         thin_levels.allow_several_levels(stored, result.depth, self.limits.depth, self._inside)
         if self.shard.meta[Meta.ONWARD] <= 0:
             return
-        hooks = kernel.prepare_hooks(result.depth, adds_edges=self.graph is not None)
-        self.shard.expand_thin_levels(hooks, kernel.batch())
+        hooks = kernel.prepare_store_callbacks(result.depth, adds_edges=self.graph is not None)
+        self.shard.expand_thin_levels(hooks, kernel.collected_batch())
         self._inside = thin_levels.record_thin_level_sizes(stored, result, self._inside)
         self.expanded_end = self.shard.first
         kernel.set_tlcget_levels(result.depth, result.depth + 1)
-        kernel.runner.finish_call()
+        kernel.runner.raise_deferred_exception()
 
     def _after_level(self) -> None:
         self.expanded_end = self.starts[-1][0]
         self.stored.keep_sample_of_frontier()
 
     def _report_failure(self, shard: Shard, status: Status) -> None:
-        raise disagreement(f"why the search stops ({status.name.lower()})")
+        raise engine_disagreement_error(f"why the search stops ({status.name.lower()})")
 
     # -------------------------------------------------------------- what the shard asks for
     def expand_state(self, number: int) -> Batch:
         position = number - self.shard.first
         self.kernel.runner.call("begin_batch")
         self.fallback.append_steps(self.stored.state(number), position, self.trail_to(number))
-        return self.kernel.batch(position + 1)
+        return self.kernel.collected_batch(position + 1)
 
     def is_within(self, number: int) -> bool:
         return self.fallback.is_within(self.stored.state(number), self.trail_to(number))
@@ -244,23 +244,23 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def on_inserted(self, batch: Batch) -> None:
         for action in [a for a in self._never_taken if ld(batch.counts, 3 * a)]:
-            self.note_witness(action, self.shard.first + ld(batch.counts, 3 * action + 2))
+            self.note_enabling_state(action, self.shard.first + ld(batch.counts, 3 * action + 2))
         if self.graph is not None:
             self.graph.add_edges(batch)
         if self.rivals is not None:
             self.rivals.inspect(batch)
 
-    def note_witness(self, action: int, number: int) -> None:
+    def note_enabling_state(self, action: int, number: int) -> None:
         self.witnesses[action] = number
         self._never_taken.remove(action)
-        self.stored.keep_readable(number)
+        self.stored.retain_full_state(number)
 
     def trail_to(self, number: int) -> Trail:
         return partial(self.stored.path, number)
 
     def _report_violation(self, broken: list[ViolatedProperty], trail: Trail) -> None:
         self.record_violations(broken, lambda: confirmed_path(self.system, trail()))
-        self.fallback.drop_properties(broken)
+        self.fallback.drop_violated_properties(broken)
 
     # ---------------------------------------------------------------------- memory and disk
     def _bytes_outside_store(self) -> int:
@@ -292,18 +292,18 @@ class TlaSearch(LevelSearch[StoredStates]):
         assert self._tables is not None
         self._tables.check_constants(header)
         if header.stride != self.key_bytes or len(header.shards) != 1:
-            raise self._tables.other_search_error("its states have another size")
+            raise self._tables.checkpoint_mismatch_error("its states have another size")
         self._first = tuple(header.generator["first"])
-        self.kernel.lay_out_keys(self._first)
+        self.kernel.compile_state_keys(self._first)
         self.checkpointer.load(header, self.budget)
         self.shard.rebuild_table()
         self.expanded_end = header.starts[-2][0]
         for action, number in header.generator["witnesses"]:
-            self.note_witness(action, number)
-        if not self._has_same_keys():
-            raise self._tables.other_search_error("its states have other keys")
+            self.note_enabling_state(action, number)
+        if not self._loaded_keys_match():
+            raise self._tables.checkpoint_mismatch_error("its states have other keys")
 
-    def _has_same_keys(self) -> bool:
+    def _loaded_keys_match(self) -> bool:
         """Whether some loaded states get the keys that they were stored with."""
         kernel, stored = self.kernel, self.stored
         for number in range(0, stored.count, stored.count // REKEYED + 1):
@@ -371,7 +371,7 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def _confirm_symmetry(self) -> bool:
         """**Errors** DeadlineReached."""
-        from .symmetry_closure import holds_in_all_images  # noqa: PLC0415  # seldom needed
+        from .symmetry_closure import holds_in_all_symmetric_images  # noqa: PLC0415  # seldom needed
 
         def has_memory() -> bool:
             self.result.memory_bytes = max(self.result.memory_bytes, resident_memory_bytes())
@@ -382,6 +382,6 @@ class TlaSearch(LevelSearch[StoredStates]):
         sample = [*map(self.stored.row, self.cross_check.checked)]
         self.kernel.runner.look = check_deadline
         try:
-            return holds_in_all_images(check, self.shard, sample, has_memory)
+            return holds_in_all_symmetric_images(check, self.shard, sample, has_memory)
         finally:
             self.kernel.runner.stop_polling()

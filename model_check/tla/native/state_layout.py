@@ -12,7 +12,7 @@ from contextlib import suppress
 from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, sto
-from .library import native_function
+from .kernel_loader import native_function
 from .program import NodeProgram
 
 __all__ = ["Path", "StateLayout", "StatePart"]
@@ -86,7 +86,7 @@ class StateLayout:
     def mask(self, leaves: int) -> int:
         return sum(bits for leaf, bits in self.bits.items() if leaves >> leaf & 1)
 
-    def track_mask(self, address: int, leaves: int) -> None:
+    def keep_mask_updated(self, address: int, leaves: int) -> None:
         """Keep the mask of some leaves up to date at an address."""
         self.masks[address], mask = leaves, self.mask(leaves)
         for word in range(self.words):

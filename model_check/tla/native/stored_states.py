@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from ...native.search.batch_shard import BatchShard
 from ...native.search.stored_levels import StoredLevels
-from ..system import TlaState, unwrap
-from .fallback import disagreement
+from ..system import TlaState, as_tla_state
+from .evaluator_fallback import engine_disagreement_error
 from .model_kernel import ModelKernel, Row
 
 if TYPE_CHECKING:
@@ -101,7 +101,7 @@ class StoredStates(StoredLevels):
         return self._replay_fingerprints(numbers)
 
     # ------------------------------------------------------------------------- fingerprints
-    def keep_readable(self, number: int) -> None:
+    def retain_full_state(self, number: int) -> None:
         """Keep a state of the frontier readable for the rest of the search."""
         if self.shard.marks is not None:
             self._kept[number] = self.row(number)
@@ -117,7 +117,7 @@ class StoredStates(StoredLevels):
             frontier[-1],
             *self.sample_states(frontier, KEPT_OF_LEVEL, Random(0)),
         ):
-            self.keep_readable(number)
+            self.retain_full_state(number)
         if not shard.first:
             with shard.code.view(shard.front, 0, shard.size * shard.source.packing.size) as view:
                 self._initial_rows = bytes(view)
@@ -135,7 +135,7 @@ class StoredStates(StoredLevels):
             if state is None:
                 del path[-1], choices[-1]
                 if not path:
-                    raise disagreement("the path to a state")
+                    raise engine_disagreement_error("the path to a state")
                 continue
             tried.add((state.level, state))
             path.append(state)
@@ -151,17 +151,17 @@ class StoredStates(StoredLevels):
         for _, _, target in system.successor_tuples(state):
             if not system.allows(state, target):
                 continue
-            row = kernel.encode(unwrap(target).values)
+            row = kernel.encode(as_tla_state(target).values)
             if self.has_row(number):
                 if row == self.row(number):
-                    yield unwrap(target)
+                    yield as_tla_state(target)
                 continue
             kernel.set_tlcget_levels(state.level, state.level + 1)
             stored = kernel.stored_row(row)
             if stored and shard.marks.fingerprint(stored[: 8 * kernel.key_words]) == shard.key(
                 number
             ):
-                yield unwrap(target)
+                yield as_tla_state(target)
 
 
 class LazyStates(Sequence[TlaState]):
@@ -171,7 +171,7 @@ class LazyStates(Sequence[TlaState]):
         self._stored = stored
         self._numbers: Sequence[int] | None = None
 
-    def _inside(self) -> Sequence[int]:
+    def _numbers_within_constraints(self) -> Sequence[int]:
         if self._numbers is None:
             stored = self._stored
             self._numbers = range(stored.count)
@@ -184,7 +184,7 @@ class LazyStates(Sequence[TlaState]):
         return self._stored.count - (shard.count - shard.inside_count)
 
     def __getitem__(self, index: Any) -> Any:
-        chosen = self._inside()[index]
+        chosen = self._numbers_within_constraints()[index]
         if isinstance(chosen, int):
             return self._stored.state(chosen)
         return [*map(self._stored.state, chosen)]

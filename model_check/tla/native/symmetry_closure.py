@@ -32,7 +32,7 @@ from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
 from .terms import Term, TermFactory
 
-__all__ = ["holds_in_all_images"]
+__all__ = ["holds_in_all_symmetric_images"]
 
 AT_ONCE = at.LANES
 """How many states are tested, or expanded, in one call of the kernel."""
@@ -44,7 +44,7 @@ MOST_IMAGES = 5
 """A sampled state is validated under this many permutations."""
 
 
-def holds_in_all_images(
+def holds_in_all_symmetric_images(
     check: CrossCheck, shard: BatchShard, sample: Sequence[Row], has_memory: Callable[[], bool]
 ) -> bool:
     """Whether the result of a complete search without a violation, whose states are all in memory,
@@ -54,18 +54,26 @@ def holds_in_all_images(
     kernel, formulas = check.kernel, check.formulas
     if formulas.view or kernel.machine.x.asks_level or find_asymmetry(formulas, choices=False):
         return False
-    lines = formulas.arbitrary()
-    has_choice = _choice_detector(lines)
+    lines = formulas.lines_depending_on_order()
+    has_choice = _make_choose_detector(lines)
     checks = kernel.holds, kernel.steps_hold, formulas.within, formulas.allowed
-    with suppress(NotCompilable, MemoryError, _Undecided):
+    with suppress(NotCompilable, MemoryError, _ClosureInconclusive):
         if not any(has_choice(kernel.term_of_formula(check)) for check in checks):
-            test = _may_reach_choice(kernel.specialiser.t, kernel.next_term, has_choice)
-            _Closure(kernel, shard, kernel.program.boolean_operand(test), has_memory).complete()
+            test = _condition_to_reach_choose(
+                kernel.specialiser.t, kernel.next_action_term, has_choice
+            )
+            _SymmetryClosure(
+                kernel, shard, kernel.program.boolean_operand(test), has_memory
+            ).complete()
             is_exempt = kernel.program.boolean_operand(kernel.specialiser.t.negation(test))
             exempt = [kernel.decode(row) for row in sample if kernel.is_true(is_exempt, row, row)]
-            check.compare_each((x, list, partial(_compare_images, check, x)) for x in exempt)
+            check.compare_within_budget(
+                (x, list, partial(_compare_images, check, x)) for x in exempt
+            )
             kernel.note_order_dependence()
-            return formulas.arbitrary() == lines  # a new state may have made another choice
+            return (
+                formulas.lines_depending_on_order() == lines
+            )  # a new state may have made another choice
     return False
 
 
@@ -79,18 +87,20 @@ def _compare_images(check: CrossCheck, state: State) -> None:
             found = [target for _, target in successors(image)]
             if not values_equal(frozenset(found), frozenset(mirrored)):
                 what = f"only the evaluator finds other steps in {check.format_state(image)}"
-                raise check.disagreement(f"{what} than SYMMETRY implies", state, check.next_span)
+                raise check.disagreement_error(
+                    f"{what} than SYMMETRY implies", state, check.span_of_next_action
+                )
     except EvaluationError:  # only some orders of the values meet it
-        raise _Undecided from None
+        raise _ClosureInconclusive from None
 
 
-class _Undecided(Exception):
+class _ClosureInconclusive(Exception):
     """A state may violate a property, or needs the evaluator, or is one too many."""
 
 
-class _Closure:
+class _SymmetryClosure:
     """Adds the successors of images to a shard. The node ``test`` is FALSE in the states whose
-    images need not be expanded. **Errors** _Undecided."""
+    images need not be expanded. **Errors** _ClosureInconclusive."""
 
     def __init__(
         self, kernel: ModelKernel, shard: BatchShard, test: int, has_memory: Callable[[], bool]
@@ -101,18 +111,18 @@ class _Closure:
 
     def complete(self) -> None:
         shard, first = self._shard, 0
-        if self._count_choosing() > MOST_CHOOSING * shard.count:
-            raise _Undecided
+        if self._count_states_with_choose() > MOST_CHOOSING * shard.count:
+            raise _ClosureInconclusive
         while first < shard.resident_count or self._waiting:
             if first == shard.resident_count or len(self._waiting) >= AT_ONCE:
                 for permutation in range(len(self._kernel.formulas.group)):
-                    self._expand(self._waiting, permutation + 1)
+                    self._expand_permuted_rows(self._waiting, permutation + 1)
                 self._waiting = []
             else:
                 end = shard.count if first < shard.count else shard.resident_count
-                first += self._visit(first, min(end, first + AT_ONCE))
+                first += self._check_and_expand_states(first, min(end, first + AT_ONCE))
 
-    def _count_choosing(self) -> int:
+    def _count_states_with_choose(self) -> int:
         """Return how many states of the search may make a choice."""
         total = self._shard.count
         for keys, _, start, stop in self._shard.read_chunks(0, self._shard.count):
@@ -121,7 +131,7 @@ class _Closure:
             total -= tested.count(at.IS_OUTSIDE)
         return total
 
-    def _visit(self, first: int, end: int) -> int:
+    def _check_and_expand_states(self, first: int, end: int) -> int:
         """Test some stored states, check and expand them if they are new, and return how many."""
         kernel, size = self._kernel, self._row_bytes
         keys, parents, start, stop = next(self._shard.read_chunks(first, end))
@@ -137,27 +147,29 @@ class _Closure:
             return count
         checked = kernel.verdicts_of(rows, count, kernel.words[at.WITHIN], kernel.words[at.HOLDS])
         if at.IS_UNDECIDED in checked:
-            raise _Undecided
+            raise _ClosureInconclusive
         self._waiting += copy_rows(i for i in chosen if checked[i] == at.IS_INSIDE)
-        self._expand(copy_rows(i for i in range(count) if checked[i] == at.IS_INSIDE), 0)
+        self._expand_permuted_rows(
+            copy_rows(i for i in range(count) if checked[i] == at.IS_INSIDE), 0
+        )
         return count
 
-    def _expand(self, rows: list[bytes], permutation: int) -> None:
+    def _expand_permuted_rows(self, rows: list[bytes], permutation: int) -> None:
         """Store the successors of the images of some rows. Permutation 0 is the identity."""
         kernel, shard = self._kernel, self._shard
         images, parents = array("q", b"".join(rows) + bytes(at.SLACK)), array("i", [0]) * len(rows)
         address = images.buffer_info()[0]
         kernel.runner.call("permute_rows", address, len(rows) if permutation else 0, permutation)
         batch = kernel.expand(0, address, parents.buffer_info()[0], 0, len(rows))
-        kernel.runner.finish_call()
+        kernel.runner.raise_deferred_exception()
         is_too_large = shard.candidate_count > MOST_NEW * shard.count or shard.is_overfull
         if batch.end < len(rows) or is_too_large or not self._has_memory():
-            raise _Undecided
+            raise _ClosureInconclusive
         shard.reserve(shard.resident_count + batch.size)
         shard.insert(batch)
 
 
-def _choice_detector(lines: set[int]) -> Callable[[Term], bool]:
+def _make_choose_detector(lines: set[int]) -> Callable[[Term], bool]:
     """Return a test of whether a term may contain a choice in one of these lines."""
 
     def is_choice(term: Term) -> bool:
@@ -184,7 +196,9 @@ def _subterms(root: Term) -> set[Term]:
     return found
 
 
-def _may_reach_choice(t: TermFactory, action: Term, has_choice: Callable[[Term], bool]) -> Term:
+def _condition_to_reach_choose(
+    t: TermFactory, action: Term, has_choice: Callable[[Term], bool]
+) -> Term:
     """Return a predicate that is FALSE only where guards keep an action from all its choices."""
 
     @cache

@@ -19,7 +19,7 @@ __all__ = ["LOOPS", "Procedure", "Term", "TermFactory", "slots_of"]
 LOOPS = frozenset(
     {
         "any",
-        "any_of_all",
+        "eager_exists",
         "all",
         "all_values",
         "choose",
@@ -34,11 +34,11 @@ LOOPS = frozenset(
 TRUTHS = frozenset({
     "and", "or", "not", "equal", "strict_and", "has_kind", "less", "at_most", "between", "in",
     "subset", "in_domain", "any", "all", "all_values", "key", "as_boolean", "bad", "checked_equal",
-    "any_of_all", "either_true",
+    "eager_exists", "either_true",
 })  # fmt: skip
 """Terms that are TRUE, FALSE or undefined."""
 
-SIEVED = ("any", "any_of_all", "all", "choose", "filter")
+SIEVED = ("any", "eager_exists", "all", "choose", "filter")
 MOST_TERMS = 400_000
 ROUNDS = 6
 """The assumed number of iterations of a loop, for estimating costs."""
@@ -217,7 +217,7 @@ class TermFactory:
             return self.constant(of is self.false)
         return self("not", of)
 
-    def is_log_entry(self, term: Term) -> bool:
+    def is_unencodable_sequence_item(self, term: Term) -> bool:
         """Whether this is an element of a constant sequence that the kernel cannot hold, such as a
         log with timestamps. Its fields are then read from one sequence for each field."""
         if term.op != "apply" or type(term.args[0].value) is not tuple:
@@ -232,7 +232,7 @@ class TermFactory:
         if f.op == "tuple" and type(key.value) is int and 0 < key.value <= len(f.args):
             if all(part.op == "slot" for part in f.args):
                 return f.args[key.value - 1]
-        if type(key.value) is str and self.is_log_entry(f):
+        if type(key.value) is str and self.is_unencodable_sequence_item(f):
             log, index = f.args
             if (log, key) not in self.columns:
                 self.columns[log, key] = project_field(log.value, key.value)
@@ -255,7 +255,7 @@ class TermFactory:
             return body(value)
         if value.op == "tuple" and all(part.op == "slot" for part in value.args):
             return body(value)
-        if self.is_log_entry(value):
+        if self.is_unencodable_sequence_item(value):
             return body(value)
         return self("let", value, self.with_next_slot(body), data=(self.depth, int(not needed)))
 

@@ -12,9 +12,9 @@ from ...explore.resources import count_processors
 from ...native.search.thread_pool import ShardThreads
 from ..large_stack import STACK_BYTES
 from .kernel import layout as at
-from .library import native_function
+from .kernel_calls import KernelRunner
+from .kernel_loader import native_function
 from .program import WORK
-from .runner import KernelRunner
 
 __all__ = ["ThreadPool"]
 
@@ -95,7 +95,7 @@ class ThreadPool:
             finally:
                 threading.stack_size(stack_bytes)
                 self._words[at.THREADS] = 1
-        self._runner.finish_call()
+        self._runner.raise_deferred_exception()
 
     def run_kernel(self, name: str, threads: int) -> None:
         """Call a function of the kernel on each thread."""

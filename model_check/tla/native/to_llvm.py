@@ -7,25 +7,26 @@ import re
 from collections.abc import Iterator
 
 from ...native.machine.emit import to_llvm
-from .instructions import INSTRUCTIONS
 from .kernel import layout
+from .llvm_intrinsics import INSTRUCTIONS
 
 __all__ = ["generate_assembly"]
 
 NOT_INLINED = (
-    "digest_items", "try_elements_in_band", "list_branches_in_band", "check_drawn_steps",
-    "grow_values", "intern_queue", "sort", "sort_many", "finish_set_draft", "draft_interval",
-    "set_union", "permute_or_order", "compare_values", "apply_permutation", "evaluate_node",
-    "evaluate_into", "evaluate_operands", "lanes_equal_to", "evaluate_bodies", "collect_results",
-    "run_loop_range", "compute_and_memoise", "enlarge_table", "bind_inputs", "load_parents",
-    "append_records", "open_nodes", "shape_for", "acquire", "order_by_parent",
+    "digest_items", "try_elements_in_rank_range", "list_branches_in_rank_range",
+    "check_drawn_steps", "grow_value_table", "intern_queue", "sort", "radix_sort",
+    "finish_set_draft", "draft_interval", "set_union", "permute_or_order", "compare_values",
+    "apply_permutation", "evaluate_node", "evaluate_into", "evaluate_operands", "lanes_equal_to",
+    "evaluate_loop_bodies", "collect_loop_results", "run_loop_range", "compute_and_memoise",
+    "enlarge_table", "load_state_variables", "load_parents", "append_records",
+    "add_stuttering_edges", "function_shape_for_domain", "acquire", "sort_steps_by_parent",
     "list_changing_steps", "compute_keys", "lanes_not_equal_to", "code_of_value", "encode",
-    "encode_images", "decode", "unpack", "lane_images", "rebuild_cache", "list_missed_lanes",
-    "evaluate_properties", "compute_missed_steps", "replay_cached_steps", "insert_keys",
-    "mark_lanes_seen", "list_changing_moves", "evaluate_group", "admit_new_states",
-    "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result", "values_clash",
-    "element_clashes", "word_rank", "ordered_key", "infer_element_position", "parts_fit",
-    "hash_images",
+    "encode_symmetric_images", "decode", "unpack", "address_of_lane_images", "rebuild_cache",
+    "list_missed_lanes", "evaluate_properties", "compute_missed_steps", "replay_cached_steps",
+    "insert_keys", "mark_lanes_seen", "list_changing_packed_steps", "evaluate_group",
+    "admit_new_states", "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result",
+    "values_clash", "element_clashes", "string_rank_in_tlc_order", "nth_key_in_choose_order",
+    "infer_element_type_position", "parts_fit_type_position", "hash_images",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
 

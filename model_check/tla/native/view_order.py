@@ -21,17 +21,17 @@ from operator import or_
 
 from ...native.search.batch_shard import Batch, BatchShard
 from .kernel import layout as at
-from .keys import view_components
 from .model_kernel import ModelKernel
+from .state_keys import view_components
 from .terms import Term, slots_of
 
-__all__ = ["RivalDetector"]
+__all__ = ["ViewRivalDetector"]
 
 MOST_TEST_COST = 200
 """A costlier predicate is no test, since it is evaluated even where a guard would skip it."""
 
 
-class RivalDetector:
+class ViewRivalDetector:
     """Sets ``rival_variables`` of the formulas, to those that the VIEW would have to show."""
 
     def __init__(self, kernel: ModelKernel, shard: BatchShard) -> None:
@@ -40,14 +40,14 @@ class RivalDetector:
         relevant = [*slots_of(find_cone_of_influence(kernel))]
         self._hidden = [i for i in relevant if kernel.specialiser.now[i] not in shown]
         others = [i for i in relevant if i not in self._hidden and kernel.formulas.group]
-        tests = {} if kernel.formulas.group else find_tests(kernel, self._hidden)
+        tests = {} if kernel.formulas.group else find_tests_on_variables(kernel, self._hidden)
         compared = [i for i in (*self._hidden, *others) if i not in tests]
         program = kernel.program
-        self._checks = {"has_rival": program.store_words([len(compared), *compared])}
+        self._checks = {"has_rival_under_view": program.store_words([len(compared), *compared])}
         if tests:
             results = kernel.specialiser.t("tuple", *(x for own in tests.values() for x in own))
             table = [program.operand(results), len(tests), *tests]
-            self._checks["has_tested_rival"] = program.store_words(table)
+            self._checks["has_observable_view_rival"] = program.store_words(table)
         self._first = 0
 
     @property
@@ -71,7 +71,7 @@ class RivalDetector:
             self.assume_rivals()
 
 
-def find_tests(kernel: ModelKernel, variables: Sequence[int]) -> dict[int, list[Term]]:
+def find_tests_on_variables(kernel: ModelKernel, variables: Sequence[int]) -> dict[int, list[Term]]:
     """Return the tests of each of these variables that nothing but tests reads."""
     width = kernel.width
     tests: dict[int, list[Term]] = {1 << i: [] for i in variables}
@@ -97,7 +97,7 @@ def find_tests(kernel: ModelKernel, variables: Sequence[int]) -> dict[int, list[
 def _list_search_terms(kernel: ModelKernel) -> list[Term]:
     formulas = kernel.formulas
     checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed, formulas.view
-    return [kernel.next_term, *map(kernel.term_of_formula, checks)]
+    return [kernel.next_action_term, *map(kernel.term_of_formula, checks)]
 
 
 def find_cone_of_influence(kernel: ModelKernel) -> int:

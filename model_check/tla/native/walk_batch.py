@@ -11,10 +11,10 @@ from typing import NamedTuple
 from ...native.program.batch_store import CandidateStatus
 from ...native.search.batch_shard import Batch
 from ..system import TlaState
-from .fallback import Fallback, Trail, extend_trail
+from .evaluator_fallback import EvaluatorFallback, Trail, extend_trail
 from .kernel import layout as at
 from .kernel.words import sto
-from .library import native_function
+from .kernel_loader import native_function
 from .model_kernel import Row
 from .random_steps import compile_random_step
 
@@ -37,7 +37,7 @@ class WalkBatch:
     """``size`` walks, which have taken ``steps`` steps. ``current`` is the walk that the evaluator
     is looking at. **Errors** NotCompilable and MemoryError."""
 
-    def __init__(self, fallback: Fallback) -> None:
+    def __init__(self, fallback: EvaluatorFallback) -> None:
         self.fallback, self.kernel = fallback, fallback.kernel
         delimited = self.kernel.machine.compile_delimited_successors()
         next_term = self.kernel.term_of_formula(delimited, labelled=True)
@@ -120,11 +120,11 @@ class WalkBatch:
 
         kernel.pool.run(advance_share, threads)
         self.steps += 1
-        yield from (kernel.batch(thread=thread) for thread in range(threads))
+        yield from (kernel.collected_batch(thread=thread) for thread in range(threads))
         if min(least) < at.ENDED:
             kernel.runner.call("begin_batch")
             self._advance_with_evaluator(after.outcomes)
-            yield kernel.batch()
+            yield kernel.collected_batch()
 
     @property
     def _is_worth_threads(self) -> bool:
@@ -135,12 +135,12 @@ class WalkBatch:
         for walk in [walk for walk in range(self.size) if outcomes[walk] < at.ENDED]:
             self.current, outcome, outcomes[walk] = walk, outcomes[walk], at.ENDED
             try:
-                self._take_step(walk, outcome)
+                self._take_step_with_evaluator(walk, outcome)
             except WalkAbandoned:
                 self.size = walk
                 return
 
-    def _take_step(self, walk: int, outcome: int) -> None:
+    def _take_step_with_evaluator(self, walk: int, outcome: int) -> None:
         """Take one step, and check all: the kernel does not say which one it suspects."""
         kernel, fallback, has_moved = self.kernel, self.fallback, False
         state = TlaState(kernel.decode(self.row(walk, self.steps - 1)), self.steps)

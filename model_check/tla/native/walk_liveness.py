@@ -44,14 +44,18 @@ class WalkLiveness(ProductSearch):
         has_fairness = self._mark_fair_actions()
         for name in names:
             try:
-                walks = self._find_suspects(name) if has_fairness else None
+                walks = self._find_suspect_walks(name) if has_fairness else None
             except NotCompilable:
                 walks = None
-            found = self._confirm(name, range(self.batch.size) if walks is None else walks)
+            found = self._confirm_violation_with_evaluator(
+                name, range(self.batch.size) if walks is None else walks
+            )
             if found is not None:
                 yield found
             elif walks:  # the kernel ignores fairness conditions beyond its limit
-                yield from filter(None, [self._confirm(name, range(self.batch.size))])
+                yield from filter(
+                    None, [self._confirm_violation_with_evaluator(name, range(self.batch.size))]
+                )
         self._check = None
 
     def _build_graph(self) -> None:
@@ -60,16 +64,20 @@ class WalkLiveness(ProductSearch):
         self._reallocate(at.EDGES, 2 * total + at.SLACK)
         self._reallocate(at.FIRST_EDGE, total)
         back = array("i", [0]) * total
-        self._call_on_rows("link_walks", self.batch.size, total, back.buffer_info()[0])
+        self._call_kernel_on_rows(
+            "build_graph_of_walks", self.batch.size, total, back.buffer_info()[0]
+        )
 
-    def _find_suspects(self, name: str) -> list[int]:
+    def _find_suspect_walks(self, name: str) -> list[int]:
         size = self.batch.size
         for obligation in self._properties.obligations(name):
             if nodes := self._find_fair_behaviour(obligation.violation, size, self._poll):
                 return sorted({node % size for node in nodes})
         return []
 
-    def _confirm(self, name: str, walks: Iterable[int]) -> tuple[int, Finding] | None:
+    def _confirm_violation_with_evaluator(
+        self, name: str, walks: Iterable[int]
+    ) -> tuple[int, Finding] | None:
         for walk in walks:
             self._poll()
             states = self.batch.states_of_walk(walk)
@@ -77,19 +85,21 @@ class WalkLiveness(ProductSearch):
                 return walk, finding
         return None
 
-    def _call_on_rows(self, name: str, *arguments: int) -> int:
+    def _call_kernel_on_rows(self, name: str, *arguments: int) -> int:
         addresses = self._rows.buffer_info()[0], self._outcomes.buffer_info()[0]
         return self.kernel.runner.call(name, *addresses, *arguments)
 
-    def _values_of(self, node: int) -> State:
+    def _state_of_node(self, node: int) -> State:
         steps, walk = divmod(node, self.batch.size)
         return self.kernel.decode(self.batch.row(walk, steps))
 
-    def _compare_marks(
+    def _cross_check_marks(
         self, what: str, span: Span, agrees: Callable[[int, State], bool], among: int
     ) -> None:
         if self._check is not None:
             random, total = Random(among), len(self._outcomes)
             drawn = (random.randrange(total) for _ in range(COMPARED_NODES))
             nodes = [0, *(node for node in drawn if self._outcomes[node] >= 0)]
-            self._check.compare_marks(what, span, agrees, ((n, self._values_of(n)) for n in nodes))
+            self._check.compare_liveness_marks(
+                what, span, agrees, ((n, self._state_of_node(n)) for n in nodes)
+            )

@@ -34,11 +34,11 @@ from ..evaluate.work_budget import DeadlineReached
 from ..postconditions import PossibleWitnesses
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck
-from .fallback import Fallback, Trail, confirmed_path
+from .cross_check_sample import MOST, sample_size
+from .evaluator_fallback import EvaluatorFallback, Trail, confirmed_path
 from .kernel import layout as at
 from .kernel.words import ld
 from .model_kernel import BUFFERED, ModelKernel, Row
-from .sample import MOST, sample_size
 from .walk_batch import WalkAbandoned, WalkBatch
 
 __all__ = ["NativeWalks"]
@@ -94,11 +94,11 @@ class NativeWalks(Search):
         self.kernel = kernel = ModelKernel(
             self.system, self._room, count_processors(), self.report_progress
         )
-        self.fallback = Fallback(kernel, self.claims, self._report_violation)
+        self.fallback = EvaluatorFallback(kernel, self.claims, self._report_violation)
         kernel.choose_row_layout(reduced=False)
         self.fallback.select_properties()
         self.batch = WalkBatch(self.fallback)
-        self.fallback.drop_properties(
+        self.fallback.drop_violated_properties(
             [ViolatedProperty(f.kind, f.name) for f in self.result.findings]
         )
         program = build_store_program(kernel.row_words, kernel.key_words, kernel.action_count)
@@ -116,7 +116,7 @@ class NativeWalks(Search):
             self.result.long_run = True
 
     def current_path(self) -> Path | None:
-        return self.fallback.here()
+        return self.fallback.path_to_last_state()
 
     def finish(self) -> None:
         self.result.cut |= bool(self.kernel.words[at.CUT])
@@ -136,7 +136,7 @@ class NativeWalks(Search):
             while self._initial and self.result.walks < self.walks.number:
                 if self.kernel.heap.used_bytes > min(MOST_VALUE_BYTES, self._room // 8):
                     self._replace_kernel()
-                self._take_batch()
+                self._take_batch_of_walks()
         except LimitReached:
             self._raise_violation()
             self._validate()
@@ -162,7 +162,7 @@ class NativeWalks(Search):
         total = kernel.words[at.STEPS_USED]
         for first in range(0, total, BUFFERED):
             self.report_progress()
-            batch = kernel.batch_buffered(first, min(BUFFERED, total - first))
+            batch = kernel.buffered_steps_as_batch(first, min(BUFFERED, total - first))
             assert batch is not None  # there are no keys
             visited.reserve(visited.resident_count + batch.size)
             visited.insert(batch)
@@ -179,7 +179,7 @@ class NativeWalks(Search):
         verdicts = array("B", bytes(visited.candidate_count))
         rows = visited.keys.address + 8 * kernel.row_words * first
         kernel.check(0, rows, len(verdicts), verdicts.buffer_info()[0])
-        kernel.runner.finish_call()
+        kernel.runner.raise_deferred_exception()
         for i in [i for i, verdict in enumerate(verdicts) if verdict == CandidateStatus.UNDECIDED]:
             state = TlaState(kernel.decode(kernel.decode_stored_row(visited.key(first + i))))
             is_within = self.fallback.is_within(state, [state].copy)
@@ -190,12 +190,15 @@ class NativeWalks(Search):
         self._count_states()
 
     # -------------------------------------------------------------------------------- walks
-    def _take_batch(self) -> None:
+    def _take_batch_of_walks(self) -> None:
         result, walks, batch = self.result, self.walks, self.batch
         fitting = HISTORY_BYTES // (max(walks.steps, 1) * (8 * self.kernel.row_words + 4))
         most = at.LANES * max(LEAST_PARTS, self.kernel.pool.wanted)
         count = max(1, min(most, walks.number - result.walks, fitting))
-        starts = [self._choose_start(walks.first + result.walks + i) for i in range(count)]
+        starts = [
+            self._choose_seed_and_initial_state(walks.first + result.walks + i)
+            for i in range(count)
+        ]
         batch.start([seed for seed, _ in starts], b"".join(row for _, row in starts))
         while batch.steps < walks.steps and not batch.has_ended:
             self.report_progress()
@@ -206,10 +209,10 @@ class NativeWalks(Search):
         self._raise_violation()
         self._draw_sample()
         self._check_liveness()
-        self._look_for_witnesses()
+        self._look_for_possible_witnesses()
         result.walks += count
 
-    def _look_for_witnesses(self) -> None:
+    def _look_for_possible_witnesses(self) -> None:
         for walk in range(self.batch.size):
             if self._witnesses is None or not self._witnesses.missing:
                 return
@@ -225,7 +228,7 @@ class NativeWalks(Search):
             self.result.walks += 0 if self.keep_going else walk
             self.record_finding(finding)
 
-    def _choose_start(self, walk: int) -> tuple[int, bytes]:
+    def _choose_seed_and_initial_state(self, walk: int) -> tuple[int, bytes]:
         """Return the random word of a walk, and its initial state."""
         drawn = hashlib.blake2b(f"{self.walks.seed}/{walk}".encode(), digest_size=16).digest()
         row = self._initial[int.from_bytes(drawn[8:], "little") % len(self._initial)]
@@ -284,7 +287,7 @@ class NativeWalks(Search):
         path = confirmed_path(self.system, trail())
         if self.keep_going or not self._initial:
             self.record_violations(broken, lambda: path)
-            self.fallback.drop_properties(broken)
+            self.fallback.drop_violated_properties(broken)
         else:
             self._violation = self.batch.current, broken, path
             raise WalkAbandoned
@@ -328,7 +331,7 @@ class NativeWalks(Search):
 
         size = sample_size(kernel, result.states, len(result.actions)) + len(result.actions)
         sample = [*{each.rows[-1]: each for each in self._sample}.values()][:size]
-        check.compare_each(
+        check.compare_within_budget(
             (
                 kernel.decode(each.rows[-1]),
                 partial(self.batch.states_of, each.rows),

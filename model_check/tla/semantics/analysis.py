@@ -327,7 +327,7 @@ class _ModuleAnalyser:
             case s.RecordLiteral() | s.RecordSet():
                 return self.check_record(e)
             case s.FunctionApplication(function, args):
-                self.check_index(e)
+                self.check_function_argument_count(e)
                 return self.check_levels(ACTION, (function, *args))
             case s.FieldAccess(record):
                 return self.check_levels(ACTION, (record,))
@@ -369,7 +369,7 @@ class _ModuleAnalyser:
             self.require_level(Level(domains.value), STATE, what, bounds[0].at)
         return highest_level((domains, inner))
 
-    def check_index(self, e: s.FunctionApplication) -> None:
+    def check_function_argument_count(self, e: s.FunctionApplication) -> None:
         """Check that ``f[a, b]`` has as many arguments as the definition of ``f``, if known."""
         if isinstance(e.function, s.Apply) and not e.function.path and len(e.args) > 1:
             f = self.table.visible.get(e.function.name)
@@ -451,7 +451,7 @@ class _ModuleAnalyser:
         if e.name in CHAINS and not e.path:
             limit = BUILT_IN[e.name].parameters[0].limit
             levels = [self.check_levels(limit, (x,)) for x in e.args]
-            check_temporal(e, levels)
+            check_stuttering_invariance(e, levels)
             return highest_level(levels)
         found = self.resolve(e)
         if found is None:
@@ -463,7 +463,7 @@ class _ModuleAnalyser:
                 symbol.applications += enumerate(given.values())
             return highest_level((level, *given.values()))
         if not e.path:
-            check_temporal(e, list(given.values()))
+            check_stuttering_invariance(e, list(given.values()))
         return level.substitute(given)
 
     def check_arguments(
@@ -544,7 +544,7 @@ def arity_error(symbol: Symbol, given: int, at: Span) -> TlaError:
     )
 
 
-def check_temporal(e: s.Apply, levels: Sequence[Level]) -> None:
+def check_stuttering_invariance(e: s.Apply, levels: Sequence[Level]) -> None:
     """Reject an action inside a temporal formula unless its form is invariant under stuttering."""
     values = [level.value for level in levels]
     if ACTION not in values:

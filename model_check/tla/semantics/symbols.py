@@ -13,7 +13,7 @@ from functools import cache
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
-from ..evaluate.library import EXTENDS, THEOREMS
+from ..evaluate.built_in_modules import EXTENDS, THEOREMS
 from .signatures import IN_EVERY_RELEASE, IN_SOME_RELEASES, STANDARD_EXTENDS, parse_signatures
 
 __all__ = [

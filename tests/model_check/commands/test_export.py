@@ -15,7 +15,7 @@ from itf_py import trace_from_json
 from ballotproof.examples.lease import MODELS
 from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.convert import formula
+from ballotproof.model_check.convert import math_notation
 from ballotproof.model_check.convert.dot import export_dot
 from ballotproof.model_check.convert.latex import export_latex
 from ballotproof.model_check.convert.smt2 import export_smt2
@@ -115,9 +115,9 @@ def test_pdflatex_sets_it(target):
 
 
 def test_a_formula_of_several_lines_keeps_its_parentheses(monkeypatch):
-    monkeypatch.setattr(formula, "WIDTH", 6)
+    monkeypatch.setattr(math_notation, "WIDTH", 6)
     a, b, c = (n.Field(name, BOOL) for name in "abc")
-    assert list(formula.format_statements((n.Return(n.And((a, n.Or((b, c))))),))) == [
+    assert list(math_notation.format_statements((n.Return(n.And((a, n.Or((b, c))))),))) == [
         "a",
         "∧ (b ∨ c)",
     ]

@@ -28,7 +28,7 @@ from pathlib import Path
 
 from ballotproof.model_check.answers.json_output import violations_of
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.native.library import optimise
+from ballotproof.model_check.tla.native.kernel_loader import optimise
 from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import BallotproofError, SpecError
 from benchmarks.tla import by_tlc

@@ -7,8 +7,8 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.check import check as check_ours
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.convert.to_tla.layout import format_definition, format_inline
 from ballotproof.model_check.convert.to_tla.module import export
+from ballotproof.model_check.convert.to_tla.pretty_printer import format_definition, format_inline
 from ballotproof.model_check.convert.to_tla.simplify import simplify
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.tla.parse import parse_definitions, parse_expression

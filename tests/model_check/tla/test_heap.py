@@ -42,17 +42,17 @@ def test_no_entry_is_lost_when_the_table_grows(seed):
     low, high = random.choice([(0, 1 << 31), (0, 1 << 29), (3 << 29, 1 << 31)])
     entries = [random.randrange(low, high) << 32 | 2 * v + 2 for v in range(places * 3 // 4)]
     for entry in entries:
-        place = values.home_place(entry >> 32, places)
+        place = values.home_table_index(entry >> 32, places)
         while ld(table, place):
             place += 1
         sto(table, place, entry)
     places += random.choice([1, places // 3, 3 * places])
-    values.spread_entries(heap.m, places)
+    values.rehash_value_table(heap.m, places)
     found = [ld(table, place) for place in range(2 * places)]
     assert sorted(filter(None, found)) == sorted(entries)
     assert not any(found[values.table_end(heap.m) :])
     for entry in entries:
-        home, place = values.home_place(entry >> 32, places), found.index(entry)
+        home, place = values.home_table_index(entry >> 32, places), found.index(entry)
         assert home <= place
         assert all(found[home:place])
 
@@ -71,7 +71,7 @@ def test_values_keep_their_numbers_in_a_large_table(kernel):
 
 def test_a_function_borrows_only_equal_values():
     heap = Heap(1 << 26)
-    heap.allow_borrowing()
+    heap.allow_borrowed_items()
     owner, other, borrower = (
         function({(key, i): i // step for i in range(9)}) for key, step in ((1, 2), (2, 3), (3, 2))
     )

@@ -13,8 +13,8 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import RuntimeErrorReport, check
-from ballotproof.model_check.convert.from_tla import comparison, library
-from ballotproof.model_check.convert.from_tla.layout import wrap_line
+from ballotproof.model_check.convert.from_tla import comparison, library_definitions
+from ballotproof.model_check.convert.from_tla.line_wrapping import wrap_line
 from ballotproof.model_check.convert.from_tla.module import import_as_text
 from ballotproof.model_check.convert.from_tla.module import import_model as with_omissions
 from ballotproof.model_check.convert.from_tla.statements import StatementScheduler
@@ -193,8 +193,8 @@ def test_an_operator_keeps_its_value_on_unusual_operands(first, claim, tmp_path)
 
 def test_the_library_says_what_the_built_in_operators_do(tmp_path):
     """The evaluator holds each definition against its namesake, on all short sequences."""
-    signs, claims = {name: sign for sign, name in library.SIGNS.items()}, []
-    for name, defined in library.parse_library().items():
+    signs, claims = {name: sign for sign, name in library_definitions.SIGNS.items()}, []
+    for name, defined in library_definitions.parse_library().items():
         args = [ARGUMENTS.get(p.name, "Len(x)") for p in defined.definition.parameters]
         given = f"({CALLS.get(name, ', '.join(args))})" * bool(args)
         theirs = f"({args[0]}) {signs[name]} ({args[1]})" if name in signs else name + given
@@ -202,7 +202,9 @@ def test_the_library_says_what_the_built_in_operators_do(tmp_path):
             claims.append((f"Same{name}", f"Our{name}{given} = ({theirs})"))
     claims += UNUSUAL_OPERANDS.items()
     module = "EXTENDS Integers, SequencesExt, BagsExt, Bitwise, Graphs"
-    module += re.sub(r"(?m)^(?=\w)", "Our", library.TEXT) + "VARIABLE x\nNext == x' = x\n"
+    module += (
+        re.sub(r"(?m)^(?=\w)", "Our", library_definitions.TEXT) + "VARIABLE x\nNext == x' = x\n"
+    )
     module += "Init == \\E n \\in 1..3 : x \\in [1..n -> 1..2]\n"
     module += "\n".join(f"{name} == {claim}" for name, claim in claims)
     path = put(tmp_path, module, f"INIT Init NEXT Next INVARIANTS {' '.join(dict(claims))}")

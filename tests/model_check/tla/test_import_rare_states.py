@@ -9,7 +9,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.commands import tla_import
-from ballotproof.model_check.convert.from_tla.cross_check import CrossChecked
+from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
 from ballotproof.model_check.convert.from_tla.module import import_as_text
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
@@ -42,7 +42,7 @@ Inv == x >= 0 /\ {"TRUE" if is_temporal else "Claim"}"""
 
 
 def prove(path):
-    with patch.object(tla_import, "cross_check_import", return_value=CrossChecked(1, 1)):
+    with patch.object(tla_import, "cross_check_import", return_value=CrossCheckSummary(1, 1)):
         done = run("prove", str(path), "--jobs", "1", "--time", "1")
     return done.exit_code, " ".join(done.output.split())
 

@@ -14,7 +14,7 @@ import pytest
 
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla import protocol
-from ballotproof.model_check.convert.from_tla.cross_check import CrossChecked
+from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
 from ballotproof.model_check.tla_model import FoundModule, TlaModel
 
 from .test_command import MODULES, run
@@ -99,7 +99,7 @@ def test_the_failing_configuration_is_named_with_a_command_that_shows_it(name, t
 @pytest.mark.parametrize("name", CASES)
 def test_the_translation_alone_claims_nothing_false(name, tmp_path):
     text, constants, _, condition = CASES[name]
-    with patch.object(tla_import, "cross_check_import", return_value=CrossChecked(1, 1)):
+    with patch.object(tla_import, "cross_check_import", return_value=CrossCheckSummary(1, 1)):
         done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
     if condition is None:
         assert "proved for" not in done.output
@@ -193,7 +193,7 @@ Inv == x = 0 /\ 10 \div (6 - N) \in Int""", "N = 2", "the operands at It.tla:6 h
 def test_failures_far_from_the_configuration(text, constants, condition, tmp_path):
     buffer = "---- MODULE Buffer ----\nEXTENDS Naturals\nCONSTANT Size\nSlot == 1..Size\n====\n"
     (tmp_path / "Buffer.tla").write_text(buffer, encoding="utf-8")
-    with patch.object(tla_import, "cross_check_import", return_value=CrossChecked(1, 1)):
+    with patch.object(tla_import, "cross_check_import", return_value=CrossCheckSummary(1, 1)):
         done = run("prove", write(tmp_path, text, constants), "--jobs", "1")
     output = " ".join(done.output.split())
     assert done.exit_code == (0 if condition else 14), output

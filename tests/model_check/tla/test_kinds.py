@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ballotproof.model_check.tla.evaluate import kinds
+from ballotproof.model_check.tla.evaluate import comparability
 from ballotproof.model_check.tla.evaluate.values import Function, ModelValue, values_equal
 
 from .test_native import outcome, put
@@ -22,8 +22,8 @@ RECORDS = st.recursive(
 
 def compare(a, b):
     try:
-        return kinds.equal(a, b)
-    except kinds.KindError as error:
+        return comparability.equal(a, b)
+    except comparability.KindError as error:
         return error.message
 
 
@@ -32,7 +32,7 @@ def test_the_shortcut_for_scalars_changes_no_answer(a, b, c, d):
     pairs = [(a, b), (Function(a=a, b=c), Function(a=b, b=d))]
     quick = [compare(*pair) for pair in pairs]
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(kinds, "SCALARS", frozenset())
+        patch.setattr(comparability, "SCALARS", frozenset())
         assert quick == [compare(*pair) for pair in pairs]
 
 

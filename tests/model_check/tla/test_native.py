@@ -18,7 +18,13 @@ from ballotproof.model_check.explore.liveness import _LivenessChecker
 from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
 from ballotproof.model_check.explore.system import key_function
 from ballotproof.model_check.languages.tla import LoadedModule
-from ballotproof.model_check.tla.native import library, liveness, model_kernel, runner, specialise
+from ballotproof.model_check.tla.native import (
+    kernel_calls,
+    kernel_loader,
+    liveness,
+    model_kernel,
+    python_to_terms,
+)
 from ballotproof.model_check.tla.native.packing import PackingSearch
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 
@@ -338,8 +344,8 @@ def test_a_large_model_reaches_machine_code_and_its_tables_grow(tmp_path):
     """On the way, its loops are unrolled and the kernel is optimised."""
     path = counter(tmp_path, r"\E i \in 1..16 : x' = x \cup {<<i, -i>>}", start="x = {}")
     with (
-        patch.object(runner, "WORTH_OPTIMISING", 0),
-        patch.object(specialise, "FEW_TERMS", 0),
+        patch.object(kernel_calls, "WORTH_OPTIMISING", 0),
+        patch.object(python_to_terms, "FEW_TERMS", 0),
         patch.object(model_kernel, "LONG_WORK", 1 << 20),
     ):
         answer, search = checked(path, "auto", threads=1)
@@ -475,7 +481,7 @@ Never == <>y"""
 
 
 if __name__ == "__main__":
-    library.optimise()
+    kernel_loader.optimise()
     seeds, compared = range(*map(int, sys.argv[1:3])), 0
     with tempfile.TemporaryDirectory() as made:
         for number in seeds:

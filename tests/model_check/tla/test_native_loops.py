@@ -6,7 +6,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.native import specialise
+from ballotproof.model_check.tla.native import python_to_terms
 from ballotproof.model_check.tla.native.program import NodeProgram
 
 from .drawn import of_processes
@@ -34,7 +34,7 @@ def rolled(path, depth):
     """The outcome in native code, and the operators of its nodes with their numbers of operands."""
     emit = NodeProgram.emit_node
     with (
-        patch.object(specialise, "FEW_TERMS", -1),
+        patch.object(python_to_terms, "FEW_TERMS", -1),
         patch.object(NodeProgram, "emit_node", autospec=True, side_effect=emit) as emitted,
     ):
         found = outcome(path, "native", limits=Limits(depth=depth))

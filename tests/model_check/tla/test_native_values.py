@@ -12,7 +12,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.evaluate import kinds
+from ballotproof.model_check.tla.evaluate.comparability import _find_clash
 from ballotproof.model_check.tla.evaluate.symmetry import make_permuter
 from ballotproof.model_check.tla.evaluate.values import ModelValue, function
 from ballotproof.model_check.tla.native.heap import Heap, NotCompilable
@@ -82,11 +82,11 @@ def test_inferred_types_hide_no_clash(seed, kernel):
         draw, wrong = draw_type(random, 3), random.choice([0, 0, 0.05])
         s = frozenset(draw(wrong) for _ in range(12))
         with suppress(NotCompilable):  # a set of several kinds
-            clash = any(kinds._find_clash(a, b) for a, b in combinations(s, 2))
+            clash = any(_find_clash(a, b) for a, b in combinations(s, 2))
             allowed = {at.BAD} if clash else {heap.encode(len(s)), *[at.BAD] * bool(wrong)}
             assert apply(kernel, "cardinality", s) in allowed, s
             for x in [x for x in (draw(0), draw(0.1), draw(0.3)) if x not in s]:
-                clash = any(kinds._find_clash(x, y) for y in s)
+                clash = any(_find_clash(x, y) for y in s)
                 assert apply(kernel, "in", x, s) in ({at.BAD} if clash else {at.BAD, at.FALSE}), (
                     x,
                     s,

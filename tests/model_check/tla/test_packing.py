@@ -15,7 +15,13 @@ import pytest
 
 from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
-from ballotproof.model_check.tla.native import entry, grouping, library, packed, packing
+from ballotproof.model_check.tla.native import (
+    entry_points,
+    grouping,
+    kernel_loader,
+    packed,
+    packing,
+)
 from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.packed import PackedStore
 
@@ -151,7 +157,10 @@ def test_limits(limits, why, tmp_path):
 def test_a_limit_before_the_first_packed_level_leaves_a_store_that_can_be_validated(tmp_path):
     path = counter(tmp_path, GRID.format(999), start="x = <<0, 0, 0, 0>>")
     stop = LimitReached(StopReason.TIME)
-    with packing_at_once(), patch.object(packing.PackingSearch, "_expand_packed", side_effect=stop):
+    with (
+        packing_at_once(),
+        patch.object(packing.PackingSearch, "_expand_packed_level", side_effect=stop),
+    ):
         found = checked(path, "native", threads=2)[1].result
     assert (found.stopped, found.cross_checked > 0) == (StopReason.TIME, True)
 
@@ -188,7 +197,10 @@ Risky == Fine /\ Next"""
 
 def test_little_memory_is_not_spent_on_threads(tmp_path):
     path = counter(tmp_path, GRID.format(9), start="x = <<0, 0, 0>>")
-    with packing_at_once(batch=2), patch.object(entry, "memory_budget", return_value=1 << 27):
+    with (
+        packing_at_once(batch=2),
+        patch.object(entry_points, "memory_budget", return_value=1 << 27),
+    ):
         _, done = checked(path, "native", threads=8)
     assert (done.packed.threads, done.result.states) == (2, 1000)
 
@@ -230,7 +242,7 @@ def test_a_mistake_comes_with_its_behaviour(tmp_path):
 
 
 if __name__ == "__main__":
-    library.optimise()
+    kernel_loader.optimise()
     seeds = range(*map(int, sys.argv[1:3]))
     with tempfile.TemporaryDirectory() as made:
         compared = sum(agree(seed, Path(made), 4) for seed in seeds)

@@ -5,8 +5,8 @@ import zlib
 import pytest
 
 from ballotproof.model_check.tla.comments import blank_comments
-from ballotproof.model_check.tla.native.fallback import Fallback
-from ballotproof.model_check.tla.pluscal import describe_stale_translation
+from ballotproof.model_check.tla.native.evaluator_fallback import EvaluatorFallback
+from ballotproof.model_check.tla.stale_pluscal import describe_stale_translation
 
 from .test_command import run
 from .test_verdicts import written
@@ -125,6 +125,6 @@ Log == ndJsonDeserialize("{log.as_posix()}")
 Says(line, value) == line.event.n = value
 Step == n < Len(Log) /\ n' = n + 1 /\ Says(Log[n + 1], n')
 Matched == [](n < Len(Log) => [](TLCGet("queue") = 1 \/ n >= Len(Log)))"""
-    monkeypatch.delattr(Fallback, "append_steps")  # no state is left to the evaluator
+    monkeypatch.delattr(EvaluatorFallback, "append_steps")  # no state is left to the evaluator
     case = Case("holds", text, "INIT Init NEXT Step PROPERTY Matched CHECK_DEADLOCK FALSE")
     assert check(case, tmp_path, "--engine", "native").exit_code == code

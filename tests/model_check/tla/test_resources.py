@@ -23,7 +23,7 @@ from ballotproof.model_check.explore.interruption import forward_interrupt_to_th
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.system_loading import Engine
-from ballotproof.model_check.tla.native import operators, saved_tables
+from ballotproof.model_check.tla.native import checkpoint_tables, operators
 from ballotproof.model_check.tla.native.search import TlaSearch
 from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import CheckpointError, InternalError
@@ -269,7 +269,7 @@ def test_a_checkpoint_from_before_clauses_were_fused_is_resumed(tmp_path):
 
 def test_another_format_is_refused(tmp_path):
     model = model_with(tmp_path, "")
-    with patch.object(saved_tables, "FORMAT", "tla-0"):
+    with patch.object(checkpoint_tables, "FORMAT", "tla-0"):
         stopped_early(model, tmp_path / "run")
     with pytest.raises(CheckpointError, match="with another format wrote it"):
         natively(model, checkpoint=tmp_path / "run", resume=True)

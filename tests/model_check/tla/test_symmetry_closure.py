@@ -115,7 +115,7 @@ def test_guards_limit_the_states_that_may_choose(share, said, tmp_path):
 def test_validation_stops_a_guard_that_exempts_a_choice(choice, tmp_path):
     """No property is checked, so nothing else can notice."""
     with (
-        patch.object(symmetry_closure, "_may_reach_choice", lambda t, *_: t.false),
+        patch.object(symmetry_closure, "_condition_to_reach_choose", lambda t, *_: t.false),
         pytest.raises(InternalError, match="than SYMMETRY implies"),
     ):
         next(verdicts(tmp_path, choice, more="CONSTRAINT Within"))

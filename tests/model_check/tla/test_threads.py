@@ -16,7 +16,7 @@ import pytest
 from ballotproof.model_check.check import RuntimeErrorReport
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.native.search import batch_shard
-from ballotproof.model_check.tla.native import library, model_kernel, packed, thread_pool
+from ballotproof.model_check.tla.native import kernel_loader, model_kernel, packed, thread_pool
 
 from .drawn import of_behaviours, of_values
 from .test_native import GOSSIP, checked, counter, outcome, put
@@ -148,7 +148,7 @@ def test_a_mistake_comes_with_its_behaviour(tmp_path):
 
 
 if __name__ == "__main__":
-    library.optimise()
+    kernel_loader.optimise()
     seeds = range(*map(int, sys.argv[1:3]))
     with tempfile.TemporaryDirectory() as made:
         compared = sum(agree(seed, Path(made), 5) for seed in seeds)

@@ -7,7 +7,7 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ..kinds import is_element
+from ..comparability import is_element
 from ..sets import Functions, force_set
 from ..standard_modules import (
     Operator,
@@ -17,7 +17,7 @@ from ..standard_modules import (
     function_entries,
     merge_functions,
 )
-from ..strict import cap, cup, expect_set, number, set_of, truth, without
+from ..strict import cap, cup, expect_boolean, expect_number, expect_set, set_of, without
 from ..tlc_order import in_tlc_order
 from ..values import Value, apply, domain, function, show
 
@@ -27,7 +27,7 @@ __all__ = [
     "FOLDS",
     "FUNCTIONS",
     "fold",
-    "function_fold",
+    "fold_function",
     "function_range",
 ]
 
@@ -44,11 +44,11 @@ def fold_set(op: Operator, base: Value, s: Any) -> Value:
     return fold(op, base, in_tlc_order(expect_set(s)))
 
 
-def function_fold(op: Operator, base: Value, f: Value) -> Value:
-    return function_fold_on(op, base, f, domain(f))
+def fold_function(op: Operator, base: Value, f: Value) -> Value:
+    return fold_function_on_set(op, base, f, domain(f))
 
 
-def function_fold_on(op: Operator, base: Value, f: Value, on: Any) -> Value:
+def fold_function_on_set(op: Operator, base: Value, f: Value, on: Any) -> Value:
     domain(f)
     return fold(op, base, (apply(f, k) for k in in_tlc_order(expect_set(on))))
 
@@ -108,10 +108,10 @@ def anti_function(f: Value) -> Value:
 FUNCTIONS: dict[str, Operator] = {
     "Restrict": restrict,
     "RestrictDomain": lambda f, test: function(
-        {x: y for x, y in function_entries(f) if truth(test(x))}
+        {x: y for x, y in function_entries(f) if expect_boolean(test(x))}
     ),
     "RestrictValues": lambda f, test: function(
-        {x: y for x, y in function_entries(f) if truth(test(y))}
+        {x: y for x, y in function_entries(f) if expect_boolean(test(y))}
     ),
     "IsRestriction": lambda a, b: all(
         x in domain(b) and apply(b, x) == y for x, y in function_entries(a)
@@ -131,19 +131,19 @@ FUNCTIONS: dict[str, Operator] = {
         len(expect_set(s)) >= len(expect_set(t)) and (bool(t) or not s)
     ),
     "ExistsBijection": lambda s, t: len(expect_set(s)) == len(expect_set(t)),
-    "FoldFunction": function_fold,
-    "FoldFunctionOnSet": function_fold_on,
-    "SumFunction": lambda f: sum(number(v) for _, v in function_entries(f)),
-    "SumFunctionOnSet": lambda f, s: sum(number(apply(f, x)) for x in expect_set(s)),
+    "FoldFunction": fold_function,
+    "FoldFunctionOnSet": fold_function_on_set,
+    "SumFunction": lambda f: sum(expect_number(v) for _, v in function_entries(f)),
+    "SumFunctionOnSet": lambda f, s: sum(expect_number(apply(f, x)) for x in expect_set(s)),
 }
 
 
 # --------------------------------------------------------------------------------------- sets
-def make_extremum(pick: Callable[[Any], Value]) -> Operator:
+def make_min_or_max_operator(pick: Callable[[Any], Value]) -> Operator:
     def extremum(s: Any) -> Value:
         if not len(expect_set(s)):
             raise evaluation_error(f"{pick.__name__} of the empty set")
-        return pick(map(number, s))
+        return pick(map(expect_number, s))
 
     return extremum
 
@@ -155,21 +155,21 @@ def k_subset(k: int, s: Any) -> frozenset[Value]:
 
 
 def choose_unique(s: Any, test: Callable[[Value], bool]) -> Value:
-    found = [x for x in expect_set(s) if truth(test(x))]
+    found = [x for x in expect_set(s) if expect_boolean(test(x))]
     return choose(frozenset(found), lambda _: len(found) == 1)
 
 
 FINITE_SETS_EXT: dict[str, Operator] = {
     "FoldSet": fold_set,
     "ReduceSet": lambda op, s, base: fold_set(op, base, s),
-    "SumSet": lambda s: sum(map(number, expect_set(s))),
-    "ProductSet": lambda s: math.prod(map(number, expect_set(s))),
+    "SumSet": lambda s: sum(map(expect_number, expect_set(s))),
+    "ProductSet": lambda s: math.prod(map(expect_number, expect_set(s))),
     "Sum": sum,
     "Product": math.prod,
-    "Max": make_extremum(max),
-    "Min": make_extremum(min),
-    "MapThenSumSet": lambda op, s: sum(number(op(x)) for x in expect_set(s)),
-    "Quantify": lambda s, test: sum(truth(test(x)) for x in expect_set(s)),
+    "Max": make_min_or_max_operator(max),
+    "Min": make_min_or_max_operator(min),
+    "MapThenSumSet": lambda op, s: sum(expect_number(op(x)) for x in expect_set(s)),
+    "Quantify": lambda s, test: sum(expect_boolean(test(x)) for x in expect_set(s)),
     "kSubset": k_subset,
     "SymDiff": lambda a, b: without(cup(a, b), cap(a, b)),
     "FlattenSet": lambda s: frozenset().union(*map(expect_set, expect_set(s))),
@@ -221,7 +221,7 @@ def bag_remove(b: Value, x: Value) -> Value:
     """Remove one copy. As in the definition, other elements stay, even with a count of 0."""
     if not is_element(x, domain(b)):
         return b
-    count = number(apply(b, x))
+    count = expect_number(apply(b, x))
     return bag_remove_all(b, x) if count == 1 else merge_functions(function({x: count - 1}), b)
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from ..sets import Records, Subsets
 from ..standard_modules import Operator, evaluation_error, function_entries
-from ..strict import cap, expect_set, truth
+from ..strict import cap, expect_boolean, expect_set
 from ..values import Function, Value, apply, function, show
 
 __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
@@ -109,7 +109,7 @@ def all_pairs(s: Any) -> frozenset[Value]:
     return frozenset(itertools.product(s, repeat=2))
 
 
-def is_directed(graph: Value) -> bool:
+def is_directed_graph(graph: Value) -> bool:
     return set(graph) == {"node", "edge"} and graph["edge"] <= all_pairs(graph["node"])
 
 
@@ -119,7 +119,7 @@ def has_cycle(graph: Value) -> bool:
 
 def is_tree(graph: Value, root: Value) -> bool:
     """Whether a graph is a tree with this root, where edges lead from a node to its parent."""
-    if not is_directed(graph) or root not in graph["node"]:
+    if not is_directed_graph(graph) or root not in graph["node"]:
         return False
     follow = directed_adjacency(graph)
     return all(
@@ -131,7 +131,7 @@ def is_tree(graph: Value, root: Value) -> bool:
 
 
 GRAPHS: dict[str, Operator] = {
-    "IsDirectedGraph": is_directed,
+    "IsDirectedGraph": is_directed_graph,
     "DirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
         for n in Subsets(g["node"])
@@ -139,7 +139,7 @@ GRAPHS: dict[str, Operator] = {
     ),
     "Transpose": transpose,
     "IsUndirectedGraph": lambda g: (
-        is_directed(g) and all((b, a) in g["edge"] for a, b in g["edge"])
+        is_directed_graph(g) and all((b, a) in g["edge"] for a, b in g["edge"])
     ),
     "SimplePath": lambda g: simple_paths(g, directed_adjacency(g)),
     "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, directed_adjacency(g)),
@@ -158,7 +158,7 @@ GRAPHS: dict[str, Operator] = {
     ),
     "IsBipartiteWithPartitions": is_bipartite,
     "HasCycle": has_cycle,
-    "IsDag": lambda g: is_directed(g) and not has_cycle(g),
+    "IsDag": lambda g: is_directed_graph(g) and not has_cycle(g),
     "Successors": successors,
     "AllSuccessors": lambda g, s: frozenset(m for n in expect_set(s) for m in successors(g, n)),
     "Predecessors": predecessors,
@@ -180,17 +180,17 @@ GRAPHS: dict[str, Operator] = {
 }
 
 
-def is_undirected(graph: Value, *, loops: bool = True) -> bool:
+def is_undirected_graph(graph: Value, *, loops: bool = True) -> bool:
     return set(graph) == {"node", "edge"} and all(
         1 + (not loops) <= len(expect_set(e)) <= 2 and e <= graph["node"] for e in graph["edge"]
     )
 
 
 UNDIRECTED: dict[str, Operator] = {
-    "IsUndirectedGraph": is_undirected,
-    "IsLoopFreeUndirectedGraph": lambda g: is_undirected(g, loops=False),
+    "IsUndirectedGraph": is_undirected_graph,
+    "IsLoopFreeUndirectedGraph": lambda g: is_undirected_graph(g, loops=False),
     "UndirectedSubgraph": lambda g: frozenset(
-        h for h in Records({k: Subsets(g[k]) for k in ("node", "edge")}) if is_undirected(h)
+        h for h in Records({k: Subsets(g[k]) for k in ("node", "edge")}) if is_undirected_graph(h)
     ),
     "SimplePath": lambda g: simple_paths(g, undirected_adjacency(g)),
     "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, undirected_adjacency(g)),
@@ -205,16 +205,16 @@ UNDIRECTED: dict[str, Operator] = {
 # --------------------------------------------------------------------------------- relations
 def relation_test_on_function(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
-    return lambda r, s: test(lambda x, y: truth(apply(r, (x, y))), expect_set(s))
+    return lambda r, s: test(lambda x, y: expect_boolean(apply(r, (x, y))), expect_set(s))
 
 
 def relation_test_on_operator(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
-    return lambda op, s: test(lambda x, y: truth(op(x, y)), expect_set(s))
+    return lambda op, s: test(lambda x, y: expect_boolean(op(x, y)), expect_set(s))
 
 
 def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
     def related_to(x: Value) -> list[Value]:
-        return [y for y in s if truth(apply(r, (x, y)))]
+        return [y for y in s if expect_boolean(apply(r, (x, y)))]
 
     ahead_of = {x: reachable_from([x], related_to) | ({x} if reflexive else set()) for x in s}
     return function({(x, y): y in ahead_of[x] for x in s for y in s})

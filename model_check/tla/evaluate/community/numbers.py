@@ -10,7 +10,7 @@ from typing import Any
 
 from ..sets import GeneratedSet, Integers
 from ..standard_modules import Operator, evaluation_error, expect_sequence, random_element
-from ..strict import expect_set, number
+from ..strict import expect_number, expect_set
 from ..values import Function, LazyFunction, Value, apply, domain, sort_values
 
 __all__ = ["BITWISE", "COMBINATORICS", "DYADIC", "RANDOMIZATION", "STATISTICS", "VECTOR_CLOCKS"]
@@ -19,7 +19,7 @@ WORD_BITS = 32
 
 
 def expect_natural(n: Value) -> int:
-    if number(n) < 0:
+    if expect_number(n) < 0:
         raise evaluation_error(f"{n} is negative, and this operator takes natural numbers")
     return int(n)
 
@@ -34,9 +34,9 @@ def shift_right(a: Value, n: Value) -> int:
 
 
 BITWISE: dict[str, Operator] = {
-    "&": lambda a, b: number(a) & number(b),
-    "|": lambda a, b: number(a) | number(b),
-    "^^": lambda a, b: number(a) ^ number(b),
+    "&": lambda a, b: expect_number(a) & expect_number(b),
+    "|": lambda a, b: expect_number(a) | expect_number(b),
+    "^^": lambda a, b: expect_number(a) ^ expect_number(b),
     "Not": lambda a: expect_natural(a) ^ ((1 << a.bit_length()) - 1),
     "shiftR": shift_right,
 }
@@ -47,17 +47,17 @@ COMBINATORICS: dict[str, Operator] = {
 }
 
 
-def rational(above: int, below: int) -> Value:
+def make_reduced_fraction(above: int, below: int) -> Value:
     common = math.gcd(above, below)
     return Function({"num": above // common, "den": below // common})
 
 
 def add_rationals(p: Value, q: Value) -> Value:
     """Add dyadic rationals. As in the definition, one denominator must divide the other."""
-    if p == rational(0, 1):
+    if p == make_reduced_fraction(0, 1):
         return q
     common = max(p["den"], q["den"])
-    return rational(sum(r["num"] * (common // r["den"]) for r in (p, q)), common)
+    return make_reduced_fraction(sum(r["num"] * (common // r["den"]) for r in (p, q)), common)
 
 
 def format_rational(p: Value) -> str:
@@ -66,16 +66,16 @@ def format_rational(p: Value) -> str:
 
 
 DYADIC: dict[str, Operator] = {
-    "Zero": lambda: rational(0, 1),
-    "One": lambda: rational(1, 1),
+    "Zero": lambda: make_reduced_fraction(0, 1),
+    "One": lambda: make_reduced_fraction(1, 1),
     "Add": add_rationals,
-    "Half": lambda p: rational(p["num"], 2 * p["den"]),
+    "Half": lambda p: make_reduced_fraction(p["num"], 2 * p["den"]),
     "IsDyadicRational": lambda p: p["den"] > 0 and p["den"] & (p["den"] - 1) == 0,
     "PrettyPrint": format_rational,
 }
 
 
-def chi_square(expected: Value, actual: Value, alpha: Value) -> bool:
+def passes_chi_square_test(expected: Value, actual: Value, alpha: Value) -> bool:
     """Whether Pearson's test accepts the counts; the expected ones are scaled to the same sum."""
     wanted, seen = (
         [expect_natural(apply(f, k)) for k in sort_values(domain(f))] for f in (expected, actual)
@@ -101,7 +101,7 @@ def chi_square(expected: Value, actual: Value, alpha: Value) -> bool:
     return tail >= float(alpha)
 
 
-STATISTICS: dict[str, Operator] = {"ChiSquare": chi_square}
+STATISTICS: dict[str, Operator] = {"ChiSquare": passes_chi_square_test}
 
 
 def random_subset(size: int, s: Any) -> Value:
@@ -145,7 +145,7 @@ def clock_entries(clock: Value) -> Value:
     return Function(enumerate(clock, 1)) if isinstance(clock, tuple) else clock
 
 
-def is_causal(log: Value, clock: Callable[[Value], Value]) -> bool:
+def is_causally_ordered(log: Value, clock: Callable[[Value], Value]) -> bool:
     clocks = [clock_entries(clock(x)) for x in expect_sequence(log)]
     return all(  # equal clocks are neither ordered nor concurrent
         any(early.get(k, 0) < late.get(k, 0) for k in domain(early) | domain(late))
@@ -153,7 +153,9 @@ def is_causal(log: Value, clock: Callable[[Value], Value]) -> bool:
     )
 
 
-def causal_order(log: Value, clock: Callable[[Value], Value], node: Operator, _: Operator) -> Value:
+def sort_in_causal_order(
+    log: Value, clock: Callable[[Value], Value], node: Operator, _: Operator
+) -> Value:
     """Sort a log so that every entry follows the entries that its vector clock includes."""
     left = list(expect_sequence(log))
     found: list[Value] = []
@@ -167,4 +169,7 @@ def causal_order(log: Value, clock: Callable[[Value], Value], node: Operator, _:
     return tuple(found)
 
 
-VECTOR_CLOCKS: dict[str, Operator] = {"IsCausalOrder": is_causal, "CausalOrder": causal_order}
+VECTOR_CLOCKS: dict[str, Operator] = {
+    "IsCausalOrder": is_causally_ordered,
+    "CausalOrder": sort_in_causal_order,
+}

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import reduce
 from typing import Any
 
-from ..kinds import equal
+from ..comparability import equal
 from ..sets import Functions
 from ..standard_modules import (
     Operator,
@@ -20,10 +20,10 @@ from ..standard_modules import (
     sort_seq,
     sub_seq,
 )
-from ..strict import cup, expect_set, number, truth
+from ..strict import cup, expect_boolean, expect_number, expect_set
 from ..tlc_order import in_tlc_order
 from ..values import Value, apply, contains, domain, function, show, values_equal
-from .folds import fold, function_fold, function_range
+from .folds import fold, fold_function, function_range
 
 __all__ = ["SEQUENCES_EXT"]
 
@@ -50,17 +50,24 @@ def common_prefix(s: Any) -> Value:
     return shortest
 
 
-def select_in(q: Value, test: Operator) -> int:
-    return next((i for i, x in enumerate(expect_sequence_or_string(q), 1) if truth(test(x))), 0)
-
-
-def select_last(q: Value, test: Operator) -> int:
+def first_matching_index(q: Value, test: Operator) -> int:
     return next(
-        (i for i in range(len(expect_sequence_or_string(q)), 0, -1) if truth(test(q[i - 1]))), 0
+        (i for i, x in enumerate(expect_sequence_or_string(q), 1) if expect_boolean(test(x))), 0
     )
 
 
-def select_in_range(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
+def last_matching_index(q: Value, test: Operator) -> int:
+    return next(
+        (
+            i
+            for i in range(len(expect_sequence_or_string(q)), 0, -1)
+            if expect_boolean(test(q[i - 1]))
+        ),
+        0,
+    )
+
+
+def matching_index_in_range(q: Value, low: int, high: int, select: Operator, test: Operator) -> int:
     """Select within a range of positions, and return the position in the whole sequence."""
     found = select(sub_seq(q, low, high), test)
     return found + low - 1 if found else 0
@@ -69,7 +76,7 @@ def select_in_range(q: Value, low: int, high: int, select: Operator, test: Opera
 def splice(q: Value, i: int, removed: int, inserted: Value) -> Value:
     """Replace ``removed`` elements from position ``i`` on. Positions are checked as by SubSeq."""
     front, back = (
-        sub_seq(q, 1, number(i) - 1),
+        sub_seq(q, 1, expect_number(i) - 1),
         sub_seq(q, i + removed, len(expect_sequence_or_string(q))),
     )
     return concat(concat(front, inserted), back)
@@ -80,13 +87,13 @@ def remove_at(q: Value, i: int) -> Value:
 
 
 def seq_mod(a: int, b: int) -> int:
-    if number(b) <= 0:
+    if expect_number(b) <= 0:
         raise evaluation_error(f"the second argument of SeqMod must be positive, and is {b}")
-    return int(number(a) % b or b)
+    return int(expect_number(a) % b or b)
 
 
-def remove_match(q: Value, test: Operator) -> Value:
-    place = select_in(q, test)
+def remove_first_match(q: Value, test: Operator) -> Value:
+    place = first_matching_index(q, test)
     return remove_at(q, place) if place else q
 
 
@@ -110,23 +117,23 @@ def sub_seqs(q: Value) -> frozenset[Value]:
     return frozenset(q[i:j] for i in range(size + 1) for j in range(i, size + 1))
 
 
-def occurrences(s: Value, t: Value) -> Iterator[int]:
+def subsequence_offsets(s: Value, t: Value) -> Iterator[int]:
     """Yield each offset at which ``s`` occurs in ``t``."""
     return (i for i in range(len(t) - len(s) + 1) if t[i : i + len(s)] == s)
 
 
-def index_first(s: Value, t: Value) -> int:
-    for offset in occurrences(s, expect_sequence_or_string(t)):
+def first_subsequence_index(s: Value, t: Value) -> int:
+    for offset in subsequence_offsets(s, expect_sequence_or_string(t)):
         return offset + 1
     raise evaluation_error(f"IndexFirstSubSeq: {show(s)} does not occur in {show(t)}")
 
 
-def replace_first(r: Value, s: Value, t: Value) -> Value:
-    found = next(occurrences(s, expect_sequence_or_string(t)), None)
+def replace_first_subsequence(r: Value, s: Value, t: Value) -> Value:
+    found = next(subsequence_offsets(s, expect_sequence_or_string(t)), None)
     return t if found is None else concat(concat(t[:found], r), t[found + len(s) :])
 
 
-def replace_every(r: Value, s: Value, t: Value) -> Value:
+def replace_all_subsequences(r: Value, s: Value, t: Value) -> Value:
     if not len(s):
         return r if not len(t) else flatten(tuple(concat(r, t[i : i + 1]) for i in range(len(t))))
     found, i = t[:0], 0
@@ -159,24 +166,26 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "BoundedSeq": bounded_sequences,
     "Contains": lambda q, x: any(equal(x, y) for y in expect_sequence(q)),
     "IsSorted": lambda q, op: all(
-        truth(op(a, b)) for a, b in itertools.combinations(expect_sequence(q), 2)
+        expect_boolean(op(a, b)) for a, b in itertools.combinations(expect_sequence(q), 2)
     ),
     "Reverse": lambda q: expect_sequence_or_string(q)[::-1] or (),
     "Remove": lambda q, x: tuple(y for y in expect_sequence(q) if not values_equal(x, y)),
     "ReplaceAll": lambda q, old, new: tuple(
         new if values_equal(x, old) else x for x in expect_sequence(q)
     ),
-    "SelectInSeq": select_in,
-    "SelectLastInSeq": select_last,
-    "SelectInSubSeq": lambda q, low, high, test: select_in_range(q, low, high, select_in, test),
-    "SelectLastInSubSeq": lambda q, low, high, test: select_in_range(
-        q, low, high, select_last, test
+    "SelectInSeq": first_matching_index,
+    "SelectLastInSeq": last_matching_index,
+    "SelectInSubSeq": lambda q, low, high, test: matching_index_in_range(
+        q, low, high, first_matching_index, test
+    ),
+    "SelectLastInSubSeq": lambda q, low, high, test: matching_index_in_range(
+        q, low, high, last_matching_index, test
     ),
     "InsertAt": lambda q, i, x: splice(q, i, 0, (x,)),
     "ReplaceAt": replace_at,
     "RemoveAt": remove_at,
-    "RemoveFirst": lambda q, x: remove_match(q, lambda y: values_equal(x, y)),
-    "RemoveFirstMatch": remove_match,
+    "RemoveFirst": lambda q, x: remove_first_match(q, lambda y: values_equal(x, y)),
+    "RemoveFirstMatch": remove_first_match,
     "Cons": lambda x, q: (x, *expect_sequence(q)),
     "Snoc": lambda x, q: (*expect_sequence(q), x),
     "Front": lambda q: expect_sequence_or_string(q)[:-1],
@@ -190,7 +199,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "CommonPrefixes": lambda s: prefixes(common_prefix(s)) if s else frozenset(),
     "LongestCommonPrefix": common_prefix,
     "SeqMod": seq_mod,
-    "FoldSeq": function_fold,
+    "FoldSeq": fold_function,
     "FoldLeft": lambda op, base, q: reduce(op, expect_sequence(q), base),
     "FoldRight": lambda op, q, base: fold(op, base, reversed(expect_sequence(q))),
     "FoldLeftDomain": lambda op, base, q: reduce(op, in_tlc_order(domain(q)), base),
@@ -203,8 +212,8 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "AllSubSeqs": lambda q: frozenset(
         tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(expect_sequence(q), k)
     ),
-    "IndexFirstSubSeq": index_first,
+    "IndexFirstSubSeq": first_subsequence_index,
     "ReplaceSubSeqAt": lambda i, r, s, t: splice(t, i, len(expect_sequence_or_string(s)), r),
-    "ReplaceFirstSubSeq": replace_first,
-    "ReplaceAllSubSeqs": replace_every,
+    "ReplaceFirstSubSeq": replace_first_subsequence,
+    "ReplaceAllSubSeqs": replace_all_subsequences,
 }

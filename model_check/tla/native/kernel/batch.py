@@ -9,10 +9,17 @@ evaluator.
 from __future__ import annotations
 
 from . import layout as at
-from .columns import lanes_equal_to
 from .control import evaluate_into, evaluate_node
+from .lane_filters import lanes_equal_to
 from .layout import COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
-from .steps import bind_inputs, generate_steps, load_parents, order_by_parent, set_level, step_at
+from .steps import (
+    generate_steps,
+    load_parents,
+    load_state_variables,
+    set_tlcget_level,
+    sort_steps_by_parent,
+    step_address,
+)
 from .threads import main_thread
 from .values import copy, fill, item, permute_or_order, size
 from .words import div, ld, ld32, prefetch, st8, sto, sto32
@@ -23,7 +30,7 @@ def count_batches(count: int) -> int:
     return div(count + LANES - 1, LANES)
 
 
-def holds_in_all(m: int, register: int, lanes: int, count: int, free: int) -> int:
+def holds_in_all_lanes(m: int, register: int, lanes: int, count: int, free: int) -> int:
     """Test whether the formula in a register is true in all these lanes."""
     found = evaluate_node(m, ld(m, register), lanes, count, free, free + COLUMN)
     return lanes_equal_to(found, TRUE, lanes, count, free + COLUMN) == count
@@ -38,7 +45,7 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
     keeps_all = ld(m, at.STUTTERS) | ld(m, at.CHECKS_STUTTERS)
     ends = ld(m, at.STACK)
     fill(tally, 0, 6 * ld(m, at.ACTIONS))
-    order_by_parent(m, count, ends)
+    sort_steps_by_parent(m, count, ends)
     changing = 0
     done = 0
     for lane in range(count):
@@ -58,7 +65,7 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
     return changing
 
 
-def is_stored_step(m: int, step: int) -> int:
+def should_store_target(m: int, step: int) -> int:
     """Whether the target of a step goes to the store, if ACTION_CONSTRAINT allows the step."""
     return ld(m, at.STUTTERS) | ld32(ld(m, at.SUMMARIES), step) >> at.CHANGES_BIT & 1
 
@@ -74,40 +81,42 @@ def filter_allowed_steps(m: int, listed: int) -> int:
         steps = ld(m, at.ORDER) + 4 * LANES * part
         count = min(listed - LANES * part, LANES)
         for i in range(count):
-            sto32(lanes, i, ld32(step_at(m, ld32(steps, i)), -2))
-        set_level(m, 0)
-        bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), lanes, every, count)
-        bind_inputs(m, 1, step_at(m, 0), ld(m, STEP_BYTES), steps, every, count)
-        if not holds_in_all(m, at.STEP_HOLDS, every, count, free):
+            sto32(lanes, i, ld32(step_address(m, ld32(steps, i)), -2))
+        set_tlcget_level(m, 0)
+        load_state_variables(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), lanes, every, count)
+        load_state_variables(m, 1, step_address(m, 0), ld(m, STEP_BYTES), steps, every, count)
+        if not holds_in_all_lanes(m, at.STEP_HOLDS, every, count, free):
             return -1
         allowed = evaluate_node(m, ld(m, at.ALLOWED), every, count, free, free + COLUMN)
         yes = lanes_equal_to(allowed, TRUE, every, count, lanes)
         if yes < count:
             cut = free + COLUMN
             no = lanes_equal_to(allowed, FALSE, every, count, cut)
-            set_level(m, 1)
-            bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, cut, no)
-            if yes + no < count or not holds_in_all(m, at.HOLDS, cut, no, cut + COLUMN):
+            set_tlcget_level(m, 1)
+            load_state_variables(m, 0, step_address(m, 0), ld(m, STEP_BYTES), steps, cut, no)
+            if yes + no < count or not holds_in_all_lanes(m, at.HOLDS, cut, no, cut + COLUMN):
                 return -1
             for i in range(no):
-                if is_stored_step(m, ld32(steps, ld32(cut, i))):
+                if should_store_target(m, ld32(steps, ld32(cut, i))):
                     sto(main_thread(m), at.CUT, 1)
         for i in range(yes):
             step = ld32(steps, ld32(lanes, i))
             sto32(ld(m, at.ORDER), kept, step)
-            kept += is_stored_step(m, step)
+            kept += should_store_target(m, step)
     return kept
 
 
 def compute_keys(m: int, listed: int) -> int:
     """Give the steps in ORDER their keys, and return whether all have one."""
     every = ld(m, at.ALL_LANES)
-    set_level(m, 1)
+    set_tlcget_level(m, 1)
     for part in range(count_batches(listed) if ld(m, at.KEYS) else 0):
         count = min(listed - LANES * part, LANES)
         sto(m, at.TARGET, ld(m, at.ORDER) + 4 * LANES * part)
-        bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), ld(m, at.TARGET), every, count)
-        if not holds_in_all(m, at.KEYS, every, count, ld(m, at.STACK)):
+        load_state_variables(
+            m, 0, step_address(m, 0), ld(m, STEP_BYTES), ld(m, at.TARGET), every, count
+        )
+        if not holds_in_all_lanes(m, at.KEYS, every, count, ld(m, at.STACK)):
             return 0
     return 1
 
@@ -116,7 +125,7 @@ def append_records(m: int, listed: int, positions: int) -> None:
     """Append a record to RECORDS for each step in ORDER. ``positions`` maps the lane of a parent to
     its position in the level; if it is 0, the steps have positions instead of lanes."""
     order = ld(m, at.ORDER)
-    rows = step_at(m, 0)
+    rows = step_address(m, 0)
     stride = ld(m, STEP_BYTES)
     width = ld(m, WIDTH)
     key_width = ld(m, at.KEY_WIDTH)
@@ -187,7 +196,7 @@ def expand_batch(m: int, rows: int, parents: int, first: int, end: int) -> int:
     return expand_rows(m, rows, parents, first, end)
 
 
-def tally_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
+def count_steps_of_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
     """Count the steps of up to LANES stored rows in TALLY. Return whether all could be computed."""
     load_parents(m, rows, parents, first, end)
     if not generate_steps(m, ld(m, at.NEXT), ld(m, at.PARENT_COUNT)):
@@ -196,7 +205,7 @@ def tally_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
     return 1
 
 
-def append_buffered(m: int, first: int, count: int) -> int:
+def append_buffered_steps(m: int, first: int, count: int) -> int:
     """Append the records of some steps in the buffer, which have positions as their parents. Return
     whether all have a key."""
     sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
@@ -213,11 +222,11 @@ def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> Non
     every = ld(m, at.ALL_LANES)
     within = ld(m, at.STACK)
     free = within + COLUMN
-    set_level(m, 1)
+    set_tlcget_level(m, 1)
     for part in range(count_batches(total)):
         first = LANES * part
         count = min(total - first, LANES)
-        bind_inputs(
+        load_state_variables(
             m, 0, rows + stride * first + ld(m, at.STATE_OFFSET), stride, every, every, count
         )
         evaluate_into(m, ld(m, at.WITHIN), every, count, within, free)
@@ -254,7 +263,9 @@ def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
     return 0
 
 
-def has_rival(m: int, records: int, count: int, rows: int, first: int, variables: int) -> int:
+def has_rival_under_view(
+    m: int, records: int, count: int, rows: int, first: int, variables: int
+) -> int:
     """Whether an inserted record was merged with a stored state from number ``first`` on, from
     which it differs in the listed variables. ``rows`` has that state for each record."""
     for i in range(count):
@@ -267,7 +278,9 @@ def has_rival(m: int, records: int, count: int, rows: int, first: int, variables
     return 0
 
 
-def has_tested_rival(m: int, records: int, count: int, rows: int, first: int, table: int) -> int:
+def has_observable_view_rival(
+    m: int, records: int, count: int, rows: int, first: int, table: int
+) -> int:
     """The same without SYMMETRY, if a node must also tell the two states apart, or be undefined.
     The ``table`` has the node, and then the list of variables."""
     every = ld(m, at.ALL_LANES)
@@ -283,9 +296,9 @@ def has_tested_rival(m: int, records: int, count: int, rows: int, first: int, ta
             if ld(record + ld(m, at.ROW_BYTES), 0) >= first:
                 sto32(merged, listed, i)
                 listed += 1 - are_interchangeable(m, record + offset, row + offset, table + 8)
-        bind_inputs(m, 0, records + offset, ld(m, at.RECORD_BYTES), merged, every, listed)
+        load_state_variables(m, 0, records + offset, ld(m, at.RECORD_BYTES), merged, every, listed)
         evaluate_into(m, ld(table, 0), every, listed, ours, free)
-        bind_inputs(m, 0, rows + offset, ld(m, at.ROW_BYTES), merged, every, listed)
+        load_state_variables(m, 0, rows + offset, ld(m, at.ROW_BYTES), merged, every, listed)
         theirs = evaluate_node(m, ld(table, 0), every, listed, free, free + COLUMN)
         for j in range(listed):
             if ld32(ours, j) == at.BAD or ld32(ours, j) != ld32(theirs, j):

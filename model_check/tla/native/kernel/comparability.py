@@ -14,7 +14,7 @@ from . import layout as at
 from .layout import FUNCTION, SET, TUPLE
 from .values import (
     category,
-    derived_entry,
+    derived_cache_entry,
     element_index,
     has_parts,
     item,
@@ -95,88 +95,92 @@ def elements_clash(m: int, s: int) -> int:
 # -------------------------------------------------------------------------------------- types
 def has_element_type(m: int, s: int, v: int) -> int:
     """Whether a value and all elements of a set fit one position."""
-    position = element_position(m, s)
-    return position >= 0 and fits_position(m, v, position)
+    position = element_type_position(m, s)
+    return position >= 0 and fits_type_position(m, v, position)
 
 
-def element_position_key(s: int) -> int:
+def element_type_cache_key(s: int) -> int:
     return s << 32 | at.ELEMENT_POSITION_KEY
 
 
-def element_position(m: int, s: int) -> int:
+def element_type_position(m: int, s: int) -> int:
     """Return a position that all elements of a set fit; -1 if there is none, or the set is
     small."""
     if own_size(m, s) <= at.FEW_ELEMENTS:
         return -1
-    entry = derived_entry(m, element_position_key(s))
-    if ld(entry, 0) != element_position_key(s):
-        sto(entry, 1, infer_element_position(m, s))
-        sto(entry, 0, element_position_key(s))
+    entry = derived_cache_entry(m, element_type_cache_key(s))
+    if ld(entry, 0) != element_type_cache_key(s):
+        sto(entry, 1, infer_element_type_position(m, s))
+        sto(entry, 0, element_type_cache_key(s))
     return ld(entry, 1)
 
 
-def infer_element_position(m: int, s: int) -> int:
+def infer_element_type_position(m: int, s: int) -> int:
     """The position is chosen by the categories in the first element, so that sets of different
     types seldom compete for one."""
     first = item(m, s, 0)
     position = category(m, first)
     for i in range(min(size(m, first), at.MOST_FIELDS) if has_parts(position) else 0):
-        position = position_below(position, category(m, item(m, first, i)))
-    position = position_below(position, 0)
-    return position if elements_fit(m, s, position) else -1
+        position = child_type_position(position, category(m, item(m, first, i)))
+    position = child_type_position(position, 0)
+    return position if elements_fit_type_position(m, s, position) else -1
 
 
-def position_below(position: int, step: int) -> int:
+def child_type_position(position: int, step: int) -> int:
     return lshr(mix_hash(mix_hash(1, position), step), 64 - at.POSITION_BITS)
 
 
-def claim_position(m: int, position: int, of: int) -> int:
+def claim_type_position(m: int, position: int, of: int) -> int:
     """Whether a position has this category. It gets it if it has none yet."""
     if not ld32(ld(m, at.POSITION_KINDS), position):
         sto32(ld(m, at.POSITION_KINDS), position, of)
     return ld32(ld(m, at.POSITION_KINDS), position) == of
 
 
-def fits_position(m: int, v: int, position: int) -> int:
+def fits_type_position(m: int, v: int, position: int) -> int:
     """Whether a value and all its parts have the categories of their positions."""
     of = category(m, v)
     if not has_parts(of):
-        return not of or claim_position(m, position, of)
+        return not of or claim_type_position(m, position, of)
     key = v << 32 | 2 * position + at.FITS_POSITION_KEY
-    entry = derived_entry(m, key)
+    entry = derived_cache_entry(m, key)
     if ld(entry, 0) != key:
-        sto(entry, 1, claim_position(m, position, of) and parts_fit(m, v, position))
+        sto(
+            entry,
+            1,
+            claim_type_position(m, position, of) and parts_fit_type_position(m, v, position),
+        )
         sto(entry, 0, key)
     return ld(entry, 1)
 
 
-def elements_fit(m: int, s: int, position: int) -> int:
+def elements_fit_type_position(m: int, s: int, position: int) -> int:
     sto(m, at.WORK, ld(m, at.WORK) + 3 * size(m, s))
     i = 0
-    while i < size(m, s) and fits_position(m, item(m, s, i), position):
+    while i < size(m, s) and fits_type_position(m, item(m, s, i), position):
         i += 1
     return i == size(m, s)
 
 
-def parts_fit(m: int, v: int, position: int) -> int:
+def parts_fit_type_position(m: int, v: int, position: int) -> int:
     """Parts that ``values_clash`` may compare must have the same position. Each field of a record
     or a short tuple has its own, and the values of any other function share one."""
     of = shape(m, v)
     count = size(m, v)
     if of == SET or not count:
-        return elements_fit(m, v, position_below(position, 0))
-    of_keys = position_below(position, -min(count, at.MOST_FIELDS + 1))
+        return elements_fit_type_position(m, v, child_type_position(position, 0))
+    of_keys = child_type_position(position, -min(count, at.MOST_FIELDS + 1))
     if of == TUPLE:
-        keys_fit = claim_position(m, of_keys, at.INTEGER)
+        keys_fit = claim_type_position(m, of_keys, at.INTEGER)
         has_fields = count <= at.MOST_FIELDS
     else:
-        keys_fit = elements_fit(m, of, of_keys)
+        keys_fit = elements_fit_type_position(m, of, of_keys)
         has_fields = shape(m, item(m, of, 0)) == at.STRING
     if not keys_fit:
         return 0
     if not has_fields:
-        return elements_fit(m, v, position_below(of_keys, 0))
+        return elements_fit_type_position(m, v, child_type_position(of_keys, 0))
     for i in range(count):
-        if not fits_position(m, item(m, v, i), position_below(of_keys, of << 32 | i)):
+        if not fits_type_position(m, item(m, v, i), child_type_position(of_keys, of << 32 | i)):
             return 0
     return 1

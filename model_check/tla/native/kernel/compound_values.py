@@ -7,7 +7,12 @@ is reused in the next. The parameters of a node are those of :mod:`.control`.
 from __future__ import annotations
 
 from . import layout as at
-from .comparability import element_clashes, element_position, element_position_key, fits_position
+from .comparability import (
+    element_clashes,
+    element_type_cache_key,
+    element_type_position,
+    fits_type_position,
+)
 from .control import evaluate_operand, evaluate_operands
 from .layout import BAD, COLUMN, COUNT, ITEMS, TRUE, X
 from .operators import merge_functions, merged_domain
@@ -15,7 +20,7 @@ from .values import (
     argument_index,
     category,
     clear_queue,
-    derived_entry,
+    derived_cache_entry,
     element_index,
     enqueue_draft,
     finish_draft,
@@ -30,7 +35,7 @@ from .values import (
     shape,
     size,
 )
-from .words import ctz, find8, ld, ld32, lshr, prefetch_l2, sto32
+from .words import ctz, equal_mask8, ld, ld32, lshr, prefetch_l2, sto32
 
 
 def evaluate_field_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
@@ -103,7 +108,7 @@ def apply_on_domain(
     while lanes < end:
         lane = ld32(lanes, 0)
         f = ld32(functions, lane)
-        place = ctz(find8(keys, ld32(arguments, lane)) | 256)
+        place = ctz(equal_mask8(keys, ld32(arguments, lane)) | 256)
         if f & 1 or ld32(own_items(m, 0) - ITEMS, f) != domain:
             break
         sto32(out, lane, item(m, f, place) & place - count >> 63)
@@ -126,7 +131,7 @@ def evaluate_in_node(m: int, n: int, lanes: int, count: int, out: int, free: int
             sto32(out, lane, TRUE >> is_absent)
             sto32(absent, left, lane)
             left += is_absent
-            prefetch_l2(derived_entry(m, element_position_key(s)))
+            prefetch_l2(derived_cache_entry(m, element_type_cache_key(s)))
     s = BAD
     position = -1
     for i in range(left):
@@ -135,8 +140,8 @@ def evaluate_in_node(m: int, n: int, lanes: int, count: int, out: int, free: int
         if has_parts(category(m, v)):
             if ld32(sets, lane) != s:
                 s = ld32(sets, lane)
-                position = element_position(m, s)
-            if position >= 0 and fits_position(m, v, position):
+                position = element_type_position(m, s)
+            if position >= 0 and fits_type_position(m, v, position):
                 continue
         if element_clashes(m, ld32(sets, lane), v):
             sto32(out, lane, BAD)

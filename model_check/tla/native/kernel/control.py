@@ -9,10 +9,10 @@ steps, or set FAILED.
 from __future__ import annotations
 
 from . import layout as at
-from .columns import lanes_equal_to, lanes_not_equal_to
+from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, OPERANDS, TRUE, X, Y, Z
 from .values import (
-    call_host,
+    call_python_callback,
 )
 from .words import ctz, invoke_node, ld, ld32, sto, sto32
 
@@ -21,7 +21,7 @@ def count_work(m: int, work: int) -> None:
     sto(m, at.WORK, ld(m, at.WORK) + work)
     if ld(m, at.WORK) > ld(m, at.POLL_AT):
         sto(m, at.POLL_AT, ld(m, at.WORK) + at.BETWEEN_POLLS)
-        call_host(m, at.POLL, 0)
+        call_python_callback(m, at.POLL, 0)
 
 
 def evaluate_node(m: int, x: int, lanes: int, count: int, out: int, free: int) -> int:
@@ -121,7 +121,7 @@ def evaluate_let_node(m: int, n: int, lanes: int, count: int, out: int, free: in
                 sto(m, at.FAILED, ld(m, at.FAILED) | ld(n, Z))
 
 
-def swap(p: int, q: int, count: int) -> None:
+def swap_words(p: int, q: int, count: int) -> None:
     for i in range(count):
         before = ld(p, i)
         sto(p, i, ld(q, i))
@@ -134,12 +134,12 @@ def evaluate_call_node(m: int, n: int, lanes: int, count: int, out: int, free: i
         sto(m, at.CALLS, at.DEEPEST)
         return ld(m, at.CONSTANTS)
     after = evaluate_operands(m, n, 0, lanes, count, free)
-    swap(m + 8 * ld(n, X), free, ld(n, COUNT))
+    swap_words(m + 8 * ld(n, X), free, ld(n, COUNT))
     sto(m, at.CALLS, ld(m, at.CALLS) + 1)
     evaluate_into(m, ld(ld(n, Y), 0), lanes, count, out, after)
     if ld(m, at.CALLS) < at.DEEPEST:  # otherwise no further call is tried for these states
         sto(m, at.CALLS, ld(m, at.CALLS) - 1)
-    swap(m + 8 * ld(n, X), free, ld(n, COUNT))
+    swap_words(m + 8 * ld(n, X), free, ld(n, COUNT))
     return out
 
 
@@ -168,7 +168,7 @@ def evaluate_python_node(m: int, n: int, lanes: int, count: int, out: int, free:
         sto32(to, 0, ld(n, X))
         for j in range(ld(n, COUNT)):
             sto32(to, j + 1, ld32(ld(free, j), ld32(lanes, i)))
-        sto32(out, ld32(lanes, i), call_host(m, at.COMPUTE, to))
+        sto32(out, ld32(lanes, i), call_python_callback(m, at.COMPUTE, to))
 
 
 # ----------------------------------------------------------------------------------- actions

@@ -16,8 +16,8 @@ from .values import copy, fill, hash_items, items_equal
 from .words import (
     copy8,
     ctz,
+    equal_mask16,
     fill8,
-    find16,
     ld,
     ld32,
     load_acquire,
@@ -30,7 +30,7 @@ from .words import (
 )
 
 
-def is_direct(group: int) -> int:
+def is_directly_cached(group: int) -> int:
     """Whether a group reads few enough bits to be cached directly.
 
     That stays true for the current states, which have none of the bits that masks get later.
@@ -41,7 +41,7 @@ def is_direct(group: int) -> int:
     return bits <= ld(group, at.DIRECT_BITS)
 
 
-def index_of(m: int, group: int, lane: int) -> int:
+def direct_cache_index(m: int, group: int, lane: int) -> int:
     return gather_bits(ld(m, at.SHOWN) + 8 * ld(m, at.WORDS) * lane, group, ld(m, at.WORDS))
 
 
@@ -51,7 +51,7 @@ def select_all_lanes(m: int) -> int:
 
 
 # ------------------------------------------------------------------------------------ claims
-def scan_unconfirmed(m: int, group: int, w: int) -> int:
+def scan_unconfirmed_lanes(m: int, group: int, w: int) -> int:
     bitmap = ld(group, at.DIRECT)
     states = ld(m, at.SHOWN)
     lanes = scratch_address(m, at.SIFTED)
@@ -66,14 +66,14 @@ def scan_unconfirmed(m: int, group: int, w: int) -> int:
 
 def list_unconfirmed_lanes(m: int, group: int) -> int:
     """List as SIFTED the lanes in which a property is not known to be true, and count them."""
-    if not is_direct(group):
+    if not is_directly_cached(group):
         return select_all_lanes(m)
     w = ld(m, at.WORDS)
-    return scan_unconfirmed(m, group, 1) if w == 1 else scan_unconfirmed(m, group, w)
+    return scan_unconfirmed_lanes(m, group, 1) if w == 1 else scan_unconfirmed_lanes(m, group, w)
 
 
-def record_true(m: int, group: int, lane: int) -> None:
-    bit = index_of(m, group, lane)
+def cache_property_as_true(m: int, group: int, lane: int) -> None:
+    bit = direct_cache_index(m, group, lane)
     word = ld(group, at.DIRECT) + 8 * (bit >> 6)
     store_release(word, 0, load_acquire(word, 0) | 1 << (bit & 63))
 
@@ -102,7 +102,7 @@ def replay_cached_steps(m: int, lists: int, lanes: int, enabled: int) -> None:
     sto(m, at.STEPS_USED, used)
 
 
-def scan_uncached(m: int, group: int, w: int) -> int:
+def scan_uncached_lanes(m: int, group: int, w: int) -> int:
     blocks = ld(group, at.DIRECT)
     lists = ld(ld(group, at.COMMON), at.LISTS)
     states = ld(m, at.SHOWN)
@@ -118,8 +118,9 @@ def scan_uncached(m: int, group: int, w: int) -> int:
     enabled = 0
     for part in range(ld(m, at.SHOWN_COUNT) + 63 >> 6):
         entries = c + at.VERDICTS + 256 * part
-        idle = find16(entries, at.PRESENT) | find16(entries + 64, at.PRESENT) << 16
-        idle |= find16(entries + 128, at.PRESENT) << 32 | find16(entries + 192, at.PRESENT) << 48
+        idle = equal_mask16(entries, at.PRESENT) | equal_mask16(entries + 64, at.PRESENT) << 16
+        idle |= equal_mask16(entries + 128, at.PRESENT) << 32
+        idle |= equal_mask16(entries + 192, at.PRESENT) << 48
         busy = ~idle & lshr(-1, max(64 * part + 64 - ld(m, at.SHOWN_COUNT), 0))
         while busy:
             entry = ld32(entries, ctz(busy))
@@ -137,10 +138,10 @@ def scan_uncached(m: int, group: int, w: int) -> int:
 
 def list_uncached_lanes(m: int, group: int) -> int:
     """Record the cached steps. List the other lanes as SIFTED, and count them."""
-    if not is_direct(group):
+    if not is_directly_cached(group):
         return select_all_lanes(m)
     w = ld(m, at.WORDS)
-    return scan_uncached(m, group, 1) if w == 1 else scan_uncached(m, group, w)
+    return scan_uncached_lanes(m, group, 1) if w == 1 else scan_uncached_lanes(m, group, w)
 
 
 def intern_result(header: int, source: int, result: int, span: int) -> int:
@@ -166,13 +167,13 @@ def intern_result(header: int, source: int, result: int, span: int) -> int:
     return ld(lists, hint)
 
 
-def publish_half(p: int, i: int, x: int) -> None:
+def publish_half_word(p: int, i: int, x: int) -> None:
     store_release(p, i >> 1, ld(p, i >> 1) | x << 32 * (i & 1))
 
 
-def publish_steps(m: int, group: int, source: int, new: int) -> None:
+def publish_steps_to_cache(m: int, group: int, source: int, new: int) -> None:
     """Add the RESULTS of the ``new`` UNKNOWN lanes to the shared cache."""
-    if not is_direct(group) or ld(group, at.CROWDED):
+    if not is_directly_cached(group) or ld(group, at.CROWDED):
         return
     header = ld(group, at.COMMON)
     blocks = ld(group, at.DIRECT)
@@ -185,12 +186,12 @@ def publish_steps(m: int, group: int, source: int, new: int) -> None:
         if count > TAG or needed > ld(header, at.LISTS_ROOM):
             sto(group, at.CROWDED, 1)
             break
-        i = index_of(m, group, lane)
+        i = direct_cache_index(m, group, lane)
         if not ld32(blocks, i >> 6):
-            publish_half(blocks, i >> 6, 2 * ld(header, at.LISTED))
+            publish_half_word(blocks, i >> 6, 2 * ld(header, at.LISTED))
             sto(header, at.LISTED, ld(header, at.LISTED) + 32)
         entry = ld32(blocks, i >> 6) + (i & 63)
         if not ld32(ld(header, at.LISTS), entry):
             place = intern_result(header, source, result, ld(m, at.SPAN)) >> 32
-            publish_half(ld(header, at.LISTS), entry, place << at.TAG_BITS | count)
+            publish_half_word(ld(header, at.LISTS), entry, place << at.TAG_BITS | count)
     release(m, ld(m, at.INTERN_LOCK))

@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from . import layout as at
 from .layout import BAD, ITEMS, PRESENT, TAG
-from .steps import begin_frame, step_at
+from .steps import note_variables_changed, step_address
 from .threads import acquire, main_thread, release
 from .values import (
-    call_host,
+    call_python_callback,
     fill,
     finish_draft,
     intern_if_draft,
@@ -93,7 +93,7 @@ def zero_words(to: int, count: int) -> None:
 
 
 # ------------------------------------------------------------------------------------ leaves
-def find_entry(table: int, key: int, bits: int) -> int:
+def find_code_table_entry(table: int, key: int, bits: int) -> int:
     """Return the address of the entry or free slot of CODES or MEANINGS for a key above
     ``bits``."""
     place = lshr(mix_hash(0, key), 63 - at.CODE_BITS)
@@ -104,21 +104,23 @@ def find_entry(table: int, key: int, bits: int) -> int:
 
 def value_of_code(m: int, leaf: int, code: int) -> int:
     key = ld(leaf, at.NUMBER) << at.CODE_BITS | code
-    return ld(find_entry(ld(m, at.MEANINGS), key, 32), 0) << 32 >> 32
+    return ld(find_code_table_entry(ld(m, at.MEANINGS), key, 32), 0) << 32 >> 32
 
 
 def code_of_value(m: int, leaf: int, v: int) -> int:
     """Return the code of a value in a leaf, or -1 if codes or bits have run out."""
     key = ld(leaf, at.NUMBER) << 32 | v & 0xFFFFFFFF
-    entry = load_acquire(find_entry(ld(m, at.CODES), key, at.CODE_BITS), 0)
+    entry = load_acquire(find_code_table_entry(ld(m, at.CODES), key, at.CODE_BITS), 0)
     if entry >> at.CODE_BITS != key:
         acquire(m, ld(m, at.INTERN_LOCK))
-        place = find_entry(ld(m, at.CODES), key, at.CODE_BITS)
+        place = find_code_table_entry(ld(m, at.CODES), key, at.CODE_BITS)
         code = ld(leaf, at.SIZE)
         new = not ld(place, 0) and ld(main_thread(m), at.CODED) < 1 << at.CODE_BITS
-        if new and (popcount(code) != 1 or call_host(m, at.WIDEN, ld(leaf, at.NUMBER))):
+        if new and (popcount(code) != 1 or call_python_callback(m, at.WIDEN, ld(leaf, at.NUMBER))):
             back = ld(leaf, at.NUMBER) << at.CODE_BITS | code
-            store_release(find_entry(ld(m, at.MEANINGS), back, 32), 0, back << 32 | v & 0xFFFFFFFF)
+            store_release(
+                find_code_table_entry(ld(m, at.MEANINGS), back, 32), 0, back << 32 | v & 0xFFFFFFFF
+            )
             store_release(place, 0, key << at.CODE_BITS | code)
             sto(leaf, at.SIZE, code + 1)
             sto(main_thread(m), at.CODED, ld(main_thread(m), at.CODED) + 1)
@@ -147,20 +149,20 @@ def encode(m: int, part: int, v: int, to: int) -> None:
             encode(m, ld(part, at.CHILDREN + i), item(m, v, i), to)
 
 
-def encode_images(m: int, variable: int, v: int, to: int, free: int) -> None:
+def encode_symmetric_images(m: int, variable: int, v: int, to: int, free: int) -> None:
     zero_words(to, ld(m, at.SPAN))
     for k in range(size(m, ld(m, at.PERMUTATIONS))):
         image = permute_or_order(m, v, item(m, ld(m, at.PERMUTATIONS), k), free) if k else v
         encode(m, ld(ld(m, at.PARTS), variable), image, to + 8 * k * ld(m, at.WORDS))
 
 
-def encoded_images(m: int, variable: int, v: int, free: int) -> int:
+def cached_image_bits(m: int, variable: int, v: int, free: int) -> int:
     """Return the address of a value's bits in all images. They are valid until the next call."""
     key = (variable + 1 << 32) + v
     place = lshr(mix_hash(0, key), 64 - at.RECENT_BITS)
     entry = ld(m, at.PATTERNS) + 8 * (ld(m, at.SPAN) + 1) * place
     if ld(entry, 0) != key:
-        encode_images(m, variable, v, entry + 8, free)
+        encode_symmetric_images(m, variable, v, entry + 8, free)
         sto(entry, 0, 0 if ld(m, at.FAILED) else key)
     return entry + 8
 
@@ -180,7 +182,7 @@ def pack_rows(m: int, rows: int, parents: int, count: int, origins: int) -> None
         to = packed_state_address(m, place)
         sto(to, 0, PRESENT)
         for j in range(ld(m, at.WIDTH)):
-            xor_words(to, encoded_images(m, j, ld32(row, j), ld(m, at.STACK)), ld(m, at.WORDS))
+            xor_words(to, cached_image_bits(m, j, ld32(row, j), ld(m, at.STACK)), ld(m, at.WORDS))
         if ld(m, at.FAILED):
             return
 
@@ -231,10 +233,10 @@ def unpack(m: int, lanes: int, count: int) -> None:
             lane = ld32(lanes, i)
             sto32(column, lane, decode_value(m, part, states + 8 * w * lane, ld(m, at.STACK), w))
     sto(m, at.VARIABLES, ld(m, at.SLOTS))
-    begin_frame(m, lanes, count)
+    note_variables_changed(m, lanes, count)
 
 
-def compute_images(m: int, w: int, span: int) -> None:
+def compute_symmetric_images(m: int, w: int, span: int) -> None:
     """Compute the images of all lanes. MIRRORS caches them by the bits of each variable."""
     images = scratch_address(m, at.IMAGES)
     mirrors = ld(m, at.MIRRORS)
@@ -249,19 +251,19 @@ def compute_images(m: int, w: int, span: int) -> None:
             place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
             entry = mirrors + 8 * (w + span) * place
             if masked_differ(entry, first, state, part, w):
-                encode_images(m, j, decode(m, part, state, free), entry + 8 * w, free)
+                encode_symmetric_images(m, j, decode(m, part, state, free), entry + 8 * w, free)
                 masked_copy(entry, first, state, part, w)
             xor_words(images + 8 * span * lane, entry + 8 * w, span)
 
 
-def lane_images(m: int) -> int:
+def address_of_lane_images(m: int) -> int:
     """Return the address of the images of all lanes."""
     if ld(m, at.SPAN) == ld(m, at.WORDS):
         return ld(m, at.SHOWN)
     if ld(m, at.SPAN) == 2:
-        compute_images(m, 1, 2)
+        compute_symmetric_images(m, 1, 2)
     else:
-        compute_images(m, ld(m, at.WORDS), ld(m, at.SPAN))
+        compute_symmetric_images(m, ld(m, at.WORDS), ld(m, at.SPAN))
     return scratch_address(m, at.IMAGES)
 
 
@@ -292,7 +294,7 @@ def unpack_steps(m: int, first: int, count: int, origins: int, level_start: int)
     parent's number, mapped by ``origins`` if there are any, less ``level_start``. A negative
     ``level_start`` is for states outside the constraints, whose parents are not known."""
     for i in range(count):
-        row = step_at(m, i)
+        row = step_address(m, i)
         unpack_row(m, packed_state_address(m, first + i), row)
         position = 0
         if level_start >= 0:

@@ -21,7 +21,7 @@ from __future__ import annotations
 from . import layout as at
 from .control import count_work, evaluate_node
 from .layout import BAD, COLUMN, LANES, TRUE, WIDTH
-from .steps import bind_inputs, generate_steps, load_parents, step_at
+from .steps import generate_steps, load_parents, load_state_variables, step_address
 from .values import mix_hash
 from .words import ld, ld32, lshr, sto, sto32
 
@@ -30,7 +30,7 @@ def first_edge(m: int, v: int) -> int:
     return ld(ld(m, at.FIRST_EDGE), v)
 
 
-def open_nodes(m: int, end: int) -> None:
+def add_stuttering_edges(m: int, end: int) -> None:
     """Give each node before ``end`` its stuttering edge, unless it has one."""
     used = ld(m, at.EDGES_USED)
     for v in range(ld(m, at.LINKED), end):
@@ -57,7 +57,7 @@ def add_edges(m: int, records: int, count: int, first: int, end: int) -> None:
         tail = records + ld(m, at.RECORD_BYTES) * i + ld(m, at.ROW_BYTES)
         v = first + ld32(tail, 2)
         if v >= ld(m, at.LINKED):
-            open_nodes(m, v + 1)
+            add_stuttering_edges(m, v + 1)
         used = ld(m, at.EDGES_USED)
         to = ld(tail, 0)
         new = to != v
@@ -66,7 +66,7 @@ def add_edges(m: int, records: int, count: int, first: int, end: int) -> None:
         sto32(edges, used, to)
         sto(m, at.EDGES_USED, used + new)
         sto(ld(m, at.FIRST_EDGE), v + 1, used + new)
-    open_nodes(m, end)
+    add_stuttering_edges(m, end)
 
 
 def drop_outside_edges(m: int, parents: int) -> None:
@@ -88,7 +88,7 @@ def set_flag(m: int, register: int, i: int, bit: int) -> None:
     sto(ld(m, register), i, ld(ld(m, register), i) | bit)
 
 
-def mark_action(m: int, rows: int, parents: int, action: int, bit: int, anything: int) -> int:
+def mark_fair_action(m: int, rows: int, parents: int, action: int, bit: int, anything: int) -> int:
     """Note where a fair action is enabled and taken. Return the number of its steps, or -1 if they
     cannot be computed. A variable that it leaves open has the value ``anything``."""
     states = rows + ld(m, at.STATE_OFFSET)
@@ -100,7 +100,7 @@ def mark_action(m: int, rows: int, parents: int, action: int, bit: int, anything
             return -1
         steps += ld(m, at.STEPS_USED)
         for step in range(ld(m, at.STEPS_USED)):
-            state = step_at(m, step)
+            state = step_address(m, step)
             v = ld32(ld(m, at.POSITIONS), ld32(state, -2))
             set_flag(m, at.ENABLED, v, bit)
             for e in range(first_edge(m, v) + 1, first_edge(m, v + 1)):
@@ -120,7 +120,7 @@ def mark_state_atom(m: int, rows: int, parents: int, atom: int, bit: int) -> int
     while first < ld(m, at.LINKED):
         first = load_parents(m, rows, parents, first, ld(m, at.LINKED))
         count = ld(m, at.PARENT_COUNT)
-        bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
+        load_state_variables(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
         found = evaluate_node(m, atom, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
         for i in range(count):
             v = ld32(ld(m, at.POSITIONS), i)
@@ -145,8 +145,10 @@ def mark_step_atom(m: int, rows: int, _: int, atom: int, bit: int) -> int:
             while first + i >= first_edge(m, v + 1):
                 v += 1
             sto32(sources, i, v)
-        bind_inputs(m, 1, states, ld(m, at.ROW_BYTES), ld(m, at.EDGES) + 4 * first, every, count)
-        bind_inputs(m, 0, states, ld(m, at.ROW_BYTES), sources, every, count)
+        load_state_variables(
+            m, 1, states, ld(m, at.ROW_BYTES), ld(m, at.EDGES) + 4 * first, every, count
+        )
+        load_state_variables(m, 0, states, ld(m, at.ROW_BYTES), sources, every, count)
         found = evaluate_node(m, atom, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
         for i in range(count):
             if ld32(found, i) == BAD:
@@ -180,7 +182,7 @@ def intern_label(p: int, fairness: int, eventualities: int) -> int:
     return label
 
 
-def number_pair(p: int, pair: int, parent: int) -> int:
+def intern_product_node(p: int, pair: int, parent: int) -> int:
     """Return the node of a state with a state of the automaton, which is added if it is new."""
     node = ld32(ld(p, at.PAIR_NODES), pair) - 1
     if node < 0:
@@ -227,7 +229,7 @@ def add_product_edges(m: int, p: int, node: int) -> int:
                 label = intern_label(p, ld(ld(m, at.TAKEN), e), met & ~ld(words, 3))
                 if label < 0:
                     return 0
-                to = number_pair(p, ld32(ld(m, at.EDGES), e) << shift | ld(words, 2), node)
+                to = intern_product_node(p, ld32(ld(m, at.EDGES), e) << shift | ld(words, 2), node)
                 sto(edges, used, label << 32 | to)
                 used += 1
     sto(ld(p, at.FIRST_ARC), node + 1, used)
@@ -240,7 +242,7 @@ def build_product(m: int, p: int, initial: int) -> int:
     first. Return the number of its roots, or -1 if there is no room."""
     for v in range(initial):
         if first_edge(m, v) < first_edge(m, v + 1):
-            number_pair(p, v << ld(p, at.SHIFT), 0)
+            intern_product_node(p, v << ld(p, at.SHIFT), 0)
     roots = ld(p, at.NODE_COUNT)
     node = 0
     while node < ld(p, at.NODE_COUNT):

@@ -13,16 +13,16 @@ from __future__ import annotations
 from . import layout as at
 from .control import evaluate_node, evaluate_operand
 from .direct_cache import (
+    cache_property_as_true,
     intern_result,
-    is_direct,
+    is_directly_cached,
     list_uncached_lanes,
     list_unconfirmed_lanes,
-    publish_steps,
-    record_true,
+    publish_steps_to_cache,
     replay_cached_steps,
 )
 from .encoding import (
-    encoded_images,
+    cached_image_bits,
     masked_copy,
     masked_differ,
     masked_hash,
@@ -32,7 +32,7 @@ from .encoding import (
     zero_words,
 )
 from .layout import COLUMN, PRESENT
-from .values import call_host, copy, fill
+from .values import call_python_callback, copy, fill
 from .words import (
     ld,
     ld32,
@@ -65,10 +65,12 @@ def record_flipped_bits(m: int, n: int, lanes: int, count: int, out: int, free: 
         for i in range(count):
             step = steps + 8 * span * i
             xor_words(
-                step, encoded_images(m, variable, ld32(old, ld32(origins, i)), free + COLUMN), span
+                step,
+                cached_image_bits(m, variable, ld32(old, ld32(origins, i)), free + COLUMN),
+                span,
             )
             xor_words(
-                step, encoded_images(m, variable, ld32(new, ld32(lanes, i)), free + COLUMN), span
+                step, cached_image_bits(m, variable, ld32(new, ld32(lanes, i)), free + COLUMN), span
             )
 
 
@@ -80,7 +82,7 @@ def evaluate_group(m: int, group: int, lanes: int, count: int) -> int:
 
 
 # ------------------------------------------------------------------------------------ tables
-def entry_for(group: int, header: int, state: int, w: int) -> int:
+def find_or_add_cache_entry(group: int, header: int, state: int, w: int) -> int:
     """Return the address of a state's result, which is 0 if the entry is new."""
     first = ld(state, 0) & ld(group, 0) | PRESENT
     place = lshr(masked_hash(first, state, group, w), 40)
@@ -106,7 +108,7 @@ def rebuild_cache(m: int, group: int, header: int) -> None:
     useless = ld(header, at.ASKED) < 2 * ld(header, at.MISSED) and count > ld(m, at.TRIAL)
     sto(header, at.MISSED, 0)
     large = max(2 * count * (w + 1), ld(header, at.LISTED)) > ld(m, at.SHARE)
-    if old and (useless or large or (is_direct(group) and not ld(group, at.CROWDED))):
+    if old and (useless or large or (is_directly_cached(group) and not ld(group, at.CROWDED))):
         if useless:
             sto(header, at.SUSPENSION_FACTOR, min(2 * ld(header, at.SUSPENSION_FACTOR) + 4, 256))
             sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENSION_FACTOR) * ld(header, at.ASKED))
@@ -115,7 +117,7 @@ def rebuild_cache(m: int, group: int, header: int) -> None:
         sto(header, at.ASKED, 0)
         return
     wider = max(count << 1 + (count < 1 << 15), 2 * at.LANES)
-    new = call_host(m, at.ALLOCATE, wider * (w + 1))
+    new = call_python_callback(m, at.ALLOCATE, wider * (w + 1))
     if not new:
         sto(m, at.FULL, 1)
         return
@@ -124,8 +126,8 @@ def rebuild_cache(m: int, group: int, header: int) -> None:
     for i in range(count):
         entry = old + 8 * (w + 1) * i
         if ld(entry, 0):
-            sto(entry_for(group, header, entry, w), 0, ld(entry, w))
-    call_host(m, at.RELEASE, old)
+            sto(find_or_add_cache_entry(group, header, entry, w), 0, ld(entry, w))
+    call_python_callback(m, at.RELEASE, old)
 
 
 def is_cache_active(m: int, group: int, header: int) -> int:
@@ -138,7 +140,7 @@ def is_cache_active(m: int, group: int, header: int) -> int:
     return 1
 
 
-def scan_misses(m: int, group: int, header: int, count: int, w: int) -> int:
+def scan_cache_misses(m: int, group: int, header: int, count: int, w: int) -> int:
     table = ld(header, at.TABLE)
     mask = ld(header, at.MASK)
     read = ld(group, 0)
@@ -164,7 +166,7 @@ def scan_misses(m: int, group: int, header: int, count: int, w: int) -> int:
         missed += (differs != 0) | (ld(entry, w) == 0)
     for i in range(missed):
         lane = ld32(lanes, i)
-        result = entry_for(group, header, states + 8 * w * lane, w)
+        result = find_or_add_cache_entry(group, header, states + 8 * w * lane, w)
         sto(results, lane, result)
         if not ld(result, 0):
             sto(result, 0, 1 << 32)
@@ -176,8 +178,8 @@ def scan_misses(m: int, group: int, header: int, count: int, w: int) -> int:
 def list_missed_lanes(m: int, group: int, header: int, count: int) -> int:
     """Look up the RESULTS of the SIFTED lanes. List and count one UNKNOWN lane for each miss."""
     if ld(m, at.WORDS) == 1:
-        return scan_misses(m, group, header, count, 1)
-    return scan_misses(m, group, header, count, ld(m, at.WORDS))
+        return scan_cache_misses(m, group, header, count, 1)
+    return scan_cache_misses(m, group, header, count, ld(m, at.WORDS))
 
 
 # -------------------------------------------------------------------------------- properties
@@ -207,12 +209,12 @@ def evaluate_properties(m: int, groups: int) -> int:
         header = ld(m, at.THREAD_LOCAL) + ld(group, at.KEPT)
         count = list_unconfirmed_lanes(m, group)
         found = evaluate_property_group(m, group, header, count)
-        noting = is_direct(group)
+        noting = is_directly_cached(group)
         for i in range(count):
             lane = ld32(sifted, i)
             sto32(out, lane, min(ld32(out, lane), ld32(found, lane)))
             if noting and ld32(found, lane) == at.TRUE:
-                record_true(m, group, lane)
+                cache_property_as_true(m, group, lane)
             elif not ld(group, at.CROWDED):
                 sto(group, at.CROWDED, 1)
         groups += 8
@@ -220,17 +222,17 @@ def evaluate_properties(m: int, groups: int) -> int:
 
 
 # ----------------------------------------------------------------------------------- actions
-def has_room(m: int, header: int, more: int) -> int:
+def reserve_step_list_room(m: int, header: int, more: int) -> int:
     """Grow the LISTS by ``more`` words if necessary, and return whether that was possible."""
     needed = ld(header, at.LISTED) + more + at.FIRST_LIST + at.SLACK
     if needed > ld(header, at.LISTS_ROOM):
-        new = call_host(m, at.ALLOCATE, 2 * needed)
+        new = call_python_callback(m, at.ALLOCATE, 2 * needed)
         if not new:
             sto(m, at.FULL, 1)
             return 0
         if ld(header, at.LISTS):
             copy(new, ld(header, at.LISTS), 2 * ld(header, at.LISTED))
-            call_host(m, at.RELEASE, ld(header, at.LISTS))
+            call_python_callback(m, at.RELEASE, ld(header, at.LISTS))
         sto(header, at.LISTS, new)
         sto(header, at.LISTS_ROOM, 2 * needed)
     return 1
@@ -249,7 +251,11 @@ def compute_missed_steps(m: int, group: int, header: int, new: int) -> int:
     for i in range(new):
         sto(ld(results, ld32(lanes, i)), 0, 0)
     failed = ld(m, at.FULL) | ld(m, at.FAILED)
-    if end > at.MOST_STEPS or failed or not has_room(m, header, span * (end - before)):
+    if (
+        end > at.MOST_STEPS
+        or failed
+        or not reserve_step_list_room(m, header, span * (end - before))
+    ):
         return 0
     for i in range(before, end):
         result = ld(results, ld32(origins, i))
@@ -270,7 +276,7 @@ def compute_missed_steps(m: int, group: int, header: int, new: int) -> int:
     for i in range(new):
         result = ld(results, ld32(lanes, i))
         sto(result, 0, intern_result(header, ld(header, at.LISTS), ld(result, 0), span))
-    publish_steps(m, group, ld(header, at.LISTS), new)
+    publish_steps_to_cache(m, group, ld(header, at.LISTS), new)
     sto(m, at.STEPS_USED, before)
     return 1
 

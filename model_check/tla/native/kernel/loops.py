@@ -11,8 +11,8 @@ The loop of an action may have a third operand, a loop whose body is the guard o
 from __future__ import annotations
 
 from . import layout as at
-from .columns import lanes_equal_to, lanes_not_equal_to
 from .control import evaluate_into, evaluate_node, evaluate_operand
+from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
 from .threads import thread_index
 from .values import (
@@ -22,13 +22,13 @@ from .values import (
     fill,
     finish_draft,
     finish_set_draft,
+    function_shape_for_domain,
     intern_queue,
     item,
     items,
     kind,
     next_draft,
     shape,
-    shape_for,
     size,
 )
 from .words import ld, ld32, sto, sto32
@@ -47,7 +47,7 @@ def copy_from_lanes(to: int, column: int, lanes: int, count: int) -> None:
         sto32(to, j, ld32(column, ld32(lanes, j)))
 
 
-def evaluate_bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
+def evaluate_loop_bodies(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
     """Evaluate the body for each element, with the bindings of the lane that owns it."""
     slots = ld(n, Y)
     saved = out + 4 * total + at.SLACK + 7 & -8
@@ -90,7 +90,7 @@ def evaluate_thread_share(m: int, n: int, elements: int, owners: int, total: int
         mine += 1
         i += ld(m, at.THREADS)
     sto(m, at.UNDIVIDED, 0)
-    evaluate_bodies(m, n, elements, owners, mine, out)
+    evaluate_loop_bodies(m, n, elements, owners, mine, out)
     sto(m, at.UNDIVIDED, least)
 
 
@@ -114,7 +114,7 @@ def reduce_quantifier(
             sto32(out, ld32(owners, i), ld32(elements, i) if what == at.CHOOSE and v else v)
 
 
-def collect_results(
+def collect_loop_results(
     m: int, what: int, over: int, lanes: int, count: int, found: int, out: int, queue: int
 ) -> None:
     """Build each lane's value from the results for its elements."""
@@ -135,7 +135,7 @@ def collect_results(
             if what == at.IMAGE:
                 finish_set_draft(m, to, size(m, s))
             else:
-                finish_draft(to, shape_for(m, s), size(m, s))
+                finish_draft(to, function_shape_for_domain(m, s), size(m, s))
         found += 4 * size(m, s)
         waiting = enqueue_draft(m, queue, waiting, lane, out)
     intern_queue(m, queue, waiting, out)
@@ -146,7 +146,7 @@ def keep_guarded_elements(
 ) -> int:
     """Drop the elements for which the body of the loop ``guard`` is false, and count the others.
     That needs fewer bindings than the action that it guards."""
-    evaluate_bodies(m, guard, elements, owners, total, found)
+    evaluate_loop_bodies(m, guard, elements, owners, total, found)
     kept = 0
     for part in range(total + LANES - 1 >> at.LANE_BITS):
         first = LANES * part
@@ -188,9 +188,11 @@ def run_loop_range(
         if what == at.EACH and 0 < ld(m, at.UNDIVIDED) <= total:
             evaluate_thread_share(m, n, free, owners, total, found)
         else:
-            evaluate_bodies(m, n, free, owners, total, found)
+            evaluate_loop_bodies(m, n, free, owners, total, found)
         if what > at.CHOOSE:
-            collect_results(m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK)
+            collect_loop_results(
+                m, what, over, lanes, taken, found, out, found + 4 * total + at.SLACK
+            )
         elif what != at.EACH:
             reduce_quantifier(m, ld(n, Z), free, owners, total, found, out)
         lanes += 4 * taken

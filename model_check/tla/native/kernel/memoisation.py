@@ -12,8 +12,8 @@ table (set sampling with shadow tags).
 from __future__ import annotations
 
 from . import layout as at
-from .columns import lanes_equal_to
 from .control import evaluate_into, evaluate_operands
+from .lane_filters import lanes_equal_to
 from .layout import BAD, COUNT, OPERANDS, X
 from .threads import main_thread
 from .values import copy, mix_hash
@@ -191,7 +191,7 @@ def adapt_table_size(m: int, n: int, header: int) -> None:
         sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENSION_FACTOR) * ld(header, at.ASKED))
     elif ld(header, at.MASK) + 1 < min(at.MOST_RESULTS, each << 9):
         is_useful = is_too_small and ld(header, at.SPENT) > ld(header, at.LOOKUP)
-        if is_useful and is_affordable(m, 16 * ld(n, COUNT) * ld(header, at.MASK)):
+        if is_useful and can_afford_table_bytes(m, 16 * ld(n, COUNT) * ld(header, at.MASK)):
             enlarge_table(m, n, header)
     sto(header, at.ASKED, 0)
     sto(header, at.MISSED, 0)
@@ -200,7 +200,7 @@ def adapt_table_size(m: int, n: int, header: int) -> None:
     sto(header, at.LOOKUP, 0)
 
 
-def is_affordable(m: int, size: int) -> int:
+def can_afford_table_bytes(m: int, size: int) -> int:
     """Whether the work so far justifies this many more bytes of tables."""
     used = ld(m, at.ARENA) - ld(m, at.THREAD_LOCAL) - at.MOST_OWNED
     return used + size <= at.FIRST_ARENA + div(ld(m, at.WORK), at.WORK_PER_BYTE)

@@ -23,6 +23,7 @@ from .values import (
     enqueue_draft,
     finish_draft,
     finish_set_draft,
+    function_shape_for_domain,
     has_parts,
     intern_if_draft,
     intern_queue,
@@ -35,10 +36,9 @@ from .values import (
     own_size,
     permute_or_order,
     shape,
-    shape_for,
     size,
 )
-from .words import below16, ctz, div, ld32, mod, sto32
+from .words import ctz, div, ld32, less_mask16, mod, sto32
 
 
 def apply_as_boolean_operator(a: int) -> int:
@@ -162,7 +162,7 @@ def apply_set_insert_operator(m: int, a: int, b: int, to: int) -> int:
     below = 0
     while below + 16 < own_size(m, a) and own_item(m, a, below + 15) < b:
         below += 16
-    below = min(below + ctz(~below16(own_items(m, a) + 4 * below, b)), own_size(m, a))
+    below = min(below + ctz(~less_mask16(own_items(m, a) + 4 * below, b)), own_size(m, a))
     draft_with_item(m, a, below, b, to)
     return finish_draft(to, SET, own_size(m, a) + 1)
 
@@ -335,7 +335,7 @@ def merge_functions(m: int, a: int, b: int, domain: int, to: int) -> int:
             sto32(to + ITEMS, k, item(m, a if in_first else b, i if in_first else j))
             i += in_first
             j += (j < own_size(m, second)) & (own_item(m, second, j) == key)
-    return finish_draft(to, shape_for(m, domain), own_size(m, domain))
+    return finish_draft(to, function_shape_for_domain(m, domain), own_size(m, domain))
 
 
 # --------------------------------------------------------------------------------- sequences

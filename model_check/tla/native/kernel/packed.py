@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from . import layout as at
 from .batch import count_batches
-from .columns import lanes_equal_to, lanes_not_equal_to
 from .control import count_work
-from .encoding import lane_images, load_lanes, packed_state_address, scratch_address
+from .encoding import address_of_lane_images, load_lanes, packed_state_address, scratch_address
 from .group_cache import evaluate_properties, generate_group_steps
+from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import LANES, TAG, TRUE
-from .seen_table import copy_key, home_line, insert_keys, mark_lanes_seen, write_key
-from .threads import await_turn, main_thread, pass_turn
+from .seen_table import copy_key, home_cache_line, insert_keys, mark_lanes_seen, write_key
+from .threads import acquire_batch_lock, main_thread, release_batch_lock
 from .values import fill
 from .words import div, ld, ld8, ld32, popcount, st8, sto, sto32
 
@@ -35,7 +35,7 @@ def scan_changing_steps(m: int, images: int, w: int, span: int) -> int:
                 changes |= ld(step, j)
         key = c + at.SOUGHT + 8 * w * moving
         first = write_key(key, images + 8 * span * lane, step, stamp + action, w, span)
-        sto32(c + at.HOMES, moving, home_line(first, key, lines, w))
+        sto32(c + at.HOMES, moving, home_cache_line(first, key, lines, w))
         sto32(c + at.MOVERS, moving, i)
         sto(c + at.TAKINGS, action, ld(c + at.TAKINGS, action) + 1)
         st8(c + at.ENABLERS, LANES * action + lane, 1)
@@ -43,10 +43,10 @@ def scan_changing_steps(m: int, images: int, w: int, span: int) -> int:
     return moving
 
 
-def list_changing_moves(m: int) -> int:
+def list_changing_packed_steps(m: int) -> int:
     """Count all steps. List those that change the state as MOVERS, with keys; return their
     number."""
-    images = lane_images(m)
+    images = address_of_lane_images(m)
     if ld(m, at.SPAN) == 1:
         return scan_changing_steps(m, images, 1, 1)
     if ld(m, at.WORDS) == 1 and ld(m, at.SPAN) == 2:
@@ -127,14 +127,14 @@ def admit_new_states(m: int, first: int, states: int, count: int) -> None:
     within = evaluate_properties(m, ld(m, at.WITHIN_GROUPS))
     inside = lanes_equal_to(within, TRUE, every, count, lanes)
     outside = lanes_equal_to(within, at.FALSE, every, count, lanes + 4 * inside)
-    await_turn(m)
+    acquire_batch_lock(m)
     low = ld(c, at.STATES)
     high = ld(m, at.PACKED_ROOM) - ld(c, at.OUTSIDE) - outside
     kept = min(inside, ld(m, at.MOST_STATES) - low)
     if inside + outside < count or low + kept > high:
         sto(m, at.FAILED, 1)
         sto(m, at.DOUBT, 0)
-        pass_turn(m)
+        release_batch_lock(m)
         return
     if kept < inside:
         sto(c, at.SURPLUS, 1)
@@ -143,7 +143,7 @@ def admit_new_states(m: int, first: int, states: int, count: int) -> None:
     sto(c, at.OUTSIDE, ld(c, at.OUTSIDE) + outside)
     sto(ld(m, at.BIRTHS), ld(c, at.BORN), low << 32 | first)
     sto(c, at.BORN, ld(c, at.BORN) + (kept > 0))
-    pass_turn(m)
+    release_batch_lock(m)
     copy_states(packed_state_address(m, low), states, lanes, kept, w)
     for i in range(kept, inside):
         load_lanes(m, states + 8 * w * ld32(lanes, i), 1)
@@ -171,7 +171,7 @@ def expand_packed_batch(m: int) -> None:
     if not fits or must_halt(m):
         sto(m, at.FAILED, ld(m, at.FAILED) | (count == 1))
         return
-    moving = list_changing_moves(m)
+    moving = list_changing_packed_steps(m)
     stuck = find_deadlocked_lane(m, count)
     sto(m, at.STUCK, 0 if stuck < 0 else first + stuck + 1)
     new = 0 if must_halt(m) else insert_keys(m, moving)
@@ -183,7 +183,7 @@ def expand_packed_batch(m: int) -> None:
         sto(m, at.LEFT, first + count)
 
 
-def probe_steps(m: int, first: int, count: int) -> int:
+def record_steps_for_probe(m: int, first: int, count: int) -> int:
     """Record the steps out of some states without taking them; return whether all were computed."""
     sto(m, at.FAILED, 0)
     load_lanes(m, packed_state_address(m, first), count)
@@ -191,8 +191,8 @@ def probe_steps(m: int, first: int, count: int) -> int:
 
 
 def count_unseen_targets(m: int) -> int:
-    """Return how many of the steps that ``probe_steps`` has recorded lead to a new state."""
-    return insert_keys(m, list_changing_moves(m))
+    """Return how many of the steps of ``record_steps_for_probe`` lead to a new state."""
+    return insert_keys(m, list_changing_packed_steps(m))
 
 
 def expand_level_task(m: int, _: int) -> None:
@@ -202,7 +202,7 @@ def expand_level_task(m: int, _: int) -> None:
     found = scratch_address(m, at.CREDITS) + 8 * ld(m, at.STAMP)
     actions = ld(m, at.ACTIONS)
     while True:
-        await_turn(m)
+        acquire_batch_lock(m)
         for action in range(actions):
             counts = ld(m, at.COUNTS) + 8 * action
             sto(counts, 0, ld(counts, 0) + (ld(takings, action) & 0xFFFFFFFF))
@@ -218,7 +218,7 @@ def expand_level_task(m: int, _: int) -> None:
             sto(m, at.LEFT_END, min(ld(c, at.DEALT) + count, ld(m, at.END)))
             sto(c, at.DEALT, ld(m, at.LEFT_END))
         stop = ld(c, at.HALTED) or ld(c, at.STATES) + ld(c, at.OUTSIDE) > ld(m, at.SEEN_ROOM)
-        pass_turn(m)
+        release_batch_lock(m)
         if stop or ld(m, at.LEFT) == ld(m, at.LEFT_END):
             return
         expand_packed_batch(m)

@@ -14,13 +14,13 @@ from __future__ import annotations
 from . import layout as at
 from .control import evaluate_into, evaluate_node, evaluate_operand
 from .layout import BAD, COLUMN, COUNT, FALSE, LANES, OPERANDS, SLOTS, WIDTH, Y, Z
-from .loops import evaluate_bodies
-from .steps import evaluate_step_node, step_at
-from .values import derived_entry, item, items_equal, mix_hash, shape, size
+from .loops import evaluate_loop_bodies
+from .steps import evaluate_step_node, step_address
+from .values import derived_cache_entry, item, items_equal, mix_hash, shape, size
 from .words import ld, ld32, lshr, mod, sto, sto32
 
 
-def scramble(h: int, x: int) -> int:
+def scramble_hash(h: int, x: int) -> int:
     h = mix_hash(h, x)
     h = mix_hash(0, h ^ lshr(h, 32))
     return h ^ lshr(h, 29)
@@ -31,7 +31,7 @@ def digest_value(m: int, v: int) -> int:
     if v & 1 or v < at.FIRST_VALUE:
         return v
     key = v << 32 | at.DIGEST_KEY
-    entry = derived_entry(m, key)
+    entry = derived_cache_entry(m, key)
     if ld(entry, 0) != key:
         sto(entry, 1, digest_items(m, v))
         sto(entry, 0, key)
@@ -46,8 +46,8 @@ def digest_items(m: int, v: int) -> int:
         place = 0 if of == at.SET else i + 1
         if of > at.FUNCTION:
             place = digest_value(m, item(m, of, i))
-        total += scramble(scramble(1, place), digest_value(m, item(m, v, i)))
-    return scramble(2, total)
+        total += scramble_hash(scramble_hash(1, place), digest_value(m, item(m, v, i)))
+    return scramble_hash(2, total)
 
 
 def digest_rows(m: int, rows: int, count: int, digests: int) -> None:
@@ -55,14 +55,14 @@ def digest_rows(m: int, rows: int, count: int, digests: int) -> None:
     for i in range(count):
         h = 0
         for j in range(ld(m, WIDTH)):
-            h = scramble(h, digest_value(m, ld32(rows + ld(m, at.ROW_BYTES) * i, j)))
+            h = scramble_hash(h, digest_value(m, ld32(rows + ld(m, at.ROW_BYTES) * i, j)))
         sto(digests, i, h)
 
 
 def random_word(m: int, n: int, lane: int) -> int:
     """Return the random word of a lane's walk for this step, and the node with the number Z."""
     walk = ld32(ld(m, SLOTS + 2 * ld(m, WIDTH)), lane)
-    return scramble(ld(ld(m, at.STACK) + at.SALTS, walk), ld(n, Z))
+    return scramble_hash(ld(ld(m, at.STACK) + at.SALTS, walk), ld(n, Z))
 
 
 def evaluate_draw_step_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
@@ -76,12 +76,12 @@ def evaluate_draw_step_node(m: int, n: int, lanes: int, count: int, out: int, fr
     for i in range(count):
         v = BAD
         if first + i < ld(m, at.STEPS_USED):
-            row = step_at(m, first + i)
+            row = step_address(m, first + i)
             v = 2 * (first + i) + 1
             rejected = ld32(ld(m, at.STACK) + at.REJECTED, ld32(row, -2))
             while rejected:
-                v = FALSE if items_equal(row, step_at(m, rejected - 1), width) else v
-                rejected = ld32(step_at(m, rejected - 1), -2)
+                v = FALSE if items_equal(row, step_address(m, rejected - 1), width) else v
+                rejected = ld32(step_address(m, rejected - 1), -2)
             for j in range(width * ld(m, at.FAILED)):
                 v = v if ld32(row, j) else BAD
         sto32(out, ld32(lanes, i), v)
@@ -117,7 +117,7 @@ def evaluate_draw_action_node(m: int, n: int, lanes: int, count: int, out: int, 
                 sto32(out, ld32(free, i), BAD)
 
 
-def list_branches_in_band(
+def list_branches_in_rank_range(
     m: int, n: int, lanes: int, count: int, low: int, high: int, ends: int
 ) -> None:
     """Append each lane, below the rank, to the lists of the branches whose ranks are in a band.
@@ -155,7 +155,7 @@ def evaluate_draw_branch_node(m: int, n: int, lanes: int, count: int, out: int, 
     while count and low < ld(n, Y):
         for j in range(ld(n, COUNT)):
             sto(ends, j, lists + j * COLUMN)
-        list_branches_in_band(m, n, left, count, low, 3 * low + 1, ends)
+        list_branches_in_rank_range(m, n, left, count, low, 3 * low + 1, ends)
         for j in range(ld(n, COUNT)):
             tried = 0
             for i in range(ld(ends, j) - lists - j * COLUMN >> 2):
@@ -177,7 +177,7 @@ def evaluate_draw_branch_node(m: int, n: int, lanes: int, count: int, out: int, 
         low = 3 * low + 1
 
 
-def try_elements_in_band(
+def try_elements_in_rank_range(
     m: int, n: int, over: int, lanes: int, count: int, low: int, out: int, free: int
 ) -> None:
     """Try the elements whose priorities are in the band that begins at the rank ``low``, for as
@@ -196,14 +196,14 @@ def try_elements_in_band(
             s = ld32(over, lane)
             salt = random_word(m, n, lane)
             for j in range(size(m, s)):
-                priority = lshr(scramble(salt, digest_value(m, item(m, s, j))), 33)
+                priority = lshr(scramble_hash(salt, digest_value(m, item(m, s, j))), 33)
                 rank = priority * size(m, s) >> 31
                 sto32(elements, total, item(m, s, j))
                 sto32(owners, total, lane)
                 sto32(priorities, total, priority)
                 total += (rank >= low) & (rank <= 3 * low)
             done += 1
-        evaluate_bodies(m, n, elements, owners, total, found)
+        evaluate_loop_bodies(m, n, elements, owners, total, found)
         for i in range(total):
             lane = ld32(owners, i)
             is_first = (ld32(out, lane) == FALSE) | (ld32(priorities, i) < ld32(best, lane))
@@ -226,7 +226,7 @@ def evaluate_draw_element_node(m: int, n: int, lanes: int, count: int, out: int,
         busy += is_set and size(m, ld32(over, lane)) > 0
     low = 0
     while busy:
-        try_elements_in_band(m, n, over, left, busy, low, out, left + COLUMN)
+        try_elements_in_rank_range(m, n, over, left, busy, low, out, left + COLUMN)
         low = 3 * low + 1
         before = busy
         busy = 0

@@ -9,7 +9,7 @@ each stamp, does not depend on the order of steps.
 from __future__ import annotations
 
 from . import layout as at
-from .encoding import lane_images, scratch_address
+from .encoding import address_of_lane_images, scratch_address
 from .layout import BUSY, PRESENT, TAG
 from .threads import thread_index
 from .values import copy, fill, mix_hash
@@ -21,8 +21,8 @@ from .words import (
     ld32,
     load_acquire,
     lshr,
-    near8,
-    open8,
+    match_or_empty_mask8,
+    near_match_mask8,
     prefetch,
     prefetch_l2,
     sto,
@@ -31,7 +31,7 @@ from .words import (
 )
 
 
-def home_line(first: int, key: int, lines: int, w: int) -> int:
+def home_cache_line(first: int, key: int, lines: int, w: int) -> int:
     h = mix_hash(0, first >> at.TAG_BITS)
     if w > 1:
         for j in range(1, w):
@@ -39,7 +39,7 @@ def home_line(first: int, key: int, lines: int, w: int) -> int:
     return lshr(mix_hash(0, h ^ lshr(h, 32)), 33) & lines - 1
 
 
-def rest_differs(entry: int, key: int, w: int) -> int:
+def key_tail_differs(entry: int, key: int, w: int) -> int:
     differs = 0
     if w > 1:
         for j in range(1, w):
@@ -91,10 +91,10 @@ def insert_if_new(m: int, key: int, line: int, w: int) -> int:
     end = table + 64 * ld(m, at.LINES)
     entry = table + 64 * line
     if w == 1:
-        places = open8(entry, first, TAG)
+        places = match_or_empty_mask8(entry, first, TAG)
         while not places:
             entry = table if entry + 64 == end else entry + 64
-            places = open8(entry, first, TAG)
+            places = match_or_empty_mask8(entry, first, TAG)
         entry += 8 * ctz(places)
     while True:
         entry = table if entry == end else entry
@@ -106,7 +106,7 @@ def insert_if_new(m: int, key: int, line: int, w: int) -> int:
                         sto(entry, j, ld(key, j))
                     store_release(entry, 0, first)
                 break
-        elif (old ^ first) & ~TAG or rest_differs(entry, key, w):
+        elif (old ^ first) & ~TAG or key_tail_differs(entry, key, w):
             entry += 8 * w * (old != BUSY)
         elif old <= first:
             return 0
@@ -131,10 +131,10 @@ def scan_new_keys(m: int, count: int, w: int) -> int:
             prefetch_l2(table + 64 * ld32(lines, i + at.AHEAD))
             line = table + 64 * ld32(lines, i)
             first = ld(keys, w * i)
-            found = near8(line, first & ~TAG, first & TAG)
+            found = near_match_mask8(line, first & ~TAG, first & TAG)
             if w > 1:
                 found &= starts
-                found *= not rest_differs(line + 8 * (ctz(found) & 7), keys + 8 * w * i, w)
+                found *= not key_tail_differs(line + 8 * (ctz(found) & 7), keys + 8 * w * i, w)
             unsure |= (not found) << (i & 63)
         some = unsure
         while some:
@@ -165,11 +165,11 @@ def mark_lanes_seen(m: int) -> None:
     """Insert the states of all lanes, without counting them for an action."""
     w = ld(m, at.WORDS)
     span = ld(m, at.SPAN)
-    images = lane_images(m)
+    images = address_of_lane_images(m)
     for i in range(ld(m, at.SHOWN_COUNT)):
         key = scratch_address(m, at.SOUGHT) + 8 * w * i
         first = write_key(key, images + 8 * span * i, scratch_address(m, at.NO_FLIPS), 0, w, span)
-        sto32(scratch_address(m, at.HOMES), i, home_line(first, key, ld(m, at.LINES), w))
+        sto32(scratch_address(m, at.HOMES), i, home_cache_line(first, key, ld(m, at.LINES), w))
     insert_keys(m, ld(m, at.SHOWN_COUNT))
 
 
@@ -181,7 +181,7 @@ def clear_stamps(m: int) -> None:
         sto(table, w * i, ld(table, w * i) & ~TAG)
 
 
-def thread_boundary(m: int, thread: int) -> int:
+def first_line_of_thread(m: int, thread: int) -> int:
     """Return where a thread's share of the first half begins: after a line that is not full."""
     half = ld(m, at.LINES) >> 1
     line = div(half * thread, ld(m, at.THREADS))
@@ -192,14 +192,14 @@ def thread_boundary(m: int, thread: int) -> int:
 
 def prefault_pages(m: int, _: int) -> None:
     """Prepare for ``split_table_task``. A page read before it is written is faulted in twice."""
-    sto(m, at.BORDER, thread_boundary(m, thread_index(m)))
-    sto(m, at.BORDER_END, thread_boundary(m, thread_index(m) + 1))
+    sto(m, at.BORDER, first_line_of_thread(m, thread_index(m)))
+    sto(m, at.BORDER_END, first_line_of_thread(m, thread_index(m) + 1))
     pages = div(ld(m, at.LINES) >> 7, ld(m, at.THREADS))
     for page in range(pages * thread_index(m), pages * (thread_index(m) + 1)):
         sto(ld(m, at.SEEN) + 32 * ld(m, at.LINES), 512 * page, 0)
 
 
-def split_lines(m: int, w: int) -> None:
+def rehash_into_both_halves(m: int, w: int) -> None:
     table = ld(m, at.SEEN)
     lines = ld(m, at.LINES)
     half = lines >> 1
@@ -214,7 +214,7 @@ def split_lines(m: int, w: int) -> None:
         for i in range(div(8, w)):
             key = strays + 8 * w * i
             first = ld(key, 0)
-            line = home_line(first, key, lines, w)
+            line = home_cache_line(first, key, lines, w)
             stays = (line == old) & (first != 0)
             rises = (line == old + half) & (first != 0)
             copy_key(stray + (low - stray & -stays) + (high - stray & -rises), key, w)
@@ -223,7 +223,7 @@ def split_lines(m: int, w: int) -> None:
             stray += 8 * w * ((first != 0) - stays - rises)
         while stray > strays:
             stray -= 8 * w
-            place = 8 * home_line(ld(stray, 0), stray, lines, w)
+            place = 8 * home_cache_line(ld(stray, 0), stray, lines, w)
             while ld(table, place):
                 place = place + w & 8 * lines - 1
             copy_key(table + 8 * place, stray, w)
@@ -236,6 +236,6 @@ def split_table_task(m: int, _: int) -> None:
     to the same line.
     """
     if ld(m, at.WORDS) == 1:
-        split_lines(m, 1)
+        rehash_into_both_halves(m, 1)
     else:
-        split_lines(m, ld(m, at.WORDS))
+        rehash_into_both_halves(m, ld(m, at.WORDS))

@@ -14,12 +14,12 @@ from .values import copy, fill, own_items, owner, prefetch_value
 from .words import invoke_node, ld, ld32, sto, sto32
 
 
-def step_at(m: int, number: int) -> int:
+def step_address(m: int, number: int) -> int:
     """Return the address of a step's state. Its parent and its action stand before that."""
     return ld(m, at.STEPS) + number * ld(m, STEP_BYTES) + 4 * at.STEP_HEAD
 
 
-def bind_inputs(
+def load_state_variables(
     m: int, primed: int, rows: int, stride: int, numbers: int, lanes: int, count: int
 ) -> None:
     """Load the variables, or the primed ones, of some lanes from rows that are ``stride`` bytes
@@ -31,10 +31,10 @@ def bind_inputs(
         row = rows + stride * ld32(numbers, lane)
         for j in range(width):
             sto32(columns + j * COLUMN, lane, ld32(row, j))
-    begin_frame(m, lanes, count)
+    note_variables_changed(m, lanes, count)
 
 
-def begin_frame(m: int, lanes: int, count: int) -> None:
+def note_variables_changed(m: int, lanes: int, count: int) -> None:
     """Note that the variables have new values in some lanes."""
     sto(m, at.FRAMES, ld(m, at.FRAMES) + 1)
     sto(m, at.FRAME, ld(m, at.FRAMES))
@@ -56,7 +56,7 @@ def prefetch_variables(m: int, count: int) -> None:
                 prefetch_value(m, ld32(own_items(m, v), -2), 14)
 
 
-def set_level(m: int, deeper: int) -> None:
+def set_tlcget_level(m: int, deeper: int) -> None:
     """Let TLCGet return the level of the parents, or that of their successors."""
     sto(m, SLOTS + 2 * ld(m, WIDTH) + 1, ld(m, at.LEVELS) + deeper * COLUMN)
 
@@ -73,7 +73,7 @@ def evaluate_step_node(m: int, n: int, lanes: int, count: int, out: int, free: i
         return
     sto(m, at.STEPS_USED, used + count)
     origins = evaluate_operand(m, n, 0, lanes, count, free)
-    rows = step_at(m, used)
+    rows = step_address(m, used)
     parents = ld(m, at.PARENTS)
     stride = ld(m, STEP_BYTES)
     width = ld(m, WIDTH)
@@ -103,7 +103,7 @@ def evaluate_key_node(m: int, n: int, lanes: int, count: int, out: int, free: in
     evaluate_operands(m, n, 0, lanes, count, free)
     for i in range(count):
         lane = ld32(lanes, i)
-        key = step_at(m, ld32(ld(m, at.TARGET), lane)) + 4 * ld(m, WIDTH)
+        key = step_address(m, ld32(ld(m, at.TARGET), lane)) + 4 * ld(m, WIDTH)
         sto32(out, lane, TRUE)
         for j in range(ld(n, at.COUNT)):
             sto32(key, j, ld32(ld(free, j), lane))
@@ -133,8 +133,8 @@ def generate_steps(m: int, action: int, count: int) -> int:
     every = ld(m, at.ALL_LANES)
     sto(m, at.STEPS_USED, 0)
     sto(m, at.FAILED, 0)
-    set_level(m, 0)
-    bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
+    set_tlcget_level(m, 0)
+    load_state_variables(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
     prefetch_variables(m, count)
     evaluate_node(m, action, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
     return not ld(m, at.FAILED) | ld(m, at.FULL)
@@ -159,13 +159,13 @@ def evaluate_constant(m: int, x: int) -> int:
 def evaluate_on_step(m: int, x: int) -> int:
     """Return the value of an operand on the step from the first of the PARENTS to the second."""
     every = ld(m, at.ALL_LANES)
-    set_level(m, 0)
-    bind_inputs(m, 0, ld(m, at.PARENTS), 0, every, every, 1)
-    bind_inputs(m, 1, ld(m, at.PARENTS) + 4 * ld(m, WIDTH), 0, every, every, 1)
+    set_tlcget_level(m, 0)
+    load_state_variables(m, 0, ld(m, at.PARENTS), 0, every, every, 1)
+    load_state_variables(m, 1, ld(m, at.PARENTS) + 4 * ld(m, WIDTH), 0, every, every, 1)
     return evaluate_constant(m, x)
 
 
-def order_by_parent(m: int, count: int, ends: int) -> None:
+def sort_steps_by_parent(m: int, count: int, ends: int) -> None:
     """List the steps in ORDER, sorted by their ``count`` parents (a counting sort). ``ends`` gets
     the end of each parent's steps."""
     summaries = ld(m, at.SUMMARIES)

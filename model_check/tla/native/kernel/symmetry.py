@@ -15,9 +15,9 @@ from . import layout as at
 from .layout import BAD, FUNCTION, ITEMS, SET, TUPLE
 from .values import (
     apply_permutation,
-    call_host,
+    call_python_callback,
     copy,
-    derived_entry,
+    derived_cache_entry,
     fill,
     finish_draft,
     item,
@@ -38,16 +38,16 @@ def may_be_permuted(m: int, v: int) -> int:
     return shape(m, v) >= SET
 
 
-def cached_vector(m: int, v: int) -> int:
+def hash_vector_cache_address(m: int, v: int) -> int:
     """Return the address that a value's hash vector has in the cache."""
     place = lshr(mix_hash(0, v), 32) * ld(m, at.VECTORS) >> 32
     return ld(m, at.IMAGE_HASHES) + ld(m, at.VECTOR_BYTES) * place
 
 
-def image_hashes(m: int, v: int, free: int) -> int:
+def cached_image_hashes(m: int, v: int, free: int) -> int:
     """Return the address of a value's hash vector, which is valid until the next call."""
     length = ld(m, at.VECTOR_BYTES)
-    entry = cached_vector(m, v)
+    entry = hash_vector_cache_address(m, v)
     if ld32(entry + length, -1) != v:
         hash_images(m, v, free)
         copy(entry, free, length >> 2)
@@ -76,13 +76,13 @@ def hash_images(m: int, v: int, to: int) -> None:
         key = own_item(m, of, i) if of > FUNCTION else (2 * i + 3) * (of == TUPLE)
         keys_vary = may_be_permuted(m, key)
         if keys_vary:
-            copy(keys, image_hashes(m, key, free), length >> 2)
+            copy(keys, cached_image_hashes(m, key, free), length >> 2)
         else:
             fill8(keys, key)
         parts = free
         parts_vary = may_be_permuted(m, ld32(values, i))
         if parts_vary:
-            parts = image_hashes(m, ld32(values, i), free)
+            parts = cached_image_hashes(m, ld32(values, i), free)
         else:
             fill8(parts, ld32(values, i))
         for j in range(length >> 5):
@@ -90,7 +90,7 @@ def hash_images(m: int, v: int, to: int) -> None:
     sto(m, at.WORK, ld(m, at.WORK) + size(m, v) * (6 + (length >> 4)))
 
 
-def keep_least_hashes(m: int, permutations: int, v: int, to: int) -> int:
+def keep_least_hash_permutations(m: int, permutations: int, v: int, to: int) -> int:
     """List those of a tuple of permutations, a part of PERMUTATIONS in the same order, that give
     the image of a value the least hash. Return their number."""
     every = ld(m, at.PERMUTATIONS)
@@ -110,7 +110,7 @@ def keep_least_hashes(m: int, permutations: int, v: int, to: int) -> int:
     return kept
 
 
-def keep_least_numbers(m: int, permutations: int, count: int, v: int, pins: int) -> int:
+def keep_least_number_permutations(m: int, permutations: int, count: int, v: int, pins: int) -> int:
     """Keep those in a list of permutations that give the image of a value the least number. With
     ``pins``, images that differ are never freed, since they might return with other numbers."""
     best = 1 << 32
@@ -118,8 +118,8 @@ def keep_least_numbers(m: int, permutations: int, count: int, v: int, pins: int)
     for j in range(count):
         image = permute_or_order(m, v, ld32(permutations, j), permutations + 4 * count)
         if pins and j and image != best:
-            call_host(m, at.PIN, image)
-            call_host(m, at.PIN, best)
+            call_python_callback(m, at.PIN, image)
+            call_python_callback(m, at.PIN, best)
         kept *= image >= best
         best = min(best, image)
         sto32(permutations, kept, ld32(permutations, j))
@@ -136,7 +136,7 @@ def count_prefetched_items(m: int, v: int) -> int:
 def prefetch_least_permutations(m: int, a: int, b: int) -> None:
     for i in range(count_prefetched_items(m, b) if size(m, a) > 1 else 0):
         prefetch_l2(own_items(m, item(m, b, i)) - ITEMS)
-        prefetch_l2(cached_vector(m, item(m, b, i)) + ld(m, at.VECTOR_BYTES) - 4)
+        prefetch_l2(hash_vector_cache_address(m, item(m, b, i)) + ld(m, at.VECTOR_BYTES) - 4)
 
 
 def apply_least_permutations_operator(m: int, x: int, a: int, b: int, to: int) -> int:
@@ -146,18 +146,18 @@ def apply_least_permutations_operator(m: int, x: int, a: int, b: int, to: int) -
         return a
     count = size(m, a)
     if x:
-        count = keep_least_hashes(m, a, b, to + ITEMS)
+        count = keep_least_hash_permutations(m, a, b, to + ITEMS)
     else:
         copy(to + ITEMS, items(m, a), count)
     if count > 1:
-        count = keep_least_numbers(m, to + ITEMS, count, b, x)
+        count = keep_least_number_permutations(m, to + ITEMS, count, b, x)
     return finish_draft(to, TUPLE, count)
 
 
 def prefetch_permuted(m: int, a: int, b: int) -> None:
-    prefetch_l2(derived_entry(m, shape(m, b) << 32 | item(m, a, 0)))
+    prefetch_l2(derived_cache_entry(m, shape(m, b) << 32 | item(m, a, 0)))
     for i in range(count_prefetched_items(m, b)):
-        prefetch_l2(derived_entry(m, item(m, b, i) << 32 | item(m, a, 0)))
+        prefetch_l2(derived_cache_entry(m, item(m, b, i) << 32 | item(m, a, 0)))
 
 
 def apply_permuted_operator(m: int, a: int, b: int, to: int) -> int:

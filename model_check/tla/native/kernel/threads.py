@@ -28,10 +28,10 @@ def release(m: int, lock: int) -> None:
         invoke(ld(m, at.UNLOCK), lock, 0)
 
 
-def await_turn(m: int) -> None:
+def acquire_batch_lock(m: int) -> None:
     """Take the lock under which threads number packed states and are given batches."""
     acquire(m, ld(m, at.TURN))
 
 
-def pass_turn(m: int) -> None:
+def release_batch_lock(m: int) -> None:
     release(m, ld(m, at.TURN))

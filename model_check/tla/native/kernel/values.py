@@ -10,20 +10,20 @@ from . import layout as at
 from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
 from .threads import acquire, main_thread, release
 from .words import (
-    below16,
     copy8,
     ctz,
-    differ8,
-    digest8,
+    differ_mask8,
     div,
+    equal_mask16,
     fill8,
-    find16,
+    hash_half_words8,
     invoke,
     ld,
     ld32,
+    less_mask16,
     load_acquire,
     lshr,
-    open8,
+    match_or_empty_mask8,
     popcount,
     prefetch,
     sto,
@@ -92,7 +92,7 @@ def encode_boolean(holds: int) -> int:
     return FALSE + FALSE * (holds != 0)
 
 
-def call_host(m: int, what: int, of: int) -> int:
+def call_python_callback(m: int, what: int, of: int) -> int:
     return invoke(ld(m, at.HOST_CALLBACK), what, of)
 
 
@@ -120,11 +120,11 @@ def fill(to: int, x: int, count: int) -> None:
 def items_equal(p: int, q: int, count: int) -> int:
     differs = 0
     while count > 8:
-        differs |= differ8(p, q)
+        differs |= differ_mask8(p, q)
         p += 32
         q += 32
         count -= 8
-    return (differs | differ8(p, q) & ((1 << count) - 1)) == 0
+    return (differs | differ_mask8(p, q) & ((1 << count) - 1)) == 0
 
 
 def mix_hash(h: int, v: int) -> int:
@@ -135,7 +135,7 @@ def hash_items(p: int, count: int) -> int:
     """Return the 31 bits of a hash that tables store."""
     h = 0
     while count > 0:
-        h = mix_hash(h, digest8(p, count))
+        h = mix_hash(h, hash_half_words8(p, count))
         p += 32
         count -= 8
     return lshr(wmul(h ^ lshr(h, 29), at.MIX), 33)
@@ -150,7 +150,7 @@ def hash_draft(draft: int) -> int:
 
 
 # ------------------------------------------------------------------------------------ making
-def home_place(h: int, places: int) -> int:
+def home_table_index(h: int, places: int) -> int:
     """Return where the search for a hash begins in the table of values."""
     return h * places >> 31
 
@@ -171,7 +171,7 @@ def table_end(c: int) -> int:
     return end
 
 
-def grow_values(m: int, more: int) -> None:
+def grow_value_table(m: int, more: int) -> None:
     """Make the table of values at most half full with ``more`` further entries, or three quarters
     if it is large. A thread that reads it meanwhile may miss a value, and looks again under the
     lock."""
@@ -186,10 +186,10 @@ def grow_values(m: int, more: int) -> None:
     if wider + table_end(c) - places > ld(c, at.VALUES_ROOM):  # no more will overflow than now
         sto(m, at.FULL, 1)
     else:
-        spread_entries(c, wider)
+        rehash_value_table(c, wider)
 
 
-def spread_entries(c: int, places: int) -> None:
+def rehash_value_table(c: int, places: int) -> None:
     """Enlarge the table of values. From the last entry to the first, each moves up among those that
     have moved. A few near the start would move down instead: a second pass does that."""
     table = ld(c, at.VALUES)
@@ -200,14 +200,16 @@ def spread_entries(c: int, places: int) -> None:
     while place:
         place -= 1
         entry = ld(table, place)
-        home = home_place(entry >> 32, places)
+        home = home_table_index(entry >> 32, places)
         if home > place:
             move_entry(table, place, entry, home)
         elif entry:
             unsettled = max(unsettled, place + 1)
     while place < unsettled or ld(table, place):
         if ld(table, place):
-            move_entry(table, place, ld(table, place), home_place(ld(table, place) >> 32, places))
+            move_entry(
+                table, place, ld(table, place), home_table_index(ld(table, place) >> 32, places)
+            )
         place += 1
     store_release(c, at.VALUE_PLACES, places)
 
@@ -229,10 +231,10 @@ def equals_draft(m: int, v: int, draft: int) -> int:
     return ld32(own_items(m, v), -2) == ld32(draft, 0) and has_items_of(m, v, draft)
 
 
-def next_candidate(table: int, place: int, h: int) -> int:
+def next_matching_slot(table: int, place: int, h: int) -> int:
     """Return the first place from this one on that is empty or has this hash."""
     while True:
-        found = open8(table + 8 * place, h << 32, 0xFFFFFFFF)
+        found = match_or_empty_mask8(table + 8 * place, h << 32, 0xFFFFFFFF)
         if found:
             return place + ctz(found)
         place += 8
@@ -241,14 +243,14 @@ def next_candidate(table: int, place: int, h: int) -> int:
 def find_value(m: int, draft: int, h: int) -> int:
     """Return the value that equals a draft, or the complement of its free slot in the table."""
     table = ld(main_thread(m), at.VALUES)
-    place = home_place(h, load_acquire(main_thread(m), at.VALUE_PLACES))
+    place = home_table_index(h, load_acquire(main_thread(m), at.VALUE_PLACES))
     while True:
         entry = load_acquire(table, place)
         if not entry:
             return ~place
         if entry >> 32 == h and equals_draft(m, entry & 0xFFFFFFFF, draft):
             return entry & 0xFFFFFFFF
-        place = next_candidate(table, place + 1, h)
+        place = next_matching_slot(table, place + 1, h)
 
 
 def is_mixed(m: int, p: int, count: int) -> int:
@@ -285,7 +287,7 @@ def store_draft(c: int, draft: int) -> int:
     return v
 
 
-def may_borrow(c: int, draft: int) -> int:
+def may_borrow_items(c: int, draft: int) -> int:
     return (ld32(draft, 1) >= ld(c, at.FEWEST_BORROWED)) & (ld32(draft, 0) > FUNCTION)
 
 
@@ -294,7 +296,7 @@ def owner_entry(c: int, draft: int, h: int) -> int:
     return ld(c, at.OWNERS) + 8 * ((h ^ hash_shape(draft)) >> 31 - at.OWNER_BITS)
 
 
-def store_or_borrow(c: int, draft: int, h: int) -> int:
+def store_or_borrow_items(c: int, draft: int, h: int) -> int:
     """Store the draft of a function, without its values if a recent owner has the same. Bags of
     messages differ mostly in their domains."""
     count = ld32(draft, 1)
@@ -324,11 +326,11 @@ def intern_draft(m: int, draft: int, h: int) -> int:
     if count > at.LONGEST or ld(m, at.FULL):
         return BAD
     for i in range(count + 15 >> 4):
-        if ctz(find16(draft + ITEMS + 64 * i, BAD)) < min(count - 16 * i, 16):
+        if ctz(equal_mask16(draft + ITEMS + 64 * i, BAD)) < min(count - 16 * i, 16):
             return BAD
     if ld32(draft, 0) == SET and is_mixed(m, draft + ITEMS, count):
         return BAD
-    v = store_or_borrow(c, draft, h) if may_borrow(c, draft) else store_draft(c, draft)
+    v = store_or_borrow_items(c, draft, h) if may_borrow_items(c, draft) else store_draft(c, draft)
     store_release(ld(c, at.VALUES), ~found, h << 32 | v)
     sto(c, at.VALUES_USED, ld(c, at.VALUES_USED) + 1)
     return v
@@ -343,13 +345,13 @@ def intern_if_draft(m: int, v: int, draft: int) -> int:
     v = find_value(m, draft, h)
     if v < 0:
         acquire(m, ld(m, at.INTERN_LOCK))
-        grow_values(m, 1)
+        grow_value_table(m, 1)
         v = intern_draft(m, draft, h)
         release(m, ld(m, at.INTERN_LOCK))
     return v
 
 
-def index_values(m: int, end: int) -> int:
+def rebuild_value_table(m: int, end: int) -> int:
     """Enter the values of a heap that was loaded from a checkpoint into the empty table. Return
     whether each has got its old number."""
     v = at.FIRST_VALUE
@@ -375,15 +377,21 @@ def prefetch_likely_values(m: int, queue: int, count: int, hashes: int, places: 
     for i in range(count):
         draft = queue + ld32(queue, i)
         h = ld32(hashes, ld32(queue + at.COLUMN, i))
-        v = load_acquire(table, next_candidate(table, home_place(h, places), h)) & 0xFFFFFFFF
+        v = (
+            load_acquire(table, next_matching_slot(table, home_table_index(h, places), h))
+            & 0xFFFFFFFF
+        )
         prefetch_value(m, v, ld32(draft, 1))
-        if may_borrow(c, draft):
+        if may_borrow_items(c, draft):
             prefetch(owner_entry(c, draft, h), 0)
             borrowers = count
     for i in range(borrowers):
         draft = queue + ld32(queue, i)
         h = ld32(hashes, ld32(queue + at.COLUMN, i))
-        v = load_acquire(table, next_candidate(table, home_place(h, places), h)) & 0xFFFFFFFF
+        v = (
+            load_acquire(table, next_matching_slot(table, home_table_index(h, places), h))
+            & 0xFFFFFFFF
+        )
         v |= load_acquire(owner_entry(c, draft, h), 0) & 0xFFFFFFFF & v - 1 >> 63
         prefetch_value(m, owner(m, v), ld32(draft, 1))
 
@@ -399,8 +407,8 @@ def intern_queue(m: int, queue: int, count: int, out: int) -> None:
     for i in range(count):
         h = hash_draft(queue + ld32(queue, i))
         sto32(out, ld32(lanes, i), h)
-        prefetch(table, home_place(h, places))
-        prefetch(table, home_place(h, places) + 7)
+        prefetch(table, home_table_index(h, places))
+        prefetch(table, home_table_index(h, places) + 7)
     if places > at.CACHED_PLACES:
         prefetch_likely_values(m, queue, count, out, places)
     new = 0
@@ -415,7 +423,7 @@ def intern_queue(m: int, queue: int, count: int, out: int) -> None:
             new += 1
     if new:
         acquire(m, ld(m, at.INTERN_LOCK))
-        grow_values(m, new)
+        grow_value_table(m, new)
         for i in range(new):
             lane = ld32(lanes, i)
             sto32(out, lane, intern_draft(m, queue + ld32(queue, i), ld32(out, lane)))
@@ -447,7 +455,7 @@ def clear_queue(queue: int) -> int:
 def sort(m: int, p: int, count: int, free: int) -> None:
     """Shellsort by number or, if it is given ``free`` memory, in the order of CHOOSE."""
     if count > 1 << 8 and not free:
-        sort_many(p, count)
+        radix_sort(p, count)
         return
     gap = count
     while gap > 1:
@@ -463,7 +471,7 @@ def sort(m: int, p: int, count: int, free: int) -> None:
             sto32(p, j + gap, v)
 
 
-def sort_many(p: int, count: int) -> None:
+def radix_sort(p: int, count: int) -> None:
     """Radix sort by number, with the memory above the list as the buffer."""
     to = p + 4 * count
     places = to + 4 * count
@@ -494,7 +502,7 @@ def sort_by_rank(p: int, count: int) -> int:
         v = ld32(p, i)
         rank = 0
         for j in range(count + 15 >> 4):
-            rank += popcount(below16(p + 64 * j, v))
+            rank += popcount(less_mask16(p + 64 * j, v))
         sto32(ranked, rank, v)
     kept = 0
     for i in range(count):
@@ -520,7 +528,7 @@ def finish_set_draft(m: int, to: int, count: int) -> int:
     return finish_draft(to, SET, kept)
 
 
-def shape_for(m: int, domain: int) -> int:
+def function_shape_for_domain(m: int, domain: int) -> int:
     """Return the shape of the functions on a set. They are tuples if the set is 1..n."""
     for i in range(own_size(m, domain)):
         if own_item(m, domain, i) != 2 * i + 3:
@@ -538,7 +546,7 @@ def element_index(m: int, s: int, v: int) -> int:
         low += half & ((own_item(m, s, low + half) - v - 1) >> 63)
         count -= half
     p = own_items(m, s) + 4 * low
-    i = ctz(find16(p, v) | find16(p + 64 * (count > 16), v) << 16)
+    i = ctz(equal_mask16(p, v) | equal_mask16(p + 64 * (count > 16), v) << 16)
     return low + i | (count - 1 - i) >> 63
 
 
@@ -570,7 +578,7 @@ def domain_of(m: int, f: int, to: int) -> int:
 
 
 # ------------------------------------------------------------------------- order and symmetry
-def derived_entry(m: int, key: int) -> int:
+def derived_cache_entry(m: int, key: int) -> int:
     """Return the place of a key in the cache DERIVED. An entry is a key and a result."""
     return ld(m, at.DERIVED) + 16 * lshr(wmul(key, at.MIX), 64 - at.DERIVED_BITS)
 
@@ -583,7 +591,7 @@ def permute_or_order(m: int, v: int, by: int, to: int) -> int:
     if v & 1:
         return v
     key = v << 32 | by
-    entry = derived_entry(m, key)
+    entry = derived_cache_entry(m, key)
     if ld(entry, 0) != key:
         if to > ld(m, at.STACK) + at.STACK_FULL:
             sto(m, at.FULL, 1)
@@ -604,17 +612,17 @@ def draft_in_choose_order(m: int, s: int, to: int) -> int:
     return finish_draft(to, TUPLE, size(m, s))
 
 
-def word_rank(m: int, v: int) -> int:
+def string_rank_in_tlc_order(m: int, v: int) -> int:
     """Return the rank of a string or a model value in TLC's order. Recent ones are in DERIVED."""
     key = v << 32 | at.RANK_KEY
-    entry = derived_entry(m, key)
+    entry = derived_cache_entry(m, key)
     if ld(entry, 0) != key:
-        sto(entry, 1, call_host(m, at.RANK, v))
+        sto(entry, 1, call_python_callback(m, at.RANK, v))
         sto(entry, 0, key)
     return ld(entry, 1)
 
 
-def ordered_key(m: int, f: int, i: int, to: int) -> int:
+def nth_key_in_choose_order(m: int, f: int, i: int, to: int) -> int:
     """Return the element of a function's domain that has this position in the order of CHOOSE."""
     if shape(m, f) == TUPLE:
         return 2 * i + 3
@@ -630,15 +638,17 @@ def compare_values(m: int, a: int, b: int, to: int) -> int:
         return of - other
     if a == b or of in (at.BOOLEAN, at.INTEGER):
         return a - b
-    if of < SET and word_rank(m, a) != word_rank(m, b):
-        return word_rank(m, a) - word_rank(m, b)
+    if of < SET and string_rank_in_tlc_order(m, a) != string_rank_in_tlc_order(m, b):
+        return string_rank_in_tlc_order(m, a) - string_rank_in_tlc_order(m, b)
     if of >= SET and size(m, a) != size(m, b):
         return size(m, a) - size(m, b)
     if of == SET:
         return compare_values(m, permute_or_order(m, a, 0, to), permute_or_order(m, b, 0, to), to)
     for i in range(size(m, a) if shape(m, a) != shape(m, b) else 0):
-        if ordered_key(m, a, i, to) != ordered_key(m, b, i, to):
-            return compare_values(m, ordered_key(m, a, i, to), ordered_key(m, b, i, to), to)
+        if nth_key_in_choose_order(m, a, i, to) != nth_key_in_choose_order(m, b, i, to):
+            return compare_values(
+                m, nth_key_in_choose_order(m, a, i, to), nth_key_in_choose_order(m, b, i, to), to
+            )
     keys = permute_or_order(m, shape(m, a), 0, to) if shape(m, a) > FUNCTION else BAD
     for i in range(min(size(m, a), size(m, b))):
         j = element_index(m, shape(m, a), item(m, keys, i)) if keys else i

@@ -11,8 +11,8 @@ from . import layout as at
 from .batch import begin_batch, count_batches
 from .control import evaluate_into
 from .layout import BAD, COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
-from .random_steps import scramble
-from .steps import bind_inputs, load_parents, set_level, step_at
+from .random_steps import scramble_hash
+from .steps import load_parents, load_state_variables, set_tlcget_level, step_address
 from .threads import main_thread
 from .values import copy, fill, hash_items, items_equal
 from .words import ld, ld32, mod, sto, sto32
@@ -22,8 +22,10 @@ def draw_steps(m: int, w: int, lanes: int, count: int, steps: int) -> int:
     """Write the number of a step for each lane that has one. Leave only those in the list, and
     return how many they are. The walks of the others end, or need the evaluator."""
     sto(ld(m, at.STACK) + at.UNTAKEN, 0, 0)
-    set_level(m, 0)
-    bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), ld(m, at.ALL_LANES), lanes, count)
+    set_tlcget_level(m, 0)
+    load_state_variables(
+        m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), ld(m, at.ALL_LANES), lanes, count
+    )
     evaluate_into(m, ld(w, at.DRAW), lanes, count, steps, steps + COLUMN)
     drawn = 0
     for i in range(count):
@@ -46,26 +48,26 @@ def check_drawn_steps(m: int, lanes: int, count: int, steps: int, out: int) -> N
     the invariants of its target hold, and whether that is within the constraints."""
     free = out + 4 * COLUMN
     if ld(m, at.STEP_HOLDS):
-        bind_inputs(m, 1, step_at(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
+        load_state_variables(m, 1, step_address(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
         evaluate_into(m, ld(m, at.STEP_HOLDS), lanes, count, out, free)
         evaluate_into(m, ld(m, at.ALLOWED), lanes, count, out + COLUMN, free)
     else:
         fill(out, TRUE, 2 * COLUMN >> 2)
-    set_level(m, 1)
-    bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
+    set_tlcget_level(m, 1)
+    load_state_variables(m, 0, step_address(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
     evaluate_into(m, ld(m, at.HOLDS), lanes, count, out + 2 * COLUMN, free)
     evaluate_into(m, ld(m, at.WITHIN), lanes, count, out + 3 * COLUMN, free)
 
 
-def drop_drawn_steps(m: int, steps: int) -> int:
+def keep_untaken_steps(m: int, steps: int) -> int:
     """Leave in ORDER the steps that differ from the one that their walk has drawn, and count them.
     ``steps`` has the drawn ones."""
     order = ld(m, at.ORDER)
     kept = 0
     for i in range(ld(ld(m, at.STACK) + at.UNTAKEN, 0)):
-        row = step_at(m, ld32(order, i))
+        row = step_address(m, ld32(order, i))
         sto32(order, kept, ld32(order, i))
-        kept += not items_equal(row, step_at(m, ld32(steps, ld32(row, -2))), ld(m, WIDTH))
+        kept += not items_equal(row, step_address(m, ld32(steps, ld32(row, -2))), ld(m, WIDTH))
     return kept
 
 
@@ -79,15 +81,15 @@ def check_untaken_steps(m: int, total: int, free: int) -> None:
         steps = ld(m, at.ORDER) + COLUMN * part
         count = min(total - LANES * part, LANES)
         for i in range(count):
-            sto32(sources, i, ld32(step_at(m, ld32(steps, i)), -2))
+            sto32(sources, i, ld32(step_address(m, ld32(steps, i)), -2))
         fill(holds, TRUE, count)
         if ld(m, at.STEP_HOLDS):
-            set_level(m, 0)
-            bind_inputs(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), sources, every, count)
-            bind_inputs(m, 1, step_at(m, 0), ld(m, STEP_BYTES), steps, every, count)
+            set_tlcget_level(m, 0)
+            load_state_variables(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), sources, every, count)
+            load_state_variables(m, 1, step_address(m, 0), ld(m, STEP_BYTES), steps, every, count)
             evaluate_into(m, ld(m, at.STEP_HOLDS), every, count, holds, holds + COLUMN)
-        set_level(m, 1)
-        bind_inputs(m, 0, step_at(m, 0), ld(m, STEP_BYTES), steps, every, count)
+        set_tlcget_level(m, 1)
+        load_state_variables(m, 0, step_address(m, 0), ld(m, STEP_BYTES), steps, every, count)
         evaluate_into(m, ld(m, at.HOLDS), every, count, holds + COLUMN, holds + 2 * COLUMN)
         for i in range(count):
             if ld32(holds, i) != TRUE or ld32(holds + COLUMN, i) != TRUE:
@@ -128,7 +130,7 @@ def take_drawn_steps(m: int, w: int, lanes: int, count: int, steps: int, checks:
     for i in range(count):
         lane = ld32(lanes, i)
         walk = ld32(ld(m, at.POSITIONS), lane)
-        row = step_at(m, ld32(steps, lane))
+        row = step_address(m, ld32(steps, lane))
         action = ld32(row, -1)
         allowed = ld32(checks + COLUMN, lane)
         within = ld32(checks + 3 * COLUMN, lane) if allowed == TRUE else allowed
@@ -167,14 +169,14 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
         count = ld(m, at.PARENT_COUNT)
         for lane in range(count):
             seed = ld(ld(w, at.SEEDS), ld32(ld(m, at.POSITIONS), lane))
-            sto(ld(m, at.STACK) + at.SALTS, lane, scramble(seed, ld(w, at.STEP_NUMBER)))
+            sto(ld(m, at.STACK) + at.SALTS, lane, scramble_hash(seed, ld(w, at.STEP_NUMBER)))
         fill(ld(m, at.STACK) + at.REJECTED, 0, count)
         fill(ld(m, at.STACK) + at.DOUBTED, 0, count)
         copy(lanes, ld(m, at.ALL_LANES), count)
         sto(m, at.STEPS_USED, 0)
         while count:
             count = draw_steps(m, w, lanes, count, steps)
-            untaken = drop_drawn_steps(m, steps)
+            untaken = keep_untaken_steps(m, steps)
             check_drawn_steps(m, lanes, count, steps, steps + COLUMN)
             check_untaken_steps(m, untaken, steps + 5 * COLUMN)
             count = take_drawn_steps(m, w, lanes, count, steps, steps + COLUMN)
@@ -184,7 +186,9 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
     return least
 
 
-def link_walks(m: int, rows: int, outcomes: int, walks: int, total: int, back: int) -> None:
+def build_graph_of_walks(
+    m: int, rows: int, outcomes: int, walks: int, total: int, back: int
+) -> None:
     """Make a liveness graph of the states of some walks, which are listed step by step.
 
     After its stuttering edge, a node has one to the next node of its walk, and one to the latest

@@ -14,27 +14,27 @@ __all__ = [
     "FACTORS",
     "PAIR_FACTORS",
     "add_pair_hashes8",
-    "below16",
     "compare_and_swap",
     "copy8",
     "ctz",
-    "differ8",
-    "digest8",
+    "differ_mask8",
     "div",
+    "equal_mask8",
+    "equal_mask16",
     "fill8",
-    "find8",
-    "find16",
     "gather",
+    "hash_half_words8",
     "invoke",
     "invoke_node",
     "ld",
     "ld8",
     "ld32",
+    "less_mask16",
     "load_acquire",
     "lshr",
+    "match_or_empty_mask8",
     "mod",
-    "near8",
-    "open8",
+    "near_match_mask8",
     "popcount",
     "prefetch",
     "prefetch_l2",
@@ -93,13 +93,13 @@ def compare_and_swap(p: int, old: int, new: int) -> int:
     return same
 
 
-def near8(p: int, x: int, most: int) -> int:
+def near_match_mask8(p: int, x: int, most: int) -> int:
     return sum((0 <= ld(p, i) ^ x <= most) << i for i in range(8))
 
 
-def open8(p: int, x: int, most: int) -> int:
+def match_or_empty_mask8(p: int, x: int, most: int) -> int:
     """Each word is read once, so one that another thread fills with ``x`` is not missed."""
-    return near8(p, x, most) | near8(p, 0, 0)
+    return near_match_mask8(p, x, most) | near_match_mask8(p, 0, 0)
 
 
 def prefetch(p: int, i: int) -> None:
@@ -128,23 +128,23 @@ def fill8(to: int, x: int) -> None:
         sto32(to, i, x)
 
 
-def differ8(p: int, q: int) -> int:
+def differ_mask8(p: int, q: int) -> int:
     return sum((ld32(p, i) != ld32(q, i)) << i for i in range(8))
 
 
-def find8(p: int, x: int) -> int:
+def equal_mask8(p: int, x: int) -> int:
     return sum((ld32(p, i) == x) << i for i in range(8))
 
 
-def find16(p: int, x: int) -> int:
+def equal_mask16(p: int, x: int) -> int:
     return sum((ld32(p, i) == x) << i for i in range(16))
 
 
-def below16(p: int, x: int) -> int:
+def less_mask16(p: int, x: int) -> int:
     return sum((ld32(p, i) < x) << i for i in range(16))
 
 
-def digest8(p: int, count: int) -> int:
+def hash_half_words8(p: int, count: int) -> int:
     return wmul(sum((ld32(p, i) & 0xFFFFFFFF) * FACTORS[i] for i in range(min(count, 8))), 1)
 
 

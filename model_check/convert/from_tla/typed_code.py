@@ -63,7 +63,7 @@ class TypedCode:
         return self.text if self.level >= level else f"({self.text})"
 
     @property
-    def is_path(self) -> bool:
+    def is_narrowable(self) -> bool:
         """Whether a test can narrow its type."""
         return re.fullmatch(r"[\w.]+", self.text) is not None
 

@@ -11,13 +11,19 @@ from typing import NoReturn
 from ....spec.lang.errors import InternalError
 from ...explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ...explore.search import Path
-from ..system import MERGED_STEP, TlaState, TlaSystem, unwrap
+from ..system import MERGED_STEP, TlaState, TlaSystem, as_tla_state
 from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, sto
 from .model_kernel import ModelKernel, Row
 
-__all__ = ["Fallback", "Trail", "confirmed_path", "disagreement", "extend_trail"]
+__all__ = [
+    "EvaluatorFallback",
+    "Trail",
+    "confirmed_path",
+    "engine_disagreement_error",
+    "extend_trail",
+]
 
 Trail = Callable[[], list[TlaState]]
 """Returns the states of a path from an initial state. That can be slow, so it is done on demand."""
@@ -27,7 +33,7 @@ def extend_trail(trail: Trail, state: TlaState) -> Trail:
     return lambda: [*trail(), state]
 
 
-def disagreement(about: str) -> InternalError:
+def engine_disagreement_error(about: str) -> InternalError:
     return InternalError(f"the engines disagree on {about}; `--engine interpret` uses only one")
 
 
@@ -35,11 +41,11 @@ def confirmed_path(system: TlaSystem, states: Sequence[TlaState]) -> Path:
     """Return the path through some states. **Errors** InternalError if one step is none."""
     path = system.path_through([state.values for state in states])
     if any(step.action == MERGED_STEP for step in path.steps):
-        raise disagreement("a step of a counterexample")
+        raise engine_disagreement_error("a step of a counterexample")
     return path
 
 
-class Fallback:
+class EvaluatorFallback:
     """``report`` gets each violation with the trail to it, and raises unless the run keeps going.
     ``calls`` counts the states that the evaluator had to look at."""
 
@@ -70,13 +76,13 @@ class Fallback:
             and not any(b.kind is PropertyKind.DEADLOCK for b in self._violated),
         )
 
-    def drop_properties(self, broken: Sequence[ViolatedProperty]) -> None:
+    def drop_violated_properties(self, broken: Sequence[ViolatedProperty]) -> None:
         """Stop checking properties whose violation has been reported."""
         if not self._violated.issuperset(broken):
             self._violated.update(broken)
             self.select_properties()
 
-    def here(self) -> Path | None:
+    def path_to_last_state(self) -> Path | None:
         """Return the path to the state that was evaluated last."""
         states = self.trail()
         return self.system.path_through([state.values for state in states]) if states else None
@@ -98,9 +104,11 @@ class Fallback:
         """Return the steps out of a state, and report a deadlock. The kernel may have found it
         ``stuck`` already."""
         self.calls, self.trail = self.calls + 1, trail
-        steps = [(name, unwrap(target)) for name, _, target in self.system.successor_tuples(state)]
+        steps = [
+            (name, as_tla_state(target)) for name, _, target in self.system.successor_tuples(state)
+        ]
         if steps and stuck:
-            raise disagreement("whether a state has a successor")
+            raise engine_disagreement_error("whether a state has a successor")
         if broken := self.claims.check_deadlock(state, len(steps)):
             self._report(broken, trail)
         return steps
@@ -116,7 +124,7 @@ class Fallback:
             if self.check_step(state, target, trail) and is_stored:
                 allowed.append((kernel.actions.index(name), kernel.encode(target.values)))
         if not kernel.append_steps(allowed, position):
-            self.explain_missing_key([row for _, row in allowed], state.level + 1, trail)
+            self.raise_view_key_error([row for _, row in allowed], state.level + 1, trail)
         names = [name for name, _ in steps]
         for name in set(names):
             totals = kernel.words[at.TOTALS] + 24 * kernel.actions.index(name)
@@ -135,7 +143,7 @@ class Fallback:
         self.check_state(target, extended)
         return False
 
-    def explain_missing_key(self, rows: Sequence[Row], level: int, trail: Trail) -> NoReturn:
+    def raise_view_key_error(self, rows: Sequence[Row], level: int, trail: Trail) -> NoReturn:
         """Raise the error in the VIEW of one of these states, or else NotCompilable."""
         assert self.system.key is not None
         for row in rows:

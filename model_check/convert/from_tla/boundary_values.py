@@ -15,7 +15,7 @@ from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
 from ...tla.model import Model
 from ...tla.names import Variable
 
-__all__ = ["literals_in", "thresholds_of"]
+__all__ = ["boundary_values_of", "literals_in"]
 
 COMPARISONS = ("=", "#", "/=", "<", ">", "<=", "=<", "\\leq", ">=", "\\geq")
 ARITHMETIC = ("+", "-", "-.", "*", "\\div", "%")
@@ -30,12 +30,15 @@ def literals_in(model: Model) -> set[int]:
     }
 
 
-def thresholds_of(model: Model, name: str, largest: int) -> list[int]:
+def boundary_values_of(model: Model, name: str, largest: int) -> list[int]:
     """Return values of an integer constant at which a comparison of constants, or the sign of a
     divisor, changes. For ``N * N > 50`` that is 8."""
     root, found = model.root, list[int]()
     tests = [
-        x for e in _subexpressions(model) for x in _tests_in(e) if _is_arithmetic(x, model, name)
+        x
+        for e in _subexpressions(model)
+        for x in _comparisons_in(e)
+        if _is_arithmetic(x, model, name)
     ]
     before, declared = dict(root.replaced), root.constants[name]
     root.replaced[id(declared)] = Variable(name, 0, declared.at)  # so that it is compiled only once
@@ -44,7 +47,7 @@ def thresholds_of(model: Model, name: str, largest: int) -> list[int]:
         for test in tests:
             with suppress(TlaError, BudgetExceeded), limit_work(1):
                 function = machine.compile_function((test, root.scope))
-                found += _changes(function, largest)
+                found += _numbers_where_result_changes(function, largest)
     finally:
         root.replaced.clear()
         root.replaced.update(before)
@@ -60,7 +63,7 @@ def _subexpressions(model: Model) -> list[s.Expr]:
     return parts
 
 
-def _tests_in(e: s.Expr) -> Iterator[s.Expr]:
+def _comparisons_in(e: s.Expr) -> Iterator[s.Expr]:
     if isinstance(e, s.Apply) and e.name in COMPARISONS:
         yield e
     elif isinstance(e, s.Apply) and e.name in ("\\div", "%"):
@@ -81,7 +84,7 @@ def _is_arithmetic(test: s.Expr, model: Model, name: str) -> bool:
     return name in names
 
 
-def _changes(test: Callable[[tuple[int]], Value], largest: int) -> list[int]:
+def _numbers_where_result_changes(test: Callable[[tuple[int]], Value], largest: int) -> list[int]:
     found: list[int] = []
     previous = None
     for number in range(largest + 1):

@@ -10,9 +10,9 @@ from ..evaluate.expressions import ExpressionCompiler
 from .heap import Heap
 from .kernel import layout as at
 from .kernel.words import BINARY, ld32
-from .library import native_function
+from .kernel_loader import native_function
 from .program import NodeProgram
-from .specialise import Specialiser
+from .python_to_terms import TermTranslator
 
 __all__ = ["KernelRunner"]
 
@@ -35,7 +35,7 @@ class KernelRunner:
         self.threads = [heap.words]  # the registers of each
         self.evaluator = Lock()
         self.computed = 0
-        self.specialiser = Specialiser(x)
+        self.specialiser = TermTranslator(x)
         self.program = NodeProgram(heap, self.specialiser.t, self.specialiser.width)
 
     @property
@@ -45,10 +45,10 @@ class KernelRunner:
     def call(self, name: str, *args: int) -> int:
         """Call a function of the kernel, and raise any exception that a callback has deferred."""
         found = native_function(name)(self.heap.m, *args)
-        self.finish_call()
+        self.raise_deferred_exception()
         return found
 
-    def finish_call(self) -> None:
+    def raise_deferred_exception(self) -> None:
         """Raise what has stopped a thread, once none is in the kernel any more."""
         if self.error is not None:
             raise self.error

@@ -9,7 +9,7 @@ from __future__ import annotations
 from . import layout as at
 from .values import (
     block_words,
-    home_place,
+    home_table_index,
     move_entry,
     own_item,
     own_items,
@@ -21,13 +21,13 @@ from .values import (
 from .words import ld, ld32, prefetch, sto, sto32
 
 
-def mark_of(marks: int, v: int) -> int:
+def is_marked(marks: int, v: int) -> int:
     return ld(marks, v >> 7) >> (v >> 1 & 63) & 1
 
 
 def is_unmarked(marks: int, v: int) -> int:
     """Whether a half word is the number of a value in the heap that has no mark."""
-    return not v & 1 and v >= at.FIRST_VALUE and not mark_of(marks, v)
+    return not v & 1 and v >= at.FIRST_VALUE and not is_marked(marks, v)
 
 
 def set_mark(marks: int, v: int) -> None:
@@ -84,9 +84,11 @@ def sweep_value_table(m: int, marks: int) -> None:
     kept = 0
     for place in range(table_end(m)):
         prefetch(marks, (ld(table, place + 32) & 0xFFFFFFFF) >> 7)
-        is_live = mark_of(marks, ld(table, place) & 0xFFFFFFFF)
+        is_live = is_marked(marks, ld(table, place) & 0xFFFFFFFF)
         entry = ld(table, place) * is_live  # a condition would be a jump that is hard to predict
-        move_entry(table, place, entry, place + (home_place(entry >> 32, places) - place) * is_live)
+        move_entry(
+            table, place, entry, place + (home_table_index(entry >> 32, places) - place) * is_live
+        )
         kept += is_live
     sto(m, at.VALUES_USED, kept)
     owners = ld(m, at.OWNERS)

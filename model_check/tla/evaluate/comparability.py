@@ -17,10 +17,10 @@ from typing import Any
 
 from ..errors import EvaluationError
 from .values import (
+    FailedArgument,
     Function,
     LazyFunction,
     ModelValue,
-    UndefinedValue,
     Value,
     contains,
     domain,
@@ -34,10 +34,10 @@ __all__ = [
     "are_elements",
     "equal",
     "has_kind",
+    "has_mixed_kinds",
     "is_element",
-    "is_mixed",
     "kind_of",
-    "require_countable",
+    "require_distinguishable_elements",
     "require_one_kind",
 ]
 
@@ -70,7 +70,7 @@ def kind_of(value: Value) -> object:
         return value.type
     if kind is tuple or kind is Function or kind is LazyFunction:
         return dict
-    if kind is UndefinedValue:
+    if kind is FailedArgument:
         raise value.error
     return frozenset if hasattr(kind, "finite") else None
 
@@ -89,7 +89,7 @@ def equal(a: Value, b: Value) -> bool:
         return bool(a == b)
     if values_equal(a, b):
         return True
-    _refuse(_find_clash(a, b))
+    _raise_if_clash(_find_clash(a, b))
     return False
 
 
@@ -98,7 +98,7 @@ def is_element(x: Value, s: Any) -> bool:
     if contains(s, x):
         return True
     if s.__class__ is frozenset:
-        _refuse(_find_clashing_element(x, s))
+        _raise_if_clash(_find_clashing_element(x, s))
     return False
 
 
@@ -116,7 +116,7 @@ def are_elements(pairs: Iterable[tuple[Value, Any]]) -> bool:
     return True
 
 
-def is_mixed(s: Collection[Value]) -> bool:
+def has_mixed_kinds(s: Collection[Value]) -> bool:
     """Whether some elements are of different kinds."""
     classes = set(map(type, s))
     return (len(classes) > 1 or ModelValue in classes) and len({*map(kind_of, s)} - {None}) > 1
@@ -124,21 +124,21 @@ def is_mixed(s: Collection[Value]) -> bool:
 
 def require_one_kind(s: Collection[Value]) -> None:
     """Check the elements of a new set. **Errors** KindError."""
-    if is_mixed(s):
+    if has_mixed_kinds(s):
         examples = {kind_of(x): x for x in s if kind_of(x) is not None}
         first, second, *_ = sorted(examples.values(), key=show)
-        _refuse((first, second))
+        _raise_if_clash((first, second))
 
 
-def require_countable(s: frozenset[Value]) -> None:
+def require_distinguishable_elements(s: frozenset[Value]) -> None:
     """Check that all elements are certainly different. **Errors** KindError."""
-    if len(s) > 1 and _has_two_kinds_at_a_path(_summarise_set(s, id(s))):
+    if len(s) > 1 and _has_two_kinds_at_a_path(_kinds_in_set(s, id(s))):
         charge_work(len(s) ** 2 // 2)
         for a, b in combinations(s, 2):
-            _refuse(_find_clash(a, b))
+            _raise_if_clash(_find_clash(a, b))
 
 
-def _refuse(clash: Clash) -> None:
+def _raise_if_clash(clash: Clash) -> None:
     if clash is not None:
         raise KindError(f"{show(clash[0])} is {show(clash[1])}")
 
@@ -160,14 +160,14 @@ def _find_clash(a: Value, b: Value) -> Clash:
         return None
     if kind is frozenset:
         sides = ((x, s) for own, s in ((a, b), (b, a)) for x in own if not contains(s, x))
-        return _first_if_all(_find_clashing_element(x, frozenset(s)) for x, s in sides)
+        return _first_clash_if_all_clash(_find_clashing_element(x, frozenset(s)) for x, s in sides)
     if a.__class__ is b.__class__ is tuple:
         pairs = zip(a, b, strict=True)
     elif values_equal(domain(a), domain(b)):
         pairs = zip(a.values(), map(b.get, a), strict=True)
     else:
         return _find_clash(domain(a), domain(b))
-    return _first_if_all(_find_clash(x, y) for x, y in pairs if not values_equal(x, y))
+    return _first_clash_if_all_clash(_find_clash(x, y) for x, y in pairs if not values_equal(x, y))
 
 
 def _differ_in_a_field(a: Function, b: Function) -> bool:
@@ -180,7 +180,7 @@ def _differ_in_a_field(a: Function, b: Function) -> bool:
     return False
 
 
-def _first_if_all(clashes: Iterable[Clash]) -> Clash:
+def _first_clash_if_all_clash(clashes: Iterable[Clash]) -> Clash:
     first = None
     for clash in clashes:
         if clash is None:
@@ -193,14 +193,14 @@ def _find_clashing_element(x: Value, s: frozenset[Value]) -> Clash:
     if kind_of(x) is None:
         return None
     if len(s) > FEW_ELEMENTS:
-        together = _summarise_set(s, id(s)).union(_kinds_by_path(x, ()))
+        together = _kinds_in_set(s, id(s)).union(_kinds_by_path(x, ()))
         if not _has_two_kinds_at_a_path(together):
             return None
     return next(filter(None, (_find_clash(x, y) for y in s)), None)
 
 
 @lru_cache(1 << 8)
-def _summarise_set(s: frozenset[Value], _: int) -> Summary:
+def _kinds_in_set(s: frozenset[Value], _: int) -> Summary:
     """The id of the set is a part of the key, since Python takes {0, 1} for BOOLEAN."""
     return frozenset(found for x in s for found in _kinds_by_path(x, ()))
 

@@ -86,14 +86,14 @@ def words_in_tlc_order(root: RootModule, configured: Iterable[str]) -> Iterator[
         found.extends.extend([IMPLICIT] * (name == root.module.name))
         return found
 
-    for name in _in_parsing_order(root.module.name, words_of):
+    for name in _modules_in_parsing_order(root.module.name, words_of):
         yield from words_of(name).names
-    for name in _in_analysis_order(root.module.name, words_of, set()):
+    for name in _modules_in_analysis_order(root.module.name, words_of, set()):
         yield from _string_literals(parsed[name]) if name in parsed else ()
         yield from words_of(name).strings
 
 
-def _in_parsing_order(root: str, words_of: Callable[[str], ModuleWords]) -> Iterator[str]:
+def _modules_in_parsing_order(root: str, words_of: Callable[[str], ModuleWords]) -> Iterator[str]:
     """SANY follows the first open EXTENDS in a depth-first search, else the first INSTANCE."""
     followed: set[tuple[str, str]] = set()
 
@@ -115,13 +115,13 @@ def _in_parsing_order(root: str, words_of: Callable[[str], ModuleWords]) -> Iter
         followed.add(edge)
 
 
-def _in_analysis_order(
+def _modules_in_analysis_order(
     name: str, words_of: Callable[[str], ModuleWords], seen: set[str]
 ) -> Iterator[str]:
     if name not in seen:
         seen.add(name)
         for other in (*words_of(name).extends, *words_of(name).instances):
-            yield from _in_analysis_order(other, words_of, seen)
+            yield from _modules_in_analysis_order(other, words_of, seen)
         yield name
 
 

@@ -25,7 +25,7 @@ from ..evaluate.values import ModelValue
 from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
 
-__all__ = ["SavedTables"]
+__all__ = ["CheckpointTables"]
 
 FORMAT = "tla-2"
 """The version of what the numbers in a checkpoint mean. Raise it with any change to the layout of
@@ -36,12 +36,12 @@ RANKED_BY_NUMBER = "tla-1"
 fused, so that other loops were unrolled. A search that began with it keeps it."""
 
 
-class SavedTables:
+class CheckpointTables:
     """The part of a checkpoint that belongs to the kernel. **Errors** CheckpointError."""
 
     def __init__(self, kernel: ModelKernel, claims: PropertyChecker, folder: Path) -> None:
         self._kernel, self._folder = kernel, folder
-        self._model = _identify_model(kernel, claims)
+        self._model = _hash_model_identity(kernel, claims)
         self._constants: list[int] = []
 
     def note_constants(self) -> None:
@@ -65,7 +65,9 @@ class SavedTables:
             "first": first,
             "witnesses": sorted(witnesses.items()),
             "cut": bool(heap.words[at.CUT]),
-            "order_dependent": sorted(kernel.formulas.arbitrary()) if kernel.formulas.group else [],
+            "order_dependent": sorted(kernel.formulas.lines_depending_on_order())
+            if kernel.formulas.group
+            else [],
         }
         return {
             "program": FORMAT if kernel.ranks_by_hash else RANKED_BY_NUMBER,
@@ -77,11 +79,13 @@ class SavedTables:
     def load(self, header: Header) -> None:
         """Fill the empty heap of the kernel from a checkpoint of the same search."""
         if not header.generator or header.model != self._model:
-            raise self.other_search_error(
+            raise self.checkpoint_mismatch_error(
                 "the module, its configuration or what is checked has changed"
             )
         if header.program not in (FORMAT, RANKED_BY_NUMBER):
-            raise self.other_search_error("a release of ballotproof with another format wrote it")
+            raise self.checkpoint_mismatch_error(
+                "a release of ballotproof with another format wrote it"
+            )
         kernel = self._kernel
         kernel.ranks_by_hash = kernel.specialiser.fuses_clauses = header.program == FORMAT
         heap, end = kernel.heap, at.FIRST_VALUE + sum(s.size for s in header.values) // 4
@@ -91,7 +95,7 @@ class SavedTables:
             )
         read_value_table(self._folder, header, heap.halves[at.FIRST_VALUE : end].cast("B"))
         self._load_model_values(header.generator["model_values"])
-        if not kernel.runner.call("index_values", end):
+        if not kernel.runner.call("rebuild_value_table", end):
             raise damaged_file_error(self._folder)
         heap.words[at.CUT] = header.generator["cut"]
         kernel.formulas.order_dependent_lines.update(header.generator["order_dependent"])
@@ -104,37 +108,37 @@ class SavedTables:
             heap.halves[number + 2] = 2 * value.number + 1
         ranks = [heap.models[number].number for number, _ in saved]
         if ranks != sorted(ranks):
-            raise self.other_search_error("it had its model values in another order")
+            raise self.checkpoint_mismatch_error("it had its model values in another order")
 
     def check_constants(self, header: Header) -> None:
         if header.generator["constants"] != self._constants:
-            raise self.other_search_error(
+            raise self.checkpoint_mismatch_error(
                 "a constant has another value, as when it is drawn at random or read from a file"
             )
 
-    def other_search_error(self, because: str) -> CheckpointError:
+    def checkpoint_mismatch_error(self, because: str) -> CheckpointError:
         return CheckpointError(
             f"{self._folder} is a checkpoint of another search: {because}; start again in another "
             "directory"
         )
 
 
-def _identify_model(kernel: ModelKernel, claims: PropertyChecker) -> str:
+def _hash_model_identity(kernel: ModelKernel, claims: PropertyChecker) -> str:
     """Return a hash of the text of all modules, the configuration, and what is checked."""
     model = kernel.machine.model
     configuration = model.configuration
     return hash_key_parts(
         [
             *(Path(file).read_text("utf-8", "replace") for file in model.root.library.files),
-            repr([_given_fields(constant, "at") for constant in configuration.constants]),
-            repr(_given_fields(configuration, "constants", "places")),
+            repr([_non_empty_fields(constant, "at") for constant in configuration.constants]),
+            repr(_non_empty_fields(configuration, "constants", "places")),
             repr((claims.invariants, claims.step_invariants, claims.liveness, claims.deadlock)),
             repr(len(kernel.formulas.group)),
         ]
     )
 
 
-def _given_fields(record: Any, *ignored: str) -> list[tuple[str, object]]:
+def _non_empty_fields(record: Any, *ignored: str) -> list[tuple[str, object]]:
     """Return the fields that are not empty, so that a release with a new field has the same."""
     values = ((field.name, getattr(record, field.name)) for field in fields(record))
     return [(name, x) for name, x in values if name not in ignored and x not in (None, [], ())]

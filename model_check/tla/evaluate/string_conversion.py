@@ -19,7 +19,7 @@ from ..errors import EvaluationError
 from .tlc_order import in_tlc_order
 from .values import Function, LazyFunction, Value, show
 
-__all__ = ["Layout", "Origin", "for_display", "to_string"]
+__all__ = ["Layout", "ValueOrigin", "evaluate_for_display", "to_string"]
 
 T = TypeVar("T")
 IS_DISPLAYED = ContextVar("is_displayed", default=False)
@@ -27,7 +27,7 @@ FIELD = re.compile(r"(?![WS]F_.)\w*[^\W\d_]\w*")
 ESCAPES = str.maketrans({"\t": "\\t", "\n": "\\n", "\f": "\\f", "\r": "\\r"})
 
 
-class Origin(Enum):
+class ValueOrigin(Enum):
     """What made a value: ``a..b``, braces, a variable or a constant, or anything else."""
 
     INTERVAL = auto()
@@ -36,11 +36,11 @@ class Origin(Enum):
     UNKNOWN = auto()
 
 
-Layout = Origin | dict[Value, "Layout"]
+Layout = ValueOrigin | dict[Value, "Layout"]
 """For a record or a tuple that is written out, the layout of each part in the written order."""
 
 
-def for_display(evaluate: Callable[[], T]) -> T:
+def evaluate_for_display(evaluate: Callable[[], T]) -> T:
     """Evaluate an expression whose value is only shown, so that any form of a text will do."""
     before = IS_DISPLAYED.set(True)
     try:
@@ -49,7 +49,7 @@ def for_display(evaluate: Callable[[], T]) -> T:
         IS_DISPLAYED.reset(before)
 
 
-def to_string(value: Value, layout: Layout = Origin.UNKNOWN) -> str:
+def to_string(value: Value, layout: Layout = ValueOrigin.UNKNOWN) -> str:
     """Evaluate ``ToString(value)``. **Errors** EvaluationError.
 
     >>> to_string(
@@ -61,7 +61,7 @@ def to_string(value: Value, layout: Layout = Origin.UNKNOWN) -> str:
     def format_part(key: Value, part: Value) -> str:
         if isinstance(layout, dict):
             return to_string(part, layout[key])
-        return to_string(part, layout if layout is Origin.STORED else Origin.UNKNOWN)
+        return to_string(part, layout if layout is ValueOrigin.STORED else ValueOrigin.UNKNOWN)
 
     match value:
         case LazyFunction():
@@ -69,21 +69,21 @@ def to_string(value: Value, layout: Layout = Origin.UNKNOWN) -> str:
         case tuple():
             return "<<" + ", ".join(format_part(*item) for item in enumerate(value, 1)) + ">>"
         case Function() if all(isinstance(k, str) and FIELD.fullmatch(k) for k in value):
-            if len(value) > 1 and layout is Origin.UNKNOWN:
+            if len(value) > 1 and layout is ValueOrigin.UNKNOWN:
                 _refuse_unless_displayed(value, "may sort its fields or not")
             names = layout if isinstance(layout, dict) else in_tlc_order(value)
             return "[" + ", ".join(f"{k} |-> {format_part(k, value[k])}" for k in names) + "]"
         case Function():
-            if len(value) > 1 and layout is Origin.UNKNOWN:
+            if len(value) > 1 and layout is ValueOrigin.UNKNOWN:
                 _refuse_unless_displayed(value, "may sort its domain or not")
             entries = (
                 f"{format_part(k, k)} :> {format_part(k, value[k])}" for k in in_tlc_order(value)
             )
             return "(" + " @@ ".join(entries) + ")"
-        case frozenset() if value and layout is Origin.INTERVAL:
+        case frozenset() if value and layout is ValueOrigin.INTERVAL:
             return f"{min(value)}..{max(value)}"
         case frozenset():
-            if layout is not Origin.BRACES and _is_interval(value):
+            if layout is not ValueOrigin.BRACES and _is_interval(value):
                 _refuse_unless_displayed(value, f"may write {min(value)}..{max(value)}")
             return "{" + ", ".join(format_part(x, x) for x in in_tlc_order(value)) + "}"
         case _ if hasattr(value, "finite") and repr(value) not in ("Nat", "Int", "STRING"):

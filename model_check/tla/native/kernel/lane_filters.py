@@ -7,7 +7,7 @@ they took three times as long as plain loads on a Xeon of the Ice Lake family.
 
 from __future__ import annotations
 
-from .words import copy8, ctz, find16, ld32, sto32
+from .words import copy8, ctz, equal_mask16, ld32, sto32
 
 
 def filter_lanes(column: int, v: int, wanted: int, lanes: int, count: int, to: int) -> int:
@@ -16,7 +16,7 @@ def filter_lanes(column: int, v: int, wanted: int, lanes: int, count: int, to: i
     if count > 16 and ld32(lanes, count - 1) - ld32(lanes, 0) == count - 1:
         first = ld32(lanes, 0)
         while done + 16 <= count:
-            bits = find16(column + 4 * (first + done), v) ^ (0 if wanted else 0xFFFF)
+            bits = equal_mask16(column + 4 * (first + done), v) ^ (0 if wanted else 0xFFFF)
             if bits == 0xFFFF:
                 copy8(to + 4 * found, lanes + 4 * done)
                 copy8(to + 4 * found + 32, lanes + 4 * done + 32)

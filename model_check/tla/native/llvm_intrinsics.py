@@ -18,7 +18,7 @@ def _define_function(name: str, parameters: str, body: str) -> tuple[str, str]:
     return name, "\n".join([f"{head} nounwind {{", *addresses, body, "}"])
 
 
-def _broadcast(times: int) -> str:
+def _broadcast_to_vector(times: int) -> str:
     """``%xs`` is a vector of ``times`` copies of ``%x``."""
     row = f"<{times} x i32>"
     return f"""%half = trunc i64 %x to i32
@@ -26,7 +26,7 @@ def _broadcast(times: int) -> str:
         %xs = shufflevector {row} %one, {row} poison, {row} zeroinitializer"""
 
 
-def _eight_times(x: int) -> str:
+def _constant_vector8(x: int) -> str:
     return f"<{', '.join([f'i32 {x}'] * 8)}>"
 
 
@@ -44,11 +44,11 @@ NEAR = """%x1 = insertelement <8 x i64> poison, i64 %x, i32 0
         %apart = xor <8 x i64> %ps, %xs"""
 
 INSTRUCTIONS = dict([
-    _define_function("near8", "p x most", f"""{NEAR}
+    _define_function("near_match_mask8", "p x most", f"""{NEAR}
         %found = icmp ule <8 x i64> %apart, %mosts
         fence acquire
         {_return_lane_mask(8)}"""),
-    _define_function("open8", "p x most", f"""{NEAR}
+    _define_function("match_or_empty_mask8", "p x most", f"""{NEAR}
         %near = icmp ule <8 x i64> %apart, %mosts
         %empty = icmp eq <8 x i64> %ps, zeroinitializer
         %found = or <8 x i1> %near, %empty
@@ -79,27 +79,27 @@ INSTRUCTIONS = dict([
         %ps = load <8 x i32>, ptr %p.at, align 4
         store <8 x i32> %ps, ptr %to.at, align 4
         ret i64 0"""),
-    _define_function("fill8", "to x", f"""{_broadcast(8)}
+    _define_function("fill8", "to x", f"""{_broadcast_to_vector(8)}
         store <8 x i32> %xs, ptr %to.at, align 4
         ret i64 0"""),
-    _define_function("differ8", "p q", f"""
+    _define_function("differ_mask8", "p q", f"""
         %ps = load <8 x i32>, ptr %p.at, align 4
         %qs = load <8 x i32>, ptr %q.at, align 4
         %found = icmp ne <8 x i32> %ps, %qs
         {_return_lane_mask(8)}"""),
-    _define_function("find8", "p x", f"""{_broadcast(8)}
+    _define_function("equal_mask8", "p x", f"""{_broadcast_to_vector(8)}
         %ps = load <8 x i32>, ptr %p.at, align 4
         %found = icmp eq <8 x i32> %ps, %xs
         {_return_lane_mask(8)}"""),
-    _define_function("find16", "p x", f"""{_broadcast(16)}
+    _define_function("equal_mask16", "p x", f"""{_broadcast_to_vector(16)}
         %ps = load <16 x i32>, ptr %p.at, align 4
         %found = icmp eq <16 x i32> %ps, %xs
         {_return_lane_mask(16)}"""),
-    _define_function("below16", "p x", f"""{_broadcast(16)}
+    _define_function("less_mask16", "p x", f"""{_broadcast_to_vector(16)}
         %ps = load <16 x i32>, ptr %p.at, align 4
         %found = icmp slt <16 x i32> %ps, %xs
         {_return_lane_mask(16)}"""),
-    _define_function("digest8", "p x", f"""{_broadcast(8)}
+    _define_function("hash_half_words8", "p x", f"""{_broadcast_to_vector(8)}
         %ps = load <8 x i32>, ptr %p.at, align 4
         %within = icmp sgt <8 x i32> %xs, <{", ".join(f"i32 {i}" for i in range(8))}>
         %kept = select <8 x i1> %within, <8 x i32> %ps, <8 x i32> zeroinitializer
@@ -110,13 +110,13 @@ INSTRUCTIONS = dict([
     _define_function("add_pair_hashes8", "to p q", f"""
         %ps = load <8 x i32>, ptr %p.at, align 4
         %qs = load <8 x i32>, ptr %q.at, align 4
-        %spread = mul <8 x i32> %ps, {_eight_times(PAIR_FACTORS[0])}
+        %spread = mul <8 x i32> %ps, {_constant_vector8(PAIR_FACTORS[0])}
         %pair = add <8 x i32> %spread, %qs
-        %first = mul <8 x i32> %pair, {_eight_times(PAIR_FACTORS[1])}
-        %first.high = lshr <8 x i32> %first, {_eight_times(15)}
+        %first = mul <8 x i32> %pair, {_constant_vector8(PAIR_FACTORS[1])}
+        %first.high = lshr <8 x i32> %first, {_constant_vector8(15)}
         %folded = xor <8 x i32> %first, %first.high
-        %second = mul <8 x i32> %folded, {_eight_times(PAIR_FACTORS[2])}
-        %second.high = lshr <8 x i32> %second, {_eight_times(16)}
+        %second = mul <8 x i32> %folded, {_constant_vector8(PAIR_FACTORS[2])}
+        %second.high = lshr <8 x i32> %second, {_constant_vector8(16)}
         %hashes = xor <8 x i32> %second, %second.high
         %before = load <8 x i32>, ptr %to.at, align 4
         %sums = add <8 x i32> %before, %hashes

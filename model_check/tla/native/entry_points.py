@@ -28,10 +28,10 @@ from ..evaluate.work_budget import check_deadline
 from ..postconditions import PossibleWitnesses
 from ..system import TlaSystem
 from .heap import NotCompilable
+from .kernel_calls import KernelRunner
 from .packing import PackingSearch
-from .runner import KernelRunner
 
-__all__ = ["confirm_natively", "search_natively", "walk_natively"]
+__all__ = ["confirm_assumption_natively", "search_natively", "walk_natively"]
 
 T = TypeVar("T")
 MOST_BYTES = 1 << 38
@@ -42,7 +42,7 @@ def memory_budget(resources: Resources) -> int:
     return min(resources.memory_bytes or MOST_BYTES, total_memory_bytes())
 
 
-def confirm_natively(
+def confirm_assumption_natively(
     machine: Evaluator, assumption: Callable[[], object], resources: Resources
 ) -> bool:
     """Whether native code finds an assumption true. **Errors** DeadlineReached."""
@@ -69,8 +69,8 @@ def walk_natively(
     def create(room: int) -> NativeWalks:
         return NativeWalks(system, claims, walks, limits, keep_going, report, room, witnesses)
 
-    with _report_unsupported():
-        return _with_address_space(create, NO_RESOURCES).run()
+    with _raising_unsupported_if_not_compilable():
+        return _create_within_address_space(create, NO_RESOURCES).run()
 
 
 def search_natively(
@@ -88,7 +88,7 @@ def search_natively(
     **Errors** Unsupported, RuntimeErrorFound; UsageError and CheckpointError for the directories.
     """
     earlier_s = prepare_directories(resources)
-    with _report_unsupported():
+    with _raising_unsupported_if_not_compilable():
         search = _create_search(system, claims, limits, keep_going, report, resources, liveness)
         result = search.run()
     result.earlier_s = earlier_s
@@ -121,10 +121,10 @@ def _create_search(
             keeps_graph=keeps_graph,
         )
 
-    return _with_address_space(create, resources)
+    return _create_within_address_space(create, resources)
 
 
-def _with_address_space(create: Callable[[int], T], resources: Resources) -> T:
+def _create_within_address_space(create: Callable[[int], T], resources: Resources) -> T:
     """Call ``create`` with the memory budget, or with less if the system refuses that much."""
     room = memory_budget(resources)
     while True:
@@ -138,7 +138,7 @@ def _with_address_space(create: Callable[[int], T], resources: Resources) -> T:
 
 
 @contextmanager
-def _report_unsupported() -> Iterator[None]:
+def _raising_unsupported_if_not_compilable() -> Iterator[None]:
     try:
         yield
     except NotCompilable as reason:
@@ -162,7 +162,7 @@ def _check_liveness_in_second_search(
         if not made:
             gc.collect()
             claims = PropertyChecker(system, ())
-            with _report_unsupported():
+            with _raising_unsupported_if_not_compilable():
                 search = _create_search(
                     system, claims, NO_LIMITS, False, lambda _: poll(), in_memory, True
                 )

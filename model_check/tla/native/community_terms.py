@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ..evaluate.library import MODULES
+from ..evaluate.built_in_modules import MODULES
 from .kernel import layout as at
 from .terms import Procedure, Term, TermFactory
 
@@ -69,7 +69,7 @@ def is_prefix(t: TermFactory, a: Term, b: Term) -> Term:
     return t.conjunction(t("at_most", length(t, a), length(t, b)), t("checked_equal", front, a))
 
 
-def for_tuples_only(name: str, make: Operator) -> Operator:
+def restrict_operator_to_tuples(name: str, make: Operator) -> Operator:
     """For an operator of SequencesExt that also takes strings, which are left to Python."""
     slow = MODULES["SequencesExt"][name]
     return lambda t, *args: t(
@@ -93,10 +93,10 @@ def bag_difference(t: TermFactory, a: Term, b: Term) -> Term:
         return t("subtract", t.application(a, x), copies_in_bag(t, x, b))
 
     is_function = t("has_kind", b, data=(1 << at.TUPLE | 1 << at.FUNCTION,))
-    return t("if", is_function, bag_of(t, t("domain", a), count), t.bad)
+    return t("if", is_function, make_bag_from_counts(t, t("domain", a), count), t.bad)
 
 
-def bag_of(t: TermFactory, over: Term, count: Operator) -> Term:
+def make_bag_from_counts(t: TermFactory, over: Term, count: Operator) -> Term:
     some = t.loop("filter", over, lambda x: t("less", t.constant(0), count(x)))
     return t.loop("function", some, count)
 
@@ -163,10 +163,10 @@ BY_NAME: dict[str, dict[str, Operator]] = {
         "SetToSeq": lambda t, s: t("ordered", s),
         "Contains": lambda t, q, x: t.let(length(t, q), lambda _: t("in", x, t("range", q))),
         "Last": last,
-        "Front": for_tuples_only(
+        "Front": restrict_operator_to_tuples(
             "Front", lambda t, q: t("sub_seq", q, t.constant(1), plus(t, length(t, q), -1))
         ),
-        "IsPrefix": for_tuples_only("IsPrefix", is_prefix),
+        "IsPrefix": restrict_operator_to_tuples("IsPrefix", is_prefix),
         "FoldLeft": lambda t, op, base, q: fold(t, lambda x, so_far: op(so_far, x), base, q),
     },
 }

@@ -19,7 +19,7 @@ from ...tla.evaluate.levels import LevelAnalysis, children
 from ...tla.model import Formula
 from ...tla.names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
 
-__all__ = ["RiskyOperand", "count_guards", "is_strict", "may_fail", "skipped_operands"]
+__all__ = ["PossiblyUndefinedOperand", "count_guards", "is_strict", "may_fail", "skipped_operands"]
 
 LAZY_NODES = (
     *(s.Case, s.If, s.Let, s.Subexpression, s.SubscriptedAction),
@@ -44,7 +44,7 @@ class NameResolver(Protocol):
     def expand_call(self, e: s.Apply, scope: Scope) -> Formula | None: ...
 
 
-class RiskyOperand(NamedTuple):
+class PossiblyUndefinedOperand(NamedTuple):
     """Text that may be undefined, and the number of guards before it in the enclosing text."""
 
     text: str
@@ -109,12 +109,12 @@ def count_guards(operand: str, text: str) -> int | None:
     [0, 1, 1, None]
     """
     places = [x.start() for x in re.finditer(re.escape(operand.encode()), text.encode())]
-    size, spans = len(operand.encode()), _guarded_spans(text) if places else []
+    size, spans = len(operand.encode()), _find_conditionally_evaluated_spans(text) if places else []
     return min((sum(a <= i and i + size <= b for a, b in spans) for i in places), default=None)
 
 
 @lru_cache(maxsize=16)
-def _guarded_spans(text: str) -> list[tuple[int, int]]:
+def _find_conditionally_evaluated_spans(text: str) -> list[tuple[int, int]]:
     """List the byte ranges of the parts that are evaluated conditionally."""
     # The placeholders of a recursive helper are its name and its additional arguments.
     plain = re.sub("\2\\d+\2", lambda x: " " * len(x[0]), text).replace("\1", "_")

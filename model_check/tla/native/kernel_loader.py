@@ -16,15 +16,15 @@ from typing import Any
 from ...native.machine import object_code
 from ...native.machine.cache import Cache, find_cache_folder, hash_key_parts
 
-__all__ = ["function_address", "native_function", "optimise", "packed_engine"]
+__all__ = ["function_address", "load_packed_state_kernel", "native_function", "optimise"]
 
 KERNEL = Path(__file__).with_name("kernel")
 FILES = [
     KERNEL / f"{name}.py"
     for name in (
-        "threads", "values", "comparability", "operators", "symmetry", "columns", "control",
+        "threads", "values", "comparability", "operators", "symmetry", "lane_filters", "control",
         "compound_values", "loops", "memoisation", "steps", "batch", "graph", "random_steps",
-        "walks", "collection",
+        "walks", "mark_and_sweep",
     )
 ]  # fmt: skip
 FOR_PACKED = [
@@ -32,15 +32,16 @@ FOR_PACKED = [
     for name in ("encoding", "direct_cache", "group_cache", "seen_table", "packed")
 ]
 OTHERS = [KERNEL / "layout.py", KERNEL / "words.py"]
-OTHERS += map(KERNEL.with_name, ("library.py", "instructions.py", "to_llvm.py"))
+OTHERS += map(KERNEL.with_name, ("kernel_loader.py", "llvm_intrinsics.py", "to_llvm.py"))
 CALLED = {
-    "intern_if_draft": 3, "index_values": 2, "evaluate_constant": 2, "evaluate_on_step": 2,
-    "has_rival": 6, "has_tested_rival": 6,
-    "permute_rows": 4, "link_walks": 6,
+    "intern_if_draft": 3, "rebuild_value_table": 2, "evaluate_constant": 2, "evaluate_on_step": 2,
+    "has_rival_under_view": 6, "has_observable_view_rival": 6,
+    "permute_rows": 4, "build_graph_of_walks": 6,
     "generate_steps": 3, "generate_initial_states": 2,
-    "begin_batch": 1, "expand_batch": 5, "tally_rows": 5, "append_buffered": 3, "check_rows": 5,
+    "begin_batch": 1, "expand_batch": 5, "count_steps_of_rows": 5, "append_buffered_steps": 3,
+    "check_rows": 5,
     "expand_stored_level": 5, "check_stored_rows": 5, "add_batch_edges": 5,
-    "add_edges": 5, "drop_outside_edges": 2, "mark_action": 6, "mark_state_atom": 5,
+    "add_edges": 5, "drop_outside_edges": 2, "mark_fair_action": 6, "mark_state_atom": 5,
     "mark_step_atom": 5, "build_product": 3,
     "digest_rows": 4, "advance_walks": 4, "count_walk_step": 3, "record_visit": 4,
     "mark_values": 6, "sweep_heap": 2, "sweep_value_table": 2, "sweep_memo_table": 3,
@@ -49,7 +50,8 @@ CALLED = {
 CALLED_PACKED = {
     "pack_rows": 5, "unpack_steps": 5, "unpack_row": 3, "parent_of": 2, "value_of_code": 3,
     "mark_range_seen": 3, "clear_stamps": 1, "prefault_pages": 2, "split_table_task": 2,
-    "expand_level_task": 2, "record_flipped_bits": 6, "probe_steps": 3, "count_unseen_targets": 1,
+    "expand_level_task": 2, "record_flipped_bits": 6, "record_steps_for_probe": 3,
+    "count_unseen_targets": 1,
 }  # fmt: skip
 
 _LOADED: dict[bool, Any] = {}
@@ -59,7 +61,7 @@ _LOADED: dict[bool, Any] = {}
 @cache
 def function_address(name: str) -> int:
     found: int = (
-        packed_engine() if name in CALLED_PACKED else current_engine()
+        load_packed_state_kernel() if name in CALLED_PACKED else best_available_kernel()
     ).get_function_address(name)
     assert found, name
     return found
@@ -70,25 +72,25 @@ def native_function(name: str) -> Callable[..., int]:
     return CFUNCTYPE(c_int64, *[c_int64] * (CALLED | CALLED_PACKED)[name])(function_address(name))
 
 
-def current_engine() -> Any:
+def best_available_kernel() -> Any:
     """Return the best code that is available without a long wait."""
     if not _LOADED:
         code = Cache(find_cache_folder()).get(cache_key(quick=False))
         _LOADED[code is None] = (
-            load_engine(quick=True) if code is None else object_code.load_object(code)
+            compile_or_load_kernel(quick=True) if code is None else object_code.load_object(code)
         )
     return _LOADED[min(_LOADED)]
 
 
 @cache
-def packed_engine() -> Any:
-    return load_engine(quick=False, packed=True)
+def load_packed_state_kernel() -> Any:
+    return compile_or_load_kernel(quick=False, packed=True)
 
 
 def optimise() -> None:
     """Hand out addresses of optimised code from now on. Earlier addresses stay valid."""
     if False not in _LOADED:
-        _LOADED[False] = load_engine(quick=False)
+        _LOADED[False] = compile_or_load_kernel(quick=False)
         function_address.cache_clear()
         native_function.cache_clear()
 
@@ -107,7 +109,7 @@ def cache_key(*, quick: bool, packed: bool = False) -> str:
     )
 
 
-def load_engine(*, quick: bool, packed: bool = False) -> Any:
+def compile_or_load_kernel(*, quick: bool, packed: bool = False) -> Any:
     kept, name = Cache(find_cache_folder()), cache_key(quick=quick, packed=packed)
     if (code := kept.get(name)) is not None:
         return object_code.load_object(code)

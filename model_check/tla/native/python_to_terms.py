@@ -16,19 +16,19 @@ from itertools import chain, islice
 from typing import Any
 
 from ..evaluate import sets, strict, values
+from ..evaluate.built_in_modules import MODULES
 from ..evaluate.expressions import ExpressionCompiler
 from ..evaluate.levels import IMPURE
-from ..evaluate.library import MODULES
 from ..evaluate.tlc_order import in_tlc_order
 from ..evaluate.values import Function, Value
-from .community import COMMUNITY, Operator
+from .community_terms import COMMUNITY, Operator
 from .except_clauses import except_term, split_except
 from .heap import NotCompilable
 from .kernel import layout as at
 from .operators import call_term, record, set_of, tuple_of
 from .terms import Procedure, Term, TermFactory
 
-__all__ = ["ANYTHING", "Specialiser"]
+__all__ = ["ANYTHING", "TermTranslator"]
 
 MOST_ACTIONS, MOST_FORMULAS = 96, 12
 """The most copies of an action, and of any other formula, that unrolling may make."""
@@ -38,8 +38,11 @@ FEW_TERMS, MANY_TERMS = 700, 30_000
 ANYTHING = values.ModelValue("anything", -1)
 """The value of a variable that a fair action leaves unconstrained."""
 
-USUAL = frozenset({"truth", "number", "member", "cup", "cap", "without", "subset", "interval"})
+USUAL = frozenset(
+    {"expect_boolean", "expect_number", "member", "cup", "cap", "without", "subset", "interval"}
+)
 """Functions that take nothing but plain values."""
+LOOP_WRAPPERS = ("charge_iteration", "expect_tuples", "in_tlc_order", "iterate_constant_set")
 IMPURE_NAMES: dict[object, str] = {
     some[name]: name for some in MODULES.values() for name in IMPURE if name in some
 }
@@ -70,7 +73,7 @@ class _NoTerm(Exception):
     """The enclosing expression has no term, and must be evaluated in Python."""
 
 
-class Specialiser:
+class TermTranslator:
     def __init__(self, x: ExpressionCompiler) -> None:
         self.x = x
         self.width = width = len(x.root.variables)
@@ -269,7 +272,7 @@ class Specialiser:
     def translate_intrinsic(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         t = self.t
         match name, args:
-            case "for_display", [ast.Lambda(_, shown)]:
+            case "evaluate_for_display", [ast.Lambda(_, shown)]:
                 return self.translate_expression(shown, names)
             case "level", []:
                 return t.slot(2 * self.width + 1)
@@ -344,7 +347,7 @@ class Specialiser:
     def translate_comprehension(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         """Translate quantifiers, and sets and functions that are built element by element."""
         match name, args:
-            case "all" | "any" | "any_of_all", [ast.GeneratorExp(body, loops)]:
+            case "all" | "any" | "eager_exists", [ast.GeneratorExp(body, loops)]:
                 return self.translate_nested_loops(name, loops, body, names)
             case "set_of", [ast.Tuple(items)]:
                 return self.apply(set_of, items, names)
@@ -380,9 +383,7 @@ class Specialiser:
     def translate_domain(self, e: ast.expr, names: Names) -> Term:
         """Translate the set that a loop iterates over."""
         match e:
-            case ast.Call(
-                ast.Name("each" | "each_tuple" | "in_tlc_order" | "iterate_constant_set"), [inner]
-            ):
+            case ast.Call(ast.Name(wrapper), [inner]) if wrapper in LOOP_WRAPPERS:
                 return self.translate_domain(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.apply(sets.interval, [low, high], names)
@@ -408,7 +409,7 @@ class Specialiser:
             return self.bind_pattern(target, x, names, body)
 
         short = isinstance(over.value, frozenset) and copies * len(over.value) <= most
-        if op not in ("any", "any_of_all", "all") or not short or target in self.rolled:
+        if op not in ("any", "eager_exists", "all") or not short or target in self.rolled:
             return t.loop(op, over, body_for_element)
         if len(t.made) > self.enough and len(over.value) > 1:
             self.rolled.add(target)
@@ -422,7 +423,7 @@ class Specialiser:
                 len(over.value) < 3
                 or before + (len(t.made) - before) * len(over.value) <= self.enough
             ):
-                if op == "any_of_all":
+                if op == "eager_exists":
                     return t.strict_disjunction(*first, *parts)
                 return t.junction("or" if op == "any" else "and", chain(first, parts))
         finally:
@@ -630,17 +631,17 @@ class Specialiser:
         if self.x.impure:  # its results would be memoised
             raise NotCompilable(self.x.impure)
         needed: dict[Term, int] = {}
-        make = self.python_builder(Closure(e, names, 0), needed)
+        make = self.make_rebuilder(Closure(e, names, 0), needed)
         return self.t.python_call(lambda *given: make(given), *needed)
 
-    def python_builder(
+    def make_rebuilder(
         self, thing: Thing, needed: dict[Term, int]
     ) -> Callable[[Sequence[Value]], Value]:
         """Return a function that rebuilds a thing from the values of terms, added to ``needed``."""
         if isinstance(thing, Term):
             return operator.itemgetter(needed.setdefault(thing, len(needed)))
         if isinstance(thing, tuple):
-            parts = [self.python_builder(x, needed) for x in thing]
+            parts = [self.make_rebuilder(x, needed) for x in thing]
             return lambda given: tuple([part(given) for part in parts])
         if isinstance(thing.code, ast.FunctionDef):
             raise _NoTerm
@@ -655,7 +656,7 @@ class Specialiser:
             if isinstance(x, tuple):
                 used[name] = tuple(v if i in read else self.t.false for i, v in enumerate(x))
         function = self.x.run_code(self.x.code.lambda_(list(used), thing.code))
-        parts = [self.python_builder(x, needed) for x in used.values()]
+        parts = [self.make_rebuilder(x, needed) for x in used.values()]
         return lambda given: function(*[part(given) for part in parts])
 
     def variables_read(self, nodes: list[ast.AST]) -> set[object]:

@@ -73,6 +73,6 @@ def sample_size(kernel: ModelKernel, states: int, steps_per_state: int) -> int:
     """Return how many of this many states the evaluator can afford to compare."""
     formulas = kernel.formulas
     parts = kernel.holds, formulas.within, formulas.allowed, kernel.steps_hold
-    cost = kernel.next_term.cost + sum(kernel.term_of_formula(part).cost for part in parts)
+    cost = kernel.next_action_term.cost + sum(kernel.term_of_formula(part).cost for part in parts)
     affordable = int(BUDGET // (cost + STEP_COST * (1 + steps_per_state)))
     return min(max(affordable, FEWEST), MOST) + states // STATES_FOR_ONE_MORE
