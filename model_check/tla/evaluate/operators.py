@@ -63,6 +63,8 @@ def put(f: Value, key: Value, value: Value) -> Value:
         return (*f[: key - 1], value, *f[key:])
     if isinstance(f, LazyFunction):
         if isinstance(f.domain, LazySet) and not f.domain.finite:
+            if not is_element(key, f.domain):
+                return f
             return LazyFunction(f.domain, lambda x: value if values_equal(x, key) else f.apply(x))
         return put(f.force(), key, value)
     raise EvaluationError(
@@ -73,8 +75,21 @@ def put(f: Value, key: Value, value: Value) -> Value:
 
 def ignore_update_outside_domain(f: Value, key: Value) -> Value:
     """Return a function for whose domain a key was not found. **Errors** KindError for a key of
-    another kind, as in TLC."""
-    is_element(key, domain(f))
+    another kind, as in TLC; EvaluationError for any such key of a tuple or a record.
+
+    TLC rejects ``[<<>> EXCEPT !.a = 1]``, but not the same of ``[x \\in {} |-> 0]``. Equal values
+    are not told apart here, so both are errors.
+    """
+    keys = domain(f)
+    is_element(key, keys)
+    listed = keys if isinstance(keys, frozenset) else ()
+    kinds = {int} if f.__class__ is tuple else set(map(type, listed))
+    if kinds in ({int}, {str}) and kinds != {type(key)}:
+        raise EvaluationError(
+            f"{show(f)} cannot be changed at {show(key)}, which is not "
+            + ("a number" if kinds == {int} else "a string"),
+            "EXCEPT adds no argument to a function; `(key :> value) @@ f` does",
+        )
     return f
 
 

@@ -415,6 +415,9 @@ CLASHES = r"""n \in SUBSET {1}; n \in [{1} -> {2}]; n \in [a : {1}]; n \in Seq({
     Cardinality({<<n>>, <<"a">>}) = 2; n \in DOMAIN [a |-> n]; [a |-> n] \in [a : STRING];
     [(n :> 0) EXCEPT !["a"] = 1] = <<>>; SUBSET {n} \subseteq 1..4; n \in (SUBSET {1}) \cup {{2}}"""
 TYPED_CLASHES = r"<<n, A>> = <<n, B>>; A = n; A \in 0..n; <<M, n>>[1] \in SUBSET {1}; A \in {n}"
+EXCEPT_KEYS = r"""SubSeq(<<n>>, 1, n - 3) EXCEPT !.a; <<n>> EXCEPT ![M]; [a |-> n] EXCEPT ![M];
+    [i \in 0..1 |-> n] EXCEPT ![M]; <<n, <<>> >> EXCEPT ![2][n, n];
+    [i \in Nat |-> n] EXCEPT !.a"""
 DECIDED = r"""CONSTANT A, B, M
 Inv == /\ <<n, 1>> # <<n + 1, "a">> /\ {n} # {"a", "b"} /\ <<M, n>> # <<n, n>> /\ <<A>> # <<M>>
        /\ M \notin {n} /\ M \notin 0..n /\ "a" \notin n..-1 /\ <<M, n>>[1] \notin [a : Nat]
@@ -424,7 +427,15 @@ Inv == /\ <<n, 1>> # <<n + 1, "a">> /\ {n} # {"a", "b"} /\ <<M, n>> # <<n, n>> /
 KINDS = [
     *map(undefined, CLASHES.split(";")),
     *(undefined(formula, "CONSTANT A, B, M", TYPED) for formula in TYPED_CLASHES.split(";")),
+    *(
+        undefined(f"n \\in DOMAIN [{update} = 2]", "CONSTANT A, B, M", TYPED)
+        for update in EXCEPT_KEYS.split(";")
+    ),
     accepted(DECIDED, TYPED),
+    accepted(
+        "CONSTANT A, B, M\nInv == [(A :> n) EXCEPT ![M] = 9][A] = [[a |-> n] EXCEPT !.b = 9].a",
+        TYPED,
+    ),
     Case("error", 'Step == n\' = "a"\nP == [][FALSE]_n', "INIT Init NEXT Step PROPERTY P"),
     Case("error", 'Start == n = {1}\nStep == n\' = n \\cup {"a"}\nInv == TRUE', STEPS),
 ]

@@ -290,10 +290,24 @@ def apply_range_operator(m: int, a: int, to: int) -> int:
     return finish_set_draft(m, to, size(m, a))
 
 
+def is_illegal_except_key(m: int, f: int, key: int) -> int:
+    """Whether a key outside the domain is an error in EXCEPT, as in ``skip_update``."""
+    of = shape(m, f)
+    if of == TUPLE:
+        return 0 if key & 1 else 1
+    if category(m, key):
+        return element_clashes(m, of, key)
+    for i in range(own_size(m, of)):
+        x = own_item(m, of, i)
+        if not x & 1 and kind(m, x) != at.STRING:
+            return 0
+    return 1
+
+
 def apply_except_operator(m: int, x: int, a: int, b: int, c: int, to: int) -> int:
     """With X, the new value is needed only within the domain."""
     i = argument_index(m, a, b)
-    if i == -1 and key_clashes(m, a, b):
+    if i == -1 and is_illegal_except_key(m, a, b):
         return BAD
     if i < 0:
         return a if i == -1 and (x or c) else BAD
