@@ -89,8 +89,8 @@ class RandomWalkSearch(Search):
         while initial and self.result.walks < self.walks:
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
             self._take_walk(chance, initial)
-            if self.on_walk is not None and self._start is not None:
-                self.on_walk([self._start, *(step.target for step in self._taken)])
+            if self.on_walk is not None and (path := self.current_path()) is not None:
+                self.on_walk(path.states())
             self.result.walks += 1
         raise LimitReached(StopReason.SAMPLED)
 
