@@ -62,7 +62,7 @@ class Audit:
     snapshot: bytes
     reports: dict[NodeId, Digests] = field(default_factory=dict)
 
-    def list_dissenters(self, me: NodeId) -> dict[NodeId, list[str]]:
+    def differences_by_voter(self, me: NodeId) -> dict[NodeId, list[str]]:
         """Map each other voter that reported another state to the attributes that differ."""
         others = sorted(self.reports.keys() & set(self.voters) - {me})
         found = {n: _list_differing_attributes(self.digests, self.reports[n]) for n in others}
@@ -70,7 +70,7 @@ class Audit:
 
     def is_confirmed(self, me: NodeId) -> bool:
         """Whether a majority has this replica's state."""
-        agreeing = ({me, *self.reports} - self.list_dissenters(me).keys()) & set(self.voters)
+        agreeing = ({me, *self.reports} - self.differences_by_voter(me).keys()) & set(self.voters)
         return len(agreeing) >= majority(self.voters)
 
     def is_outvoted(self, me: NodeId) -> bool:
@@ -80,10 +80,10 @@ class Audit:
                 _list_differing_attributes(self.reports[a], self.reports[b])
                 for a, b in combinations(x, 2)
             )
-            for x in combinations(self.list_dissenters(me), majority(self.voters))
+            for x in combinations(self.differences_by_voter(me), majority(self.voters))
         )
 
     def is_majority_impossible(self, me: NodeId) -> bool:
         """Whether no majority can have this replica's state, and the others can see that too."""
-        remaining = len(self.voters) - len(self.list_dissenters(me))
+        remaining = len(self.voters) - len(self.differences_by_voter(me))
         return me in self.reports and remaining < majority(self.voters)

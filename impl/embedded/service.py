@@ -355,7 +355,7 @@ class ObjectService:
         if audit.is_confirmed(me):
             machine.confirm(audit)
             self._problem = None
-        elif dissenters := audit.list_dissenters(me):
+        elif dissenters := audit.differences_by_voter(me):
             names = " and ".join(map(format_server_name, dissenters))
             attributes = ", ".join(sorted({x for found in dissenters.values() for x in found}))
             message = (

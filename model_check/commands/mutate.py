@@ -186,7 +186,8 @@ def _format_result(r: MutationResult, paint: Colouriser, options: MutateOptions)
         return
     yield paint("action", head)
     for m, j in zip(r.mutants, r.classified, strict=True):
-        yield f"  {m.location}: {m.kind.value} in {_affected_definitions(m)}{_describe_mutation(m)}"
+        definitions = _format_affected_definitions(m)
+        yield f"  {m.location}: {m.kind.value} in {definitions}{_describe_mutation(m)}"
         if m.source_line:
             yield f"      {m.source_line}"
         yield f"      {paint(ROLES[j.outcome], j.outcome.value)}: {j.reason}"
@@ -208,7 +209,7 @@ def _format_counts(classified: Iterable[MutantResult]) -> str:
     return ", ".join(f"{counted[c]} {c.value}" for c in MutantOutcome if counted[c])
 
 
-def _affected_definitions(m: Mutant) -> str:
+def _format_affected_definitions(m: Mutant) -> str:
     """Name the mutated action, invariant or law, and the others that change with it."""
     others = sorted(m.actions - {m.place}) + sorted(m.claims - {m.place})
     return ", ".join([m.place, *others])

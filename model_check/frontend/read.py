@@ -37,7 +37,7 @@ from .shared_mutation import check_shared_mutation
 from .special_methods import check_protocol_class
 from .tie_restrictions import refuse_ties_that_decide_enabledness
 
-__all__ = ["abstract_protocols", "find_cross_step_aliases", "read", "translate_single_helper"]
+__all__ = ["find_cross_step_aliases", "read", "refinement_targets", "translate_single_helper"]
 
 T = TypeVar("T")
 
@@ -84,7 +84,7 @@ def translate_single_helper(
     return erase_python_sorts((function, *(f for f in d.functions.values() if f is not function)))
 
 
-def abstract_protocols(protocol: type[Protocol]) -> dict[str, type[Protocol]]:
+def refinement_targets(protocol: type[Protocol]) -> dict[str, type[Protocol]]:
     """Return the protocol that each ``@refines`` method maps to, by the method's name."""
     found = {name: vars(x)["__abstract__"] for name, x in methods_of(protocol, "refines").items()}
     return {name: x for name, x in found.items() if is_class(x, Protocol)}

@@ -26,7 +26,7 @@ from ...spec.lang.source import (
     tree_of,
 )
 from ..explore.system import UnusedCodeWarning
-from .read import abstract_protocols, find_cross_step_aliases
+from .read import find_cross_step_aliases, refinement_targets
 from .shared_mutation import suggest_copy
 from .unchecked_code_warnings import (
     is_used_in_sibling_file,
@@ -61,7 +61,7 @@ def warn_of_unused(model: Model) -> Iterator[UnusedCodeWarning]:
 
 def warn_of_cross_step_aliases(model: Model) -> Iterator[UnusedCodeWarning]:
     """Warn of sharing that has no effect here, although it has one in a running program."""
-    for x in find_cross_step_aliases(model, abstract_protocols(model.protocol).values()):
+    for x in find_cross_step_aliases(model, refinement_targets(model.protocol).values()):
         *others, last = (f"self.{name}" for name in x.fields)
         places = f"{', '.join(others)} and {last}" if others else f"two parts of {last}"
         yield UnusedCodeWarning(

@@ -17,7 +17,7 @@ from dataclasses import replace
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ..frontend.faults import RESTARTS
-from ..frontend.read import abstract_protocols
+from ..frontend.read import refinement_targets
 from ..ir import nodes as n
 from ..ir import walk
 from .ghosts import is_same_property
@@ -37,7 +37,7 @@ def with_inherited_invariants(conditions: VerificationConditions) -> Verificatio
         problem = f"inherits from a proof {problem}"
         return Diagnostic.PROOF_REFINEMENT.error(proof.at("inherits"), problem=problem, fix=fix)
 
-    proved, abstract = generate_obligations(parent), abstract_protocols(proof.protocol)
+    proved, abstract = generate_obligations(parent), refinement_targets(proof.protocol)
     r = next((r for r in conditions.refinements if abstract[r.name] is parent.of), None)
     if r is None:
         problem = f"of {parent.of.__name__}, which it is not proved to refine"

@@ -18,7 +18,7 @@ from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
 from ..backends.fol.majorities import AXIOM as MAJORITY_AXIOM
 from ..backends.fol.signature import EncodingOptions
-from ..frontend.read import abstract_protocols, find_cross_step_aliases
+from ..frontend.read import find_cross_step_aliases, refinement_targets
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import subexpressions
@@ -129,7 +129,7 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     left_out = dict(_omitted_properties(conditions))
     if sends and keeps and not found:
         left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
-    refined = abstract_protocols(proof.protocol)
+    refined = refinement_targets(proof.protocol)
     abstract = [refined[r.name] for r in conditions.refinements]
     fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
     for x in find_cross_step_aliases(unsized_model_of(proof, proof.of), abstract):

@@ -166,7 +166,7 @@ class _WitnessSearch:
         for path, steps in islice(paths, MAX_NOVEL_STATES):
             for step in steps:
                 if step.action not in taken:
-                    if self.check_invariants(path):
+                    if self.record_invariant_violation(path):
                         return
                     taken.add(step.action)
                     self.record_action(path.last, step)
@@ -179,7 +179,7 @@ class _WitnessSearch:
         for visit in islice(states, max(most, len(states))):
             if self.is_done and visit.number >= MIN_SEARCHED_STATES and not every:
                 return
-            if self.check_invariants(states.path_to(visit)):
+            if self.record_invariant_violation(states.path_to(visit)):
                 return
             for step in states.expand(visit):
                 self.record_action(visit.state, step)
@@ -188,7 +188,11 @@ class _WitnessSearch:
         """Take a random walk that picks an enabled action uniformly, and then its arguments."""
         path = Path(chance.choice(list(self.system.initial())))
         for _ in range(STEPS):
-            if self.is_done or self.check_invariants(path) or not self.system.within(path.last):
+            if (
+                self.is_done
+                or self.record_invariant_violation(path)
+                or not self.system.within(path.last)
+            ):
                 return
             by_action: dict[str, list[Transition]] = {}
             for step in self.system.successors(path.last):
@@ -213,7 +217,7 @@ class _WitnessSearch:
             not in (system.evaluate_liveness(x, state) for x in system.liveness_instances(name))
         )
 
-    def check_invariants(self, path: Path) -> bool:
+    def record_invariant_violation(self, path: Path) -> bool:
         """Record the path if its last state violates an invariant; return whether any path has."""
         self.record_triggered_premises(path.last)
         false = self.system.broken_invariants(path.last)

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.frontend.read import abstract_protocols
+from ballotproof.model_check.frontend.read import refinement_targets
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
 from ballotproof.model_check.induction.refinement import with_refinements
@@ -22,7 +22,7 @@ from ballotproof.spec.raft.replication import Log, RequestVote
 def test_the_chain_leads_from_the_abstract_raft_to_the_deployed_one() -> None:
     previous: type = AbstractRaft
     for proof in (*layers.PROOFS, *deployed.PROOFS):
-        refined = abstract_protocols(proof.protocol)
+        refined = refinement_targets(proof.protocol)
         assert previous in [refined[name] for name in proof.refinements]
         previous = proof.of
     assert issubclass(previous, Deployed)

@@ -252,7 +252,7 @@ class SuccessorWriter(ExpressionWriter):
                 facts = self.facts
                 with self.if_block(t.conjunction((condition, is_it))):
                     if t.conjunction((condition, is_it)) != FALSE:
-                        take(self.narrow_to_sort(x, s.sort))
+                        take(self.downcast_to_record(x, s.sort))
                 self.facts = facts
             return
 
@@ -260,7 +260,7 @@ class SuccessorWriter(ExpressionWriter):
             is_it = self.has_sort_condition(x, s.sort)
             if is_it != FALSE:
                 with self.if_block(is_it):
-                    take(self.narrow_to_sort(x, s.sort))
+                    take(self.downcast_to_record(x, s.sort))
 
         write_domain_loop(self, domain, visit_element, once=True)
 
@@ -338,7 +338,7 @@ class SuccessorWriter(ExpressionWriter):
             case _:
                 return TRUE
 
-    def narrow_to_sort(self, x: Val, sort: Sort) -> Val:
+    def downcast_to_record(self, x: Val, sort: Sort) -> Val:
         return narrow_to_record(self, x, sort) if isinstance(sort, RecordSort) else x
 
     def write_if_statement(

@@ -229,7 +229,7 @@ class ActionCompiler:
             self.mode = before
         body.append(code.return_statement(code.constant(False)))
         tree = code.function_definition("it", [], body)
-        names = self.x.free_names(tree, ["it"])
+        names = self.x.captured_python_names(tree, ["it"])
         made = code.fresh_name("enabled")
         self.x.define_function(code.function_definition(made, names, body))
         self.x.globals.setdefault(made, None)

@@ -587,7 +587,7 @@ class ExpressionCompiler:
             )
         else:
             body = self.compile_body(defined, frame)
-        made.captured = self.free_names(body, names) if here is not None else []
+        made.captured = self.captured_python_names(body, names) if here is not None else []
         for call in made.calls:
             call.args += [code.name(n) for n in made.captured]
         self.define_function(
@@ -605,7 +605,7 @@ class ExpressionCompiler:
                 self.globals[made.name] = memoise_by_arguments(self.globals[made.name])
         code.where = before
 
-    def free_names(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
+    def captured_python_names(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
         """List the names that a piece of code captures from the enclosing code."""
         own = set(bound)
         used: dict[str, None] = {}

@@ -50,7 +50,7 @@ CALLED = {
 CALLED_PACKED = {
     "pack_rows": 5, "unpack_steps": 5, "unpack_row": 3, "parent_of": 2, "value_of_code": 3,
     "mark_range_seen": 3, "clear_stamps": 1, "prefault_pages": 2, "split_table_task": 2,
-    "expand_level_task": 2, "record_flipped_bits": 6, "record_steps_for_probe": 3,
+    "expand_level_task": 2, "record_flipped_bits": 6, "list_steps_without_taking": 3,
     "count_unseen_targets": 1,
 }  # fmt: skip
 

@@ -210,7 +210,7 @@ class PackedStore:
     def list_steps(self, first: int, count: int) -> list[tuple[int, int]] | None:
         """Compute the steps out of some states, without taking them. Return the action of each and
         the offset of its state; None if the kernel cannot compute them."""
-        if not self.runner.call("record_steps_for_probe", first, count):
+        if not self.runner.call("list_steps_without_taking", first, count):
             return None
         words = self.words
         flips = array("q", string_at(words[at.FLIPS], 8 * self.span * words[at.STEPS_USED]))

@@ -371,7 +371,7 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def _confirm_symmetry(self) -> bool:
         """**Errors** DeadlineReached."""
-        from .symmetry_closure import holds_in_all_symmetric_images  # noqa: PLC0415  # seldom needed
+        from .symmetry_closure import verdict_holds_without_symmetry  # noqa: PLC0415  # seldom needed
 
         def has_memory() -> bool:
             self.result.memory_bytes = max(self.result.memory_bytes, resident_memory_bytes())
@@ -382,6 +382,6 @@ class TlaSearch(LevelSearch[StoredStates]):
         sample = [*map(self.stored.row, self.cross_check.checked)]
         self.kernel.runner.look = check_deadline
         try:
-            return holds_in_all_symmetric_images(check, self.shard, sample, has_memory)
+            return verdict_holds_without_symmetry(check, self.shard, sample, has_memory)
         finally:
             self.kernel.runner.stop_polling()

@@ -32,7 +32,7 @@ from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
 from .terms import Term, TermFactory
 
-__all__ = ["holds_in_all_symmetric_images"]
+__all__ = ["verdict_holds_without_symmetry"]
 
 AT_ONCE = at.LANES
 """How many states are tested, or expanded, in one call of the kernel."""
@@ -44,7 +44,7 @@ MOST_IMAGES = 5
 """A sampled state is validated under this many permutations."""
 
 
-def holds_in_all_symmetric_images(
+def verdict_holds_without_symmetry(
     check: CrossCheck, shard: BatchShard, sample: Sequence[Row], has_memory: Callable[[], bool]
 ) -> bool:
     """Whether the result of a complete search without a violation, whose states are all in memory,

@@ -241,7 +241,7 @@ class TermFactory:
         return self("field" if key.is_constant and not key.is_lazy_set else "apply", f, key)
 
     # ------------------------------------------------------------------------------- names
-    def with_next_slot(self, body: Callable[[Term], Term]) -> Term:
+    def with_fresh_slot(self, body: Callable[[Term], Term]) -> Term:
         """Build a body whose parameter is the next free slot."""
         self.depth += 1
         try:
@@ -257,7 +257,7 @@ class TermFactory:
             return body(value)
         if self.is_unencodable_sequence_item(value):
             return body(value)
-        return self("let", value, self.with_next_slot(body), data=(self.depth, int(not needed)))
+        return self("let", value, self.with_fresh_slot(body), data=(self.depth, int(not needed)))
 
     def let_all(self, values: Sequence[Term], body: Callable[..., Term]) -> Term:
         if not values:
@@ -276,7 +276,7 @@ class TermFactory:
         if not over.path and not over.is_lazy_set and over.op != "tuple":
             bag = over.slots if over.op == "domain" else 0
             return self.let(over, lambda named: self.loop(op, named, body, bag))
-        made, slot = self.with_next_slot(body), self.depth
+        made, slot = self.with_fresh_slot(body), self.depth
         joined = "or" if op == "all" else "and"
 
         def loop_over(elements: Term, inside: Term, filters: list[int]) -> Term:

@@ -183,7 +183,7 @@ def expand_packed_batch(m: int) -> None:
         sto(m, at.LEFT, first + count)
 
 
-def record_steps_for_probe(m: int, first: int, count: int) -> int:
+def list_steps_without_taking(m: int, first: int, count: int) -> int:
     """Record the steps out of some states without taking them; return whether all were computed."""
     sto(m, at.FAILED, 0)
     load_lanes(m, packed_state_address(m, first), count)
@@ -191,7 +191,7 @@ def record_steps_for_probe(m: int, first: int, count: int) -> int:
 
 
 def count_unseen_targets(m: int) -> int:
-    """Return how many of the steps of ``record_steps_for_probe`` lead to a new state."""
+    """Return how many of the steps of ``list_steps_without_taking`` lead to a new state."""
     return insert_keys(m, list_changing_packed_steps(m))
 
 
