@@ -34,10 +34,15 @@ MODEL_S, MOST_PAIRS = 5.0, 7
 MEDIAN_BAR, WORST_BAR = 0.95, 0.80
 STATES = re.compile(r"^  ([\d,]+) states?, depth", re.MULTILINE)
 MAIN = "import sys; from ballotproof.model_check.cli import main; sys.exit(main())"
-WARM_UP = (
-    "from ballotproof.model_check.tla.native import kernel_loader as x; "
-    "x.optimise(); x.load_packed_state_kernel()"
-)
+WARM_UP = """
+try:
+    from ballotproof.model_check.tla.native.kernel_loader import load_packed_state_kernel, optimise
+except ImportError:  # the names at 29efbe8
+    from ballotproof.model_check.tla.native.library import optimise
+    from ballotproof.model_check.tla.native.library import packed_engine as load_packed_state_kernel
+optimise()
+load_packed_state_kernel()
+"""
 
 
 @dataclass(frozen=True)
