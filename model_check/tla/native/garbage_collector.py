@@ -20,6 +20,7 @@ from __future__ import annotations
 
 from array import array
 from ctypes import memset
+from itertools import product
 
 from ...native.search.batch_shard import BatchShard
 from .kernel import layout as at
@@ -33,6 +34,8 @@ FEWEST_VALUES = 3 << 16
 GROWTH, GROWTH_IF_FUTILE = 0.5, 7
 """So is this multiple of the live values. A collection is futile if most new values survive."""
 MOST_SURVIVING = 0.75
+CACHED_ROWS = 1 << 11
+"""This many rows stay in the processor's cache while one column after another is marked."""
 
 
 class GarbageCollector:
@@ -70,8 +73,9 @@ class GarbageCollector:
         row_bytes, state = words[at.ROW_BYTES], words[at.STATE_OFFSET] // 4
         columns = [*range(words[at.KEY_WIDTH]), *range(state, state + words[at.WIDTH])]
         for rows, _, first, end in shard.read_chunks(self._marked_states, shard.resident_count):
-            for column in columns:
-                mark(rows.address + first * row_bytes + 4 * column, end - first, row_bytes // 4)
+            for start, column in product(range(first, end, CACHED_ROWS), columns):
+                count = min(end - start, CACHED_ROWS)
+                mark(rows.address + start * row_bytes + 4 * column, count, row_bytes // 4)
         self._marked_states = shard.count
         heap.release(pending)
 

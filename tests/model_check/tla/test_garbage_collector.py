@@ -62,6 +62,7 @@ def collecting():
     with (
         eager(7),
         patch.object(heap, "FEWEST_BORROWED", 1),
+        patch.object(garbage_collector, "CACHED_ROWS", 7),
         patch.multiple(batch_shard, THIN=0, ROUND_CANDIDATES=10),
         patch.multiple(garbage_collector, FEWEST_VALUES=0, GROWTH=0, GROWTH_IF_FUTILE=0),
         patch.object(GarbageCollector, "collect_if_due", count_freed),
