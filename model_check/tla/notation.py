@@ -58,7 +58,8 @@ def describe_changes(place: str, old: Value, new: Value) -> Iterator[str]:
 
 
 def force_if_lazy(value: Value) -> Value:
-    return value.force() if isinstance(value, LazySet | LazyFunction) else value
+    is_finite_set = isinstance(value, LazySet) and value.finite
+    return value.force() if is_finite_set or isinstance(value, LazyFunction) else value
 
 
 def both_fit_on_a_line(old: Value, new: Value) -> bool:

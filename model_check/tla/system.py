@@ -12,9 +12,11 @@ from ..explore.ltl_tableau import Ltl
 from ..explore.search import LimitReached, Path, StopReason
 from ..explore.system import Notation, State, Transition
 from . import syntax as s
+from .errors import EvaluationError
 from .evaluate.actions import ActionLabel
 from .evaluate.evaluator import Evaluator, Step
 from .evaluate.registers import REGISTERS
+from .evaluate.sets import LazySet, find_infinite_set
 from .evaluate.string_conversion import evaluate_for_display
 from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import FailedArgument, Function, ModelValue, Value, have_same_kinds
@@ -135,6 +137,7 @@ class TlaSystem:
         reduces = self.formulas.view is not None or self.formulas.group
         self.key: Callable[[State], Hashable] | None = self._compute_key if reduces else None
         self._reports_all, self._skips_undefined = reports_all, skips_undefined
+        self._stores_states = not sampling and model.view is None
         self._representatives: dict[TlaState, TlaState] = {}
         self._initial: list[State] | None = None
         self._starts = machine.compile_initial()
@@ -240,6 +243,7 @@ class TlaSystem:
         self._remembers_steps |= self.liveness_reads_counters  # native code cannot build that graph
 
         def for_each_step(source: TlaState, visit: Callable[[Transition], None]) -> None:
+            self._require_finite(source)
             steps: list[Transition] = []
             if self._remembers_steps:
                 self._steps[source, source.level] = steps
@@ -268,6 +272,7 @@ class TlaSystem:
         return self._steps[place]
 
     def _labelled_steps(self, source: TlaState) -> list[Transition]:
+        self._require_finite(source)
         steps = self.machine.steps_with_arguments(source.values)
         return [_make_transition(self.machine.labels, source, step) for step in steps]
 
@@ -279,9 +284,23 @@ class TlaSystem:
         return self.evaluate(self._unlabelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of triples
 
     def _unlabelled_steps(self, source: TlaState) -> list[tuple[str, Any, State]]:
+        self._require_finite(source)
         actions, level = self.actions, source.level + 1
         steps = self._fast_successors(source.values)
         return [(actions[number], (), TlaState(target, level)) for number, target in steps]
+
+    def _require_finite(self, state: TlaState) -> None:
+        """Reject an infinite set in a state that is stored, which TLC cannot fingerprint."""
+        if not (LazySet.infinite_was_hashed and self._stores_states):
+            return
+        for variable, value in zip(self.machine.model.root.variables, state.values, strict=True):
+            if (found := find_infinite_set(value)) is not None:
+                raise EvaluationError(
+                    f"{variable.name} holds {found!r}, whose elements cannot be listed",
+                    "store a finite set, or replace the set in the configuration, as in "
+                    "`Nat <- 0..3`",
+                    variable.at,
+                )
 
     def path_through(self, states: Sequence[Values]) -> Path:
         """Return the path through these states, the first of which is initial, with its actions."""

@@ -31,6 +31,9 @@ from .names import Constant, Scope
 
 __all__ = ["PropertyParts", "TemporalDecomposer", "tautology_error"]
 
+MOST_NESTED_DEFINITIONS = 100
+"""Both branches of a temporal IF are translated, so a recursion through one never ends."""
+
 
 @dataclass(slots=True)
 class PropertyParts:
@@ -55,6 +58,7 @@ class TemporalDecomposer:
         self.machine = machine
         self.levels = machine.x.levels
         self.atoms: list[tuple[Formula, bool]] = []
+        self.nested_definitions = 0
 
     def split_property(self, claim: NamedFormula) -> PropertyParts:
         found = PropertyParts()
@@ -150,10 +154,14 @@ class TemporalDecomposer:
                 ]
         return ((e.body, inside) for inside in scopes)
 
-    def to_ltl(self, e: s.Expr, scope: Scope) -> Ltl:
-        """Translate a temporal formula to LTL."""
+    def to_ltl(self, e: s.Expr, scope: Scope, *, may_be_action: bool = False) -> Ltl:
+        """Translate a temporal formula to LTL. Only the operand of [] or <> may be an action."""
         level = self.levels.level_of(e, scope)
         if not level & TEMPORAL:
+            if level & NEXT and not may_be_action:  # SANY misses one that is an argument
+                advice = "write it in the form `[][A]_vars` or `<><<A>>_vars`"
+                what = "this part of a temporal formula is an action"
+                raise TlaError(what, advice, e.at, "TLA108")
             return self.add_atom(e, scope, of_step=bool(level & NEXT))
         match e:
             case s.Apply("/\\", args):
@@ -172,9 +180,9 @@ class TemporalDecomposer:
                     (Conjunction((a, b)), Conjunction((negate_formula(a), negate_formula(b))))
                 )
             case s.Apply("[]", (inner,)):
-                return Always(self.to_ltl(inner, scope))
+                return Always(self.to_ltl(inner, scope, may_be_action=True))
             case s.Apply("<>", (inner,)):
-                return Eventually(self.to_ltl(inner, scope))
+                return Eventually(self.to_ltl(inner, scope, may_be_action=True))
             case s.Apply("~>", (left, right)):
                 promise = Eventually(self.to_ltl(right, scope))
                 return Always(Disjunction((negate_formula(self.to_ltl(left, scope)), promise)))
@@ -195,7 +203,14 @@ class TemporalDecomposer:
             raise unsupported_construct(
                 "this claim about behaviours", "build it of [], <>, ~>, WF_ and SF_", e.at
             )
-        return self.to_ltl(*opened)
+        if self.nested_definitions >= MOST_NESTED_DEFINITIONS:
+            advice = "write it with `\\A` or `\\E` over a constant set"
+            raise unsupported_construct("a recursive temporal formula", advice, e.at)
+        self.nested_definitions += 1
+        try:
+            return self.to_ltl(*opened)
+        finally:
+            self.nested_definitions -= 1
 
     def fairness_to_ltl(self, fairness: Fairness) -> Ltl:
         """Translate ``WF_v(A)`` or ``SF_v(A)`` by its definition."""

@@ -30,6 +30,7 @@ from ..names import (
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_trivial
 from .binders import compile_quantifier_bounds
+from .enabled_in_instances import refuse_captured_variables
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import compile_every_branch
@@ -187,7 +188,10 @@ class ActionCompiler:
         body: list[ast.stmt] = []
         seen = self.scope_with_own_variables(scope)
         if seen is not None and now is not None:
-            self.refuse_aliased_instance_variables(e, scope, [v.name for v, _ in seen[1]])
+            home, replaced = scope.module_scope, [v.name for v, _ in seen[1]]
+            if any(self.as_variable(s.Apply(name), home, primed=False) for name in replaced):
+                replaced = sorted(home.variables)  # one variable is substituted for two
+            refuse_captured_variables(self.x.levels, e, scope, replaced)
             scope, more = seen
             values = [self.x.compile_expression(m.expression, m.scope, frame) for _, m in more]
             self.variables = [*variables, *(v for v, _ in more)]
@@ -205,10 +209,12 @@ class ActionCompiler:
         if frame.then is None:
             advice = "use `\\cdot` in actions and in properties `[][...]_vars`"
             raise TlaError("there is no next state here", advice, e.at, "TLA201")
-        if isinstance(frame.then, PartialState):
-            return self.define_enabledness_test(e, scope, frame, [])
         target, body = PartialState(len(self.variables), ahead=None), []
         for variable in self.variables:
+            if isinstance(frame.then, PartialState):  # a test assigns nothing
+                name = frame.then.codes.get(variable.index, "unset")
+                target = target.with_variable(variable.index, name)
+                continue
             name = self.code.fresh_name(variable.name)
             body.append(self.code.assign(name, frame.then.read(self.code, variable, e.at)))
             target = target.with_variable(variable.index, name)
@@ -234,34 +240,6 @@ class ActionCompiler:
         self.x.define_function(code.function_definition(made, names, body))
         self.x.globals.setdefault(made, None)
         return code.call(made, *[code.name(n) for n in names])
-
-    def refuse_aliased_instance_variables(
-        self, e: s.Expr, scope: Scope, replaced: list[str]
-    ) -> None:
-        """Reject a case in which TLC departs from TLA+.
-
-        If WITH substitutes one variable for two, TLC keeps them apart under ENABLED, except in an
-        action that the module has passed as an argument or defined by LET.
-        """
-        home = scope.module_scope
-        aliases = [n for n in replaced if self.as_variable(s.Apply(n), home, primed=False)]
-        for name in scope.visible_names() if aliases else ():
-            meaning = scope.find(name)
-            if (
-                isinstance(meaning, Substitution)
-                and name not in home.declared
-                and meaning.scope.module_scope is home
-                and self.x.levels.meaning_level(meaning) & NEXT
-                and count_uses(e, name)
-            ):
-                raise TlaError(
-                    f"TLC departs from TLA+ on ENABLED of the action {name}, as the INSTANCE "
-                    f"substitutes the same variable for {aliases[0]} and for another",
-                    "apply ENABLED to the action itself or to a definition of the module, "
-                    "and not to a parameter or a LET definition",
-                    e.at,
-                    "TLA200",
-                )
 
     def scope_with_own_variables(
         self, scope: Scope
@@ -565,7 +543,7 @@ class ActionCompiler:
             return None
         if primed and e.name == "'" and not e.path:
             return self.as_variable(e.args[0], scope, primed=False)
-        if e.args:
+        if e.args or any(args for _, args in e.path):
             return None
         match self.x.levels.resolve_name(e, scope)[0]:
             case Variable() as found if not primed:

@@ -467,6 +467,8 @@ class ExpressionCompiler:
             return self.compile_constant_definition(defined)
         by_name = self.levels.is_called_by_name(defined, args, e.at)
         if by_name or (level & NEXT and frame.then is None):
+            if not args:
+                return self.compile_body(defined, frame)
             names = [p.name for p in definition.parameters]
             given = {n: Substitution(*a) for n, a in zip(names, args, strict=True)}
             return self.compile_expression(body, defined.scope.child_scope(given), frame)
@@ -525,8 +527,14 @@ class ExpressionCompiler:
                 self.code.fresh_name(defined.definition.name)
             )
             try:
+                older = set(self.functions) if here else None
                 self.generate_function(defined, level, made, frame if here else None)
-            except TlaError:
+                if older and made.captured and made.has_indirect_calls:
+                    # The functions that call back must also pass the captured names on.
+                    for inner in [k for k in self.functions if len(k) > 1 and k not in older]:
+                        del self.functions[inner]
+                    self.generate_function(defined, level, made, frame)
+            except Exception:  # also Python's own, from a constant without a value
                 del self.functions[key]
                 raise
         values = []
@@ -587,9 +595,11 @@ class ExpressionCompiler:
             )
         else:
             body = self.compile_body(defined, frame)
-        made.captured = self.captured_python_names(body, names) if here is not None else []
-        for call in made.calls:
-            call.args += [code.name(n) for n in made.captured]
+        if made.captured is None:
+            made.captured = self.captured_python_names(body, names) if here is not None else []
+            made.has_indirect_calls = bool(made.calls) and not {*made.calls} <= {*ast.walk(body)}
+            for call in made.calls:
+                call.args += [code.name(n) for n in made.captured]
         self.define_function(
             code.function_definition(
                 made.name, [*names, *made.captured], [code.return_statement(body)]
@@ -684,3 +694,4 @@ class _GeneratedFunction:
         self.name = name
         self.captured: list[str] | None = None
         self.calls: list[ast.Call] = []
+        self.has_indirect_calls = False  # some of the calls are in other functions

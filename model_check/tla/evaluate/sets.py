@@ -8,8 +8,8 @@ from __future__ import annotations
 import itertools
 import math
 import sys
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, ClassVar
 
 from ..errors import EvaluationError
 from .comparability import (
@@ -51,6 +51,7 @@ __all__ = [
     "Strings",
     "Subsets",
     "Union",
+    "find_infinite_set",
     "interval",
     "is_finite",
 ]  # fmt: skip
@@ -71,6 +72,8 @@ class LazySet:
     __slots__ = ("_all",)
     _all: frozenset[Value]
     finite: bool = True
+    infinite_was_hashed: ClassVar[bool] = False
+    """While this is false no state has an infinite set, so none has to be searched for one."""
 
     def __iter__(self) -> Iterator[Value]:
         return iter(self.force())
@@ -128,7 +131,10 @@ class LazySet:
         return mine == theirs
 
     def __hash__(self) -> int:
-        return hash(self.force()) if self.finite else hash(repr(self))
+        if self.finite:
+            return hash(self.force())
+        LazySet.infinite_was_hashed = True
+        return hash(repr(self))
 
     def __or__(self, other: Any) -> Any:
         if all(
@@ -203,6 +209,18 @@ def _undecidable_error(question: str) -> EvaluationError:
         f"{question} cannot be decided, since the elements cannot be listed",
         "use a finite set, or replace the set in the configuration, as in `Nat <- 0..3`",
     )
+
+
+def find_infinite_set(value: Value) -> LazySet | None:
+    """Return a set inside a value whose elements cannot be listed; None if there is none."""
+    if isinstance(value, LazySet) and not value.finite:
+        return value
+    if isinstance(value, LazySet | LazyFunction):
+        value = value.force()
+    if not isinstance(value, dict | tuple | frozenset):
+        return None
+    parts: Iterable[Value] = value.items() if isinstance(value, dict) else value
+    return next((found for x in parts if (found := find_infinite_set(x)) is not None), None)
 
 
 def is_finite(s: Any) -> bool:

@@ -260,10 +260,9 @@ class _ModuleAnalyser:
             what = f"what is substituted for {name}"
             substitution[symbol], operator = self.check_argument(e, len(symbol.parameters))
             self.require_level(substitution[symbol], limit, what, e.at)
-            if operator is not None and (
-                any(x.limit < ACTION for x in operator.parameters)
-                or (operator.name in BUILT_IN and operator.level.value > CONSTANT)
-            ):
+            if not symbol.is_leibniz:
+                mark_non_leibniz(substitution[symbol])
+            if operator is not None and not all(x.is_leibniz for x in operator.parameters):
                 advice = "substitute an operator that depends only on the values of its arguments"
                 raise TlaError(f"{what} uses an argument in another state", advice, e.at, "TLA108")
         defined = {name: x for name, x in module.symbols.items() if name not in declared}
@@ -341,8 +340,8 @@ class _ModuleAnalyser:
             case s.Let():
                 return self.check_let(e)
             case s.SubscriptedAction(action, subscript) | s.Fairness(_, subscript, action):
-                self.check_levels(ACTION, (action,), "this formula")
-                self.check_levels(STATE, (subscript,), "the subscript")
+                mark_non_leibniz(self.check_levels(ACTION, (action,), "this formula"))
+                mark_non_leibniz(self.check_levels(STATE, (subscript,), "the subscript"))
                 return Level(ACTION if isinstance(e, s.SubscriptedAction) else TEMPORAL)
             case _:
                 assert_never(e)
@@ -479,12 +478,16 @@ class _ModuleAnalyser:
             what = f"argument {i + 1} of {symbol.name}"
             what = "the primed expression" if symbol.name == "'" else what
             self.require_level(given[formal], formal.limit, what, e.at)
+            if not formal.is_leibniz:
+                mark_non_leibniz(given[formal])
             if operator is not None:
                 operators.append((formal, operator))
         for formal, operator in operators:
             for i, level in list(formal.applications):
                 what = f"argument {i + 1} that {symbol.name} gives to {operator.name}"
                 self.require_level(level.substitute(given), operator.parameters[i].limit, what, at)
+                if not operator.parameters[i].is_leibniz:
+                    mark_non_leibniz(level.substitute(given))
         return given
 
     def check_argument(self, e: s.Expr, arity: int) -> tuple[Level, Symbol | None]:
@@ -515,6 +518,12 @@ class _ModuleAnalyser:
                 "TLA106",
             )
         return Level(level.value, level.symbols.difference(symbol.parameters)), symbol
+
+
+def mark_non_leibniz(level: Level) -> None:
+    """Record that an expression of this level is evaluated in another state or step."""
+    for symbol in level.symbols:
+        symbol.is_leibniz = False
 
 
 def source_position(node: s.Node) -> tuple[int, int]:

@@ -84,7 +84,9 @@ class Symbol:
     ``members``, whose levels are read through its ``substitutions`` in order. ``home`` is the
     built-in module that defines the name. A ``tentative`` name exists in some releases of that
     module only, so a module may use it or define it. ``pending`` is set from RECURSIVE until the
-    definition. ``indices`` is the number of arguments in the definition of a function.
+    definition. ``indices`` is the number of arguments in the definition of a function. A
+    parameter ``is_leibniz`` if only its value in the current step matters ("Specifying Systems",
+    section 17.8).
     """
 
     name: str
@@ -100,6 +102,7 @@ class Symbol:
     tentative: bool = False
     pending: bool = False
     indices: int = 0
+    is_leibniz: bool = True
 
     @property
     def is_arithmetic(self) -> bool:
@@ -137,6 +140,8 @@ ANONYMOUS = Symbol("_", SymbolKind.BOUND)
 def language_operator(name: str, limits: Iterable[int], level: int | None = None) -> Symbol:
     """Create a symbol for an operator of TLA+ itself. By default it has its arguments' level."""
     parameters = tuple(anonymous_parameter(0, limit) for limit in limits)
+    for parameter in parameters:
+        parameter.is_leibniz = level is None
     made = Level(CONSTANT, frozenset(parameters)) if level is None else Level(level)
     return Symbol(name, SymbolKind.OPERATOR, parameters=parameters, level=made)
 

@@ -3,6 +3,7 @@
 ``python -m tests.model_check.tla.differential --class-path JARS --count 5000`` needs Java, and the
 jars of a current TLC and of the community modules. ``--show SEED`` prints one model. ``--record``
 writes TLC's answers to the file that ``test_differential.py`` reads, which needs no Java.
+``--bindings`` takes the models of ``binding_models.py``, some of which may be refused.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ from __future__ import annotations
 import argparse
 import gc
 import json
+import re
 import sys
 import tempfile
 from collections import Counter
@@ -18,10 +20,16 @@ from pathlib import Path
 from ballotproof.model_check.system_loading import Engine
 from benchmarks.tlc_oracle import Answer, Tlc, agrees, our_answer
 
+from .binding_models import binding_model
 from .random_models import random_model
 from .verdicts import CASES
 
 RECORDED = Path(__file__).with_name("tlc_answers.json")
+RECORDED_BINDINGS = Path(__file__).with_name("tlc_binding_answers.json")
+TLC_DECLINES = re.compile(
+    "cannot handle the temporal formula|encountered a temporal formula|constraint of .* is equal to"
+)
+"""The errors of TLC for binding models that have an answer here, as the manual says."""
 
 
 def write_model(files: dict[str, str], folder: Path) -> Path:
@@ -31,16 +39,20 @@ def write_model(files: dict[str, str], folder: Path) -> Path:
 
 
 def compare(
-    files: dict[str, str], tlc: Tlc, engines: list[Engine], title: str
+    files: dict[str, str], tlc: Tlc, engines: list[Engine], title: str, *, bindings: bool = False
 ) -> tuple[str, Answer]:
     """Return what happened to one model, and TLC's answer. A disagreement is printed."""
     with tempfile.TemporaryDirectory() as folder:
         module, key = write_model(files, Path(folder)), json.dumps(files)
         theirs = tlc.answer(module, key)
+        if bindings and TLC_DECLINES.search(theirs.detail):
+            theirs = Answer("beyond TLC")
         for engine in engines if theirs.verdict not in ("beyond TLC", "timeout") else ():
             ours = our_answer(module, engine, tlc.seconds)
             if ours.verdict == "unsupported":
                 return "native code declined", theirs
+            if bindings and ours.verdict == "error" != theirs.verdict:
+                return "refused", theirs
             if not agrees(ours, theirs):
                 theirs = tlc.answer(module, key, isolated=True)
             if not agrees(ours, theirs):
@@ -58,11 +70,13 @@ def main() -> int:
     parser.add_argument("--count", type=int, default=5000)
     parser.add_argument("--native-every", type=int, default=7, help="also in native code")
     parser.add_argument("--cases", action="store_true", help="the models of verdicts.py instead")
+    parser.add_argument("--bindings", action="store_true", help="those of binding_models.py")
     parser.add_argument("--record", action="store_true")
     parser.add_argument("--show", type=int, metavar="SEED")
     given = parser.parse_args()
+    generate = binding_model if given.bindings else random_model
     if given.show is not None:
-        print(*random_model(given.show).values(), sep="")
+        print(*generate(given.show).values(), sep="")
         return 0
     gc.set_threshold(100_000)
     totals, answers = Counter[str](), {}
@@ -74,12 +88,15 @@ def main() -> int:
         seeds = given.seeds or range(given.start, given.start + given.count)
         for seed in () if given.cases else seeds:
             engines = [Engine.INTERPRET] + [Engine.NATIVE] * (seed % given.native_every == 0)
-            outcome, answer = compare(random_model(seed), tlc, engines, f"seed {seed}")
+            outcome, answer = compare(
+                generate(seed), tlc, engines, f"seed {seed}", bindings=given.bindings
+            )
             totals[outcome] += 1
             answers[seed] = [answer.verdict, answer.states, answer.depth]
     if given.record:
         lines = (f'"{seed}": {json.dumps(answer)}' for seed, answer in answers.items())
-        RECORDED.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
+        path = RECORDED_BINDINGS if given.bindings else RECORDED
+        path.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
     print(", ".join(f"{count} {outcome}" for outcome, count in totals.most_common()))
     return int(bool(totals["DISAGREE"]))
 

@@ -24,6 +24,10 @@ LIBRARY = {
     "Plus": "a + b == a",
     "Outer": "N == 2\nJ(a) == INSTANCE Inner WITH c <- a",
     "Inner": "CONSTANT c\nVal == c",
+    "Caller": "CONSTANT F(_)\nCall(a) == F(a)",
+    "Hidden": "VARIABLES v, w\nEn(a) == ENABLED (w' = w /\\ a' = 9)\nDirect == En(v)\n"
+    "Unaffected == En(w)\nOp(a) == LET G(n) == a' = n IN ENABLED (w' = w /\\ G(9))\n"
+    "Indirect == Op(v)",
 }
 RECURSION = "RECURSIVE R(_, _)\nR(a, n) == IF n > 0 THEN R(a, n - 1) ELSE "
 
@@ -57,6 +61,10 @@ def answer(folder, text, engine=Engine.INTERPRET):
         "Next == \\A i \\in {x} : Inc \\cdot (i = 0 /\\ Inc)\nClaim == [](x = 0)",
         "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 5)\n"
         "Next == x < 3 /\\ Op(LAMBDA b : x' = x + 1 /\\ y' = b')\nClaim == [](y < 3)",
+        "Op(k) == LET RECURSIVE A(_), B(_) A(n) == IF n = 0 THEN k ELSE B(n - 1)\n"
+        "B(n) == A(n) IN A(x)\nClaim == [](\\A k \\in {0, x} : Op(k) < 2)",
+        "Op(a) == (ENABLED a)'\nF[n \\in 0..1] == IF n = 0 THEN Ap(Op, x < 2) ELSE F[0]\n"
+        "Claim == [][F[1]]_x",
         # Scopes.
         "rest_ == 7\nNext == \\A i \\in {x} : x' = x /\\ y' = rest_\nClaim == [](y # 7)",
         "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nB(n) == 0\nClaim == [](Op = 0)",
@@ -78,6 +86,7 @@ def test_the_violation_is_found(text, engine, tmp_path):
         RECURSION + "ENABLED a\nOp(F(_)) == F(x)\nClaim == [][~R(Op(LAMBDA z : z' = 9), 1)]_x",
         "RECURSIVE A(_), B(_)\nA(a) == IF x = 9 THEN B(a) ELSE ENABLED a\nB(a) == A(a)\n"
         "Claim == [][~B(x' = 77)]_x",
+        "RECURSIVE R(_)\nR(n) == IF n = 0 THEN <>(x = 0) ELSE R(n - 1)\nClaim == R(1)",
         BARE + "---- MODULE In ----\nEXTENDS Naturals\nSum(a) == a + 1\n====\n"
         "I == INSTANCE In\na + b == a\nClaim == [](I!Sum(x) = 2)",
     ],
@@ -99,11 +108,38 @@ def test_what_cannot_be_evaluated_exactly_is_refused(text, tmp_path):
             "TLA300",
         ),
         ("Always(a) == []a\nClaim == Always(x' # x)", "is an action"),
+        ("Leads(a) == a ~> (x = 0)\nClaim == Leads(x' = 9)", "is an action"),
+        (
+            "I == INSTANCE Caller WITH F <- LAMBDA a : ENABLED a\nClaim == [](x < 9)",
+            "another state",
+        ),
+        ("I == INSTANCE Caller WITH F <- Twice\nClaim == [](x < 9)", "another state"),
+        ("Next == ~(Inc \\cdot Inc) /\\ Inc\nClaim == [](x = 0)", "before it has a value"),
+        (
+            "I(a) == INSTANCE Inner WITH c <- a\nNext == I(x)!Val' = 1 /\\ y' = y\n"
+            "Claim == [](x < 9)",
+            "before it has a value",
+        ),
+        ("Next == x' = x /\\ y' = Nat\nClaim == [](x < 9)", "y holds Nat"),
+        ("Next == x' = x /\\ y' = [a |-> <<{Nat}>>]\nClaim == [](x < 9)", "y holds Nat"),
         ("Next == Inc /\\ UNCHANGED (1 \\div 0)\nClaim == [](x < 9)", "division by zero"),
     ],
 )
 def test_an_error_in_tlc_is_an_error(text, why, tmp_path):
     assert why in answer(tmp_path, text).detail
+
+
+@pytest.mark.parametrize("name", ["Direct", "Indirect"])
+def test_enabled_of_an_argument_with_a_substituted_variable_is_refused(name, tmp_path):
+    text = f"I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!{name}"
+    assert "TLC departs from TLA+" in answer(tmp_path, text).detail
+
+
+@pytest.mark.parametrize("quantifier", ["\\EE", "\\AA"])
+def test_a_temporal_quantifier_in_a_specification_is_refused(quantifier, tmp_path):
+    text = COUNTER + f"Spec == Init /\\ [][Inc]_<<x, y>> /\\ {quantifier} h : [](h = x)"
+    found = our_answer(put(tmp_path, text, "SPECIFICATION Spec CHECK_DEADLOCK FALSE"))
+    assert f"`{quantifier}` in a SPECIFICATION" in found.detail
 
 
 def test_an_import_does_not_hide_standard_arithmetic(tmp_path):
@@ -115,6 +151,8 @@ def test_an_import_does_not_hide_standard_arithmetic(tmp_path):
     "text",
     [
         RECURSION + "a < 3 <=> ENABLED Inc\nClaim == []R(x, 2)",
+        "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []~I!Unaffected",
+        "Next == x' = x /\\ y' = IF {Nat} = {} THEN 1 ELSE 2\nClaim == [](y # 1)",
         "I == INSTANCE Outer\nClaim == [](I!J(x)!Val = x)",
         "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nClaim == [](Op = x)",
     ],
