@@ -35,6 +35,7 @@ from ..frontend.file_listing import (
     describe_unlisted_protocols,
     list_models_and_proofs,
 )
+from ..frontend.importing import InterferenceError
 from ..frontend.specification_files import (
     explain_skipped_files,
     files_without_models,
@@ -172,6 +173,8 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
             for reason in describe_unlisted_protocols(file):
                 click.echo(f"warning: {reason}, so it was not checked")
                 mistakes += [unchecked_protocol_entry(file, reason)] * options.strict
+        except InterferenceError:
+            raise  # the jobs so far no longer match their cache keys
         except BallotproofError as error:
             from .report_entries import make_error_entries  # noqa: PLC0415  # brings the engines
 

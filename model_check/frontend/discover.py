@@ -41,12 +41,14 @@ from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span
+from .import_effects import effects_of
 from .importing import (
     PROOFS,
     SPEC,
     dotted_module_name,
     import_by_path,
     import_with_diagnostics,
+    refuse_interference,
     refuse_module_name_clash,
 )
 from .specification_files import find_specifications, local_imports
@@ -65,6 +67,7 @@ __all__ = [
     "find_unchecked_bases",
     "import_file",
     "is_shipped",
+    "listed_in",
     "protocols_in",
     "shipped_models",
     "shipped_modules",
@@ -143,8 +146,13 @@ def shipped_models(modules: Iterable[str] | None = None) -> list[FoundModel]:
     return found
 
 
+def listed_in(module: ModuleType, name: str) -> Any:
+    """Return ``MODELS`` or ``PROOFS`` as the module left it: an importer may change the list."""
+    return effects_of(module).lists.get(name) or getattr(module, name, ())
+
+
 def _models_of(module: ModuleType, name: str) -> list[FoundModel]:
-    models = getattr(module, "MODELS", ())
+    models = listed_in(module, "MODELS")
     if not isinstance(models, list | tuple) or not all(isinstance(m, Model) for m in models):
         raise Diagnostic.NO_MODELS.error(_span_of_model_list(module), name=name)
     mistakes, seen = ErrorCollector(), set()
@@ -193,7 +201,7 @@ def shipped_proofs(modules: Iterable[str] | None = None) -> list[FoundProof]:
 
 
 def _proofs_of(module: ModuleType, name: str) -> list[FoundProof]:
-    proofs = getattr(module, "PROOFS", ())
+    proofs = listed_in(module, "PROOFS")
     if not isinstance(proofs, list | tuple) or not all(isinstance(p, Proof) for p in proofs):
         raise Diagnostic.NO_PROOFS.error(_span_of_model_list(module, "PROOFS"), name=name)
     for proof in proofs:
@@ -464,6 +472,9 @@ def _has_imported_models(module: ModuleType) -> bool:
 
 def _is_model_defined_in(module: ModuleType, found: FoundModel) -> bool:
     """Whether a module has itself added this model to the list that it imported."""
+    if (effects := effects_of(module)).lists:
+        received = effects.received.get(id(vars(module)["MODELS"]), ())
+        return not any(found.model is x for x in received)
     span, file = found.model.span, getattr(module, "__file__", None)
     return (
         span is not None and file is not None and Path(span.file).resolve() == Path(file).resolve()
@@ -515,7 +526,7 @@ def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Prot
 # ----------------------------------------------------------------------------------- importing
 def import_file(file: Path) -> ModuleType:
     """Import one of several files. **Errors** SpecError; UsageError, also if Python confuses it, or
-    a file that it imports, with another of the same name."""
+    a file that it imports, with another of the same name, or if one file changes another."""
     for name, neighbour in local_imports(file):
         refuse_module_name_clash(
             name, neighbour
@@ -523,6 +534,7 @@ def import_file(file: Path) -> ModuleType:
     module = _import_target(str(file))[1]
     for name, path in [(module.__name__, file), *local_imports(file)]:
         refuse_module_name_clash(name, path)
+    refuse_interference(module)
     return module
 
 

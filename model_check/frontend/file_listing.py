@@ -6,7 +6,15 @@ import ast
 from pathlib import Path
 
 from ...spec.lang.errors import UsageError, shown_path
-from .discover import FoundModel, FoundProof, find_models, find_proofs, import_file, protocols_in
+from .discover import (
+    FoundModel,
+    FoundProof,
+    find_models,
+    find_proofs,
+    import_file,
+    listed_in,
+    protocols_in,
+)
 from .unchecked_code_warnings import is_used_in_sibling_file
 
 __all__ = ["definition_line_of", "describe_unlisted_protocols", "list_models_and_proofs"]
@@ -17,7 +25,7 @@ def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
     if file.suffix != ".py":
         raise UsageError(f"{file} is not a Python file")
     module = import_file(file)
-    proofs = find_proofs(str(file)) if getattr(module, "PROOFS", None) else []
+    proofs = find_proofs(str(file)) if listed_in(module, "PROOFS") else []
     return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
 
 

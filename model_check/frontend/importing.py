@@ -12,6 +12,7 @@ from importlib.util import decode_source
 from pathlib import Path
 from types import CodeType, ModuleType
 from typing import ClassVar
+from weakref import WeakSet
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import (
@@ -21,10 +22,11 @@ from ...spec.lang.errors import (
     UsageError,
     shown_path,
 )
+from .import_effects import effects_of, imported_modules, recording_effects
 
 __all__ = [
-    "PROOFS", "SPEC", "dotted_module_name", "import_by_path", "import_with_diagnostics",
-    "refuse_module_name_clash",
+    "PROOFS", "SPEC", "InterferenceError", "dotted_module_name", "import_by_path",
+    "import_with_diagnostics", "refuse_interference", "refuse_module_name_clash",
 ]  # fmt: skip
 
 SPEC = __name__.rpartition(".model_check.")[0] + ".spec"
@@ -42,6 +44,37 @@ def refuse_module_name_clash(name: str, file: Path) -> None:
             f"{shown_path(str(file))} and {shown_path(other)} are both imported as {name}, and "
             "Python takes one for the other; rename one of them"
         )
+
+
+class InterferenceError(UsageError):
+    """One file has changed the meaning of another, so no verdict of this process is reliable."""
+
+
+_targets: WeakSet[ModuleType] = WeakSet()
+
+
+def refuse_interference(target: ModuleType) -> None:
+    """Refuse a target that has imported another target's file in place of its own, or that shares
+    a module with another target if only one of them changes it. **Errors** UsageError."""
+    for module in imported_modules(target):
+        for name, file in effects_of(module).expected_files.items():
+            refuse_module_name_clash(name, file)
+    for other in list(_targets):
+        _refuse_changes(target, other)
+        _refuse_changes(other, target)
+    _targets.add(target)
+
+
+def _refuse_changes(target: ModuleType, affected: ModuleType) -> None:
+    used = imported_modules(affected)
+    for module in imported_modules(target):
+        for changed, name in effects_of(module).changes.items():
+            if changed in used and module not in used:
+                culprit, victim = (shown_path(str(x.__file__)) for x in (module, affected))
+                raise InterferenceError(
+                    f"{culprit} assigns {changed.__name__}.{name}, which would also change "
+                    f"{victim}; use a Const or a subclass, or check each file with its own command"
+                )
 
 
 def dotted_module_name(path: Path) -> str | None:
@@ -109,6 +142,10 @@ class _UncachedLoader(SourceFileLoader):
         code: CodeType = self.source_to_code(data, self.path)
         return code
 
+    def exec_module(self, module: ModuleType) -> None:
+        with recording_effects(module):
+            super().exec_module(module)
+
 
 _CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.")
 _INSTALLED = frozenset({"site-packages", "dist-packages"})
@@ -144,9 +181,8 @@ class _LocalImportFinder(PathFinder):
 
 
 def _add_to_sys_path(folder: Path) -> None:
-    """Make the files of a folder importable."""
-    if str(folder) not in sys.path:
-        sys.path.insert(0, str(folder))
+    """Make the files of a folder importable, before those of any other."""
+    sys.path[:] = [str(folder), *(x for x in sys.path if x != str(folder))]
     _LocalImportFinder.folders.add(folder.resolve())
     if _LocalImportFinder not in sys.meta_path:
         sys.meta_path.insert(0, _LocalImportFinder)

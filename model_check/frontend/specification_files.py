@@ -68,7 +68,18 @@ def has_configuration(module: Path) -> bool:
 
 def defines_model_list(file: Path) -> bool:
     """Whether a file defines ``MODELS`` or ``PROOFS``; unrelated projects use these names too."""
-    return bool(LISTS.search(_source_without_strings(file)))
+    text = _source_without_strings(file)
+    if LISTS.search(text):
+        return True
+    if "MODELS" not in text and "PROOFS" not in text:
+        return False
+    try:  # any other form of assignment
+        nodes = list(ast.walk(ast.parse(file.read_bytes())))
+    except (SyntaxError, ValueError, RecursionError):
+        return False
+    names = {x.id for x in nodes if isinstance(x, ast.Name) and isinstance(x.ctx, ast.Store)}
+    aliases = {x.asname for x in nodes if isinstance(x, ast.alias)}
+    return any(x in names or x in aliases for x in ("MODELS", "PROOFS"))
 
 
 def is_protocol_file_without_models(file: Path) -> bool:
@@ -78,7 +89,7 @@ def is_protocol_file_without_models(file: Path) -> bool:
     varies = set(BASE.findall(text)) & set(re.findall(r"\w+", shipped))
     return (
         bool(varies or PROTOCOL.search(text))
-        and not LISTS.search(text)
+        and not defines_model_list(file)
         and imports_ballotproof(file)
     )
 

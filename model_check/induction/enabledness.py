@@ -212,7 +212,7 @@ class FormulaBuilder:
         """
 
         def value_after(
-            block: Sequence[n.Stmt], of: n.Var | n.Field, names: Variables, fields: Variables
+            block: Sequence[n.Stmt], of: n.Expr, names: Variables, fields: Variables
         ) -> n.Expr:
             if not block:
                 return self.instantiate(of, names, fields)
@@ -242,8 +242,11 @@ class FormulaBuilder:
             *(n.Field(x.field, x.value.sort) for x in inside if isinstance(x, n.Assign)),
         ]
         joined = {of: self.fresh_variable(of.name, of.sort) for of in results}
+        # A branch without results is still evaluated, because it may raise an error.
+        values: list[tuple[n.Expr, n.Var]] = [*joined.items()]
+        values = values or [(TRUE, self.fresh_variable("branch", BOOL))]
         return (
-            [(x, value_after([s], of, names, fields)) for of, x in joined.items()],
+            [(x, value_after([s], of, names, fields)) for of, x in values],
             {**names, **{of.name: x for of, x in joined.items() if isinstance(of, n.Var)}},
             {**fields, **{of.name: x for of, x in joined.items() if isinstance(of, n.Field)}},
         )

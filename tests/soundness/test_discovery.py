@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib
 from pathlib import Path
 from textwrap import indent
 
@@ -115,5 +116,6 @@ def test_an_installed_copy_of_a_package_is_not_checked_in_place_of_the_named_fil
         (folder / "__init__.py").touch()
         (folder / "lock.py").write_text("from ballotproof.spec.consensus import *\n")
         monkeypatch.syspath_prepend(folder.parent)
+    importlib.import_module(package)
     with pytest.raises(UsageError, match=f"are both imported as {package}.lock"):
         find(str(tmp_path / "edited" / package / "lock.py"))

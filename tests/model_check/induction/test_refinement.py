@@ -322,3 +322,57 @@ def test_the_verdict_names_what_the_abstract_protocol_rests_on() -> None:
     )
     assert scope.left_out == {"Lists.large": "assumption"}
     assert [x.place.line for x in warn_of_cross_step_aliases(instance)] == [line]
+
+
+class Guarded(Protocol):
+    """Its action raises an error far from the initial state, in a branch that assigns nothing."""
+
+    limit = Const[int]()
+
+    count: int
+
+    def init(self) -> None:
+        self.count = 0
+
+    @action
+    def up(self) -> None:
+        if self.count > self.limit:
+            raise AssertionError
+        self.count += 1
+
+
+class Unguarded(Protocol):
+    limit = Const[int]()
+
+    count: int
+
+    def init(self) -> None:
+        self.count = 0
+
+    @action
+    def up(self) -> None:
+        self.count += 1
+
+    @refines(Guarded)
+    def guarded(self) -> Guarded:
+        return Guarded(count=self.count)
+
+
+class Stopping(Unguarded):
+    @action
+    def up(self) -> None:
+        require(self.count <= self.limit)
+        self.count += 1
+
+
+@pytest.mark.parametrize(("protocol", "holds"), [(Unguarded, False), (Stopping, True)])
+def test_an_abstract_step_that_raises_allows_nothing(protocol: type[Protocol], holds: bool) -> None:
+    instance = Model(name="far", protocol=protocol, constants={"limit": 9000})
+    proof = Proof(
+        name="raising",
+        protocol=protocol,
+        of=protocol,
+        refinements=["guarded"],
+        instances=[instance],
+    )
+    assert (prove(proof, QUICK, cache=False).code is ExitCode.HOLDS) == holds
