@@ -22,7 +22,7 @@ from .config import (
 )
 from .errors import TlaError, unsupported_construct
 from .evaluate.expressions import ExpressionCompiler
-from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children
+from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children, select_part
 from .evaluate.strict import set_of
 from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import ModelValue, Value
@@ -453,6 +453,8 @@ class ModelBuilder:
         self.levels = self.model.levels = LevelAnalysis(root)
 
     def build_model(self) -> Model:
+        for reference, body in self.root.facts.references:
+            select_part(reference, body, is_used=False)
         config, model = self.config, self.model
         if config.specification and (config.init or config.next):
             raise TlaError(

@@ -15,6 +15,7 @@ import ast
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from .. import syntax as s
 from ..errors import EvaluationError, TlaError
@@ -30,7 +31,7 @@ from ..names import (
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_trivial
 from .binders import compile_quantifier_bounds
-from .enabled_in_instances import refuse_captured_variables
+from .enabled_in_instances import find_ambiguity, require_agreement
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import compile_every_branch
@@ -45,6 +46,9 @@ from .tlc_order import in_tlc_order
 
 __all__ = ["ActionCompiler", "ActionLabel"]
 
+OwnVariables = tuple[Scope, list[tuple[Variable, Substitution]]]
+"""A scope in which fresh variables replace some substitutions, and those pairs."""
+
 MOST_LOOPS = 12
 """Python allows only twenty nested blocks."""
 MOST_UNFOLDINGS = 3
@@ -58,18 +62,24 @@ def raise_unassigned_variable(name: str, action: str) -> None:
     )
 
 
-def copy_scope_with_new_parent(scope: Scope, to: dict[Scope, Scope]) -> Scope:
-    """Copy a scope and the arguments in it, replacing the enclosing module scopes."""
+def copy_scope_with_new_parent(
+    scope: Scope, to: dict[Scope, Scope], *, arguments: bool = True
+) -> Scope:
+    """Copy a scope and optionally the arguments in it, replacing the enclosing module scopes."""
     if scope not in to and scope.module is None and scope.outer is not None:
-        made = to[scope] = copy_scope_with_new_parent(scope.outer, to).child_scope(scope.names)
+        made = to[scope] = copy_scope_with_new_parent(
+            scope.outer, to, arguments=arguments
+        ).child_scope(scope.names)
         for name, meaning in scope.names.items():
-            if isinstance(meaning, Substitution):
+            if isinstance(meaning, Substitution) and arguments:
                 made.names[name] = Substitution(
-                    meaning.expression, copy_scope_with_new_parent(meaning.scope, to)
+                    meaning.expression,
+                    copy_scope_with_new_parent(meaning.scope, to, arguments=arguments),
                 )
             elif isinstance(meaning, DefinedOperator):
                 made.names[name] = DefinedOperator(
-                    meaning.definition, copy_scope_with_new_parent(meaning.scope, to)
+                    meaning.definition,
+                    copy_scope_with_new_parent(meaning.scope, to, arguments=arguments),
                 )
     return to.get(scope, scope)
 
@@ -82,7 +92,7 @@ class ActionCompiler:
         self.code = expressions.code
         self.variables = expressions.root.variables
         self.mode = CompileMode()
-        self.seen: dict[int, tuple[Scope, list[tuple[Variable, Substitution]]] | None] = {}
+        self.seen: dict[int, OwnVariables | None] = {}
         self.recursions = RecursiveActions(self)
         expressions.enabled = self.compile_enabled
         expressions.composed = self.compile_step_test
@@ -184,14 +194,30 @@ class ActionCompiler:
 
     def compile_enabled(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         """Compile ``ENABLED e`` to a function that tests whether a step exists."""
+        home, seen, error = scope.module_scope, self.scope_with_own_variables(scope), None
+        if home is not self.x.root.scope:
+            names = sorted(home.variables)
+            targets = {n: self.as_variable(s.Apply(n), home, primed=False) for n in names}
+            error = find_ambiguity(self.x.levels, e, scope, targets)
+        if error is None:
+            return self.compile_enabled_in(e, scope, frame, seen)
+        if seen is not None or home.module is None:
+            raise error
+        # Variables are only renamed. Evaluate it both with and without keeping them apart.
+        own = self.elaborate_with_own_variables(home, home.module, also_renamed=True)
+        assert own is not None
+        apart = copy_scope_with_new_parent(scope, {home: own[0]}, arguments=False), own[1]
+        readings = [self.compile_enabled_in(e, scope, frame, x) for x in (None, apart)]
+        check = self.x.store_global(partial(require_agreement, error), "agreement")
+        return self.code.call(check, *readings)
+
+    def compile_enabled_in(
+        self, e: s.Expr, scope: Scope, frame: Frame, seen: OwnVariables | None
+    ) -> ast.expr:
+        """Compile ``ENABLED e``, in the scope ``seen`` if there is one."""
         code, variables, now = self.code, self.variables, frame.now
         body: list[ast.stmt] = []
-        seen = self.scope_with_own_variables(scope)
         if seen is not None and now is not None:
-            home, replaced = scope.module_scope, [v.name for v, _ in seen[1]]
-            if any(self.as_variable(s.Apply(name), home, primed=False) for name in replaced):
-                replaced = sorted(home.variables)  # one variable is substituted for two
-            refuse_captured_variables(self.x.levels, e, scope, replaced)
             scope, more = seen
             values = [self.x.compile_expression(m.expression, m.scope, frame) for _, m in more]
             self.variables = [*variables, *(v for v, _ in more)]
@@ -241,9 +267,7 @@ class ActionCompiler:
         self.x.globals.setdefault(made, None)
         return code.call(made, *[code.name(n) for n in names])
 
-    def scope_with_own_variables(
-        self, scope: Scope
-    ) -> tuple[Scope, list[tuple[Variable, Substitution]]] | None:
+    def scope_with_own_variables(self, scope: Scope) -> OwnVariables | None:
         """Return the scope of an instance in which fresh variables replace the substituted
         expressions, or None if there are none.
 
@@ -262,15 +286,15 @@ class ActionCompiler:
         return None if made is None else (copy_scope_with_new_parent(scope, {at: made[0]}), made[1])
 
     def elaborate_with_own_variables(
-        self, scope: Scope, module: s.Module
-    ) -> tuple[Scope, list[tuple[Variable, Substitution]]] | None:
+        self, scope: Scope, module: s.Module, *, also_renamed: bool = False
+    ) -> OwnVariables | None:
         given: dict[str, Meaning] = {name: scope.names[name] for name in scope.declared}
         found: list[tuple[Variable, Substitution]] = []
         taken: list[Variable | None] = [None]
         for name, meaning in sorted(given.items()):
             if isinstance(meaning, Substitution) and name in scope.variables:
                 variable = self.as_variable(s.Apply(name), scope, primed=False)
-                if variable in taken:
+                if variable in taken or (also_renamed and variable and variable.name != name):
                     index = len(self.variables) + len(found)
                     found.append((Variable(name, index, module.at), meaning))
                 taken.append(variable)

@@ -1,15 +1,15 @@
-"""Refuse the uses of ENABLED in an instance on which TLC departs from TLA+.
+"""Find the uses of ENABLED in an instance on which TLC departs from TLA+.
 
 In TLA+, ENABLED is about the variables of the instantiated module, whatever WITH substitutes for
 them. TLC agrees, except inside an argument or a LET definition that was written outside the
-ENABLED. There it reads the substituted expression.
+ENABLED. There it reads the substituted expression, and identifies variables by their names.
 
 **Source** "Specifying Systems", section 17.8, and ``Context.branch`` of tlaplus/tlaplus.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping
 
 from .. import syntax as s
 from ..errors import TlaError
@@ -20,47 +20,74 @@ from ..names import (
     Meaning,
     Scope,
     Substitution,
+    Variable,
 )
 from .levels import NEXT, PRIMED, LevelAnalysis, children
 
-__all__ = ["refuse_captured_variables"]
+__all__ = ["find_ambiguity", "require_agreement"]
 
 
-def refuse_captured_variables(
-    levels: LevelAnalysis,
-    e: s.Expr,
-    scope: Scope,
-    replaced: Sequence[str],
-    enclosing: tuple[Meaning, ...] = (),
-) -> None:
-    """Reject ``ENABLED e`` if it primes a ``replaced`` variable through a parameter or a LET."""
+def find_ambiguity(
+    levels: LevelAnalysis, e: s.Expr, scope: Scope, targets: Mapping[str, Variable | None]
+) -> TlaError | None:
+    """Return an error if ``ENABLED e`` primes a substituted variable through a parameter or a LET.
+
+    ``targets`` has what each variable of the module stands for; None for an expression.
+    """
     home = scope.module_scope
+    known = [target for target in targets.values() if target is not None]
+    has_aliases = len(set(known)) < len(known)
+    separate: dict[Meaning, str] = {
+        home.names[name]: name for name, target in targets.items() if has_aliases or target is None
+    }
+    renamed = {t: name for name, t in targets.items() if t is not None and t.name != name}
+    if renamed:  # that matters only if `e` also primes the module's own variable
+        arguments = {
+            n: FormalParameter(-1) for n, m in names_in(e, scope) if is_argument(n, m, home)
+        }
+        if levels.level_of(e, scope.child_scope(arguments)) & NEXT:
+            separate.update(renamed.items())
+    for name, meaning in primed_arguments(levels, e, scope) if separate else ():
+        reached = dependencies(meaning)
+        for variable in (v for target, v in separate.items() if target in reached):
+            return TlaError(
+                f"TLC may keep {variable}' apart from the one in {name} under ENABLED, as the "
+                "INSTANCE substitutes another name, an expression, or the same variable for two",
+                "apply ENABLED to the action itself or to a definition of the module, "
+                "and not to a parameter or a LET definition",
+                e.at,
+                "TLA200",
+            )
+    return None
+
+
+def require_agreement(error: TlaError, joint: bool, apart: bool) -> bool:
+    """Return the value of an ambiguous ENABLED if both of its readings give the same."""
+    if joint != apart:
+        raise error
+    return joint
+
+
+def is_argument(name: str, meaning: Meaning, home: Scope) -> bool:
+    return isinstance(meaning, Substitution | CachedExpression) and name not in home.declared
+
+
+def primed_arguments(
+    levels: LevelAnalysis, e: s.Expr, scope: Scope, enclosing: tuple[Meaning, ...] = ()
+) -> Iterator[tuple[str, Meaning]]:
+    """Yield the parameters and LET definitions that are actions, or that an expression primes."""
     for name, meaning in names_in(e, scope):
-        if name in home.declared or meaning in enclosing:
-            continue
-        if isinstance(meaning, DefinedOperator):
-            # An operator of a LET may prime a parameter of the definition around it.
-            body, around = meaning.definition.body, meaning.scope
-            if around.module is None and not isinstance(body, s.Instance):
-                hidden = [p.name for p in meaning.definition.parameters]
-                inside = around.child_scope({n: FormalParameter(-1) for n in hidden})
-                refuse_captured_variables(levels, body, inside, replaced, (*enclosing, meaning))
-        elif isinstance(meaning, Substitution | CachedExpression):
+        if is_argument(name, meaning, scope.module_scope):
             as_parameter = scope.child_scope({name: FormalParameter(0)})
-            if not (
-                levels.meaning_level(meaning) & NEXT or levels.level_of(e, as_parameter) & PRIMED
-            ):
-                continue
-            reached = dependencies(meaning)
-            for variable in (v for v in replaced if home.names[v] in reached):
-                raise TlaError(
-                    f"TLC departs from TLA+ on ENABLED of {name}, which primes {variable}, as the "
-                    "INSTANCE substitutes an expression, or the same variable for two",
-                    "apply ENABLED to the action itself or to a definition of the module, "
-                    "and not to a parameter or a LET definition",
-                    e.at,
-                    "TLA200",
-                )
+            if levels.meaning_level(meaning) & NEXT or levels.level_of(e, as_parameter) & PRIMED:
+                yield name, meaning
+        elif isinstance(meaning, DefinedOperator) and meaning not in enclosing:
+            # An operator of a LET may prime a parameter of the definition around it.
+            definition, around = meaning.definition, meaning.scope
+            if around.module is None and not isinstance(definition.body, s.Instance):
+                own = {p.name: FormalParameter(-1) for p in definition.parameters}
+                inside = around.child_scope(own)
+                yield from primed_arguments(levels, definition.body, inside, (*enclosing, meaning))
 
 
 def names_in(e: s.Expr, scope: Scope) -> Iterator[tuple[str, Meaning]]:

@@ -41,6 +41,7 @@ __all__ = [
     "count_uses",
     "has_forward_reference",
     "is_strict_in",
+    "select_part",
 ]  # fmt: skip
 
 NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES, DRAWN = 1, 2, 4, 8, 16, 32, 64, 128
@@ -363,18 +364,26 @@ class LevelAnalysis:
         if names:
             given = dict(zip(names, e.whole.args, strict=True))
             inside = inside.child_scope({n: Substitution(a, scope) for n, a in given.items()})
-        for step in e.steps:
-            parts = selectable_subexpressions(body)
-            number = int(step) if step != ">>" else 2 if len(parts) == 2 else 0
-            if not 0 < number <= len(parts):
-                raise TlaError(
-                    f"{e.whole.name} has no part {step} that stands by itself",
-                    "give that part a definition of its own, and use its name",
-                    e.at,
-                    "TLA104",
-                )
-            body = parts[number - 1]
-        return body, inside
+        return select_part(e, body), inside
+
+
+def select_part(e: s.Subexpression, body: s.Expr, *, is_used: bool = True) -> s.Expr:
+    """Return the part of ``body`` that a reference selects. One that is not used may also point
+    into a construct whose parts cannot be selected here."""
+    for step in e.steps:
+        parts = selectable_subexpressions(body)
+        if not (is_used or parts or isinstance(body, s.Number | s.String)):
+            break
+        number = int(step) if step != ">>" else 2 if len(parts) == 2 else 0
+        if not 0 < number <= len(parts):
+            raise TlaError(
+                f"{e.whole.name} has no part {step} that stands by itself",
+                "give that part a definition of its own, and use its name",
+                e.at,
+                "TLA104",
+            )
+        body = parts[number - 1]
+    return body
 
 
 RANDOM = ("RandomElement", "RandomSubset", "RandomSetOfSubsets")

@@ -55,12 +55,14 @@ class AnalysisResult:
 
     ``without_level`` holds the locations of the parameters whose level does not raise the level of
     their operator. ``used`` names the operators of built-in modules that occur. ``recursive`` holds
-    the locations of the definitions that are declared RECURSIVE.
+    the locations of the definitions that are declared RECURSIVE. ``references`` pairs each
+    reference such as ``Inv!2`` with the body of the definition that it names.
     """
 
     without_level: set[Span]
     used: set[str]
     recursive: set[Span]
+    references: list[tuple[s.Subexpression, s.Expr]]
 
 
 def analyse(module: s.Module, find: Finder) -> AnalysisResult:
@@ -77,7 +79,7 @@ class _ModuleCache:
         self.find = find
         self.checked: dict[str, Exports] = {}
         self.open: list[str] = []
-        self.facts = AnalysisResult(set(), set(), set())
+        self.facts = AnalysisResult(set(), set(), set(), [])
 
     def exports_of(self, name: str, at: Span) -> Exports:
         if name in self.open:
@@ -209,7 +211,7 @@ class _ModuleAnalyser:
                     symbol.indices = sum(len(b.names) for b in body.bounds)
                 symbol.level = self.check_binder(body.bounds, body.body, TEMPORAL, symbol)
             else:
-                symbol.level = self.check_expression(body)
+                symbol.level, symbol.body = self.check_expression(body), body
         if announced is not None:
             announced.pending = False
             self.modules.facts.recursive.add(definition.at)
@@ -304,7 +306,11 @@ class _ModuleAnalyser:
             case s.Number() | s.String():
                 return Level()
             case s.Subexpression(whole):
-                self.table.find(whole.path[0][0] if whole.path else whole.name, e.at)
+                found = self.table.find(whole.path[0][0] if whole.path else whole.name, e.at)
+                if whole.args:
+                    self.check_application(whole)
+                if found is not None and found.body is not None and not whole.path:
+                    self.modules.facts.references.append((e, found.body))
                 return Level()  # a part may be of any level up to that of the whole
             case s.Lambda():
                 advice = "use LAMBDA only as the argument of an operator that takes an operator"

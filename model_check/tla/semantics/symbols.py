@@ -14,6 +14,7 @@ from functools import cache
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from ..evaluate.built_in_modules import EXTENDS, THEOREMS
+from ..syntax import Expr
 from .signatures import IN_EVERY_RELEASE, IN_SOME_RELEASES, STANDARD_EXTENDS, parse_signatures
 
 __all__ = [
@@ -103,6 +104,7 @@ class Symbol:
     pending: bool = False
     indices: int = 0
     is_leibniz: bool = True
+    body: Expr | None = None
 
     @property
     def is_arithmetic(self) -> bool:
@@ -191,6 +193,9 @@ def library_operator(
 ) -> Symbol:
     parameters = tuple(anonymous_parameter(arity) for arity in arities)
     level = Level(CONSTANT, frozenset(parameters))
+    values = Level(CONSTANT, frozenset(x for x in parameters if not x.parameters))
+    for operator in parameters:  # it is applied to parts of the other arguments
+        operator.applications = [(i, values) for i in range(len(operator.parameters))]
     return Symbol(
         name, SymbolKind.OPERATOR, None, parameters, level, home=home, tentative=tentative
     )

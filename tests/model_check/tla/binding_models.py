@@ -1,14 +1,15 @@
 """TLA+ models for the differential test of name binding and evaluation order.
 
 TLC passes an argument by name and evaluates it where it is used; we pass many by value. Each model
-is one point of the product of how a name is bound (once or twice), what it is bound to, how it is
-used, and where the formula stands. The steps on which the formula is true determine the number of
-states, or the verdict.
+is one point of the product of how a name is bound (up to three times), what it is bound to, how it
+is used, and where the formula stands. The steps on which the formula is true determine the number
+of states, or the verdict.
 """
 
 from __future__ import annotations
 
 import random
+import re
 from dataclasses import dataclass, field
 
 from .random_models import files
@@ -50,6 +51,11 @@ USES = {
         ("@ = 1 /\\ @' = 2", STATE, ACTION),
         ("@' = 2 /\\ @ = 1", STATE, ACTION),
         ("UNCHANGED @", STATE, ACTION),
+        ("UNCHANGED <<@, 1>>", STATE, ACTION),
+        ("\\E i \\in {@} : i' = @'", STATE, ACTION),
+        ("[i \\in {0} |-> @]'[0] = @ + 1", STATE, ACTION),
+        ("@ = 0 \\/ ENABLED (Inc /\\ ENABLED (x' = 0 /\\ @ = 0))", ACTION, STATE),
+        ("ENABLED (x' = 0 /\\ @' = 1)", STATE, STATE),
         ("ENABLED (Inc /\\ @' = 2)", STATE, STATE),
         ("ENABLED (Inc /\\ @ = 1)", ACTION, STATE),
         ("ENABLED (@ = 1)", ACTION, STATE),
@@ -78,6 +84,8 @@ USES = {
         ("UNCHANGED @", STATE, ACTION),
         ("ENABLED @", ACTION, STATE),
         ("ENABLED (Inc /\\ @')", STATE, STATE),
+        ("ENABLED (x' = 2 /\\ @)", ACTION, STATE),
+        ("ENABLED (@ /\\ x' = 2)", ACTION, STATE),
         ("~@ /\\ ENABLED @", ACTION, STATE),
         ("(ENABLED @)'", ACTION, ACTION),
         ("(Hop /\\ @) \\cdot Hop", ACTION, ACTION),
@@ -108,6 +116,7 @@ class Binding:
     use: str = "$a"
     module: str = ""
     configuration: str = ""
+    renames: bool = False  # the module calls the variables p and q
 
 
 OPERATOR = "Op?($a) == $B"
@@ -132,7 +141,7 @@ BINDINGS = {
     "RECURSIVE": Binding("R?($A, 1)", RECURSIVE),
     "RECURSIVE to a variable depth": Binding("R?($A, 1 + (y % 2))", RECURSIVE),
     "RECURSIVE identity": Binding(
-        "$B", "RECURSIVE R?(_, _)\nR?(p, n) == IF n = 0 THEN p ELSE R?(p, n - 1)", "R?($A, 2)"
+        "$B", "RECURSIVE R?(_, _)\nR?(e, n) == IF n = 0 THEN e ELSE R?(e, n - 1)", "R?($A, 2)"
     ),
     "mutual RECURSIVE": Binding("S?($A, 1)", MUTUAL),
     "LET RECURSIVE": Binding(f"LET {RECURSIVE} IN R?($A, 5)"),
@@ -173,6 +182,13 @@ BINDINGS = {
     "parameter in an instance": Binding(
         "I?!Op($A)", "I? == INSTANCE M?", module="EXTENDS Base\n$inner\nOp($a) == $B"
     ),
+    "parameter in an instance that renames": Binding(
+        "I?!Op($A)",
+        "I? == INSTANCE M? WITH p <- x, q <- y",
+        module=BASE + "\n$inner\nOp($a) == $B",
+        renames=True,
+    ),
+    "subexpression": Binding("Op?($A)!2", "Op?($a) == FALSE /\\ $B"),
     "replaced operator": Binding(
         "Old?($A)", OPERATOR + "\nOld?(p) == p = p", configuration="CONSTANT Old? <- Op?"
     ),
@@ -252,10 +268,10 @@ class Generator:
             binding.configuration and not module.is_root
         ):
             raise OutOfScopeError
-        name = "b" if is_local and "a" in in_scope else "a"
+        name = next(x for x in "abc" if not (is_local and x in in_scope))
 
         def fill(text: str) -> str:
-            infix = "++" if number == "1" else "**"
+            infix = ["++", "**", "//"][len(kinds) - 1]
             text = text.replace("?", number).replace("$a", name).replace("$infix", infix)
             return text.replace("$D", self.domain).replace("$A", argument)
 
@@ -263,7 +279,12 @@ class Generator:
         body = self.bind(kinds[1:], fill(binding.use), home, in_scope * is_local + name)
         if binding.module:
             text = fill(binding.module.replace("$inner", "\n".join(home.definitions)))
-            self.modules[f"M{number}"] = text.replace("$B", body)
+            text = text.replace("$B", body)
+            if binding.renames:
+                if "INSTANCE" in text:
+                    raise OutOfScopeError
+                text = re.sub(r"(?<![^\W_])[xy]\b", lambda name: "pq"[name[0] == "y"], text)
+            self.modules[f"M{number}"] = text
         module.definitions.append(fill(binding.definitions).replace("$B", body))
         self.configuration += " " + fill(binding.configuration)
         return f"({fill(binding.formula).replace('$B', body)})"
@@ -282,7 +303,7 @@ def choose_point(rng: random.Random) -> tuple[list[str], str, str, str, str]:
             place = "last in Next"  # TLC applies the conjuncts around \cdot to both of its steps
         elif place == "last in Next" and "\\cdot" not in use:
             continue
-        bindings = rng.choices(list(BINDINGS), k=rng.choice([1, 2, 2]))
+        bindings = rng.choices(list(BINDINGS), k=rng.choice([1, 2, 2, 2, 3]))
         if highest == STATE and ("RECURSIVE" in str(bindings) or "WITH operator" in bindings):
             fits = fits and rng.random() < 0.2  # these may not prime a parameter
         if "@" in bindings and kind == "truth" and "ENABLED" in use + place:

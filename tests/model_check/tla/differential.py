@@ -28,6 +28,7 @@ RECORDED = Path(__file__).with_name("tlc_answers.json")
 RECORDED_BINDINGS = Path(__file__).with_name("tlc_binding_answers.json")
 TLC_DECLINES = re.compile(
     "cannot handle the temporal formula|encountered a temporal formula|constraint of .* is equal to"
+    "|is an action-level formula"
 )
 """The errors of TLC for binding models that have an answer here, as the manual says."""
 

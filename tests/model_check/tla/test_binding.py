@@ -24,9 +24,10 @@ LIBRARY = {
     "Plus": "a + b == a",
     "Outer": "N == 2\nJ(a) == INSTANCE Inner WITH c <- a",
     "Inner": "CONSTANT c\nVal == c",
+    "Renamed": "VARIABLE p\nAlone(A) == ENABLED A\nJoint(A) == ENABLED (p' = 9 /\\ A)",
     "Caller": "CONSTANT F(_)\nCall(a) == F(a)",
     "Hidden": "VARIABLES v, w\nEn(a) == ENABLED (w' = w /\\ a' = 9)\nDirect == En(v)\n"
-    "Unaffected == En(w)\nOp(a) == LET G(n) == a' = n IN ENABLED (w' = w /\\ G(9))\n"
+    "Op(a) == LET G(n) == a' = n IN ENABLED (w' = w /\\ G(9))\n"
     "Indirect == Op(v)",
 }
 RECURSION = "RECURSIVE R(_, _)\nR(a, n) == IF n > 0 THEN R(a, n - 1) ELSE "
@@ -108,6 +109,12 @@ def test_what_cannot_be_evaluated_exactly_is_refused(text, tmp_path):
             "TLA300",
         ),
         ("Always(a) == []a\nClaim == Always(x' # x)", "is an action"),
+        ("Both == x > 0 /\\ y > 0\nUnused == Both!2!3\nClaim == [](x < 9)", "has no part 3"),
+        ("Op(a) == a' = 1 /\\ TRUE\nUnused == Op(x')!1\nClaim == [](x < 9)", "is an action"),
+        (
+            "INSTANCE Sequences\nOp == SelectSeq(<<x'>>, LAMBDA a : a' = 1)\nClaim == [](x < 9)",
+            "is an action",
+        ),
         ("Leads(a) == a ~> (x = 0)\nClaim == Leads(x' = 9)", "is an action"),
         (
             "I == INSTANCE Caller WITH F <- LAMBDA a : ENABLED a\nClaim == [](x < 9)",
@@ -129,10 +136,16 @@ def test_an_error_in_tlc_is_an_error(text, why, tmp_path):
     assert why in answer(tmp_path, text).detail
 
 
-@pytest.mark.parametrize("name", ["Direct", "Indirect"])
-def test_enabled_of_an_argument_with_a_substituted_variable_is_refused(name, tmp_path):
-    text = f"I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!{name}"
-    assert "TLC departs from TLA+" in answer(tmp_path, text).detail
+@pytest.mark.parametrize(
+    "text",
+    [
+        "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Direct",
+        "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Indirect",
+        "I == INSTANCE Renamed WITH p <- x\nClaim == []~I!Joint(x' = x)",
+    ],
+)
+def test_enabled_of_an_argument_with_a_substituted_variable_is_refused(text, tmp_path):
+    assert "TLC may keep" in answer(tmp_path, text).detail
 
 
 @pytest.mark.parametrize("quantifier", ["\\EE", "\\AA"])
@@ -151,7 +164,9 @@ def test_an_import_does_not_hide_standard_arithmetic(tmp_path):
     "text",
     [
         RECURSION + "a < 3 <=> ENABLED Inc\nClaim == []R(x, 2)",
-        "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []~I!Unaffected",
+        "I == INSTANCE Renamed WITH p <- x\nClaim == []I!Joint(x' = 9)",
+        "I == INSTANCE Renamed WITH p <- x\nClaim == []I!Alone(x' = x)",
+        "Both == x > 0 /\\ y > 0\nUnused == Both!2!1\nClaim == [](x < 9)",
         "Next == x' = x /\\ y' = IF {Nat} = {} THEN 1 ELSE 2\nClaim == [](y # 1)",
         "I == INSTANCE Outer\nClaim == [](I!J(x)!Val = x)",
         "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nClaim == [](Op = x)",
