@@ -1,14 +1,15 @@
-"""The width of the terminal, and the characters that its encoding supports."""
+"""The width of the terminal, lists wrapped to it, and the characters that its encoding supports."""
 
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, TextIO
 
 if TYPE_CHECKING:
     from .space_time import Marks
 
-__all__ = ["can_encode", "chart_characters_for", "width"]
+__all__ = ["can_encode", "chart_characters_for", "width", "wrap_list"]
 
 
 def width() -> int:
@@ -34,3 +35,17 @@ def can_encode(stream: TextIO, text: str) -> bool:
     except (UnicodeEncodeError, LookupError):
         return False
     return True
+
+
+def wrap_list(indent: str, words: Sequence[str]) -> Iterator[str]:
+    """Join words with commas, wrapped to the terminal's width."""
+    line = ""
+    for word in words:
+        more = f"{line}, {word}" if line else word
+        if len(indent) + len(more) > width() - 2 and line:
+            yield f"{indent}{line},"
+            line = word
+        else:
+            line = more
+    if line:
+        yield f"{indent}{line}"

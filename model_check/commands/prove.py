@@ -14,7 +14,7 @@ from ...spec.lang.errors import UsageError
 from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
-from ..answers.terminal import can_encode, width
+from ..answers.terminal import can_encode, wrap_list
 from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
@@ -251,6 +251,8 @@ def format_proof_report(
             f"  {count(states, 'state')} in {count(configurations, 'configuration')} "
             "cross-checked against the TLA+ evaluator"
         )
+    if one.import_not_cross_checked:
+        yield from wrap_list("  not cross-checked: parts of ", one.import_not_cross_checked)
     yield from format_open_obligations(p, paint, is_inferred=inference is not None)
     if options.details:
         yield ""
@@ -397,20 +399,6 @@ def format_obligation_matrix(p: ProofResult, paint: Colouriser) -> Iterator[str]
     there = {r.status for r in p.results.values()}
     there |= {ProofStatus.PROVED} if ProofStatus.KNOWN in there else set()
     yield "  " + "; ".join(f"{MARKS[s][column]} {text}" for s, text in LEGEND if s in there)
-
-
-def wrap_list(indent: str, words: Sequence[str]) -> Iterator[str]:
-    """Join words with commas, wrapped to the terminal's width."""
-    line = ""
-    for word in words:
-        more = f"{line}, {word}" if line else word
-        if len(indent) + len(more) > width() - 2 and line:
-            yield f"{indent}{line},"
-            line = word
-        else:
-            line = more
-    if line:
-        yield f"{indent}{line}"
 
 
 def format_statistics(p: ProofResult) -> Iterator[str]:
@@ -649,6 +637,8 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     import_states: int = 0
     """The states on which the import of a TLA+ module was compared with the module."""
     import_configurations: int = 0
+    import_not_cross_checked: tuple[str, ...] = ()
+    """The lines of the module with a part that none of these states has executed."""
     """The assignments of the module's constants to which those states belong."""
 
 
@@ -694,5 +684,6 @@ def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
         cross_checked=p.validated.states,
         import_states=one.import_cross_checked[0],
         import_configurations=one.import_cross_checked[1],
+        import_not_cross_checked=one.import_not_cross_checked,
         seconds=p.seconds,
     )

@@ -103,7 +103,9 @@ def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundPro
         unproved = [x.claim for x in parts if x.is_liveness or x.mark == "refines"]
         drop_properties(protocol, [*dropped_properties(protocol), *unproved])
     proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[model])
-    return FoundProof(found.module, proof, (done.states, done.configurations))
+    return FoundProof(
+        found.module, proof, (done.states, done.configurations), tuple(done.uncovered)
+    )
 
 
 def _cross_check(

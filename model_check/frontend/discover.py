@@ -173,6 +173,8 @@ class FoundProof:
     proof: Proof
     import_cross_checked: tuple[int, int] = (0, 0)
     """The numbers of states and configurations in which an import agrees with its TLA+ module."""
+    import_not_cross_checked: tuple[str, ...] = ()
+    """The lines of that module with a part that none of these states has executed."""
 
     @property
     def identity(self) -> str:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import replace
+from itertools import islice, pairwise
 
 from ...tla import syntax as s
 from ...tla.errors import TlaError
@@ -12,10 +13,10 @@ from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children
 from ...tla.evaluate.values import Value
 from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
-from ...tla.model import Model
+from ...tla.model import Formula, Model
 from ...tla.names import Variable
 
-__all__ = ["boundary_values_of", "literals_in"]
+__all__ = ["boundary_values_of", "literals_in", "values_that_negate"]
 
 COMPARISONS = ("=", "#", "/=", "<", ">", "<=", "=<", "\\leq", ">=", "\\geq")
 ARITHMETIC = ("+", "-", "-.", "*", "\\div", "%")
@@ -33,25 +34,48 @@ def literals_in(model: Model) -> set[int]:
 def boundary_values_of(model: Model, name: str, largest: int) -> list[int]:
     """Return values of an integer constant at which a comparison of constants, or the sign of a
     divisor, changes. For ``N * N > 50`` that is 8."""
-    root, found = model.root, list[int]()
     tests = [
         x
         for e in _subexpressions(model)
         for x in _comparisons_in(e)
         if _is_arithmetic(x, model, name)
     ]
-    before, declared = dict(root.replaced), root.constants[name]
-    root.replaced[id(declared)] = Variable(name, 0, declared.at)  # so that it is compiled only once
-    try:
-        machine = Evaluator(replace(model, symmetry=[], levels=None))
+    found: list[int] = []
+    with _as_variable(model, name) as machine:
         for test in tests:
             with suppress(TlaError, BudgetExceeded), limit_work(1):
-                function = machine.compile_function((test, root.scope))
-                found += _numbers_where_result_changes(function, largest)
+                found += _numbers_where_result_changes(
+                    machine.compile_function((test, model.root.scope)), largest
+                )
+    return list(dict.fromkeys(found))
+
+
+def values_that_negate(
+    model: Model, name: str, conditions: Sequence[tuple[Formula, bool]], largest: int
+) -> list[int]:
+    """Return values of an integer constant at which constant conditions differ from the given
+    truth values. Unlike :func:`boundary_values_of`, this evaluates any expression."""
+    found: list[int] = []
+    with _as_variable(model, name) as machine:
+        for condition, known in conditions:
+            with suppress(TlaError, BudgetExceeded), limit_work(1):
+                values = _values(machine.compile_function(condition), largest)
+                found += islice((x for x, value in values if value != known), MOST_THRESHOLDS)
+    return list(dict.fromkeys(found))
+
+
+@contextmanager
+def _as_variable(model: Model, name: str) -> Iterator[Evaluator]:
+    """Yield an evaluator in which a constant is the only variable, so that an expression is
+    compiled once for all its values."""
+    root = model.root
+    before, declared = dict(root.replaced), root.constants[name]
+    root.replaced[id(declared)] = Variable(name, 0, declared.at)
+    try:
+        yield Evaluator(replace(model, symmetry=[], levels=None))
     finally:
         root.replaced.clear()
         root.replaced.update(before)
-    return list(dict.fromkeys(found))
 
 
 def _subexpressions(model: Model) -> list[s.Expr]:
@@ -84,14 +108,15 @@ def _is_arithmetic(test: s.Expr, model: Model, name: str) -> bool:
     return name in names
 
 
-def _numbers_where_result_changes(test: Callable[[tuple[int]], Value], largest: int) -> list[int]:
-    found: list[int] = []
-    previous = None
+def _values(test: Callable[[tuple[int]], Value], largest: int) -> Iterator[tuple[int, Value]]:
+    """Yield each number at which a test has a value, with that value."""
     for number in range(largest + 1):
-        with suppress(ArithmeticError, TypeError, TlaError):
-            value = test((number,))
-            found += [number] if previous not in (None, value) else []
-            previous = value
-        if len(found) == MOST_THRESHOLDS:
-            break
-    return found
+        try:
+            yield number, test((number,))
+        except (ArithmeticError, LookupError, RecursionError, TypeError, TlaError):
+            continue
+
+
+def _numbers_where_result_changes(test: Callable[[tuple[int]], Value], largest: int) -> list[int]:
+    changes = (x for (_, old), (x, new) in pairwise(_values(test, largest)) if old != new)
+    return list(islice(changes, MOST_THRESHOLDS))

@@ -14,7 +14,7 @@ from ...tla.evaluate.order_dependence import model_values
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from .types import Sort
 
-__all__ = ["ConfigurationGenerator"]
+__all__ = ["ConfigurationGenerator", "Constants"]
 
 LARGEST_SORT = 7
 """No sort grows beyond this size, unless the configured one is about as large."""
@@ -63,6 +63,14 @@ class ConfigurationGenerator:
                     self._assign_remaining_constants({name: value}, 0)
                     for value in values[i : i + 1]
                 )
+
+    def separating_changes(self) -> Iterator[Constants]:
+        """Yield configurations that shrink one of several constants that are the same sort. All
+        other changes keep those equal."""
+        for name in self._names:
+            value = self._configured[name]
+            if self._is_whole_sort(name) and list(self._configured.values()).count(value) > 1:
+                yield {**self._configured, name: frozenset(sort_values(value)[1:])}
 
     def random_changes(self) -> Iterator[Constants]:
         """Yield configurations that change several constants at once, as an ASSUME may require."""

@@ -6,6 +6,10 @@ unreachable states. So here plain Python runs the import beside the TLA+ evaluat
 configurations, on reachable and on arbitrary well-typed states. Both must have the same initial
 states, successors and property values, and the import must not lose an evaluation error.
 
+Then a smaller budget is spent on what :mod:`.source_coverage` has not seen: constants that negate a
+condition, and mutations of the states that covered something new (coverage-guided fuzzing). The
+lines that are still not covered are reported.
+
 Work is counted in calls, and the random choices are seeded, so that every run has the same sample.
 
 **Source** A. Pnueli, M. Siegel and E. Singerman, "Translation Validation" (TACAS 1998).
@@ -14,10 +18,10 @@ Work is counted in calls, and the random choices are seeded, so that every run h
 from __future__ import annotations
 
 import random
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
-from itertools import islice
+from itertools import islice, zip_longest
 from typing import NamedTuple
 
 from ....spec import lang
@@ -32,14 +36,16 @@ from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.tlc_order import TlcOrder
 from ...tla.evaluate.values import Value, show
 from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
+from ...tla.model import Model
 from ...tla.names import Constant
 from ...tla.system import TlaState, TlaSystem, as_tla_state
 from ...validation.proofs.random_states import RandomStateGenerator
 from ...validation.reference import PythonReference
-from .boundary_values import boundary_values_of, literals_in
-from .configurations import ConfigurationGenerator
+from .boundary_values import boundary_values_of, literals_in, values_that_negate
+from .configurations import ConfigurationGenerator, Constants
 from .correspondence import Correspondence, ImportedInstance, NoCounterpart
 from .restrictions import format_location
+from .source_coverage import SourceCoverage
 
 __all__ = ["CrossCheckSummary", "ImportDisagrees", "ModuleViolationFound", "cross_check_import"]
 
@@ -51,6 +57,9 @@ CALLS_PER_TURN = 8
 """A turn of the comparison counts as at least this many calls."""
 SEARCHED = 3_000
 """The states of the module that the evaluator generates alone, over all configurations."""
+DIRECTED_CHANGES, DIRECTED_CALLS = 12, 1_000
+"""The further configurations that negate a condition; the calls that they share, and that the
+mutations towards uncovered parts have again."""
 SEARCHED_INITIAL, MOST_INITIAL = 20, 2_000
 LARGEST_NUMBER, LARGEST_BOUND = 10_000, 128
 """The greatest number near which constants are chosen; the second if numbers can bound loops."""
@@ -62,11 +71,13 @@ EVALUATOR_WORK = 20
 @dataclass(slots=True)
 class CrossCheckSummary:
     """How much was compared. ``undefined`` are places where the module can lack a value while the
-    import, which declares such restrictions, has one."""
+    import, which declares such restrictions, has one. ``uncovered`` are the lines that no compared
+    state has executed."""
 
     states: int = 0
     configurations: int = 0
     undefined: set[str] = field(default_factory=set[str])
+    uncovered: list[str] = field(default_factory=list[str])
 
 
 class ModuleViolationFound(Exception):
@@ -87,69 +98,148 @@ def cross_check_import(of: Correspondence, model: lang.Model) -> CrossCheckSumma
     **Errors** ModuleViolationFound; ImportDisagrees; TlaError for an evaluation error that the
     import loses, or that the configured instance reaches.
     """
-    chance, done, spec = random.Random(0), CrossCheckSummary(), read(model.protocol, model)
-    configurations = _choose_configurations(of, model, chance)
-    calls, searched = CALLS // len(configurations), SEARCHED // len(configurations)
-    first_error: ImportDisagrees | TlaError | None = None  # a failing run would explain more
-    for constants in configurations:
-        with (
-            _with_constants_rebound(of, constants) as machine,
-            suppress(BudgetExceeded),
-            limit_work(EVALUATOR_WORK),
-        ):
-            changed = _format_changed_constants(of, constants)
-            try:
-                with machine.translating_errors():
-                    module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
-                violated, path = _find_violation(module, of.omitted, searched, chance) or ("", [])
-            except TlaError as error:
-                if changed:
-                    raise ModuleViolationFound(changed, error.message) from None
-                raise
-            if violated and changed:
-                raise ModuleViolationFound(changed, f"{violated} is violated")
-            instance = ImportedInstance(of, model, machine)
-            if first_error or not instance.meets_conditions:
-                continue
-            comparison = _Comparison(of, module, instance, changed, done)
-            if violated:  # as configured: if the import has it too, the prover explains it
-                comparison.compare_path(comparison.compare_initial_states(spec), path)
+    run = _ValidationRun(of, model)
+    configurations = _choose_configurations(of, model, run.chance)
+    run.compare_configurations(configurations, CALLS)
+    if not run.first_error and not run.is_violated:
+        directed = _directed_configurations(of, model, run, configurations)
+        run.compare_configurations(directed, DIRECTED_CALLS)
+    if run.first_error:
+        raise run.first_error
+    if run.configured and not run.is_violated:
+        with suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
+            run.configured.compare_towards_uncovered(DIRECTED_CALLS, run.chance)
+    run.done.uncovered = run.coverage.uncovered_lines()
+    return run.done
+
+
+class _ValidationRun:
+    """The comparisons of one import. ``configured`` is that for the configured constants."""
+
+    def __init__(self, of: Correspondence, model: lang.Model) -> None:
+        self.of, self.model, self.spec = of, model, read(model.protocol, model)
+        self.chance, self.done = random.Random(0), CrossCheckSummary()
+        self.coverage = SourceCoverage(of.t.narrowing, of.omitted)
+        self.configured: _Comparison | None = None
+        self.is_violated = False  # as configured
+        self.first_error: ImportDisagrees | TlaError | None = None  # a failing run explains more
+
+    def compare_configurations(self, configurations: Sequence[Constants], calls: int) -> None:
+        """Compare in each configuration. They share ``calls``."""
+        for constants in configurations:
+            with (
+                _with_constants_rebound(
+                    self.of, constants, self.coverage.instrumented_evaluator
+                ) as machine,
+                suppress(BudgetExceeded),
+                limit_work(EVALUATOR_WORK),
+            ):
+                changed = _format_changed_constants(self.of, constants)
+                self.compare_configuration(machine, changed, calls // len(configurations))
+            if self.is_violated:
                 break
-            try:
-                comparison.compare_sample(comparison.compare_initial_states(spec), calls, chance)
-            except (ImportDisagrees, TlaError) as error:
-                first_error = error
-    if first_error:
-        raise first_error
-    return done
+
+    def compare_configuration(self, machine: Evaluator, changed: list[str], calls: int) -> None:
+        of, searched = self.of, calls * SEARCHED // CALLS
+        try:
+            with machine.translating_errors():
+                module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
+            violated, path = _find_violation(module, of.omitted, searched, self.chance) or ("", [])
+        except TlaError as error:
+            if changed:
+                raise ModuleViolationFound(changed, error.message) from None
+            raise
+        if violated and changed:
+            raise ModuleViolationFound(changed, f"{violated} is violated")
+        instance = ImportedInstance(of, self.model, machine)
+        if self.first_error or not instance.meets_conditions:
+            return
+        comparison = _Comparison(of, module, instance, changed, self.done, self.coverage)
+        if violated:  # as configured: if the import has it too, the prover explains it
+            self.is_violated = True
+            comparison.compare_path(comparison.compare_initial_states(self.spec), path)
+            return
+        self.configured = self.configured if changed else comparison
+        try:
+            initial = comparison.compare_initial_states(self.spec)
+            comparison.compare_sample(initial, calls, self.chance)
+        except (ImportDisagrees, TlaError) as error:
+            self.first_error = error
 
 
 # ---------------------------------------------------------------------------- configurations
 def _choose_configurations(
     of: Correspondence, model: lang.Model, chance: random.Random
-) -> list[dict[str, Value]]:
+) -> list[Constants]:
     """Return the configured constants, followed by other admissible ones."""
-    largest = LARGEST_BOUND if of.iterates_over_numbers else LARGEST_NUMBER
-    source = of.t.machine.model
-    integers = sorted(name for name in of.general if type(of.configured[name]) is int)
-    numbers = [x for name in integers for x in boundary_values_of(source, name, largest) if x > 1]
+    largest, source = _largest_number(of), of.t.machine.model
+    numbers = [
+        x for name in _integers(of) for x in boundary_values_of(source, name, largest) if x > 1
+    ]
     numbers += sorted((x for x in literals_in(source) if 1 < x <= largest), reverse=True)
     sorts = of.t.types.sorts.values()
     generator = ConfigurationGenerator(of.configured, of.general, sorts, numbers, chance)
     seen = [dict(of.configured)]
-
-    def admissible(candidates: Iterator[dict[str, Value]]) -> Iterator[dict[str, Value]]:
-        for constants in candidates:
-            if constants not in seen:
-                seen.append(constants)
-                if _is_admissible(of, model, constants):
-                    yield constants
-
     return [
         seen[0],
-        *islice(admissible(generator.single_changes()), SINGLE_CHANGES),
-        *islice(admissible(generator.random_changes()), RANDOM_CHANGES),
+        *islice(_admissible(of, model, generator.single_changes(), seen), SINGLE_CHANGES),
+        *islice(_admissible(of, model, generator.random_changes(), seen), RANDOM_CHANGES),
     ]
+
+
+def _directed_configurations(
+    of: Correspondence, model: lang.Model, run: _ValidationRun, tried: Sequence[Constants]
+) -> list[Constants]:
+    """Return configurations in which an integer constant negates a condition that has had only one
+    value; then the same with a second constant changed, since what it guards may depend on that.
+    Equal sets are also made to differ, unless the import declares that they are equal."""
+    one_sided, candidates = run.coverage.one_sided_conditions(), list[Constants]()
+    for name in _integers(of):
+        conditions = [x for x in one_sided if name in of.t.narrowing.constants_in(*x[0])]
+        values = values_that_negate(of.t.machine.model, name, conditions, _largest_number(of))
+        candidates += [{**of.configured, name: x} for x in values]
+    seen, sorts = list(tried), of.t.types.sorts.values()
+    found = list(islice(_admissible(of, model, candidates, seen), DIRECTED_CHANGES))
+    variations: list[Iterator[Constants]] = []
+    for base in (of.configured, *found):
+        others = {x for x in of.general if base[x] == of.configured[x]}
+        generator = ConfigurationGenerator(base, others, sorts, [], run.chance)
+        variations.append(
+            x for x in generator.separating_changes() if _meets_conditions(of, model, x)
+        )
+        variations += [] if base is of.configured else [generator.single_changes()]
+    in_turn = (x for row in zip_longest(*variations) for x in row if x is not None)
+    return [*found, *islice(_admissible(of, model, in_turn, seen), DIRECTED_CHANGES - len(found))]
+
+
+def _meets_conditions(of: Correspondence, model: lang.Model, constants: Constants) -> bool:
+    """Whether the constants satisfy the conditions on sets that the import declares."""
+    with (
+        _with_constants_rebound(of, constants) as machine,
+        suppress(TlaError, BudgetExceeded),
+        limit_work(1),
+    ):
+        return ImportedInstance(of, model, machine).meets_conditions
+    return False
+
+
+def _integers(of: Correspondence) -> list[str]:
+    return sorted(name for name in of.general if type(of.configured[name]) is int)
+
+
+def _largest_number(of: Correspondence) -> int:
+    return LARGEST_BOUND if of.iterates_over_numbers else LARGEST_NUMBER
+
+
+def _admissible(
+    of: Correspondence, model: lang.Model, candidates: Iterable[Constants], seen: list[Constants]
+) -> Iterator[Constants]:
+    """Yield the admissible candidates that were not ``seen``, and add all to that list."""
+    for constants in candidates:
+        if constants not in seen:
+            seen.append(constants)
+            if _is_admissible(of, model, constants):
+                yield constants
 
 
 def _format_changed_constants(of: Correspondence, constants: Mapping[str, Value]) -> list[str]:
@@ -158,7 +248,9 @@ def _format_changed_constants(of: Correspondence, constants: Mapping[str, Value]
 
 @contextmanager
 def _with_constants_rebound(
-    of: Correspondence, constants: Mapping[str, Value]
+    of: Correspondence,
+    constants: Mapping[str, Value],
+    make_evaluator: Callable[[Model], Evaluator] = Evaluator,
 ) -> Iterator[Evaluator]:
     """Give the general constants other values in the parsed module, so that the formulas which the
     translator has recorded can be evaluated with them."""
@@ -168,7 +260,7 @@ def _with_constants_rebound(
         declared = root.constants[name]
         root.replaced[id(declared)] = Constant(name, 0, declared.at, constants[name], True)
     try:
-        yield Evaluator(replace(model, symmetry=[], view=None, levels=None))
+        yield make_evaluator(replace(model, symmetry=[], view=None, levels=None))
     finally:
         root.replaced.clear()
         root.replaced.update(before)
@@ -268,11 +360,14 @@ class _Comparison:
         instance: ImportedInstance,
         changed: Sequence[str],
         done: CrossCheckSummary,
+        coverage: SourceCoverage,
     ) -> None:
         self.of, self.module, self.instance = of, module, instance
         self.changed, self.done, self.source = changed, done, module.machine.model
         self.like: tuple[Value, ...] = ()
         self.successors: dict[PythonState, list[_CorrespondingStates]] = {}
+        self.coverage = coverage
+        self.seeds: list[_CorrespondingStates] = []  # the states that covered something new
 
     def compare_path(self, initial: list[_CorrespondingStates], path: Sequence[TlaState]) -> None:
         ahead = initial
@@ -301,6 +396,24 @@ class _Comparison:
             if self.python.calls > limit and turn > 4:
                 break
 
+    def compare_towards_uncovered(self, calls: int, chance: random.Random) -> None:
+        """While a part is uncovered, compare mutations of the seeds, mostly of the latest. Their
+        integers are near the module's literals and constants."""
+        if not self.seeds:
+            return
+        constants = (x for x in self.of.configured.values() if type(x) is int)
+        largest = _largest_number(self.of)
+        numbers = [x for x in (*literals_in(self.source), *constants) if abs(x) <= largest]
+        mutator = RandomStateGenerator(self.python.codec, chance, numbers)
+        limit = self.python.calls + calls
+        for turn in range(calls // 2):
+            if self.coverage.is_complete or self.python.calls > limit:
+                break
+            seed = chance.choice(self.seeds) if turn % 2 else self.seeds[-1]
+            with suppress(NoCounterpart):
+                state = mutator.mutate_state(seed.python, chance.randint(1, 2))
+                self.compare_state(self.pair_with_module_state(state))
+
     def pair_with_module_state(self, state: PythonState) -> _CorrespondingStates:
         fields = self.python.show_state(state)
         return _CorrespondingStates(state, TlaState(self.instance.to_tla_state(fields, self.like)))
@@ -322,6 +435,10 @@ class _Comparison:
         at = self.source.initial[0][0].at
         ours = self.pair_with_module_states(states, at, None)
         self.require_equal_states(dict.fromkeys(theirs, ""), ours, None, is_complete=is_complete)
+        if is_complete:
+            self.coverage.start()
+            self.module.machine.compile_initial()(lambda _: None)  # the system has cached them
+            self.coverage.commit()
         return ours
 
     def pair_with_module_states(
@@ -340,8 +457,10 @@ class _Comparison:
         if state.python not in self.successors:
             self.successors[state.python] = []
             self.done.states += 1
+            covered = len(self.coverage.covered)
             if self.compare_invariants(state):
                 self.successors[state.python] = self.compare_steps(state)
+                self.seeds += [state] * (len(self.coverage.covered) > covered)
         return self.successors[state.python]
 
     def compare_invariants(self, state: _CorrespondingStates) -> bool:
@@ -352,12 +471,15 @@ class _Comparison:
             for x in methods
             if self.python.holds(x, state.python) is not True
         }
+        self.coverage.start()
         try:
             theirs = set(self.module.broken_invariants(state.module))
         except TlaError as error:
             if not ours:
                 self.handle_module_only_error(error, state)
             return False
+        if ours == theirs - self.of.omitted:
+            self.coverage.commit()
         plain = {claim.name for claim in self.source.invariants}
         if ours and theirs:  # one may have no value where another is false
             return False
@@ -378,16 +500,18 @@ class _Comparison:
             return []
         targets = [target for x in steps for target in x.targets.values()]
         ours = self.pair_with_module_states(targets, self.source.next[0].at, state)
+        is_complete = all(x.tried is None for x in steps)
+        self.coverage.start()
         try:
             theirs = _successors(self.module, state.module)
-            self.require_equal_states(
-                theirs, ours, state, is_complete=all(x.tried is None for x in steps)
-            )
+            self.require_equal_states(theirs, ours, state, is_complete=is_complete)
             for target in ours if self.module.step_invariants else ():
                 self.compare_step_properties(state, target)
         except TlaError as error:
             self.handle_module_only_error(error, state)
             return []
+        if is_complete:
+            self.coverage.commit()
         return ours
 
     def compare_step_properties(

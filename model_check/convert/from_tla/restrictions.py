@@ -7,7 +7,7 @@ configured value instead, the result is valid for that value only.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -83,29 +83,38 @@ class Restrictions:
 
     def constants_in(self, e: s.Expr, scope: Scope) -> Iterator[str]:
         """Yield the root module's constants on which an expression may depend."""
-        waiting, seen = [(e, scope)], set[int]()
-        for part, around in waiting:  # grows while it is read
+        for part, around, _ in self.reachable_expressions([(e, scope)]):
+            if isinstance(part, s.Apply):
+                with suppress(TlaError):  # a name that is bound inside the expression
+                    inside = self.levels.resolve_name(part, around)[1]
+                    if name := self.names.get(id(inside.find(part.name))):
+                        yield name
+
+    def reachable_expressions(self, roots: Iterable[Formula]) -> list[tuple[s.Expr, Scope, bool]]:
+        """List the subexpressions of formulas and of the definitions that they use, each with
+        whether it is a whole formula or the body of a definition."""
+        found, seen = [(e, scope, True) for e, scope in roots], set[int]()
+        for part, around, _ in found:  # grows while it is read
             if isinstance(part, s.Subexpression):
-                waiting.append((part.whole, around))
+                found.append((part.whole, around, False))
                 if id(part) not in seen:  # it is not affected by a replacement of the whole
                     seen.add(id(part))
                     with suppress(TlaError):
-                        waiting.append(self.levels.resolve_subexpression(part, around))
+                        found.append((*self.levels.resolve_subexpression(part, around), False))
             elif isinstance(part, s.Apply):
-                waiting += [(x, around) for _, args in part.path for x in args]
+                found += [(x, around, False) for _, args in part.path for x in args]
                 with suppress(TlaError):  # a name that is bound inside the expression
-                    meaning, inside = self.levels.resolve_name(part, around)
-                    if name := self.names.get(id(inside.find(part.name))):
-                        yield name
+                    meaning = self.levels.resolve_name(part, around)[0]
                     if id(meaning) not in seen and (body := definition_body_and_scope(meaning)):
                         seen.add(id(meaning))
-                        waiting.append(body)
+                        found.append((*body, True))
             inner = (
                 self.levels.let_scope(part.definitions, around)
                 if isinstance(part, s.Let)
                 else around
             )
-            waiting += [(x, inner) for x, _ in children(part)]
+            found += [(x, inner, False) for x, _ in children(part)]
+        return found
 
     def sizes_and_conditions(self, general: set[str]) -> tuple[dict[str, int], list[str]]:
         """Return the fixed sizes and the conditions. ``general`` names the sorts and ``Const``s."""

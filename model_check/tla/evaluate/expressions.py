@@ -608,12 +608,15 @@ class ExpressionCompiler:
         assert not isinstance(definition.body, s.Instance)
         if made.calls:
             self.globals[made.name] = charge_work_per_call(self.globals[made.name])
-        if here is None and is_expensive(definition.body):
+        if here is None and self.is_worth_memoising(definition.body):
             if not locals_ and level & (NOW | NEXT | DRAWN) == NOW:
                 self.globals[made.name] = memoise_by_state(self.globals[made.name])
             elif not level and not any(p.arity for p in definition.parameters):
                 self.globals[made.name] = memoise_by_arguments(self.globals[made.name])
         code.where = before
+
+    def is_worth_memoising(self, body: s.Expr) -> bool:
+        return is_expensive(body)
 
     def captured_python_names(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
         """List the names that a piece of code captures from the enclosing code."""

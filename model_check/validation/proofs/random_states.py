@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from functools import cached_property
 from typing import NamedTuple, cast
@@ -61,10 +61,11 @@ def random_walks(spec: n.Spec, model: Model, chance: random.Random) -> Iterator[
 
 
 class RandomStateGenerator:
-    """Generates states of an instance, with integers near those that the specification mentions."""
+    """Generates states of an instance, with integers near those that the specification mentions,
+    or near the given ``numbers``."""
 
-    def __init__(self, codec: Codec, chance: random.Random) -> None:
-        self._codec, self._random = codec, chance
+    def __init__(self, codec: Codec, chance: random.Random, numbers: Collection[int] = ()) -> None:
+        self._codec, self._random, self._numbers = codec, chance, numbers
 
     @cached_property
     def _candidate_integers(self) -> list[int]:
@@ -72,7 +73,8 @@ class RandomStateGenerator:
         bodies = [x.body for x in (spec.init, *spec.actions)] + [p.body for p in spec.properties]
         literals = (e for body in bodies for e in subexpressions(body) if isinstance(e, n.Literal))
         mentioned = {e.value for e in literals if e.sort == s.INT and type(e.value) is int}
-        nearby = {x + step for x in mentioned if abs(x) < 100 for step in (-1, 0, 1)}
+        centres = self._numbers or [x for x in mentioned if abs(x) < 100]
+        nearby = {x + step for x in centres for step in (-1, 0, 1)}
         return [0, 0, 1, 1, 2, 3, *sorted(nearby)]
 
     def mutate_state(self, state: State, changes: int) -> State:

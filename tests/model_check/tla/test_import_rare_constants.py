@@ -1,4 +1,4 @@
-"""An import covers constants that translation validation does not try.
+"""An import covers rare constants, without the help of translation validation.
 
 ``Rare`` holds only for ``N = 37``, which no literal of the module suggests. Each module holds as
 configured, with ``N = 1``, and fails with 37. So its import must fail too, or name a condition.
@@ -6,9 +6,12 @@ configured, with ``N = 1``, and fails with 37. So its import must fail too, or n
 
 import re
 from typing import NamedTuple
+from unittest.mock import patch
 
 import pytest
 
+from ballotproof.model_check.commands import tla_import
+from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
 from ballotproof.model_check.convert.from_tla.module import import_as_text
 from ballotproof.model_check.tla.large_stack import with_large_stack
 from ballotproof.model_check.tla.model import load
@@ -64,6 +67,11 @@ def imported(path):
     return with_large_stack(lambda: import_as_text(load(path)))
 
 
+def prove_without_validation(path, seconds="1"):
+    with patch.object(tla_import, "cross_check_import", return_value=CrossCheckSummary(1)):
+        return run("prove", str(path), "--jobs", "1", "--time", seconds)
+
+
 ELEMENTS = {"constants": ("A = a", "B = a"), "other": "B = b"}
 NUMBERS = {"constants": ("A = {1, 2}", "B = {1, 2}"), "other": "B = {1}"}
 RECORD_OR_EMPTY = "IF Rare THEN <<>> ELSE [f |-> 1]"
@@ -98,7 +106,7 @@ NOT_PROVED = {
 
 @pytest.mark.parametrize("name", NOT_PROVED)
 def test_a_module_that_fails_is_not_proved(name, tmp_path):
-    done = run("prove", str(NOT_PROVED[name].write(tmp_path)), "--jobs", "1", "--time", "1")
+    done = prove_without_validation(NOT_PROVED[name].write(tmp_path))
     assert done.exit_code == 14, done.output
 
 

@@ -1,6 +1,6 @@
 """``prove Foo.tla`` is not green for a module that fails only after 450 steps.
 
-No sample of translation validation goes that far, so the translation itself has to be right. Each
+No walk of translation validation goes that far, so the translation itself has to be right. Each
 module counts ``x`` up to ``N``, and ``Far`` holds at 450.
 """
 

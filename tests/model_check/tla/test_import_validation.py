@@ -203,7 +203,7 @@ def test_failures_far_from_the_configuration(text, constants, condition, tmp_pat
 def test_the_verdict_says_how_much_was_compared():
     (proof,) = json.loads(run("prove", f"{MODULES}/Vote.tla", "--json").stdout)["proofs"]
     states, configurations = proof["import_states"], proof["import_configurations"]
-    assert (states, configurations) == (242, 18)
+    assert (states, configurations, proof["import_not_cross_checked"]) == (242, 18, [])
     said = f"{states} states in {configurations} configurations cross-checked against the TLA+"
     assert said in run("prove", f"{MODULES}/Vote.tla").output
 
