@@ -607,7 +607,10 @@ class SymbolicEvaluator:
             case n.Op.SET:
                 return self._evaluate_set_comprehension(e, env)
             case n.Op.LOOP:
-                what = "a local that a loop changes, or a lookup in a dict that may lack keys"
+                what = (
+                    "a local that a loop changes, `max` or `min` of tuples or by a key, "
+                    "or a lookup in a dict that may lack keys"
+                )
                 self.raise_unsupported(e, what)
             case n.Op.SUM:
                 self.raise_unsupported(e, f"a sum, unless it is a count and {COUNTABLE}")
