@@ -73,21 +73,32 @@ def is_argument(name: str, meaning: Meaning, home: Scope) -> bool:
 
 
 def primed_arguments(
-    levels: LevelAnalysis, e: s.Expr, scope: Scope, enclosing: tuple[Meaning, ...] = ()
+    levels: LevelAnalysis,
+    e: s.Expr,
+    scope: Scope,
+    enclosing: tuple[Meaning, ...] = (),
+    *,
+    is_primed: bool = False,
 ) -> Iterator[tuple[str, Meaning]]:
     """Yield the parameters and LET definitions that are actions, or that an expression primes."""
+
+    def primes(name: str) -> bool:
+        as_parameter = scope.child_scope({name: FormalParameter(0)})
+        return is_primed or bool(levels.level_of(e, as_parameter) & PRIMED)
+
     for name, meaning in names_in(e, scope):
         if is_argument(name, meaning, scope.module_scope):
-            as_parameter = scope.child_scope({name: FormalParameter(0)})
-            if levels.meaning_level(meaning) & NEXT or levels.level_of(e, as_parameter) & PRIMED:
+            if levels.meaning_level(meaning) & NEXT or primes(name):
                 yield name, meaning
         elif isinstance(meaning, DefinedOperator) and meaning not in enclosing:
-            # An operator of a LET may prime a parameter of the definition around it.
+            # An operator of a LET may use a parameter of the definition around it.
             definition, around = meaning.definition, meaning.scope
             if around.module is None and not isinstance(definition.body, s.Instance):
                 own = {p.name: FormalParameter(-1) for p in definition.parameters}
-                inside = around.child_scope(own)
-                yield from primed_arguments(levels, definition.body, inside, (*enclosing, meaning))
+                inside, within = around.child_scope(own), (*enclosing, meaning)
+                yield from primed_arguments(
+                    levels, definition.body, inside, within, is_primed=primes(name)
+                )
 
 
 def names_in(e: s.Expr, scope: Scope) -> Iterator[tuple[str, Meaning]]:

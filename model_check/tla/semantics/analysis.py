@@ -264,7 +264,9 @@ class _ModuleAnalyser:
             self.require_level(substitution[symbol], limit, what, e.at)
             if not symbol.is_leibniz:
                 mark_non_leibniz(substitution[symbol])
-            if operator is not None and not all(x.is_leibniz for x in operator.parameters):
+            if operator is not None and any(
+                x.limit < ACTION or not x.is_leibniz for x in operator.parameters
+            ):
                 advice = "substitute an operator that depends only on the values of its arguments"
                 raise TlaError(f"{what} uses an argument in another state", advice, e.at, "TLA108")
         defined = {name: x for name, x in module.symbols.items() if name not in declared}

@@ -28,7 +28,8 @@ LIBRARY = {
     "Caller": "CONSTANT F(_)\nCall(a) == F(a)",
     "Hidden": "VARIABLES v, w\nEn(a) == ENABLED (w' = w /\\ a' = 9)\nDirect == En(v)\n"
     "Op(a) == LET G(n) == a' = n IN ENABLED (w' = w /\\ G(9))\n"
-    "Indirect == Op(v)",
+    "Indirect == Op(v)\nCapture(a) == LET G(n) == a IN ENABLED (w' = w /\\ G(0)' = 9)\n"
+    "Captured == Capture(v)",
 }
 RECURSION = "RECURSIVE R(_, _)\nR(a, n) == IF n > 0 THEN R(a, n - 1) ELSE "
 
@@ -141,6 +142,7 @@ def test_an_error_in_tlc_is_an_error(text, why, tmp_path):
     [
         "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Direct",
         "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Indirect",
+        "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Captured",
         "I == INSTANCE Renamed WITH p <- x\nClaim == []~I!Joint(x' = x)",
     ],
 )
