@@ -43,7 +43,7 @@ from ..trace_inclusion import InclusionResult
 from .common import describe_error, echo_lines, print_warnings
 from .options import Options
 from .run_models import apply_options
-from .targets import models_of_target
+from .targets import import_one_of_several, models_of_target
 from .tla import refuse_misplaced_options
 
 __all__ = ["run_compare"]
@@ -97,6 +97,8 @@ def plan_protocol_comparison(
         if is_tla(last)
         else variant_instances(last, options)
     )
+    for target in (last, *first) if first else ():
+        import_one_of_several(target)
     mine = found[0].model.protocol
     print_warnings(warn_of_cross_step_aliases(found[0].model))
     if first and is_tla(first[0]):

@@ -28,6 +28,7 @@ from ..frontend.specification_files import (
 __all__ = [
     "expand_tla_folders",
     "has_protocol_without_models",
+    "import_one_of_several",
     "models_of_target",
     "resolve_targets",
 ]
@@ -45,9 +46,8 @@ def resolve_targets(
     named: dict[str, list[T]] = {}
     for target in targets:
         named[target] = look(target)
-        file = Path("".join(target.rpartition(".py")[:2]))
-        if len(targets) > 1 and file.is_file():
-            import_file(file)
+        if len(targets) > 1:
+            import_one_of_several(target)
         if own := _shadowed_user_path(target):
             _warn(f"{target} names what comes with ballotproof; for your own, write {own}")
         elif skips_tla and _tla_modules_in(target):
@@ -57,6 +57,12 @@ def resolve_targets(
             _warn(f"{base} is left out, because the file extends it; name it to check it")
     _warn_of_skipped_files(targets)
     return named
+
+
+def import_one_of_several(target: str) -> None:
+    """Import the file of a target, if it has one. **Errors** as for :func:`import_file`."""
+    if (file := Path("".join(target.rpartition(".py")[:2]))).is_file():
+        import_file(file)
 
 
 def expand_tla_folders(targets: Sequence[str]) -> tuple[str, ...]:

@@ -10,18 +10,21 @@ from __future__ import annotations
 import builtins
 import importlib
 import sys
-from collections import Counter
-from collections.abc import Generator, Iterator, Mapping, Sequence
+from collections import Counter, deque
+from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import fields
 from importlib.util import resolve_name
 from pathlib import Path
-from types import ModuleType
-from typing import Any
+from types import ModuleType, SimpleNamespace
+from typing import Any, ClassVar, cast
 from weakref import WeakKeyDictionary
 
+from ...spec.lang.model import Model
+from ...spec.lang.proof import Proof
 from ...spec.lang.values import Sort
 
-__all__ = ["ImportEffects", "effects_of", "imported_modules", "recording_effects"]
+__all__ = ["ImportEffects", "effects_of", "imported_modules", "is_user_import", "recording_effects"]
 
 LISTS = ("MODELS", "PROOFS")
 
@@ -30,11 +33,12 @@ class ImportEffects:
     """The effects of executing one module."""
 
     def __init__(self) -> None:
-        self.imports: set[ModuleType] = set()
+        self.imports: dict[ModuleType, None] = {}
+        """The modules that it has imported, in that order."""
         self.expected_files: dict[str, Path] = {}
         """The file that each imported name denotes if no other target has been imported."""
         self.changes: dict[ModuleType, str] = {}
-        """The other modules in which it has assigned a global or class attribute, with one name."""
+        """The other modules in which it has changed a global or a part of one, with one name."""
         self.received: dict[int, tuple[object, ...]] = {}
         """What the ``MODELS`` of each imported module held at first, by the id of that list."""
         self.lists: dict[str, tuple[object, ...]] = {}
@@ -43,6 +47,9 @@ class ImportEffects:
 
 _effects: WeakKeyDictionary[ModuleType, ImportEffects] = WeakKeyDictionary()
 
+_first_lists: dict[ModuleType, dict[str, tuple[object, ...]]] = {}
+"""The ``MODELS`` and ``PROOFS`` of other modules, before an importer added to them."""
+
 
 def effects_of(module: ModuleType) -> ImportEffects:
     """Return the effects of a user's module. Those of any other module are empty."""
@@ -50,20 +57,32 @@ def effects_of(module: ModuleType) -> ImportEffects:
 
 
 def imported_modules(module: ModuleType) -> list[ModuleType]:
-    """Return a module and those that it has imported, transitively."""
-    found = [module]
-    for one in found:  # grows while it is read
-        found += effects_of(one).imports.difference(found)
-    return found
+    """Return a module and those that it has imported, transitively, in the order in which they
+    start to execute if it is imported alone."""
+    found: dict[ModuleType, None] = {}
+    waiting = [module]
+    while waiting:
+        if (one := waiting.pop()) not in found:
+            found[one] = None
+            waiting += reversed(effects_of(one).imports)
+    return list(found)
+
+
+def is_user_import() -> bool:
+    """Whether the innermost import in progress is one of a user's module."""
+    return _Recorder.active is not None and _Recorder.active.by_user
 
 
 class _Recorder:
     """Observes the import of one target, and of the user's modules that it imports."""
 
     active: _Recorder | None = None
+    _earlier_folders: ClassVar[set[str]] = set()
+    """What earlier targets have added to ``sys.path``."""
 
     def __init__(self) -> None:
         self.executing: list[ModuleType] = []
+        self.by_user = True
         self._other_folders = Counter(sys.path[1:])  # the target's own folder is the first
         self._bindings: dict[ModuleType, dict[str, object]] = {}
         self._import, self._import_module = builtins.__import__, importlib.import_module
@@ -78,6 +97,7 @@ class _Recorder:
             yield self
         finally:
             _Recorder.active = None
+            self._earlier_folders.update(Counter(sys.path) - self._other_folders)
             builtins.__dict__["__import__"] = self._import
             importlib.__dict__["import_module"] = self._import_module
 
@@ -101,10 +121,16 @@ class _Recorder:
         fromlist: Sequence[str] | None = (),
         level: int = 0,
     ) -> ModuleType:
-        result = self._import(name, globals, locals, fromlist or (), level)
-        if globals is None or any(globals is vars(x) for x in list(_effects)):
+        by_user = globals is None or any(globals is vars(x) for x in list(_effects))
+        outer, self.by_user = self.by_user, by_user
+        try:
+            result = self._import(name, globals, locals, fromlist or (), level)
+        finally:
+            self.by_user = outer
+        if by_user:
             whole = result.__name__ if level else name
-            for x in (whole, *(f"{whole}.{part}" for part in fromlist or ())):
+            packages = [whole[:i] for i, letter in enumerate(whole) if letter == "."]
+            for x in (*packages, whole, *(f"{whole}.{part}" for part in fromlist or ())):
                 self._record_import(x)
         return result
 
@@ -118,25 +144,28 @@ class _Recorder:
         if not self.executing or module is None or parts[0] in sys.stdlib_module_names:
             return
         effects = _effects[self.executing[-1]]
-        effects.imports.add(module)
+        effects.imports[module] = None
         models = _list_in(module, "MODELS")
         effects.received.setdefault(id(models), tuple(models))
         for x in imported_modules(module):
             if x not in self._bindings and x not in self.executing and _is_specification_code(x):
                 self._bindings[x] = dict(_bindings_of(x))
         added = Counter(sys.path) - self._other_folders
-        places = (Path(folder, *parts) for folder in sys.path if folder in added)
-        files = (x for place in places for x in (place / "__init__.py", Path(f"{place}.py")))
-        if file := next(filter(Path.is_file, files), None):
+        file = _find_source_file(parts, (x for x in sys.path if x in added))
+        if file is None and _find_source_file(parts, self._earlier_folders):
+            file = _find_source_file(parts, (x for x in sys.path if x not in self._earlier_folders))
+        if file:
             effects.expected_files.setdefault(name, file)
 
     def _record_changes(self) -> None:
         """Attribute the changes since the last call to the module that is being executed."""
         for module, before in self._bindings.items():
             after = self._bindings[module] = dict(_bindings_of(module))
-            changed = [x for x in {**before, **after} if before.get(x) is not after.get(x)]
+            changed = [
+                x for x in {**before, **after} if before.get(x, ...) is not after.get(x, ...)
+            ]
             if changed and self.executing:
-                _effects[self.executing[-1]].changes.setdefault(module, changed[0])
+                _effects[self.executing[-1]].changes.setdefault(module, changed[0].split("[")[0])
 
 
 @contextmanager
@@ -160,13 +189,46 @@ def _list_in(module: ModuleType, name: str) -> Sequence[object]:
     return found if type(found) in (list, tuple) else ()
 
 
+def _find_source_file(parts: Sequence[str], folders: Iterable[str]) -> Path | None:
+    places = (Path(folder, *parts) for folder in folders)
+    files = (x for place in places for x in (place / "__init__.py", Path(f"{place}.py")))
+    return next(filter(Path.is_file, files), None)
+
+
 def _bindings_of(module: ModuleType) -> Iterator[tuple[str, object]]:
-    """Yield the globals of a module, and the attributes of its classes. Sorts are left out, since
-    ballotproof itself assigns theirs."""
-    for name, value in list(vars(module).items()):
-        if name.startswith("__") or name in LISTS or isinstance(value, ModuleType):
-            continue
-        yield name, value
-        if isinstance(value, type) and not issubclass(value, Sort):
-            members = vars(value).items()
-            yield from ((f"{name}.{x}", member) for x, member in members if x[:1] != "_")
+    """Yield the globals of a module, and what can be assigned through them, each with a path."""
+    lists = effects_of(module).lists or _first_lists.setdefault(
+        module, {x: tuple(_list_in(module, x)) for x in LISTS}
+    )
+    found = [(x, value) for x, value in vars(module).items() if x[:2] != "__" and x not in LISTS]
+    found += [(f"{x}[{i}]", value) for x in LISTS for i, value in enumerate(lists[x])]
+    seen = {id(sys.path), id(sys.modules)}
+    seen.update(id(_list_in(one, x)) for one in imported_modules(module) for x in LISTS)
+    for name, value in found:  # grows while it is read
+        if not isinstance(value, ModuleType):
+            yield name, value
+            if id(value) not in seen:
+                seen.add(id(value))
+                found += [(name + suffix, part) for suffix, part in _parts_of(value)]
+
+
+def _parts_of(value: Any) -> list[tuple[str, object]]:
+    """Return the elements or attributes of a value. The private state of libraries is left out, and
+    so are sorts, since ballotproof itself assigns their attributes."""
+    is_class = isinstance(value, type)
+    kind = cast("type[object]", value if is_class else type(value))
+    if issubclass(kind, Sort):
+        return []
+    if not is_class and issubclass(kind, dict | list | tuple | set | deque):
+        items = [*value, *value.values()] if issubclass(kind, dict) else value
+        return [(f"[{i}]", x) for i, x in enumerate(items)]
+    if not is_class and issubclass(kind, Model | Proof):
+        return [(f".{x.name}", getattr(value, x.name)) for x in fields(value)]
+    home = sys.modules.get(kind.__module__)
+    is_own = kind is SimpleNamespace or (home is not None and _is_specification_code(home))
+    members: Mapping[str, object] = getattr(value, "__dict__", {}) if is_own or is_class else {}
+    return [
+        (f".{name}", x)
+        for name, x in members.items()
+        if name[:1] != "_" or (is_own and name[-1:] != "_")
+    ]

@@ -22,7 +22,7 @@ from ...spec.lang.errors import (
     UsageError,
     shown_path,
 )
-from .import_effects import effects_of, imported_modules, recording_effects
+from .import_effects import effects_of, imported_modules, is_user_import, recording_effects
 
 __all__ = [
     "PROOFS", "SPEC", "InterferenceError", "dotted_module_name", "import_by_path",
@@ -55,7 +55,8 @@ _targets: WeakSet[ModuleType] = WeakSet()
 
 def refuse_interference(target: ModuleType) -> None:
     """Refuse a target that has imported another target's file in place of its own, or that shares
-    a module with another target if only one of them changes it. **Errors** UsageError."""
+    a module with another target if only one of them changes it, or if one may read it before the
+    change. **Errors** UsageError."""
     for module in imported_modules(target):
         for name, file in effects_of(module).expected_files.items():
             refuse_module_name_clash(name, file)
@@ -69,7 +70,7 @@ def _refuse_changes(target: ModuleType, affected: ModuleType) -> None:
     used = imported_modules(affected)
     for module in imported_modules(target):
         for changed, name in effects_of(module).changes.items():
-            if changed in used and module not in used:
+            if changed in used and module not in used[: used.index(changed)]:
                 culprit, victim = (shown_path(str(x.__file__)) for x in (module, affected))
                 raise InterferenceError(
                     f"{culprit} assigns {changed.__name__}.{name}, which would also change "
@@ -167,6 +168,8 @@ class _LocalImportFinder(PathFinder):
         path: Sequence[str] | None = None,
         target: ModuleType | None = None,
     ) -> ModuleSpec | None:
+        if fullname in sys.stdlib_module_names and not is_user_import():
+            return cls._find_shadowed_module(fullname)
         if fullname.startswith(_CHECKER) or fullname.partition(".")[0] in sys.stdlib_module_names:
             return None
         spec = super().find_spec(fullname, path, target)
@@ -178,6 +181,15 @@ class _LocalImportFinder(PathFinder):
             return None
         spec.loader = _UncachedLoader(fullname, spec.origin)
         return spec
+
+    @classmethod
+    def _find_shadowed_module(cls, name: str) -> ModuleSpec | None:
+        """Find a standard module that the checker imports late, if a user's file has its name."""
+        if super().find_spec(name, [str(x) for x in cls.folders]) is None:
+            return None
+        return super().find_spec(
+            name, [x for x in sys.path if Path(x).resolve() not in cls.folders]
+        )
 
 
 def _add_to_sys_path(folder: Path) -> None:

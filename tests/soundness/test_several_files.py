@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -90,3 +92,84 @@ def test_the_named_package_comes_before_an_installed_copy(monkeypatch: pytest.Mo
         write({f"{place}/twice/__init__.py": "", f"{place}/twice/c.py": counter(f"MOST = {most}")})
         monkeypatch.syspath_prepend(Path(place).resolve())
     assert afresh("check", "edited/twice/c.py")[0] == 12
+
+
+def test_a_neighbour_of_another_target_hides_no_module(monkeypatch: pytest.MonkeyPatch) -> None:
+    write({"s/a/first.py": counter("MOST = 2"), "s/a/limit.py": "MOST = 2"})
+    write({"s/b/second.py": counter("from limit import MOST"), "lib/limit.py": "MOST = 3"})
+    monkeypatch.syspath_prepend(Path("lib").resolve())
+    code, output = afresh("check", "s")
+    assert code == 64
+    assert "are both imported as limit" in output
+    assert afresh("check", "s/b/second.py")[0] == 12
+
+
+def test_compare_does_not_confuse_the_modules_of_two_versions() -> None:
+    for home, most in (("old", 3), ("new", 2)):
+        write({f"{home}/spec.py": counter("from limit import MOST")})
+        write({f"{home}/limit.py": f"MOST = {most}"})
+    code, output = afresh("compare", "old/spec.py", "new/spec.py")
+    assert code == 64
+    assert "are both imported as limit" in output
+
+
+@pytest.mark.parametrize(
+    ("definition", "change", "use"),
+    [
+        ("L = {'most': [3]}", "L['most'][0] = 2", "L['most'][0]"),
+        ("L = {1, 2, 3}", "L.pop()", "L.__len__()"),
+        ("L = [None] * 3", "L.pop()", "L.__len__()"),
+        ("class L: _most = 3", "L._most = 2", "L._most"),
+        ("class K: most = 3\nL = K()", "L.most = 2", "L.most"),
+        ("import types\nL = types.SimpleNamespace(most=3)", "L.most = 2", "L.most"),
+    ],
+)
+def test_a_file_may_not_change_a_shared_object(definition: str, change: str, use: str) -> None:
+    write({"s/shared.py": definition})
+    write({"s/a.py": counter(f"from shared import L\n{change}\nMOST = {use}")})
+    write({"s/b.py": counter(f"from shared import L\nMOST = {use}")})
+    code, output = afresh("check", "s")
+    assert code == 64
+    assert "a.py assigns shared.L" in output
+
+
+def test_a_file_may_not_change_a_model_of_another() -> None:
+    base = counter("MOST = 2") + "MODELS = [Model(name='m', protocol=Counter, constants={})]"
+    variant = "from base import *\nMODELS[0].constants['most'] = 1\nMODELS = MODELS[:]"
+    write({"s/base.py": base, "s/variant.py": variant})
+    code, output = afresh("check", "s")
+    assert code == 64
+    assert "variant.py assigns base.MODELS" in output
+
+
+@pytest.mark.parametrize(
+    ("imports", "code"),
+    [
+        ("from limit import MOST\nimport patch", 64),
+        ("import patch\nfrom limit import MOST", 0),
+    ],
+)
+def test_a_shared_change_must_come_before_every_use(imports: str, code: int) -> None:
+    write({"s/limit.py": "MOST = 3", "s/patch.py": "import limit\nlimit.MOST = 2"})
+    write({"s/a.py": counter("import patch\nMOST = 2"), "s/b.py": counter(imports)})
+    assert afresh("check", "s")[0] == code
+
+
+def test_variants_may_share_a_base_and_add_to_its_list() -> None:
+    write({"s/base.py": counter("from sys import path\nMOST = 2")})
+    for name in ("v", "w"):
+        variant = "class Own(Counter): ...\nMODELS += [Model(name='own', protocol=Own)]"
+        write({f"s/{name}.py": f"from base import *\n{variant}".replace("Own", name.upper())})
+    code, output = afresh("compare", "s/base.py", "s/v.py")
+    assert code == 0
+    assert "V beside Counter" in output
+    assert afresh("check", "s")[0] == 0
+
+
+@pytest.mark.slow
+def test_a_file_may_have_the_name_of_a_standard_module() -> None:
+    write({f"s/{name}.py": counter("MOST = 2") for name in ("queue", "random")})
+    command = [sys.executable, "-m", "ballotproof", "ci", "s"]
+    run = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert run.returncode == 0, run.stderr
+    assert "2 checked" in run.stdout
