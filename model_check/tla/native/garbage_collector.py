@@ -6,9 +6,10 @@ stays, so marks are never cleared and each collection marks only from the new st
 Between rounds, these hold numbers of values. Whatever else does must be added here.
 
 - **Roots:** the keys and variables of stored states; :attr:`.Heap.pinned`, which has the constants
-  of nodes and the images that SYMMETRY has ranked by number; all strings and model values.
+  of nodes and the images that SYMMETRY has ranked by number; all strings and model values;
+  the ELEMENTS of compressed sets.
 - **Caches, which are swept or cleared:** the table of values, OWNERS, the heap's decoded values,
-  and each thread's memo tables, DERIVED and IMAGE_HASHES.
+  the copies of compressed sets, and each thread's memo tables, DERIVED and IMAGE_HASHES.
 - **Never read again:** columns, buffered steps and records, and the tables of an earlier packing.
 
 POSITION_KINDS and MISSED_KEYS depend on hashes of numbers, but affect only the speed.
@@ -70,6 +71,7 @@ class GarbageCollector:
 
         pinned = array("i", heap.pinned)
         mark(*pinned.buffer_info(), 1)
+        mark(words[at.ELEMENTS], words[at.ELEMENTS_USED], 1)
         row_bytes, state = words[at.ROW_BYTES], words[at.STATE_OFFSET] // 4
         columns = [*range(words[at.KEY_WIDTH]), *range(state, state + words[at.WIDTH])]
         for rows, _, first, end in shard.read_chunks(self._marked_states, shard.resident_count):
@@ -84,6 +86,7 @@ class GarbageCollector:
         lists = heap.allocate(at.LONGEST // 4 + at.SLACK)
         heap.release(words[at.FREE_LISTS])
         words[at.FREE_LISTS] = lists
+        native_function("drop_set_copies")(heap.m)
         native_function("sweep_heap")(heap.m, self._marks)
         native_function("sweep_value_table")(heap.m, self._marks)
 

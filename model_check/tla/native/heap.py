@@ -9,7 +9,7 @@ from ...native.machine.runtime import HUGE_PAGE, NativeMemory
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Function, LazyFunction, ModelValue, Value, sort_values
 from .kernel import layout as at
-from .kernel.words import sto
+from .kernel.words import ld32, sto
 from .kernel_loader import native_function
 
 __all__ = ["Heap", "NotCompilable"]
@@ -165,10 +165,24 @@ class Heap:
         size = self.halves[number + 1]
         return number if size >= 0 else ~size
 
+    def _is_compressed(self, number: int) -> bool:
+        return self.halves[number + 1] < 0 and self.halves[number] == at.SET
+
+    def _compressed_elements(self, number: int) -> list[int]:
+        """Read the block that :mod:`.kernel.compressed_sets` describes."""
+        count, is_wide = divmod(self.halves[number + 2] & 0xFFFF, 2)
+        codes = self.halves[number + 2 :].cast("B")[2 : 2 + (count << is_wide)]
+        pairs = zip(codes[:count], codes[count:] if is_wide else bytes(count), strict=True)
+        return [ld32(self.words[at.ELEMENTS], high << 8 | low) for low, high in pairs]
+
     def size(self, number: int) -> int:
+        if self._is_compressed(number):
+            return len(self._compressed_elements(number))
         return self.halves[self._owner_of_items(number) + 1]
 
     def items(self, number: int) -> list[int]:
+        if self._is_compressed(number):
+            return self._compressed_elements(number)
         start = self._owner_of_items(number) + 2
         return self.halves[start : start + self.halves[start - 1]].tolist()
 

@@ -24,7 +24,7 @@ FILES = [
     for name in (
         "threads", "values", "comparability", "operators", "symmetry", "lane_filters", "control",
         "compound_values", "loops", "memoisation", "steps", "batch", "graph", "random_steps",
-        "walks", "mark_and_sweep",
+        "walks", "mark_and_sweep", "compressed_sets",
     )
 ]  # fmt: skip
 FOR_PACKED = [
@@ -45,6 +45,7 @@ CALLED = {
     "mark_step_atom": 5, "build_product": 3,
     "digest_rows": 4, "advance_walks": 4, "count_walk_step": 3, "record_visit": 4,
     "mark_values": 6, "sweep_heap": 2, "sweep_value_table": 2, "sweep_memo_table": 3,
+    "drop_set_copies": 1,
 }  # fmt: skip
 """The functions that Python calls or refers to, with their numbers of arguments."""
 CALLED_PACKED = {

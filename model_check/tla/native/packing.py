@@ -23,6 +23,7 @@ from .kernel import layout as at
 from .model_kernel import BUFFERED, MOST_NUMBERS
 from .probes import PackedProbe, Probe
 from .search import TlaSearch
+from .set_compression import drop_set_copies
 
 if TYPE_CHECKING:
     from .packed import PackedStore
@@ -125,6 +126,7 @@ class PackingSearch(TlaSearch):
         unless the search ends here. **Errors** NotCompilable."""
         result, limits = self.result, self.limits
         self._poll()
+        drop_set_copies(self.kernel.heap)
         at_limit = limits.depth is not None and result.depth >= limits.depth
         most = self._inside if at_limit else min(limits.states or MOST_NUMBERS, MOST_NUMBERS)
         frontier = range(self._inside - result.levels[result.depth - 1], self._inside)

@@ -36,6 +36,7 @@ from .kernel import layout as at
 from .kernel.words import ld
 from .model_kernel import BUFFERED, ModelKernel, Row
 from .probes import Probe
+from .set_compression import SetCompressor
 from .stored_states import LazyStates, StoredStates
 from .view_order import ViewRivalDetector
 
@@ -93,6 +94,8 @@ class TlaSearch(LevelSearch[StoredStates]):
             self.rivals.assume_rivals()
         can_free = self.marks is None and self._tables is None  # a checkpoint appends the values
         self._collector = GarbageCollector(kernel, self.shard) if can_free else None
+        can_compress = self._tables is None and self.graph is None  # a graph reads all sets at once
+        self._compressor = SetCompressor(kernel.heap) if can_compress else None
         if can_free:  # where rounds end decides which blocks are reused, so runs must agree on it
             self.shard.clock = lambda: kernel.runner.work_done / 1e9
         self.witnesses: dict[int, int] = {}
@@ -199,6 +202,8 @@ class TlaSearch(LevelSearch[StoredStates]):
     def _expand_round(self) -> tuple[Shard, Status] | None:
         if self._collector is not None:
             self._collector.collect_if_due()
+        if self._compressor is not None:
+            self._compressor.between_rounds()
         is_watched = self.rivals is not None and self.rivals.is_watching
         if self.archive is None and self.shard.is_at_thin_level and not is_watched:
             self._expand_small_levels_natively()

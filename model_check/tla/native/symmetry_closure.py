@@ -30,6 +30,7 @@ from .cross_check import CrossCheck
 from .heap import NotCompilable
 from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
+from .set_compression import drop_set_copies
 from .terms import Term, TermFactory
 
 __all__ = ["verdict_holds_without_symmetry"]
@@ -114,6 +115,7 @@ class _SymmetryClosure:
         if self._count_states_with_choose() > MOST_CHOOSING * shard.count:
             raise _ClosureInconclusive
         while first < shard.resident_count or self._waiting:
+            drop_set_copies(self._kernel.heap)
             if first == shard.resident_count or len(self._waiting) >= AT_ONCE:
                 for permutation in range(len(self._kernel.formulas.group)):
                     self._expand_permuted_rows(self._waiting, permutation + 1)
@@ -129,6 +131,7 @@ class _SymmetryClosure:
             rows = keys.address + self._row_bytes * start
             tested = self._kernel.verdicts_of(rows, stop - start, self._test, at.ALWAYS)
             total -= tested.count(at.IS_OUTSIDE)
+            drop_set_copies(self._kernel.heap)
         return total
 
     def _check_and_expand_states(self, first: int, end: int) -> int:

@@ -27,6 +27,7 @@ NOT_INLINED = (
     "admit_new_states", "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result",
     "values_clash", "element_clashes", "string_rank_in_tlc_order", "nth_key_in_choose_order",
     "infer_element_type_position", "parts_fit_type_position", "hash_images",
+    "decompress_set",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
 

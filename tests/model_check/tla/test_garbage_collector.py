@@ -2,7 +2,7 @@
 
 Method: garbage is collected before every round, and rounds are a few states long. So a freed block
 is soon reused, and a number that outlives its value gives another answer than the evaluator's.
-Functions of every size borrow their values.
+Functions of every size borrow their values, and sets of every size are compressed.
 """
 
 from contextlib import contextmanager
@@ -15,7 +15,7 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.search import batch_shard
 from ballotproof.model_check.system_loading import Engine
-from ballotproof.model_check.tla.native import garbage_collector, heap, packing
+from ballotproof.model_check.tla.native import garbage_collector, heap, packing, set_compression
 from ballotproof.model_check.tla.native.garbage_collector import GarbageCollector
 from ballotproof.model_check.tla.native.kernel import layout as at
 from ballotproof.model_check.tla.native.kernel.words import PAIR_FACTORS
@@ -49,6 +49,11 @@ View == <<[p \in P |-> {<<p, n, i, log[p][i]>> : i \in DOMAIN log[p]}], {n}>>"""
 """Its steps and invariants make values that no state has, and only keys have those of the view."""
 
 
+def compressing_sets():
+    """Compress all new sets from the first round on, and drop their copies after each."""
+    return patch.multiple(set_compression, SMALL_HEAP=0, FEWEST_ELEMENTS=1, KEPT_COPIES=0)
+
+
 @contextmanager
 def collecting():
     """Yield a list that gets the number of values that each collection frees."""
@@ -61,6 +66,7 @@ def collecting():
 
     with (
         eager(7),
+        compressing_sets(),
         patch.object(heap, "FEWEST_BORROWED", 1),
         patch.object(garbage_collector, "CACHED_ROWS", 7),
         patch.multiple(batch_shard, THIN=0, ROUND_CANDIDATES=10),

@@ -21,6 +21,7 @@ from .values import (
     mix_hash,
     own_item,
     own_size,
+    owner,
     shape,
     size,
 )
@@ -64,9 +65,10 @@ def element_clashes(m: int, s: int, v: int) -> int:
     """Whether a value that is not in a set clashes with one of its elements."""
     of = category(m, v)
     if not has_parts(of):
-        for i in range(own_size(m, s) if of else 0):
-            if category(m, own_item(m, s, i)):  # the other elements are of this kind too
-                return category(m, own_item(m, s, i)) != of
+        block = owner(m, s)
+        for i in range(own_size(m, block) if of else 0):
+            if category(m, own_item(m, block, i)):  # the other elements are of this kind too
+                return category(m, own_item(m, block, i)) != of
         return 0
     if has_element_type(m, s, v):
         return 0
@@ -106,7 +108,7 @@ def element_type_cache_key(s: int) -> int:
 def element_type_position(m: int, s: int) -> int:
     """Return a position that all elements of a set fit; -1 if there is none, or the set is
     small."""
-    if own_size(m, s) <= at.FEW_ELEMENTS:
+    if size(m, s) <= at.FEW_ELEMENTS:
         return -1
     entry = derived_cache_entry(m, element_type_cache_key(s))
     if ld(entry, 0) != element_type_cache_key(s):
@@ -155,11 +157,12 @@ def fits_type_position(m: int, v: int, position: int) -> int:
 
 
 def elements_fit_type_position(m: int, s: int, position: int) -> int:
-    sto(m, at.WORK, ld(m, at.WORK) + 3 * size(m, s))
+    block = owner(m, s)
+    sto(m, at.WORK, ld(m, at.WORK) + 3 * own_size(m, block))
     i = 0
-    while i < size(m, s) and fits_type_position(m, item(m, s, i), position):
+    while i < own_size(m, block) and fits_type_position(m, own_item(m, block, i), position):
         i += 1
-    return i == size(m, s)
+    return i == own_size(m, block)
 
 
 def parts_fit_type_position(m: int, v: int, position: int) -> int:

@@ -28,6 +28,7 @@ from .values import (
     has_parts,
     intern_queue,
     item,
+    items,
     next_draft,
     own_item,
     own_items,
@@ -103,8 +104,8 @@ def apply_on_domain(
     m: int, domain: int, functions: int, arguments: int, lanes: int, end: int, out: int
 ) -> int:
     """The same for functions on one domain of at most eight elements."""
-    keys = own_items(m, domain)
-    count = own_size(m, domain)
+    keys = items(m, domain)
+    count = size(m, domain)
     while lanes < end:
         lane = ld32(lanes, 0)
         f = ld32(functions, lane)

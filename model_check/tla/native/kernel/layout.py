@@ -6,8 +6,8 @@ A **value** has 32 bits. The integer i is ``2 * i + 1``. Any other value is the 
 one copy in the heap: shape, size, then the items. The shape is the kind, but of a function it is
 the domain. A set has its elements by rising number, a function its values in the order of those.
 A function may *borrow* its values from another with the same ones, its **owner**; it then has the
-complement of the owner for its size, and no items. A **draft** is laid out like an owner, outside
-of the heap.
+complement of the owner for its size, and no items. A *compressed* set has an even negative size
+(:mod:`.compressed_sets`). A **draft** is laid out like an owner, outside of the heap.
 
 A **column** has a value for each lane; a **slot** holds the address of one. An **operand** is the
 number of a slot, or the address of a **node**: the function that computes it, the number of its
@@ -43,6 +43,11 @@ CACHED_PLACES, CACHED_VALUES = 1 << 15, 1 << 18  # up to which nothing is gained
 # Registers that only the first thread has. STATES and OUTSIDE count packed states.
 # FREE_LISTS has the first free block for each number of words; it is 0 before any collection.
 VALUES_USED, HEAP_USED, FREE_LISTS = 8, 9, 10  # a cache line away from VALUES
+# For compressed sets. COPIES is counted from the start of the heap, in half words like COPIES_USED
+# and COPIES_ROOM. The last is the room that no set has reserved; while it is 0, none is compressed.
+FEWEST_COMPRESSED, ELEMENTS, COPIES = range(5, 8)
+ELEMENT_CODES, COMPRESSED_DRAFT, ELEMENTS_USED, COPIES_USED, COPIES_ROOM = range(11, 16)
+NO_COPY, MOST_CODES, ELEMENT_CODE_BITS = -2, 1 << 14, 15
 NEXT_LEVEL = 24  # of the states that a hook expands next; 0 if TLCGet does not ask for it
 STATES, OUTSIDE, CUT, DEALT, HALTED = range(25, 30)
 EDGES, EDGES_ROOM, EDGES_USED, FIRST_EDGE, LINKED, ENABLED, TAKEN, TRUTHS = range(32, 40)

@@ -125,9 +125,10 @@ def collect_loop_results(
         to = next_draft(queue, waiting)
         if what < at.IMAGE:
             kept = 0
+            elements = items(m, s)
             for j in range(size(m, s)):
                 v = ld32(found, j)
-                sto32(to + ITEMS, kept, ld32(items(m, s), j) * (v >> 3))
+                sto32(to + ITEMS, kept, ld32(elements, j) * (v >> 3))
                 kept += v != FALSE
             finish_draft(to, shape(m, s), kept)
         else:

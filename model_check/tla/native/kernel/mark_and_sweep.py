@@ -7,14 +7,15 @@ keeps its size, and has the next block of that size in the place of its shape.
 from __future__ import annotations
 
 from . import layout as at
+from .compressed_sets import block_address, compressed_size, discard_compressed_set, is_compressed
 from .values import (
     block_words,
     home_table_index,
+    lender,
     move_entry,
     own_item,
     own_items,
     own_size,
-    owner,
     shape,
     table_end,
 )
@@ -45,7 +46,7 @@ def push_unmarked(marks: int, v: int, pending: int, count: int) -> int:
 
 def mark_values(m: int, marks: int, pending: int, first: int, count: int, stride: int) -> None:
     """Mark some values that lie ``stride`` half words apart, and all their parts. ``pending`` has
-    room for the numbers of all values."""
+    room for the numbers of all values. The elements of compressed sets are marked as ELEMENTS."""
     end = 0
     for i in range(count):
         end = push_unmarked(marks, ld32(first, i * stride), pending, end)
@@ -54,7 +55,7 @@ def mark_values(m: int, marks: int, pending: int, first: int, count: int, stride
         prefetch(own_items(m, ld32(pending, min(done + 8, end - 1))), -1)
         v = ld32(pending, done)
         end = push_unmarked(marks, shape(m, v), pending, end)
-        end = push_unmarked(marks, owner(m, v), pending, end)
+        end = push_unmarked(marks, lender(m, v), pending, end)
         for i in range(own_size(m, v)):
             end = push_unmarked(marks, own_item(m, v, i), pending, end)
         done += 1
@@ -68,6 +69,10 @@ def sweep_heap(m: int, marks: int) -> None:
     while v < ld(m, at.HEAP_USED):
         prefetch(own_items(m, v), 256)
         words = block_words(own_size(m, v))
+        if is_compressed(m, v):
+            words = block_words(compressed_size(block_address(m, v)))
+            if is_unmarked(marks, v):
+                discard_compressed_set(m, v)
         if shape(m, v) in (at.STRING, at.MODEL):
             set_mark(marks, v)
         if is_unmarked(marks, v):

@@ -15,8 +15,6 @@ from .values import (
     category,
     clear_queue,
     copy,
-    domain_of,
-    draft_interval,
     element_index,
     encode_boolean,
     encode_integer,
@@ -34,6 +32,7 @@ from .values import (
     own_item,
     own_items,
     own_size,
+    owner,
     permute_or_order,
     shape,
     size,
@@ -112,6 +111,15 @@ def apply_remainder_operator(a: int, b: int) -> int:
     return encode_integer(mod(a >> 1, b >> 1)) if a & b & 1 and b >> 1 > 0 else BAD
 
 
+def draft_interval(low: int, high: int, to: int) -> int:
+    count = max(high - low + 1, 0)
+    if count > at.LONGEST:
+        return BAD
+    for i in range(count):
+        sto32(to + ITEMS, i, 2 * (low + i) + 1)
+    return finish_draft(to, SET, count)
+
+
 def apply_interval_operator(a: int, b: int, to: int) -> int:
     return draft_interval(a >> 1, b >> 1, to) if a & b & 1 else BAD
 
@@ -132,8 +140,9 @@ def is_element(m: int, s: int, v: int) -> int:
 def apply_subset_operator(m: int, a: int, b: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
-    for i in range(own_size(m, a)):
-        found = is_element(m, b, own_item(m, a, i))
+    block = owner(m, a)
+    for i in range(own_size(m, block)):
+        found = is_element(m, b, own_item(m, block, i))
         if found != TRUE:
             return found
     return TRUE
@@ -141,7 +150,7 @@ def apply_subset_operator(m: int, a: int, b: int) -> int:
 
 def apply_cardinality_operator(m: int, a: int) -> int:
     """BAD unless all elements are certainly different."""
-    return BAD if shape(m, a) != SET or elements_clash(m, a) else 2 * own_size(m, a) + 1
+    return BAD if shape(m, a) != SET or elements_clash(m, a) else 2 * size(m, a) + 1
 
 
 def draft_with_item(m: int, v: int, place: int, new: int, to: int) -> None:
@@ -157,14 +166,16 @@ def apply_set_insert_operator(m: int, a: int, b: int, to: int) -> int:
     """``a \\cup {b}``"""
     if shape(m, a) != SET or b == BAD:
         return BAD
-    if element_index(m, a, b) >= 0:
+    block = owner(m, a)
+    if element_index(m, block, b) >= 0:
         return a
+    count = own_size(m, block)
     below = 0
-    while below + 16 < own_size(m, a) and own_item(m, a, below + 15) < b:
+    while below + 16 < count and own_item(m, block, below + 15) < b:
         below += 16
-    below = min(below + ctz(~less_mask16(own_items(m, a) + 4 * below, b)), own_size(m, a))
-    draft_with_item(m, a, below, b, to)
-    return finish_draft(to, SET, own_size(m, a) + 1)
+    below = min(below + ctz(~less_mask16(own_items(m, block) + 4 * below, b)), count)
+    draft_with_item(m, block, below, b, to)
+    return finish_draft(to, SET, count + 1)
 
 
 def apply_cup_operator(m: int, a: int, b: int, to: int) -> int:
@@ -177,20 +188,22 @@ def set_union(m: int, a: int, b: int, to: int) -> int:
     end = to + ITEMS
     i = 0
     j = 0
-    while i < own_size(m, a) and j < own_size(m, b):
-        x = own_item(m, a, i)
-        y = own_item(m, b, j)
+    left = owner(m, a)
+    right = owner(m, b)
+    while i < own_size(m, left) and j < own_size(m, right):
+        x = own_item(m, left, i)
+        y = own_item(m, right, j)
         sto32(end, 0, min(x, y))
         end += 4
         i += x <= y
         j += y <= x
     end = copy(
-        copy(end, own_items(m, a) + 4 * i, own_size(m, a) - i),
-        own_items(m, b) + 4 * j,
-        own_size(m, b) - j,
+        copy(end, own_items(m, left) + 4 * i, own_size(m, left) - i),
+        own_items(m, right) + 4 * j,
+        own_size(m, right) - j,
     )
     count = end - to - ITEMS >> 2
-    return a if count == own_size(m, a) else finish_draft(to, SET, count)
+    return a if count == own_size(m, left) else finish_draft(to, SET, count)
 
 
 def apply_cap_or_minus_operator(m: int, x: int, a: int, b: int, to: int) -> int:
@@ -198,25 +211,26 @@ def apply_cap_or_minus_operator(m: int, x: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     count = 0
-    for i in range(own_size(m, a)):
-        v = own_item(m, a, i)
+    block = owner(m, a)
+    for i in range(own_size(m, block)):
+        v = own_item(m, block, i)
         sto32(to + ITEMS, count, v)
         found = is_element(m, b, v)
         if found == BAD:
             return BAD
         count += (found == TRUE) == x
-    return a if count == own_size(m, a) else finish_draft(to, SET, count)
+    return a if count == own_size(m, block) else finish_draft(to, SET, count)
 
 
 def apply_union_operator(m: int, a: int, to: int) -> int:
     if shape(m, a) != SET:
         return BAD
     end = to + ITEMS
-    for i in range(own_size(m, a)):
-        part = own_item(m, a, i)
+    for i in range(size(m, a)):
+        part = item(m, a, i)
         if shape(m, part) != SET or end - to > 8 * at.LONGEST:
             return BAD
-        end = copy(end, own_items(m, part), own_size(m, part))
+        end = copy(end, items(m, part), size(m, part))
     return finish_set_draft(m, to, end - to - ITEMS >> 2)
 
 
@@ -279,6 +293,13 @@ def apply_in_domain_operator(m: int, x: int, a: int, b: int) -> int:
     return BAD if i < -1 else encode_boolean(i >= 0)
 
 
+def domain_of(m: int, f: int, to: int) -> int:
+    of = shape(m, f)
+    if of == TUPLE:
+        return draft_interval(1, size(m, f), to)
+    return of if of > FUNCTION else BAD
+
+
 def apply_domain_operator(m: int, a: int, to: int) -> int:
     return domain_of(m, a, to)
 
@@ -297,8 +318,8 @@ def is_illegal_except_key(m: int, f: int, key: int) -> int:
         return 0 if key & 1 else 1
     if category(m, key):
         return element_clashes(m, of, key)
-    for i in range(own_size(m, of)):
-        x = own_item(m, of, i)
+    for i in range(size(m, of)):
+        x = item(m, of, i)
         if not x & 1 and kind(m, x) != at.STRING:
             return 0
     return 1
@@ -324,8 +345,8 @@ def merged_domain(m: int, a: int, b: int, to: int) -> int:
     """The domain of ``a @@ b``."""
     first = intern_if_draft(m, domain_of(m, a, to), to)
     second = intern_if_draft(m, domain_of(m, b, to), to)
-    if own_size(m, second) == 1:
-        return apply_set_insert_operator(m, first, own_item(m, second, 0), to)
+    if size(m, second) == 1:
+        return apply_set_insert_operator(m, first, item(m, second, 0), to)
     return set_union(m, first, second, to)
 
 
@@ -337,19 +358,22 @@ def merge_functions(m: int, a: int, b: int, domain: int, to: int) -> int:
     second = intern_if_draft(m, domain_of(m, b, to), to)
     if first == domain:
         return a
+    first = owner(m, first)
+    second = owner(m, second)
+    keys = owner(m, domain)
     if own_size(m, second) == 1:
-        place = element_index(m, domain, own_item(m, second, 0))
+        place = element_index(m, keys, own_item(m, second, 0))
         draft_with_item(m, a, place, item(m, b, 0), to)
     else:
         i = 0
         j = 0
-        for k in range(own_size(m, domain)):
-            key = own_item(m, domain, k)
+        for k in range(own_size(m, keys)):
+            key = own_item(m, keys, k)
             in_first = (i < own_size(m, first)) & (own_item(m, first, i) == key)
             sto32(to + ITEMS, k, item(m, a if in_first else b, i if in_first else j))
             i += in_first
             j += (j < own_size(m, second)) & (own_item(m, second, j) == key)
-    return finish_draft(to, function_shape_for_domain(m, domain), own_size(m, domain))
+    return finish_draft(to, function_shape_for_domain(m, domain), own_size(m, keys))
 
 
 # --------------------------------------------------------------------------------- sequences

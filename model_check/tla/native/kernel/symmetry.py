@@ -72,8 +72,9 @@ def hash_images(m: int, v: int, to: int) -> None:
     keys = to + length
     free = keys + length
     values = items(m, v)
+    domain = items(m, of) if of > FUNCTION else 0
     for i in range(size(m, v)):
-        key = own_item(m, of, i) if of > FUNCTION else (2 * i + 3) * (of == TUPLE)
+        key = ld32(domain, i) if domain else (2 * i + 3) * (of == TUPLE)
         keys_vary = may_be_permuted(m, key)
         if keys_vary:
             copy(keys, cached_image_hashes(m, key, free), length >> 2)

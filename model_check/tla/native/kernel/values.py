@@ -7,6 +7,13 @@ without a lock, and hold INTERN_LOCK to add some.
 from __future__ import annotations
 
 from . import layout as at
+from .compressed_sets import (
+    add_first_copy,
+    compress_draft,
+    decompress_set,
+    has_elements_of,
+    is_compressed,
+)
 from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
 from .threads import acquire, main_thread, release
 from .words import (
@@ -55,7 +62,7 @@ def has_parts(of: int) -> int:
 
 
 def own_size(m: int, v: int) -> int:
-    """Like ``size``, for a value that does not borrow. Only a function that is no tuple may."""
+    """Like ``size``, for an owner. Only sets and functions that are no tuples may be none."""
     return ld32(main_thread(m) + HEAP, v + 1)
 
 
@@ -68,8 +75,16 @@ def own_item(m: int, v: int, i: int) -> int:
 
 
 def owner(m: int, v: int) -> int:
-    """Return the value whose block has the size and the items of ``v``."""
-    return v if own_size(m, v) >= 0 else ~own_size(m, v)
+    """Return the block that has the size and the items of ``v``. It need not be a value."""
+    count = own_size(m, v)
+    if count >= 0:
+        return v
+    return ~count if count & 1 else decompress_set(m, v)
+
+
+def lender(m: int, v: int) -> int:
+    """Return the function from which ``v`` borrows, or else ``v``."""
+    return ~own_size(m, v) if (own_size(m, v) < 0) & own_size(m, v) else v
 
 
 def size(m: int, v: int) -> int:
@@ -224,7 +239,10 @@ def finish_draft(to: int, of: int, count: int) -> int:
 def has_items_of(m: int, v: int, draft: int) -> int:
     """Whether a value has the size and the items of a draft."""
     count = ld32(draft, 1)
-    return size(m, v) == count and items_equal(items(m, v), draft + ITEMS, count)
+    if is_compressed(main_thread(m), v):
+        return has_elements_of(main_thread(m), v, draft)
+    v = lender(m, v)
+    return own_size(m, v) == count and items_equal(own_items(m, v), draft + ITEMS, count)
 
 
 def equals_draft(m: int, v: int, draft: int) -> int:
@@ -330,7 +348,13 @@ def intern_draft(m: int, draft: int, h: int) -> int:
             return BAD
     if ld32(draft, 0) == SET and is_mixed(m, draft + ITEMS, count):
         return BAD
-    v = store_or_borrow_items(c, draft, h) if may_borrow_items(c, draft) else store_draft(c, draft)
+    if may_borrow_items(c, draft):
+        v = store_or_borrow_items(c, draft, h)
+    elif compress_draft(c, draft):
+        v = store_draft(c, ld(c, at.COMPRESSED_DRAFT))
+        add_first_copy(c, v, draft)
+    else:
+        v = store_draft(c, draft)
     store_release(ld(c, at.VALUES), ~found, h << 32 | v)
     sto(c, at.VALUES_USED, ld(c, at.VALUES_USED) + 1)
     return v
@@ -393,7 +417,7 @@ def prefetch_likely_values(m: int, queue: int, count: int, hashes: int, places: 
             & 0xFFFFFFFF
         )
         v |= load_acquire(owner_entry(c, draft, h), 0) & 0xFFFFFFFF & v - 1 >> 63
-        prefetch_value(m, owner(m, v), ld32(draft, 1))
+        prefetch_value(m, lender(m, v), ld32(draft, 1))
 
 
 def intern_queue(m: int, queue: int, count: int, out: int) -> None:
@@ -530,8 +554,9 @@ def finish_set_draft(m: int, to: int, count: int) -> int:
 
 def function_shape_for_domain(m: int, domain: int) -> int:
     """Return the shape of the functions on a set. They are tuples if the set is 1..n."""
-    for i in range(own_size(m, domain)):
-        if own_item(m, domain, i) != 2 * i + 3:
+    keys = owner(m, domain)
+    for i in range(own_size(m, keys)):
+        if own_item(m, keys, i) != 2 * i + 3:
             return domain
     return TUPLE
 
@@ -540,6 +565,7 @@ def function_shape_for_domain(m: int, domain: int) -> int:
 def element_index(m: int, s: int, v: int) -> int:
     """Return the index of a value in a set, or -1."""
     low = 0
+    s = owner(m, s)
     count = own_size(m, s)
     while count > 32:
         half = count >> 1
@@ -559,22 +585,6 @@ def argument_index(m: int, f: int, v: int) -> int:
         count = own_size(m, f)
         return (v >> 1) - 1 if v & 1 and 0 < v >> 1 <= count else -1
     return -2
-
-
-def draft_interval(low: int, high: int, to: int) -> int:
-    count = max(high - low + 1, 0)
-    if count > at.LONGEST:
-        return BAD
-    for i in range(count):
-        sto32(to + ITEMS, i, 2 * (low + i) + 1)
-    return finish_draft(to, SET, count)
-
-
-def domain_of(m: int, f: int, to: int) -> int:
-    of = shape(m, f)
-    if of == TUPLE:
-        return draft_interval(1, size(m, f), to)
-    return of if of > FUNCTION else BAD
 
 
 # ------------------------------------------------------------------------- order and symmetry
@@ -667,13 +677,10 @@ def apply_permutation(m: int, v: int, by: int, to: int) -> int:
     new = permute_or_order(m, of, by, to) if of > FUNCTION else of
     count = size(m, v)
     parts = items(m, v)
+    keys = items(m, of) if of > FUNCTION else 0
     free = to + ITEMS + 4 * count
     for i in range(count):
-        j = (
-            element_index(m, new, permute_or_order(m, own_item(m, of, i), by, free))
-            if of > FUNCTION
-            else i
-        )
+        j = element_index(m, new, permute_or_order(m, ld32(keys, i), by, free)) if keys else i
         part = ld32(parts, i)
         sto32(to + ITEMS, max(j, 0), part if part & 1 else permute_or_order(m, part, by, free))
     sto(m, at.WORK, ld(m, at.WORK) + 8 * count)
