@@ -18,7 +18,7 @@ from __future__ import annotations
 
 import time
 from array import array
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from ctypes import memmove, memset
 from threading import Condition
 from typing import Any, NamedTuple, Protocol
@@ -207,8 +207,8 @@ class BatchStore(Shard):
         )
 
     def find_state_numbers(self, rows: Sequence[bytes]) -> list[int]:
-        """Return the number of the state that has the key of each row, or -1. All that is on disk
-        is read once. **Errors** OSError; CheckpointError for damage."""
+        """Return the number of the state that has the key of each row, or -1. All that is not in
+        the table is read once. **Errors** OSError; CheckpointError for damage."""
         source, memory = self.source, self.code.allocate
         records = memory(source.record * len(rows) + 1)
         batch = Batch(records.address, len(rows), 0, 0)
@@ -219,22 +219,24 @@ class BatchStore(Shard):
             shard._look_up_batch(batch)
             return [records[source.record * i + source.packing.words] for i in range(len(rows))]
 
-        found = [n + self.base if 0 <= n < self.count - self.base else -1 for n in numbers_in(self)]
-        if not self.base:
+        found, unlisted = [-1] * len(rows), self.count
+        if self.table is not None:
+            unlisted = base = self.base
+            found = [n + base if 0 <= n < self.count - base else -1 for n in numbers_in(self)]
+        if not unlisted:
             return found
         wanted = BatchStore(self.code, source, None)
         wanted.reserve(len(rows))
         wanted.insert(batch)
-        on_disk = array("q", [-1]) * wanted.resident_count
-        for first, (keys, _, _, count) in self._read_disk_chunks():
+        read, first = array("q", [-1]) * wanted.resident_count, 0
+        for keys, _, start, stop in self.read_chunks(0, unlisted):
             self.code.function("find_wanted_keys")(
-                keys, count, first, on_disk.buffer_info()[0], wanted.keys, wanted.parents,
-                wanted.table, wanted.meta, wanted.auxiliary_memory, wanted.scratch,
+                keys.address + start * source.stride, stop - start, first, read.buffer_info()[0],
+                wanted.keys, wanted.parents, wanted.table, wanted.meta, wanted.auxiliary_memory,
+                wanted.scratch,
             )  # fmt: skip
-        return [max(n, on_disk[i]) for n, i in zip(found, numbers_in(wanted), strict=True)]
-
-    def _read_disk_chunks(self) -> Iterator[tuple[int, tuple[object, object, int, int]]]:
-        return zip(range(0, self.base, self.window), self.read_chunks(0, self.base), strict=True)
+            first += stop - start
+        return [max(n, read[i]) for n, i in zip(found, numbers_in(wanted), strict=True)]
 
 
 class BatchShard(BatchStore):
@@ -291,6 +293,14 @@ class BatchShard(BatchStore):
     def _compressible_count(self) -> int:
         """Rows are wide, so they are compressed before they are expanded."""
         return self.count - RECENT
+
+    def shrink_while_idle(self) -> None:
+        """Compress the states and free the table, if there are many, because another store takes
+        over. They can still be read and looked up; call :meth:`reserve` before an insertion."""
+        end = self._compressible_count
+        if self.freezes and self.freezer.prepare_compression(end, 1, is_idle=True):
+            self.freezer.compress(self.keys, self.parents, end)
+            self.release_table()
 
     def _next_batch(self) -> tuple[Any, Any]:
         """Compressed states are expanded from a window that has a whole batch. Where a batch ends

@@ -12,6 +12,7 @@ __all__ = ["CompressedStates"]
 
 FROM_BYTES = 48 << 20 if sys.platform == "linux" else sys.maxsize
 """States are compressed once they take this much in all. Only Linux can free part of a mapping."""
+IDLE_DIVISOR = 3
 BESIDES = 12
 """The bytes of a state besides its key: its parent, and its share of the table."""
 FROM_STATES = 1 << 18
@@ -32,10 +33,11 @@ class CompressedStates:
         """Return how much memory compression has saved."""
         return self.count * (self._size + 4) - 8 * (int(self.memory[1]) + self.count // BLOCK)
 
-    def prepare_compression(self, end: int, shards: int) -> bool:
+    def prepare_compression(self, end: int, shards: int, *, is_idle: bool = False) -> bool:
         """Return whether the states before ``end`` are worth compressing; if so, reserve the
-        memory."""
-        if end < FROM_STATES or shards * end * (self._size + BESIDES) < FROM_BYTES:
+        memory. If the store ``is_idle``, no lookup becomes slower, so it need not be as large."""
+        least_bytes = FROM_BYTES // IDLE_DIVISOR if is_idle else FROM_BYTES
+        if end < FROM_STATES or shards * end * (self._size + BESIDES) < least_bytes:
             return False
         if not self.count:
             self.memory[1] = FIRST_BLOCK

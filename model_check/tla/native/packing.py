@@ -119,6 +119,7 @@ class PackingSearch(TlaSearch):
         self._attempt = packed
         packed.pack_shard_states()
         self.stored.packed = packed
+        self.shard.shrink_while_idle()
         return packed
 
     def _expand_packed_level(self, packed: PackedStore) -> bool:
@@ -181,6 +182,8 @@ class PackingSearch(TlaSearch):
             packed.roll_back()
             del self.result.levels[self.result.depth :]
             poll = self.kernel.runner.stop_polling()  # neither store could be validated meanwhile
+            if self.shard.table is None:
+                self.shard.reserve(self.shard.count)
             self._copy_to_shard(packed)
             self.kernel.runner.look = poll
             self.stored.packed = None

@@ -15,7 +15,9 @@ from ballotproof.model_check.native.search import batch_shard, compressed_states
 from ballotproof.model_check.native.search.compressed_states import CompressedStates
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import packing
+from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.kernel.words import ld
+from ballotproof.model_check.tla.native.packed import PackedStore
 from ballotproof.model_check.tla_model import TlaModel
 
 from .test_native import checked, outcome, put
@@ -127,6 +129,43 @@ def test_the_rows_that_are_searched_for_rivals_are_the_stored_ones(tmp_path):
     with compressing(), patch.object(batch_shard.BatchStore, "fetch_stored_rows", compare):
         checked(wide(tmp_path, "VIEW View INVARIANT Reads"), "native")
     assert compressed == {False, True}
+
+
+@pytest.mark.parametrize("recent", [0, 100])
+def test_the_store_has_no_table_while_states_are_packed(recent, tmp_path):
+    """Its states are found all the same, in compressed rows and in plain ones."""
+    with (
+        packing_at_once(),
+        patch.object(packing, "FEWEST_PACKED", 600),
+        compressing(),
+        patch.object(batch_shard, "RECENT", recent),
+    ):
+        shard = checked(wide(tmp_path, "CONSTRAINT Within"), "native")[1].shard
+        assert shard.table is None
+        assert 500 < shard.freezer.count < shard.count
+        rows = [*map(shard.key, range(shard.count)), bytes(shard.source.stride)]
+        assert shard.find_state_numbers(rows) == [*range(shard.count), -1]
+
+
+def test_the_table_is_rebuilt_when_packing_fails(tmp_path):
+    path, expand = wide(tmp_path, "CONSTRAINT Within"), PackedStore.expand_level
+
+    def fail_late(store, level, most_states):
+        had_table.append(store.shard.table is not None)
+        is_done = expand(store, level, most_states)
+        if len(had_table) == 3:
+            raise NotCompilable("such states")
+        return is_done
+
+    had_table = []
+    with (
+        packing_at_once(),
+        patch.multiple(packing, FEWEST_PACKED=600, PAUSE=1000),
+        patch.object(PackedStore, "expand_level", fail_late),
+        compressing(),
+    ):
+        found = outcome(path, "native", threads=2)
+    assert (found, had_table) == (outcome(path, "interpret"), [False] * 3)
 
 
 def test_compressed_states_are_packed(tmp_path):
