@@ -11,6 +11,7 @@ from functools import partial
 from itertools import takewhile
 
 from ...tla import syntax as s
+from ...tla.evaluate.enabled_in_instances import depends_on_instantiation
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
 from ...tla.names import DefinedOperator, LocalBinding, Scope
 from .base_translator import BaseTranslator
@@ -227,7 +228,7 @@ class ActionTranslator:
             case s.Apply("Assert", (test, message)) if not self.first:
                 if may_fail(t, message, scope, lambda _: False):  # TLC always evaluates it
                     t.narrowing.partial.add(f"the message at {format_location(e.at)}")
-                self.assertions.append(Assertion(t.translate_set_or_condition(test, scope), e.at))
+                self.assertions.append(Assertion(t.translate_condition(test, scope), e.at))
                 return [m.append(self.assertions[-1])]
             case _ if len(m.nexts) == len(t.names) and not count_uses(e, "Assert"):
                 return None
@@ -299,6 +300,8 @@ class ActionTranslator:
                 )
             case "\\cdot", (one, other) if not m.nexts and not m.middle:
                 ways = self.translate_conjunct(one, scope, replace(m, unnamed=False))
+                if not all(x.nexts for x in ways):
+                    raise cannot_import("a composition whose first action assigns no variable")
                 ways = [
                     replace(x, body=without_field_updates(x.body), nexts={}, middle=x.nexts)
                     for x in ways
@@ -344,7 +347,7 @@ class ActionTranslator:
     ) -> list[PartialMethod]:
         """Translate a conditional to an ``if``, or to a method per arm if an arm has choices."""
         t = self.t
-        test = t.as_condition(t.translate_set_or_condition(e, scope))
+        test = t.translate_condition(e, scope)
         if test is TRUE or test is FALSE:
             return self.translate_conjunct(then if test is TRUE else orelse, scope, m)
         inner, earlier = replace(m, body=(), unnamed=False, nested=True), len(t.risky)
@@ -435,6 +438,12 @@ def is_never_empty(over: TypedCode) -> bool:
 def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     if t.state != "self":
         raise cannot_import("ENABLED in the next state")
+    home, as_variable = scope.module_scope, t.machine.steps_of.as_variable
+    targets = {n: as_variable(s.Apply(n), home, primed=False) for n in sorted(home.variables)}
+    if home is not t.machine.model.root.scope and depends_on_instantiation(
+        t.levels, e, scope, targets
+    ):
+        raise cannot_import("ENABLED of a variable for which an INSTANCE substitutes an expression")
     nexts, actions = t.nexts, ActionTranslator(t)
     try:
         with t.nested_scope():

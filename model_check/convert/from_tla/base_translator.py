@@ -51,6 +51,8 @@ from .values import ValueBuilder
 
 __all__ = ["BaseTranslator", "FieldTypes", "PendingRecursiveHelper"]
 
+Assignments = Mapping[str, Callable[[], Thing]]
+
 MAY_BE_UNDEFINED = s.Apply | s.Choose | s.FieldAccess | s.FunctionApplication
 DEEPEST = 60
 LONGEST = 20_000
@@ -122,8 +124,8 @@ class BaseTranslator(ValueBuilder, ABC):
         # For each LET definition in a local variable, the state that it reads, and its place.
         self.locals_of_state: dict[Meaning | None, tuple[str, Span]] = {}
         self.state = "self"
-        self.nexts: Mapping[str, Callable[[], Thing]] | None = None
-        self.middle: Mapping[str, Callable[[], Thing]] = {}
+        self.nexts: Assignments | None = None
+        self.middle: Assignments = {}
         self.recursions: Mapping[DefinedOperator, PendingRecursiveHelper] = {}
         self.instances: set[Meaning | None] = set()  # bound names with one fixed value for now
         self.in_place: set[object] = set()  # definitions that are always inlined
@@ -167,6 +169,16 @@ class BaseTranslator(ValueBuilder, ABC):
             yield
         finally:
             self.state = before
+
+    @contextmanager
+    def reading_assignments(self, nexts: Assignments | None, middle: Assignments) -> Iterator[None]:
+        """Restore ``nexts`` and ``middle`` for an expression that is translated later than it is
+        written: each of several composed actions has its own."""
+        before, (self.nexts, self.middle) = (self.nexts, self.middle), (nexts, middle)
+        try:
+            yield
+        finally:
+            self.nexts, self.middle = before
 
     @contextmanager
     def translating_out_of_line(self) -> Iterator[None]:
@@ -407,6 +419,9 @@ class BaseTranslator(ValueBuilder, ABC):
     def translate_set_or_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
         return self.expect_family(self.translate_to_code(e, scope))
 
+    def translate_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
+        return self.as_condition(self.translate_set_or_condition(e, scope))
+
     def translate_domain(self, e: s.Expr, scope: Scope) -> tuple[TypedCode, ...]:
         """Translate the domain of a function into the factors of a Cartesian product."""
         inner, around = self.expand_aliases(e, scope)
@@ -467,7 +482,7 @@ class BaseTranslator(ValueBuilder, ABC):
         """
         if isinstance(f, TypedCode):
             unchecked = f.how[:1] == ("table",) or (
-                f.how[:1] == ("put",) and f.how[2].text == key.text
+                f.how[:1] == ("put",) and f.how[2].is_same_as(key)
             )
             unchecked |= only_alternative(f.type).kind == "bag"
             unchecked |= bool(self.record_classes_of(f)) and not isinstance(key.value, str)

@@ -56,6 +56,8 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
             if make_junction("and", loops.tests) is not TRUE:
                 t.narrowing.partial.add("CHOOSE")
             return t.read_field(made, field) if field else made
+        if field and form.kind in ("label", "sort", "int"):
+            raise t.type_error(made)
         if form.kind == "label":
             members = t.types.members(made.type) or []
             order = t.types.annotation(made.type)

@@ -48,6 +48,15 @@ def describe_function(function: s.Expr) -> str:
     return f"the function at {format_location(function.at)}"
 
 
+def require_plain_arguments(e: s.FunctionLiteral) -> None:
+    """Refuse a function unless its names are its argument, or the components of its argument."""
+    for bound in (b for b in e.bounds if b.tuple):
+        if e.bounds[1:]:
+            raise cannot_import("a function of several patterns")
+        if len(bound.names) == 1:
+            raise cannot_import("a tuple pattern with one name")
+
+
 class ExpressionTranslator(BaseTranslator):
     def translate_node(self, e: s.Expr, scope: Scope) -> Thing:
         match e:
@@ -134,6 +143,7 @@ class ExpressionTranslator(BaseTranslator):
             and f.definition.function
             and isinstance(rule := f.definition.body, s.FunctionLiteral)
         ):
+            require_plain_arguments(rule)
             names = tuple(s.Parameter(n) for bound in rule.bounds for n in bound.names)
             made = replace(f.definition, parameters=names, body=rule.body, function=False)
             key, args = s.TupleLiteral(e.args) if e.args[1:] else e.args[0], e.args
@@ -160,7 +170,8 @@ class ExpressionTranslator(BaseTranslator):
         return self.apply_function(function, argument, describe_function(e.function))
 
     def translate_function_literal(self, e: s.FunctionLiteral, scope: Scope) -> SymbolicFunction:
-        first, state = e.bounds[0], self.state
+        require_plain_arguments(e)
+        state, assigned = self.state, (self.nexts, self.middle)
         names = [name for bound in e.bounds for name in bound.names]
         overs = [
             (b.domain, scope)
@@ -168,13 +179,9 @@ class ExpressionTranslator(BaseTranslator):
             for _ in b.names[: 1 if b.tuple else None]
             if b.domain
         ]
-        if overs[1:] and (first.tuple or len(overs) != len(names)):
-            raise cannot_import("a function of several patterns")
-        if first.tuple and len(names) == 1:
-            raise cannot_import("a tuple pattern with one name")
 
         def translate_entry(key: TypedCode) -> Thing:
-            with self.reading_state(state):
+            with self.reading_state(state), self.reading_assignments(*assigned):
                 things = dict(zip(names, self.split_key(key, len(names)), strict=True))
                 return self.translate(e.body, self.bind(scope, things))
 
@@ -193,7 +200,7 @@ class ExpressionTranslator(BaseTranslator):
         key = self.translate_to_code(path[0], scope)
         if isinstance(f, TypedCode) and f.type == EMPTY:
             return f
-        again = f.how[:1] == ("put",) and f.how[2].text == key.text
+        again = f.how[:1] == ("put",) and f.how[2].is_same_as(key)
         old = f.how[3] if again else self.read_entry(f, key)
         made = self.update_entry(f, key, self.translate_except(old, path[1:], new, scope))
         if self.types.lessons.careful and not isinstance(key.value, str):

@@ -98,7 +98,7 @@ class FieldWriter:
                 if depth < len(shape) or self.fields.is_set(name, t.types) or not (then and orelse):
                     return [Branch(test, tuple(then), tuple(orelse))]
             case ("put", base, key, new) if depth < len(shape):
-                while base.how[:1] == ("put",) and base.how[2].text == key.text:
+                while base.how[:1] == ("put",) and base.how[2].is_same_as(key):
                     base = base.how[1]
                 before, deeper = here(base), (*keys, *t.map_key_texts(key, shape[depth]))
                 if before and isinstance(new, TypedCode):  # the old value may have been overwritten

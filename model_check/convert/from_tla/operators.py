@@ -101,7 +101,7 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             return t.short_circuit(
                 "or",
                 [
-                    lambda: make_not(t.translate_set_or_condition(a, scope)),
+                    lambda: make_not(t.translate_condition(a, scope)),
                     lambda: t.translate_set_or_condition(b, scope),
                 ],
             )
@@ -225,7 +225,8 @@ def translate_big_union(t: BaseTranslator, of: Thing) -> TypedCode:
     loops = sets.Comprehension(t)
     with t.nested_scope():
         try:
-            x = loops.add_loop("x", loops.add_loop("part", t.expect_family(of)))
+            part = loops.add_loop("part", t.expect_family(of))
+            x = loops.add_loop("x", t.expect_family(part, "set"))
         except UnreachableCode:
             return t.make_set([])
     return TypedCode(f"frozenset({x.text} {loops})", make_type("set", x.type))

@@ -202,7 +202,7 @@ class PropertyTranslator:
             case s.Apply("[]", (a,)) if (
                 around.always
                 and not self.is_temporal(a, scope)
-                and self.translate_premises(around) == self.t.translate_set_or_condition(a, scope)
+                and self.translate_premises(around) == self.t.translate_condition(a, scope)
             ):
                 self.add_safety_property(
                     "step_invariant", s.Apply("'", (a,)), scope, around, late=True
@@ -253,7 +253,7 @@ class PropertyTranslator:
     def add_premise(self, e: s.Expr, scope: Scope, around: FormulaContext) -> FormulaContext:
         if self.t.levels.level_of(e, scope) & (NOW | NEXT):
             return replace(around, premises=(*around.premises, (e, scope)))
-        return replace(around, fixed=(*around.fixed, self.t.translate_set_or_condition(e, scope)))
+        return replace(around, fixed=(*around.fixed, self.t.translate_condition(e, scope)))
 
     def add_initial_premise(self, around: FormulaContext) -> FormulaContext:
         if around.start:
@@ -306,7 +306,7 @@ class PropertyTranslator:
     # ------------------------------------------------------------------------------ writing
     def translate_premises(self, around: FormulaContext) -> TypedCode:
         return (
-            self.t.translate_set_or_condition(*self.t.machine.conjunction(around.premises))
+            self.t.translate_condition(*self.t.machine.conjunction(around.premises))
             if around.premises
             else TRUE
         )
@@ -315,7 +315,7 @@ class PropertyTranslator:
         t = self.t
         test = make_junction("and", [*around.fixed, self.translate_premises(around)])
         made = t.short_circuit(
-            "or", [lambda: make_not(test), lambda: t.translate_set_or_condition(e, scope)]
+            "or", [lambda: make_not(test), lambda: t.translate_condition(e, scope)]
         )
         loops = Comprehension(t, list(around.loops))
         return (
@@ -361,9 +361,7 @@ class PropertyTranslator:
             meant = make_junction(
                 "and", [*(t.make_membership(*x) for x in around.loops), *around.fixed]
             )
-            goal = make_junction(
-                "or", [make_not(meant), t.translate_set_or_condition(e, scope)]
-            ).text
+            goal = make_junction("or", [make_not(meant), t.translate_condition(e, scope)]).text
             if around.premises:
                 premise = make_junction(
                     "and",

@@ -100,6 +100,8 @@ def add_refinement(
     other.translate_init_and_next(abstract.initial, abstract.step)
     if any(len(m.nexts) < len(texts.names) for m in other.steps.values()):
         raise cannot_import("an action that leaves a variable open")
+    if other.asserts or texts.asserts:
+        raise cannot_import("an Assert in a refined specification")
     store = FieldWriter(t, abstract.fields, first=True)
     given = []
     for field, formula in abstract.mapping.items():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -91,13 +92,17 @@ class Comprehension:
         things: dict[str, Thing] = {}
         last: Thing = TRUE
         earlier, first = len(self.t.risky), len(self.names)
-        for b in bounds:
+        for i, b in enumerate(bounds):
             if b.domain is None:
                 raise cannot_import("a name that may be anything")
             if b.tuple and len(b.names) == 1:
                 raise cannot_import("a tuple pattern with one name")
             for name in ["item"] if b.tuple else b.names:
-                last = self.iterate_over(name, b.domain, scope)
+                try:
+                    last = self.iterate_over(name, b.domain, scope)
+                except UnreachableCode:
+                    self.declare_skipped_domains(bounds[i + 1 :], scope, earlier)
+                    raise
                 if b.tuple:
                     things |= zip(
                         b.names, self.t.split_key(self.t.to_code(last), len(b.names)), strict=True
@@ -106,6 +111,17 @@ class Comprehension:
                     things[name] = last
         self.record_unevaluated_domains(bounds[0].domain or s.Apply("TRUE"), earlier, first)
         return self.t.bind(scope, things), last
+
+    def declare_skipped_domains(
+        self, bounds: Sequence[s.QuantifierBound], scope: Scope, earlier: int
+    ) -> None:
+        """A binder is dropped if one of its sets is always empty, but TLC evaluates the others too.
+        Translate the remaining ``bounds`` for their types, and declare what may be undefined."""
+        t = self.t
+        for domain in (b.domain for b in bounds if b.domain):
+            with t.nested_scope(), suppress(UnreachableCode):
+                Comprehension(t).iterate_over("x", domain, scope)
+            t.record_missing_operands(domain, earlier, "")
 
     def record_unevaluated_domains(self, e: s.Expr, earlier: int, first: int) -> None:
         """TLC evaluates all sets of a binder, whereas Python is certain to evaluate only the set
@@ -260,7 +276,7 @@ def translate_quantifier(loops: Comprehension, e: s.Quantified, scope: Scope) ->
     if every and isinstance(body, s.Apply) and body.name == "=>":
         loops.add_condition(t.translate_set_or_condition(body.args[0], scope))
         body = body.args[1]
-    made = t.as_condition(t.translate_set_or_condition(body, scope))
+    made = t.translate_condition(body, scope)
     if made is (TRUE if every else FALSE):
         return made
     if not loops.names:
@@ -306,8 +322,8 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             return t.short_circuit(
                 "or", [partial(translate_membership, t, part, around, x) for part in parts]
             )
-        case s.SetFilter(s.QuantifierBound((name,), over), body) if over and is_symbolic_set(
-            t, over, around
+        case s.SetFilter(s.QuantifierBound((name,), over, tuple=False), body) if (
+            over and is_symbolic_set(t, over, around)
         ):
             tests = [
                 lambda: translate_membership(t, over, around, x),

@@ -62,6 +62,13 @@ class TypedCode:
         """Return the text, in parentheses if its precedence is below ``level``."""
         return self.text if self.level >= level else f"({self.text})"
 
+    def is_same_as(self, other: TypedCode) -> bool:
+        """Whether two expressions are equal in every state. Equal texts do not show that, because
+        ``None`` stands for another value in each type."""
+        return self.text == other.text and (
+            self.type == other.type or not mentions_name("None", self.text)
+        )
+
     @property
     def is_narrowable(self) -> bool:
         """Whether a test can narrow its type."""

@@ -395,7 +395,7 @@ class ValueBuilder(TranslationContext):
             return f.entry(key)
         if f.how[:1] == ("table",):
             return self.read_entry(f.how[1], self.expect_integer(key))
-        if f.how[:1] == ("put",) and f.how[2].text == key.text:
+        if f.how[:1] == ("put",) and f.how[2].is_same_as(key):
             return self.to_code(f.how[3])
         if self.record_classes_of(f) and only_alternative(key.type).kind != "int":
             if isinstance(key.value, str):
@@ -510,7 +510,7 @@ class ValueBuilder(TranslationContext):
             )
         a, b = self.to_code(a), self.to_code(b)
         self.types.record_comparison(a.type, b.type)
-        if a.text == b.text != "None":
+        if a.is_same_as(b):
             return TRUE
         for one, other in ((a, b), (b, a)):
             if one.how[:1] == ("tag",) and other.value is not None:
@@ -663,7 +663,7 @@ class ValueBuilder(TranslationContext):
             self.to_storable(new),
             add_constant(self.expect_integer(key), -form.low),
         )
-        if f.how[:1] == ("put",) and f.how[2].text == key.text:
+        if f.how[:1] == ("put",) and f.how[2].is_same_as(key):
             f = self.to_code(f.how[1])
         type_ = self.types.join(f.type, make_type("seq", item.type, form.low))
         whole, item = self.convert_to(f, type_), self.convert_to(item, only_alternative(type_).of)

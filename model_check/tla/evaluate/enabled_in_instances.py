@@ -24,7 +24,7 @@ from ..names import (
 )
 from .levels import NEXT, PRIMED, LevelAnalysis, children
 
-__all__ = ["find_ambiguity", "require_agreement"]
+__all__ = ["depends_on_instantiation", "find_ambiguity", "require_agreement"]
 
 
 def find_ambiguity(
@@ -35,11 +35,7 @@ def find_ambiguity(
     ``targets`` has what each variable of the module stands for; None for an expression.
     """
     home = scope.module_scope
-    known = [target for target in targets.values() if target is not None]
-    has_aliases = len(set(known)) < len(known)
-    separate: dict[Meaning, str] = {
-        home.names[name]: name for name, target in targets.items() if has_aliases or target is None
-    }
+    separate = separate_variables(home, targets)
     renamed = {t: name for name, t in targets.items() if t is not None and t.name != name}
     if renamed:  # that matters only if `e` also primes the module's own variable
         arguments = {
@@ -59,6 +55,25 @@ def find_ambiguity(
                 "TLA200",
             )
     return None
+
+
+def separate_variables(home: Scope, targets: Mapping[str, Variable | None]) -> dict[Meaning, str]:
+    """Return the variables of an instance that ENABLED may assign apart from their ``targets``."""
+    known = [target for target in targets.values() if target is not None]
+    has_aliases = len(set(known)) < len(known)
+    return {
+        home.names[name]: name for name, target in targets.items() if has_aliases or target is None
+    }
+
+
+def depends_on_instantiation(
+    levels: LevelAnalysis, e: s.Expr, scope: Scope, targets: Mapping[str, Variable | None]
+) -> bool:
+    """Whether ``ENABLED e`` may change its value if the ``targets`` are substituted into ``e``."""
+    separate = separate_variables(scope.module_scope, targets)
+    return find_ambiguity(levels, e, scope, targets) is not None or any(
+        separate.keys() & dependencies(meaning) for _, meaning in names_in(e, scope)
+    )
 
 
 def require_agreement(error: TlaError, joint: bool, apart: bool) -> bool:

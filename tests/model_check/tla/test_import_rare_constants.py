@@ -100,6 +100,14 @@ NOT_PROVED = {
     "EXCEPT of None": Case(
         first=optional("[f |-> 1]"), step="x' = IF Rare THEN [x EXCEPT !.f = 2] ELSE x"),
     "an equivalence with None": Case(r"(x <=> TRUE) \/ z = 0", optional("TRUE")),
+    "None stands for two values": Case(
+        "<<Nil, z>> = <<Void, z>>",
+        "[f |-> IF N = 2 THEN Nil ELSE 1, g |-> IF N = 2 THEN Void ELSE S]",
+        constants=("Void = Void",)),
+    "a one-name pattern filters a set of functions": Case(
+        r"\A k \in S : <<k>> \in {<<e>> \in [1..1 -> S] : e # k /\ z = 0}"),
+    "a one-name pattern in a function definition": Case(
+        r"\A k \in S : F[<<k>>] # k", more=r"F[<<e>> \in [1..1 -> S]] == e"),
     "fields that are Python keywords": Case("x.from = x.from_", "[from |-> 1, from_ |-> 0]"),
 }  # fmt: skip
 
@@ -136,6 +144,11 @@ UNDEFINED_FOR = "<<1>>[IF Rare /\\ {} THEN 2 ELSE 1] > 0".format
     (Case(r"0 \in DOMAIN x", r"[i \in {<<F(0), z>>[1]} |-> z]",
         more="F(n) == n + IF Rare THEN 1 ELSE 0"), "N is 1"),
     (Case("[x EXCEPT !.f = 2] # <<>>", RECORD_OR_EMPTY), "ill-typed part"),
+    (Case(r"(CHOOSE i \in x : TRUE).f = 1", "{1}"), "ill-typed part"),
+    (Case("UNION x = {1}", "{<<1>>}"), "ill-typed part"),
+    (Case("(x => FALSE)", "{}"), "ill-typed part"),
+    (Case(r"\A i \in x, j \in z : FALSE", "{}"), "ill-typed part"),
+    (Case(r"\A i \in {}, j \in x : FALSE", optional("{1}")), LOST_OPERAND),
     (Case("IsFiniteSet(x)", optional("{1}")), LOST_OPERAND),
     (Case("Len(x) > z", optional("<<1, 2>>")), LOST_OPERAND),
     (Case("z = IF x THEN 0 ELSE 0", optional("TRUE")), LOST_OPERAND),
@@ -168,3 +181,57 @@ Inv == \A s \in S : x[s] # Nil => x[s].f > 0"""
 def test_a_built_in_operator_cannot_replace_another(tmp_path):
     path = Case("Head(x) = 0", "<<0, 1>>", configuration="Head <- Last").write(tmp_path)
     assert "replaced by a built-in one" in " ".join(run("prove", str(path)).output.split())
+
+
+def write_module(folder, text, other="", configuration=""):
+    """Write a module that holds with ``N = 1`` and fails with 37, and the ``other`` one."""
+    other = f"---- MODULE Other ----\nEXTENDS Integers, TLC  VARIABLES v, w\n{other}\n====\n"
+    (folder / "Other.tla").write_text(other, encoding="utf-8")
+    head = "EXTENDS Integers  CONSTANTS N, S  VARIABLES x, y\nRare == N + N = 74\n"
+    head += "Init == x = 0 /\\ y = [k \\in S |-> 0]\n"
+    given = "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE CONSTANTS N = 1 S = {a, b}"
+    path = put(folder, head + text, f"{given} {configuration}")
+    assert run("check", str(path), "--engine", "interpret", "--const", "N=37").exit_code in (12, 65)
+    return path
+
+
+@pytest.mark.parametrize(("step", "exit_code"), [
+    (r"(x' = 1 /\ y' = [k \in S |-> x']) \cdot Reset", 14),
+    (r"((x' = 1 /\ y' = y) \cdot (x' = 0 /\ y' = [k \in S |-> x])) \cdot Reset", 14),
+    (r"TRUE \cdot Reset", 65),
+])  # fmt: skip
+def test_each_composed_action_reads_its_own_states(step, exit_code, tmp_path):
+    text = rf"""Reset == x' = 0 /\ y' = y
+Next == UNCHANGED <<x, y>> \/ (Rare /\ ({step}))
+Inv == x = 0 /\ \A k \in S : y[k] = 0"""
+    done = prove_without_validation(write_module(tmp_path, text))
+    assert done.exit_code == exit_code, done.output
+
+
+@pytest.mark.parametrize(("substitute", "action", "is_left_out"), [
+    ("0", "v' = 1 /\\ w' = 2", True),
+    ("x", "v' = 1 /\\ w' = 2", True),
+    ("x + 1", "v' = 1 /\\ w' = 7", True),
+    ("0", "v' = 1", False),
+])  # fmt: skip
+def test_enabled_is_not_substituted_into(substitute, action, is_left_out, tmp_path):
+    text = f"""I == INSTANCE Other WITH v <- x, w <- {substitute}
+Next == UNCHANGED <<x, y>>
+Inv == Rare => ~I!Possible"""
+    path = write_module(tmp_path, text, f"Step == {action}\nPossible == ENABLED Step")
+    assert ("Inv is left out" in imported(path)) == is_left_out
+    assert prove_without_validation(path).exit_code == 14
+
+
+@pytest.mark.parametrize(
+    "step", ["Assert(v = 5, 0) /\\ v' = 1", "v' = (IF Assert(v = 5, 0) THEN 1 ELSE 2)"]
+)
+def test_an_assertion_of_a_refined_specification_is_declared(step, tmp_path):
+    text = r"""I == INSTANCE Other WITH v <- x, w <- 0
+Next == Rare /\ x' = 1 /\ y' = y
+Inv == x >= 0
+Refines == I!Spec"""
+    other = rf"Spec == v = 0 /\ w = 0 /\ [][{step} /\ w' = w]_<<v, w>>"
+    assert "an Assert is left out" in imported(
+        write_module(tmp_path, text, other, "PROPERTY Refines")
+    )
