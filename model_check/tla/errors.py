@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ...spec.lang.errors import Span, SpecError
 
-__all__ = ["EvaluationError", "TlaError", "unsupported_construct"]
+__all__ = ["EvaluationError", "TlaError", "constant_needed_error", "unsupported_construct"]
 
 
 class TlaError(SpecError):
@@ -26,3 +26,7 @@ class EvaluationError(TlaError):
 def unsupported_construct(what: str, advice: str, at: Span | None = None) -> TlaError:
     """Build the error for a TLA+ construct that is not supported."""
     return TlaError(f"{what} is not supported", advice, at, "TLA200")
+
+
+def constant_needed_error(found: str, at: Span) -> TlaError:
+    return TlaError(f"{found}, but a constant is needed", "use constants alone here", at, "TLA201")

@@ -11,9 +11,11 @@ from itertools import pairwise
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Exploration, Finding
 from ..explore.system import State
+from .configured_formulas import written_level
 from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT
 from .evaluate.registers import POSSIBLE, REGISTERS, unsupported_error
+from .semantics.symbols import ACTION
 from .side_effects import READERS, WRITERS, find_helper_call
 from .system import TlaSystem, as_tla_state
 
@@ -26,6 +28,8 @@ __all__ = [
 
 MOST_EXPANDED = 1 << 12
 """Of this many walked states, the steps that were not taken can be witnesses too."""
+LEAST_INSPECTED = 1 << 12
+"""In this many steps, formulas that have a witness are still evaluated: they may lack a value."""
 
 
 def check_postconditions(machine: Evaluator, found: Exploration) -> Iterator[Finding]:
@@ -83,7 +87,8 @@ def compile_possible_formulas(
     """Return the named formulas of ``_POSSIBLE``, by the number of states that they take."""
     compiled: dict[int, list[tuple[str, Callable[..., bool]]]] = {1: [], 2: []}
     for claim in machine.model.possible:
-        steps = bool(machine.x.levels.level_of(claim.formula, claim.scope) & NEXT)
+        level = machine.x.levels.level_of(claim.formula, claim.scope)
+        steps = bool(level & NEXT) or written_level(machine.model, claim) == ACTION
         compiled[1 + steps].append((claim.name, machine.compile_conjunction([claim], steps=steps)))
     return compiled
 
@@ -96,19 +101,40 @@ class PossibleWitnesses:
         self._system = system
         self._formulas = compile_possible_formulas(system.machine)
         self._expanded: set[State] = set()
+        self._inspected = 0
         self.missing = dict.fromkeys(claim.name for claim in system.machine.model.possible)
+        self._refuse_shared_registers()
+
+    def _refuse_shared_registers(self) -> None:
+        machine, formulas = self._system.machine, self._system.formulas
+        own = [formula for listed in self._formulas.values() for _, formula in listed]
+        checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed
+        for ours, theirs in ((READERS, WRITERS), (WRITERS, READERS)):
+            found = find_helper_call(machine, ours, *own)
+            if found and find_helper_call(machine, theirs, machine.successors()[0], *checks, *own):
+                raise unsupported_error(
+                    "a register in _POSSIBLE, with walks that read and change registers,",
+                    "its value depends on TLC's order of evaluation, which only `check` follows",
+                    machine.x.code.span_of_line(found.lineno),
+                )
+
+    @property
+    def wants_walks(self) -> bool:
+        return bool(self.missing) or self._inspected < LEAST_INSPECTED
 
     def inspect_initial_states(self) -> None:
-        for state in self._system.initial() if self.missing else ():
+        for state in self._system.initial():
             if self._system.within(state):
                 self._evaluate(state)
 
     def inspect_walk(self, states: Sequence[State]) -> None:
         registers = dict(REGISTERS)  # a constraint that is evaluated again must not change them
-        for source, taken in pairwise(states if self.missing else ()):
+        for source, taken in pairwise(states if self.wants_walks else ()):
+            self._inspected += 1
             for target in (taken, *self._untried_successors(source)):
                 self._evaluate(target)
-                self._evaluate(source, target)
+                if target != source or self._system.satisfies_action_constraints(source, target):
+                    self._evaluate(source, target)
         REGISTERS.update(registers)
 
     def _untried_successors(self, state: State) -> list[State]:
@@ -125,5 +151,5 @@ class PossibleWitnesses:
             [as_tla_state(state).values for state in states],
         )
         for name, formula in self._formulas[len(states)]:
-            if name in self.missing and self._system.evaluate(formula, level, *values) is True:
-                del self.missing[name]
+            if self._system.evaluate(formula, level, *values) is True:
+                self.missing.pop(name, None)

@@ -12,6 +12,7 @@ from ..explore.ltl_tableau import Ltl
 from ..explore.search import LimitReached, Path, StopReason
 from ..explore.system import Notation, State, Transition
 from . import syntax as s
+from .configured_formulas import check_configured_levels
 from .errors import EvaluationError
 from .evaluate.actions import ActionLabel
 from .evaluate.evaluator import Evaluator, Step
@@ -115,6 +116,7 @@ class TlaSystem:
         self.reader = TemporalDecomposer(machine)
         model = machine.model
         self.parts = {claim.name: self.reader.split_property(claim) for claim in model.properties}
+        check_configured_levels(self.reader, (x for p in self.parts.values() for x in p.initial))
         invariants, step_claims = list(model.invariants), list[NamedFormula]()
         for claim in model.properties:
             parts = self.parts[claim.name]
@@ -320,13 +322,15 @@ class TlaSystem:
         return within is None or self.evaluate(within, state.level, state.values) is True
 
     def allows(self, state: State, target: State) -> bool:
+        holds = self.satisfies_action_constraints(state, target)
+        return holds or self._is_ignored_self_loop(state, target)
+
+    def satisfies_action_constraints(self, state: State, target: State) -> bool:
         allowed, source = self.formulas.allowed, as_tla_state(state)
         if allowed is None:
             return True
-        holds = (
-            self.evaluate(allowed, source.level, source.values, as_tla_state(target).values) is True
-        )
-        return holds or self._is_ignored_self_loop(state, target)
+        values = source.values, as_tla_state(target).values
+        return self.evaluate(allowed, source.level, *values) is True
 
     def _is_ignored_self_loop(self, state: State, target: State) -> bool:
         """A step that changes nothing violates nothing, unless more than the state is observed."""

@@ -15,7 +15,7 @@ from types import CodeType
 from typing import Any
 
 from .. import syntax as s
-from ..errors import EvaluationError, TlaError, unsupported_construct
+from ..errors import EvaluationError, TlaError, constant_needed_error, unsupported_construct
 from ..modules import RootModule
 from ..names import (
     BuiltInOperator,
@@ -311,12 +311,7 @@ class ExpressionCompiler:
                 return code.call(name) if later else code.name(name)
             case Variable():
                 if frame.now is None:
-                    raise TlaError(
-                        f"{meaning.name} is a variable, but a constant is needed",
-                        "use constants alone here",
-                        e.at,
-                        "TLA201",
-                    )
+                    raise constant_needed_error(f"{meaning.name} is a variable", e.at)
                 return frame.now.read(code, meaning, e.at)
             case Constant():
                 return self.compile_declared_constant(meaning, args, e, frame)
@@ -537,10 +532,11 @@ class ExpressionCompiler:
             except Exception:  # also Python's own, from a constant without a value
                 del self.functions[key]
                 raise
-        values = []
+        values, definition = [], defined.definition
         if not here:
             if level & NOW:
-                assert frame.now is not None
+                if frame.now is None:  # the configuration has put it in the place of a constant
+                    raise constant_needed_error(f"{definition.name} uses a variable", definition.at)
                 values.append(frame.now.as_tuple(self.code))
             if level & NEXT:
                 assert frame.then is not None

@@ -2,7 +2,8 @@
 
 Of the states with one view, a breadth-first search explores the first. Every order picks it from
 the same level. So all orders agree, TLC's among them, unless two *rivals* meet: states of one level
-with one view, which differ in a variable that can influence a guard, a property or the view.
+with one view, which differ in a variable that can influence a guard, a property, the view or
+an error.
 
 A variable that is read only by tests of it alone, such as ``last # None``, makes rivals only if a
 test tells the two values apart. Otherwise both states have the same properties, and steps to states
@@ -27,8 +28,16 @@ from .terms import Term, slots_of
 
 __all__ = ["ViewRivalDetector"]
 
+Place = tuple[Term, ...]
+"""A function and an argument."""
+
 MOST_TEST_COST = 200
 """A costlier predicate is no test, since it is evaluated even where a guard would skip it."""
+TOTAL = frozenset({
+    "slot", "constant", "tuple", "record", "set", "plus", "subtract", "append",
+    "concat", "cup", "cap", "minus", "merge", "size", "cardinality", "domain", "except", "let",
+})  # fmt: skip
+"""These terms evaluate all their operands, and have a value if those are of the right kinds."""
 
 
 class ViewRivalDetector:
@@ -101,8 +110,8 @@ def _list_search_terms(kernel: ModelKernel) -> list[Term]:
 
 
 def find_cone_of_influence(kernel: ModelKernel) -> int:
-    """Return a bit for each variable that can influence a guard, a property, a constraint or the
-    VIEW, now or after some steps."""
+    """Return a bit for each variable that can influence a guard, a property, a constraint, the
+    VIEW or whether a new value is defined, now or after some steps."""
     width = kernel.width
     sources = [0] * (width + 1)  # of the new value of each variable, and last of all guards
     visited: set[object] = set()
@@ -110,6 +119,25 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
     def variables_read(term: Term, bound: Mapping[int, int]) -> int:
         read = (1 << i % width if i < 2 * width else bound.get(i, 0) for i in slots_of(term.slots))
         return reduce(or_, read, 0)
+
+    def visit_value(term: Term, bound: Mapping[int, int], updated: frozenset[Place]) -> None:
+        """Treat as guards the parts that can lack a value. TLC skips an EXCEPT of a key outside
+        the domain, so the old value of a place that is being ``updated`` is not among them."""
+        if (key := (updated, term, *map(bound.get, slots_of(term.slots)))) in visited:
+            return
+        visited.add(key)
+        if term.op in ("apply", "field") and term.args in updated:
+            return
+        if term.op not in TOTAL:
+            sources[width] |= variables_read(term, bound)
+        elif term.op == "let":
+            visit_value(term.args[0], bound, updated)
+            inner = {**bound, term.data[0]: variables_read(term.args[0], bound)}
+            visit_value(term.args[1], inner, updated)
+        else:
+            for i, part in enumerate(term.args):
+                is_new = term.op == "except" and i == 2
+                visit_value(part, bound, updated | {term.args[:2]} if is_new else updated)
 
     def visit(term: Term, bound: Mapping[int, int]) -> None:
         if (key := (term, *map(bound.get, slots_of(term.slots)))) in visited:
@@ -120,9 +148,11 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
         elif term.op == "step":
             for variable, value in zip(term.data[1:], term.args[1:], strict=True):
                 sources[variable] |= variables_read(value, bound)
+                visit_value(value, bound, frozenset())
         elif term.op in ("let", "any"):
             read = variables_read(term.args[0], bound)
             sources[width] |= read * (term.op == "any")
+            visit_value(term.args[0], bound, frozenset())
             visit(term.args[1], {**bound, term.data[0]: read})
         else:
             for part in term.args:

@@ -214,7 +214,7 @@ class NativeWalks(Search):
 
     def _look_for_possible_witnesses(self) -> None:
         for walk in range(self.batch.size):
-            if self._witnesses is None or not self._witnesses.missing:
+            if self._witnesses is None or not self._witnesses.wants_walks:
                 return
             self.report_progress()
             self._witnesses.inspect_walk(self.batch.states_of_walk(walk))

@@ -56,13 +56,15 @@ class AnalysisResult:
     ``without_level`` holds the locations of the parameters whose level does not raise the level of
     their operator. ``used`` names the operators of built-in modules that occur. ``recursive`` holds
     the locations of the definitions that are declared RECURSIVE. ``references`` pairs each
-    reference such as ``Inv!2`` with the body of the definition that it names.
+    reference such as ``Inv!2`` with the body of the definition that it names. ``levels`` has the
+    level of each definition as it is written, before any replacement, by its location.
     """
 
     without_level: set[Span]
     used: set[str]
     recursive: set[Span]
     references: list[tuple[s.Subexpression, s.Expr]]
+    levels: dict[Span, int]
 
 
 def analyse(module: s.Module, find: Finder) -> AnalysisResult:
@@ -79,7 +81,7 @@ class _ModuleCache:
         self.find = find
         self.checked: dict[str, Exports] = {}
         self.open: list[str] = []
-        self.facts = AnalysisResult(set(), set(), set(), [])
+        self.facts = AnalysisResult(set(), set(), set(), [], {})
 
     def exports_of(self, name: str, at: Span) -> Exports:
         if name in self.open:
@@ -222,6 +224,7 @@ class _ModuleAnalyser:
         self.modules.facts.without_level.update(
             x.at for x in symbol.parameters if x.at and x not in symbol.level.symbols
         )
+        self.modules.facts.levels[definition.at] = symbol.level.value
         table.put(symbol, export=export)
 
     # --------------------------------------------------------------------------- instances

@@ -57,6 +57,7 @@ SAME = [
     ("Count POSTCONDITION P", "TLCGet(1) = 8 ASSUME TLCSet(1, 7)", "P"),
     ("Count _POSSIBLE P", "x = 4", FINE),
     ("Count _POSSIBLE P", "x = 5", "P"),
+    ("Count _POSSIBLE P", "2 \\div (2 - x) = x'", "error"),
     ("Count _POSSIBLE P", "x = 3 /\\ x' = 4", FINE),
     ("Count _POSSIBLE P", "x' = x", "P"),
     ("Fan _POSSIBLE P", "x = 77", FINE),
@@ -111,6 +112,24 @@ def test_what_depends_on_tlcs_own_walks_is_refused(definition, named, tmp_path):
 def test_taken_steps_are_witnesses_in_any_number_of_states(engine, tmp_path, monkeypatch):
     monkeypatch.setattr(postconditions, "MOST_EXPANDED", 0)
     assert answer(model_of(tmp_path, "Count _POSSIBLE P", "x = 3 /\\ x' = 4"), engine) == FINE
+
+
+@ENGINES
+def test_an_excluded_stuttering_step_is_no_witness(engine, tmp_path):
+    text = "x' = x\nMoves == x' # x\nLazy == x = 0 /\\ [][x' \\in {0, 1}]_x"
+    assert answer(model_of(tmp_path, "Lazy _POSSIBLE P", text), engine) == FINE
+    assert (
+        answer(model_of(tmp_path, "Lazy _POSSIBLE P ACTION_CONSTRAINT Moves", text), engine) == "P"
+    )
+
+
+@pytest.mark.parametrize(
+    "text", ["TLCGet(1) = 0\nJ == TLCSet(1, x)", "TLCSet(1, x)\nJ == TLCGet(1) = 0"]
+)
+def test_possible_shares_no_register_with_the_walks(text, tmp_path):
+    model = model_of(tmp_path, "Count _POSSIBLE P INVARIANT J", text + "\nASSUME TLCSet(1, 0)")
+    with pytest.raises(SpecError, match="a register in _POSSIBLE"):
+        simulate(model, WALKS)
 
 
 def test_a_postcondition_is_listed_only_if_it_was_checked(tmp_path):

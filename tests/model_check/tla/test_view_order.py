@@ -6,6 +6,7 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import Holds
 from ballotproof.model_check.languages import tla
+from ballotproof.spec.lang.errors import SpecError
 
 from .checking import report_of, traces_of
 from .test_native import checked, put
@@ -76,6 +77,33 @@ def test_values_that_no_test_tells_apart_are_no_rivals(guard, tmp_path):
 def test_every_way_to_read_a_hidden_variable_makes_rivals(guard, value, tmp_path):
     verdict, _ = check_as_large(tmp_path, guard.replace("VALUE", value))
     assert traces_of(verdict)["Inv"].states()[-1]["step"] == 2
+
+
+UPDATED = r"""EXTENDS Naturals, Sequences, TLC
+VARIABLES step, hidden, log
+Init == step = 0 /\ hidden = 0 /\ log = <<0>>
+Pick == step = 0 /\ \E i, j \in step..1 : i # j /\ hidden' = i /\ step' = 1 /\ log' = <<i>>
+Next == Pick \/ (step = 1 /\ step' = 2 /\ hidden' = hidden /\ log' = NEW)
+View == step"""
+HIDING = "INIT Init NEXT Next VIEW View CHECK_DEADLOCK FALSE"
+
+
+@pytest.mark.parametrize("new", [
+    "<<1 \\div (1 - hidden)>>",
+    "Append(log, Assert(hidden = 0, 1))",
+    "CASE hidden = 0 -> log",
+    "[log EXCEPT ![1] = log[hidden + 1]]",
+    "LET v == 1 % (1 - log[1]) IN <<v, v>>",
+])  # fmt: skip
+def test_an_error_in_the_new_value_of_a_hidden_variable_is_found(new, tmp_path):
+    with pytest.raises(SpecError, match="TLA300"):
+        checked(put(tmp_path, UPDATED.replace("NEW", new), HIDING), "native")
+
+
+@pytest.mark.parametrize("new", ["Append(log, hidden + 1)", "[log EXCEPT ![1] = @ + hidden]"])
+def test_a_history_variable_makes_no_rivals(new, tmp_path):
+    verdict, search = checked(put(tmp_path, UPDATED.replace("NEW", new), HIDING), "native")
+    assert (isinstance(verdict, Holds), search.kernel.formulas.rival_variables) == (True, ())
 
 
 MANY = r"""EXTENDS Naturals

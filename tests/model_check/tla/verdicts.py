@@ -497,7 +497,20 @@ BRANCHES += [
 ]
 EVALUATION += [*KINDS, *FIRST, *TEXTS, *BRANCHES]
 
+REPLACED = "K(a) == a\nN(a) == n < 9\n"
 TRIVIAL = [
+    rejected(REPLACED + "Inv == K(n')", "INVARIANT", INV + "CONSTANT K <- N"),
+    rejected("CONSTANT K(_)\nN(a) == ENABLED a\nInv == K(n' = 1)", "Inv", INV + "CONSTANT K <- N"),
+    accepted("K == n' = 1\nN == TRUE\nInv == K", INV + "CONSTANT K <- N"),
+    rejected("Inv == TRUE \\/ UNCHANGED 1", "not written as one", INV),
+    rejected("K(a) == a = 1\nP == K(1) => K((1)')", "is an action", SPEC + "PROPERTY P"),
+    accepted("K(a) == n = 0\nP == K((1)') /\\ ENABLED ((1)' = 1)", SPEC + "PROPERTY P"),
+    rejected("Stop == FALSE", "is a constant", "INIT Init NEXT Stop CHECK_DEADLOCK FALSE"),
+    rejected("A == 1 = 2", "is a constant", SPEC + "ACTION_CONSTRAINT A"),
+    accepted("A == 1 = 1", SPEC + "ACTION_CONSTRAINT A"),
+    rejected("P == n = 1", "is a constant", SPEC + "_POSSIBLE P CONSTANT P = TRUE"),
+    broken("P == (1)' = 1 /\\ n = 3\nA == n < 3", SPEC + "_POSSIBLE P ACTION_CONSTRAINT A"),
+    rejected("CONSTANT K(_)\nN(a) == n = 0\nASSUME K(1)", "N uses a", SPEC + "CONSTANT K <- N"),
     rejected("P == <>[]TRUE => TRUE", "tautology", STAYS),
     rejected("P == \\A i \\in {} : <>(n = i)", "tautology", STAYS),
     rejected("CONSTANT K\nP == K > 1 => <>(n = 9)", "tautology", STAYS + " CONSTANT K = 1"),
