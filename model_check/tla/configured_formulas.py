@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.levels import children
-from .model import Formula, Model, NamedFormula, bare_action_error, look_up_formula
+from .model import Formula, Model, NamedFormula, bare_action_error
 from .names import DefinedOperator, Scope
 from .semantics.symbols import ACTION, CONSTANT, TEMPORAL
 from .temporal import TemporalDecomposer
@@ -46,8 +46,7 @@ def check_configured_levels(reader: TemporalDecomposer, initial: Iterable[Formul
         if _has_prime(reader, e, scope, set()):
             raise bare_action_error("PROPERTY", e)
     replaced = {given.name for given in config.constants if given.replaces}
-    steps = [look_up_formula(model, config.next)] if config.next else []
-    for claim in (*steps, *model.possible, *model.action_constraints):
+    for claim in (*model.possible, *model.action_constraints):
         if claim.name not in replaced and _is_constant(reader, claim):
             known = reader.machine.x.known_value(claim.formula, claim.scope)
             if known and not (known[0] is True and claim in model.action_constraints):

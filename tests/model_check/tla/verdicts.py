@@ -505,7 +505,6 @@ TRIVIAL = [
     rejected("Inv == TRUE \\/ UNCHANGED 1", "not written as one", INV),
     rejected("K(a) == a = 1\nP == K(1) => K((1)')", "is an action", SPEC + "PROPERTY P"),
     accepted("K(a) == n = 0\nP == K((1)') /\\ ENABLED ((1)' = 1)", SPEC + "PROPERTY P"),
-    rejected("Stop == FALSE", "is a constant", "INIT Init NEXT Stop CHECK_DEADLOCK FALSE"),
     rejected("A == 1 = 2", "is a constant", SPEC + "ACTION_CONSTRAINT A"),
     accepted("A == 1 = 1", SPEC + "ACTION_CONSTRAINT A"),
     rejected("P == n = 1", "is a constant", SPEC + "_POSSIBLE P CONSTANT P = TRUE"),
