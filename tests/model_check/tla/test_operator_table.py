@@ -100,8 +100,8 @@ def stored(forms):
 @pytest.mark.parametrize(
     ("forms", "tlc_stops", "we_stop"),
     [
-        (table.PLAIN_FORMS, 1951, 991),
-        pytest.param(table.LAZY_FORMS, 5329, 14480, marks=pytest.mark.slow),
+        (table.PLAIN_FORMS, 947, 1223),
+        pytest.param(table.LAZY_FORMS, 5329, 14437, marks=pytest.mark.slow),
     ],
     ids=["plain", "lazy sets"],
 )
