@@ -201,13 +201,18 @@ class ActionCompiler:
             error = find_ambiguity(self.x.levels, e, scope, targets)
         if error is None:
             return self.compile_enabled_in(e, scope, frame, seen)
-        if seen is not None or home.module is None:
+        if home.module is None:
             raise error
-        # Variables are only renamed. Evaluate it both with and without keeping them apart.
+        # Evaluate it as TLA+ defines it, and in each way in which TLC may read the arguments.
+        readings = [self.compile_enabled_in(e, scope, frame, seen)]
         own = self.elaborate_with_own_variables(home, home.module, also_renamed=True)
         assert own is not None
         apart = copy_scope_with_new_parent(scope, {home: own[0]}, arguments=False), own[1]
-        readings = [self.compile_enabled_in(e, scope, frame, x) for x in (None, apart)]
+        try:
+            others = [apart] if seen is None else [apart, None]
+            readings += [self.compile_enabled_in(e, scope, frame, x) for x in others]
+        except TlaError:
+            raise error from None
         check = self.x.store_global(partial(require_agreement, error), "agreement")
         return self.code.call(check, *readings)
 

@@ -76,11 +76,11 @@ def depends_on_instantiation(
     )
 
 
-def require_agreement(error: TlaError, joint: bool, apart: bool) -> bool:
-    """Return the value of an ambiguous ENABLED if both of its readings give the same."""
-    if joint != apart:
+def require_agreement(error: TlaError, *readings: bool) -> bool:
+    """Return the value of an ambiguous ENABLED if all of its readings give the same."""
+    if len(set(readings)) > 1:
         raise error
-    return joint
+    return readings[0]
 
 
 def is_argument(name: str, meaning: Meaning, home: Scope) -> bool:

@@ -130,6 +130,10 @@ def test_what_cannot_be_evaluated_exactly_is_refused(text, tmp_path):
         ),
         ("Next == x' = x /\\ y' = Nat\nClaim == [](x < 9)", "y holds Nat"),
         ("Next == x' = x /\\ y' = [a |-> <<{Nat}>>]\nClaim == [](x < 9)", "y holds Nat"),
+        (
+            "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Captured",
+            "before it has a value",
+        ),
         ("Next == Inc /\\ UNCHANGED (1 \\div 0)\nClaim == [](x < 9)", "division by zero"),
     ],
 )
@@ -142,7 +146,6 @@ def test_an_error_in_tlc_is_an_error(text, why, tmp_path):
     [
         "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Direct",
         "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Indirect",
-        "I == INSTANCE Hidden WITH v <- x + 1, w <- x\nClaim == []I!Captured",
         "I == INSTANCE Renamed WITH p <- x\nClaim == []~I!Joint(x' = x)",
     ],
 )

@@ -433,10 +433,8 @@ Direct == ENABLED (u' = 0 /\\ v' = 1)
 ====
 I == INSTANCE Two WITH u <- x, v <- x
 J == INSTANCE Two WITH u <- x, v <- x + 1"""
-    path = counter(tmp_path, r"I!Direct /\ J!Direct /\ x' = 1", inner)
+    path = counter(tmp_path, r"I!Direct /\ J!Direct /\ J!Apart /\ x' = 1", inner)
     assert checked(path, "native")[1].result.states == 2
-    with pytest.raises(SpecError, match="TLC may keep v' apart"):
-        checked(counter(tmp_path, r"J!Apart /\ x' = 1", inner), "native")
 
 
 def test_a_random_constant_is_drawn_once(tmp_path):
