@@ -26,6 +26,9 @@ GROWTH = 6
 """Groups are formed again when the number of states has grown by this factor."""
 STATES_PER_CODE = 8
 """With fewer, a leaf is nearly the whole state, and nothing that reads it is worth remembering."""
+FEW_CODES, MANY_CODES_FACTOR = 1 << 12, 32
+"""With more codes, the groups' tables are large, and packing doubles the memory of a search for
+little speed. It then takes this many times the states for each code."""
 LEAST_ROOM = 1 << 27
 MOST_SHARE, TRIAL = 1 << 23, 1 << 16
 """The words of a group's table, and the entries beyond which it has to be of use."""
@@ -40,6 +43,11 @@ MOST_BATCH = at.LANES
 
 def sample_indices(count: int, most: int) -> list[int]:
     return Random(0).sample(range(count), min(count, most))
+
+
+def has_too_many_codes(codes: int, states: int) -> bool:
+    """Whether the leaves of some states have too many values for packing to pay."""
+    return codes * STATES_PER_CODE * (MANY_CODES_FACTOR if codes > FEW_CODES else 1) > states
 
 
 class LevelHaltReason(NamedTuple):
@@ -91,7 +99,7 @@ class PackedStore:
         self.parts = StateLayout(kernel.program, sample, whole, width)
         twins = max(len(sample) - self.parts.most_values, 1)
         codes = self.parts.most_values**2 // (2 * twins) * images  # by the birthday paradox
-        if codes * STATES_PER_CODE > self.inside:
+        if has_too_many_codes(codes, self.inside):
             raise NotCompilable("such states")
         self.grouping = TermGrouper(self.parts, growing)
         self.groups: dict[tuple[Term, bool], int] = {}
@@ -133,7 +141,7 @@ class PackedStore:
         for keys, parents, first, end in shard.read_chunks(0, shard.count):
             rows = keys.address + first * words[at.ROW_BYTES], parents.address + 4 * first
             self.runner.call("pack_rows", *rows, end - first, self._numbers.buffer_info()[0])
-            if words[at.FAILED] or words[at.CODED] * STATES_PER_CODE > shard.count:
+            if words[at.FAILED] or has_too_many_codes(words[at.CODED], shard.count):
                 raise NotCompilable("such states")
         self.grow()
         self.runner.call("mark_range_seen", -self.outside, 0)

@@ -125,6 +125,16 @@ def test_threads_add_each_state_once_while_the_table_grows(words, threads, tmp_p
     assert [sum(x) for x in path_to(done, 20**4 - 1)] == [*range(77)]
 
 
+@pytest.mark.parametrize(("values", "is_packed"), [(20, True), (200, False)])
+def test_states_are_not_packed_if_a_leaf_has_many_values(values, is_packed, tmp_path):
+    """Both have more than STATES_PER_CODE states for each code."""
+    start = rf"x \in (1..{values}) \X (1..4) \X (1..5) \X {{0}}"
+    path = counter(tmp_path, "x' = [x EXCEPT ![4] = 1]", start=start)
+    with packing_at_once(), patch.multiple(packed, STATES_PER_CODE=8, FEW_CODES=100):
+        _, done = checked(path, "native")
+    assert (done.packed is not None, done.result.states) == (is_packed, 40 * values)
+
+
 def test_a_state_outgrows_its_word(tmp_path):
     step = r"\E i \in 1..60 : (IF i = 1 THEN TRUE ELSE x[i - 1]) /\ x' = [x EXCEPT ![i] = TRUE]"
     with packing_at_once(varied=1):
