@@ -64,7 +64,10 @@ def check_ghosts(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
 def _check_same_fields(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     given = {f.name: f for f in extended.fields}
     for f in of.fields:
-        if f.name not in given or given[f.name].sort != f.sort:
+        if f.name not in given or (given[f.name].sort, given[f.name].network) != (
+            f.sort,
+            f.network,
+        ):
             span = given[f.name].span if f.name in given else proof.at("protocol")
             raise Diagnostic.PROOF_FIELD.error(span, name=f.name, protocol=of.name)
 

@@ -147,6 +147,7 @@ class VerificationConditions:
     and goals that :func:`~.ranking.with_rankings` has added for liveness, and
     :func:`~.refinement.with_refinements` for refinement, by name. ``inherited`` names the
     invariants that :mod:`.inherited_invariants` takes from another proof; they have no obligations.
+    ``original`` is the protocol without the proof's extension; None stands for ``spec``.
     """
 
     proof: Proof
@@ -158,6 +159,7 @@ class VerificationConditions:
     candidates: tuple[n.Property, ...] = ()
     premises: Mapping[str, Premise | RefinementPremise] = field(default_factory=dict)
     inherited: tuple[str, ...] = ()
+    original: n.Spec | None = None
 
     def with_premises(self, added: Sequence[Premise | RefinementPremise]) -> VerificationConditions:
         """Add premises to the goals. **Errors** Unsupported if the name of one is taken."""
@@ -393,6 +395,7 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
         assumptions=extended.properties_of_kind(n.PropertyKind.ASSUMPTION),
         goals=goals,
         candidates=tuple(p for p in candidates if p.kind is n.PropertyKind.INVARIANT),
+        original=original,
     )
 
 

@@ -134,7 +134,7 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
     for x in find_cross_step_aliases(unsized_model_of(proof, proof.of), abstract):
         restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
-    specs = (spec, *(r.abstract for r in conditions.refinements))
+    specs = (spec, conditions.original or spec, *(r.abstract for r in conditions.refinements))
     for line in sorted({at.line for x in specs for at in x.float_operands}):
         restrictions += (f"the operands of `/` in line {line} stay within ±2**24",)
     return ProofScope(
@@ -228,16 +228,16 @@ def _step_invariants_without_stuttering(conditions: VerificationConditions) -> I
 
 
 def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[str, str]]:
-    part = {p.name for p in (*conditions.invariants, *conditions.steps)}
-    part |= {x.goal.name for x in conditions.rankings}
+    """Yield the properties that are not proved, with their kinds. The extension may remove one of
+    the protocol's, or give its name to a property of another kind."""
+    specs = conditions.spec, conditions.original or conditions.spec
+    proved = (*conditions.invariants, *conditions.steps, *(x.goal for x in conditions.rankings))
+    part = {(p.name, p.kind) for p in proved}
     bounds = (n.PropertyKind.ASSUMPTION, n.PropertyKind.CONSTRAINT, n.PropertyKind.TERMINAL)
-    for p in conditions.spec.properties:
-        if p.name not in part and p.kind not in bounds:
+    for p in (p for spec in specs for p in spec.properties):
+        if (p.name, p.kind) not in part and p.kind not in bounds:
             yield p.name, p.kind.value.replace("_", " ")
-    for p in conditions.candidates:
-        if p.name in methods_of(conditions.proof.of, "invariant"):
-            yield p.name, "invariant"
-    for r in conditions.spec.refinements:
+    for r in (r for spec in specs for r in spec.refinements):
         if r not in conditions.refinements:
             yield r.name, "refinement"
     for r in conditions.refinements:  # what is known of an abstract protocol may rest on these

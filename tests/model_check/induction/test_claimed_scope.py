@@ -23,6 +23,17 @@ class Ping:
     number: int
 
 
+class Stopped(Protocol):
+    clock: int
+
+    def init(self) -> None:
+        self.clock = 0
+
+    @action
+    def wait(self) -> None:
+        self.clock = 0
+
+
 class Plain(Protocol):
     clock: int
     log: tuple[int, ...]
@@ -144,3 +155,59 @@ def test_a_field_declared_again_does_not_hide_that_crashes_are_left_out(tmp_path
     code, output = prove(tmp_path, extension="busy: Map[Node, bool]")
     assert code == 0, output
     assert "for every size, without crashes" in output
+
+
+def test_an_extension_cannot_turn_a_network_into_a_set(tmp_path: Path) -> None:
+    extension = """network: Set[Ping]
+
+    def init(self) -> None:
+        self.clock = 0
+        self.log = ()
+        self.busy = fill(Node, False)
+        self.network = Set()
+
+    @action
+    def tick(self) -> None:
+        self.clock += 1
+        self.network.add(Ping(0))
+
+    @action
+    def take(self, m: Ping) -> None:
+        require(m in self.network)"""
+    code, output = prove(tmp_path, extension=extension)
+    assert code == 65, output
+    assert "error[BP803]" in output
+
+
+def test_an_extension_without_a_float_does_not_hide_its_range(tmp_path: Path) -> None:
+    extension = OVERRIDE + "self.network.receive(m)\n        require(self.clock > 2 * m.number)"
+    statement = "require(self.clock / 2 > m.number)"
+    code, output = prove(tmp_path, statement=statement, extension=extension)
+    assert code == 0, output
+    line = TEXT.splitlines().index("        {statement}") + 1
+    assert f"the operands of `/` in line {line} stay within" in output
+
+
+REFINES = """@refines(Stopped)
+    def late(self) -> Stopped:
+        return Stopped(clock=self.clock)"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "extension", ["late = None", "@invariant\n    def late(self) -> bool:\n        return True"]
+)
+@pytest.mark.parametrize(
+    ("more", "kind"),
+    [
+        ("@eventually\n    def late(self) -> bool:\n        return self.clock < 0", "eventually"),
+        ("@reachable\n    def late(self) -> bool:\n        return self.clock < 0", "reachable"),
+        (REFINES, "refinement"),
+    ],
+)
+def test_a_property_that_the_extension_hides_is_named_as_not_proved(
+    tmp_path: Path, more: str, kind: str, extension: str
+) -> None:
+    code, output = prove(tmp_path, more=more, extension=extension)
+    assert code == 0, output
+    assert f"not proved: late ({kind})" in output
