@@ -101,3 +101,4 @@ class ProveOptions:
     auto: bool = False
     time_s: float | None = None
     write: str | None = None
+    strict: bool = False

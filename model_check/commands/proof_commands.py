@@ -145,6 +145,12 @@ from .options import Options, ProveOptions
     is_flag=True,
     help="Not with --bounded: show each obligation's strategy, lemmas and time.",
 )
+@click.option(
+    "--strict",
+    is_flag=True,
+    help="Not with --bounded: exit with 15 on a warning, such as lines of a TLA+ module that were "
+    "not cross-checked.",
+)
 @CONFIG
 @TLA_CONSTANTS
 @JSON
@@ -229,6 +235,7 @@ EVERY_SIZE = {
     "cache": "results on finite instances are not cached; leave out --cache and --no-cache, "
     "or --bounded",
     "minimise": "--minimise is for proofs for every size; leave out --bounded",
+    "strict": "--strict is for proofs for every size; leave out --bounded",
     "graph": "--graph is for proofs for every size; leave out --bounded",
     "details": "--details is for proofs for every size; leave out --bounded, or ask for --json, "
     "which has each proof obligation by name",

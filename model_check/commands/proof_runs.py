@@ -10,7 +10,12 @@ from typing import Generic, TypeVar
 from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode
+from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
+from ..frontend.unchecked_code_warnings import (
+    warn_of_overwritten_model_list,
+    warn_of_unchecked_methods,
+)
 from ..induction.proof_reuse import reorder_bases_lemmas_first
 from ..tla_model import FoundModule, TlaModel, is_tla
 from .common import print_error
@@ -23,6 +28,7 @@ __all__ = [
     "find_target_proofs",
     "make_proof_lookup",
     "select_proofs_skipping_slow",
+    "warn_of_unchecked_parts",
 ]
 
 T = TypeVar("T")
@@ -87,6 +93,21 @@ def select_proofs_skipping_slow(
         chosen |= {f.identity: f for f in taken}
         named |= {f.identity for f in found}
     return list(chosen.values()), len(named - chosen.keys())
+
+
+def warn_of_unchecked_parts(one: FoundProof, *, has_results: bool) -> Iterator[UnusedCodeWarning]:
+    """Warn of code that a proof ignores and, if it ``has_results``, of the lines of a TLA+ module
+    whose translation was not validated."""
+    yield from warn_of_unchecked_methods(one.proof.protocol)
+    if one.proof.span is not None:
+        yield from warn_of_overwritten_model_list(one.proof.span.file, "PROOFS")
+    if has_results and one.import_not_cross_checked:
+        yield UnusedCodeWarning(
+            f"not cross-checked: parts of {', '.join(one.import_not_cross_checked)}",
+            advice="The proof trusts their translation, because no compared state executed them. "
+            "Prove again with constants that reach them: add `--const NAME=VALUE` or "
+            "`--config FILE`.",
+        )
 
 
 def attempt_proofs(

@@ -19,11 +19,8 @@ from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import count_processors
+from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import FoundProof, slug_of
-from ..frontend.unchecked_code_warnings import (
-    warn_of_overwritten_model_list,
-    warn_of_unchecked_methods,
-)
 from ..induction.bounded_json import FailedProofJson, encode_trace, failure_to_json
 from ..induction.cores import NOT_INDUCTIVE
 from ..induction.file_names import unique_file_names
@@ -37,7 +34,13 @@ from .certify import CertificateJson, Certifier, with_inherited_proofs
 from .common import echo_json, echo_lines, note_skipped_slow, print_warnings
 from .lemma_inference import InferenceJson, InferenceRunner, StartingProofFinder, format_inference
 from .options import ProveOptions
-from .proof_runs import ProofAttempt, attempt_proofs, make_proof_lookup, select_proofs_skipping_slow
+from .proof_runs import (
+    ProofAttempt,
+    attempt_proofs,
+    make_proof_lookup,
+    select_proofs_skipping_slow,
+    warn_of_unchecked_parts,
+)
 
 __all__ = ["format_headline", "format_proof_report", "run_proofs", "run_prove"]
 
@@ -139,6 +142,7 @@ def run_proofs(
         progress.report_text(lambda: f"{done} of {of}: {name}")
 
     earlier: list[ProofResult] = []
+    warnings: dict[str, list[UnusedCodeWarning]] = {}
 
     def prove_one(one: FoundProof) -> ProofResult:
         own = settings_for_proof(settings, one, found)
@@ -147,9 +151,9 @@ def run_proofs(
             report=report_progress, earlier=earlier,
         )  # fmt: skip
         earlier.append(made)
-        print_warnings(warn_of_unchecked_methods(one.proof.protocol))
-        if one.proof.span is not None:
-            print_warnings(warn_of_overwritten_model_list(one.proof.span.file, "PROOFS"))
+        warnings[one.identity] = [*warn_of_unchecked_parts(one, has_results=bool(made.results))]
+        progress.clear()
+        print_warnings(warnings[one.identity])
         if certifier is not None:
             certifier.certify(one.identity, made, settings, report_progress)
         return made
@@ -160,8 +164,12 @@ def run_proofs(
         if inferrer and (inference := inferrer.results.get(a.found.identity)) and not a.error:
             a = replace(a, code=inference.code)  # noqa: PLW2901  # it knows of Ctrl-C
         held = a.code is ExitCode.HOLDS
-        lacking = held and certifier and not certifier.answers[a.found.identity].verified
-        yield replace(a, code=ExitCode.INCONCLUSIVE) if lacking else a
+        if held and certifier and not certifier.answers[a.found.identity].verified:
+            yield replace(a, code=ExitCode.INCONCLUSIVE)
+        elif held and options.strict and warnings[a.found.identity]:
+            yield replace(a, code=ExitCode.VACUOUS)
+        else:
+            yield a
 
 
 def validate_graph_file(options: ProveOptions, proofs: int) -> Path | None:
@@ -251,8 +259,6 @@ def format_proof_report(
             f"  {count(states, 'state')} in {count(configurations, 'configuration')} "
             "cross-checked against the TLA+ evaluator"
         )
-    if one.import_not_cross_checked:
-        yield from wrap_list("  not cross-checked: parts of ", one.import_not_cross_checked)
     yield from format_open_obligations(p, paint, is_inferred=inference is not None)
     if options.details:
         yield ""

@@ -162,8 +162,45 @@ def test_the_verdict_names_the_lines_that_no_state_executes(tmp_path):
     lines = [f"It.tla:{x}" for x in (first, f"{first + 3}-{first + 4}", first + 9)]
     (proof,) = json.loads(run("prove", path, "--json", "--jobs", "1").stdout)["proofs"]
     assert proof["import_not_cross_checked"] == lines
-    said = f"not cross-checked: parts of {', '.join(lines)}"
-    assert said in run("prove", path, "--jobs", "1").output
+    said = f"warning: not cross-checked: parts of {', '.join(lines)}\n"
+    assert said in run("prove", path, "--jobs", "1", "--quiet").stderr
+
+
+def test_constants_that_reach_the_lines_end_the_warning(tmp_path):
+    text = r"""CONSTANT N  VARIABLE x
+Init == x = 0
+Next == x' = IF N > 1000000 THEN x + 2 ELSE x + 1
+Inv == x >= 0"""
+    words = ["prove", write(tmp_path, text, "N = 1"), "--jobs", "1"]
+    result = run(*words)
+    assert (result.exit_code, "`--const NAME=VALUE`" in result.stderr) == (0, True)
+    answer = json.loads(run(*words, "--strict", "--json").stdout)
+    assert (answer["exit_code"], answer["proofs"][0]["exit_code"]) == (15, 15)
+    result = run(*words, "--strict", "--const", "N=1000001")
+    assert (result.exit_code, result.stderr) == (0, "")
+
+
+@pytest.mark.parametrize(
+    ("initial", "invariant", "code", "said"),
+    [
+        (
+            "x = {} /\\ y = {1}",
+            r"y = {1} /\ \A a \in x, b \in y : FALSE",
+            0,
+            "proved for every size",
+        ),
+        (r"\E a \in S : y = a /\ (x = a \/ x \in S \ {a})", r"x = y \/ S # {y}", 0, "every size;"),
+        (r"\E a \in S : y = a /\ (x = a \/ x \in S \ {a})", "x = y", 12, "violates Inv"),
+        (r"\E a \in 1..N : y = a /\ (x = 7 \/ x \in a..2)", "x > 0", 65, "may be empty"),
+    ],
+)
+def test_empty_sets_are_no_internal_error(tmp_path, initial, invariant, code, said):
+    text = f"""CONSTANTS S, N  VARIABLES x, y
+Init == {initial}
+Next == UNCHANGED <<x, y>>
+Inv == {invariant}"""
+    result = run("prove", write(tmp_path, text, "S = {a, b} N = 2"), "--jobs", "1")
+    assert (result.exit_code, said in result.output) == (code, True), result.output
 
 
 def test_a_wrong_step_behind_a_guard_on_the_state_is_found(tmp_path):

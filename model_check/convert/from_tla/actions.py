@@ -5,7 +5,7 @@ An existential choice becomes a parameter, and each disjunct becomes a method of
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import takewhile
@@ -41,8 +41,18 @@ from .typed_code import (
     make_comparison,
     make_junction,
     make_not,
+    mentions_name,
 )
-from .types import BOOL, INT, NEVER, Type, UnreachableCode, cannot_import, locate_errors
+from .types import (
+    BOOL,
+    INT,
+    NEVER,
+    Type,
+    UnreachableCode,
+    cannot_import,
+    locate_errors,
+    only_alternative,
+)
 
 __all__ = ["ActionTranslator", "PartialMethod", "translate_enabled"]
 
@@ -381,7 +391,26 @@ class ActionTranslator:
             raise cannot_import("cases of an initial predicate with one name for two sets")
         if not is_needed and not is_never_empty(choice.over):
             self.t.narrowing.assume("no case of the initial predicate chooses from an empty set")
-            self.t.narrowing.not_empty += self.t.narrowing.sources.get(choice.over.text, [])
+            sources = self.t.narrowing.sources.get(choice.over.text, [])
+            self.t.narrowing.not_empty += sources
+            self.t.narrowing.has_dependent_choice |= not sources
+
+    def guard_dependent_choices(
+        self, m: PartialMethod, ways: Sequence[PartialMethod]
+    ) -> Iterator[Statement]:
+        """Yield the body of one case of ``init``. Its own choice from a part of a sort that depends
+        on another choice becomes a guard, so that an empty part disables only this case."""
+        for x in m.body:
+            if (
+                isinstance(x, ParameterChoice)
+                and only_alternative(self.drawn[x.name]).kind == "sort"
+                and any(mentions_name(name, x.over.text) for name in m.parameters)
+                and not all(x in other.body for other in ways)
+            ):
+                yield ParameterChoice(x.name, self.t.type_as_set(self.drawn[x.name]))
+                yield GuardOrLocal(TypedCode(x.text, BOOL))
+            else:
+                yield x
 
     def translate_init(self, e: s.Expr, scope: Scope) -> PartialMethod:
         """Translate the initial predicate to ``init``. If it has several cases, a parameter selects
@@ -395,6 +424,7 @@ class ActionTranslator:
         t.types.changes += not t.fields.padded
         t.fields.padded = True
         case = t.declare_local("case", INT)
+        ways = [replace(m, body=tuple(self.guard_dependent_choices(m, ways))) for m in ways]
         shared = everywhere = [x for x in ways[0].body if all(x in m.body for m in ways)]
         local = [
             x.name

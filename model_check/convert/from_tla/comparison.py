@@ -104,8 +104,8 @@ class Comparison:
 
 
 def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> tuple[str, str]:
-    """Compare the two. Return the model's expected result, and a remark if the comparison was
-    incomplete.
+    """Compare the two. Return the model's expected result, and a remark on how far the comparison
+    went.
 
     **Errors** TranslationRejected.
     """
@@ -146,11 +146,8 @@ def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> 
         here = {trial.marked[v.name].claim for x in (mine, *others) for v in violations_of(x)}
         for name in sorted((here - there) | (there - here - trial.partly)):
             raise trial.verdict_mismatch(name)
-    said = (
-        ""
-        if complete
-        else f"Compared with the module for the first {theirs.evidence.states:,} states."
-    )
+    extent = "" if complete else f" for the first {theirs.evidence.states:,} states, and"
+    said = f"Compared with the module{extent} only for the configured constants."
     if not with_expectation:
         return "", said
     if violations_of(first):

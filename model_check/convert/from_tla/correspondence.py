@@ -191,6 +191,8 @@ class ImportedInstance:
 
     def _to_tla_collection(self, x: Any, form: TypeForm) -> Value:
         match form.kind:
+            case "set" | "seq" | "bag" if len(x) and not form.of:
+                raise NoCounterpart("a collection that is always empty has an element")
             case "tuple":
                 return tuple(map(self._value, x, form.of))
             case "seq":

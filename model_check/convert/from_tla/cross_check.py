@@ -550,6 +550,13 @@ class _Comparison:
                 else "the import, but not in the module"
             )
             names = self.module.machine.names
+            if source is None and missing and self.of.t.narrowing.has_dependent_choice:
+                raise TlaError(
+                    "a case of the initial predicate chooses from a set that depends on another "
+                    f"choice and may be empty\n{self.describe_constants_and_state(None)}",
+                    "choose from a constant set, and test the rest in a conjunct",
+                    self.source.initial[0][0].at,
+                )
             if source is None:
                 what = f"this state is initial in {sides}"
                 raise self.disagreement(

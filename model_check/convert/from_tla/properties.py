@@ -212,11 +212,10 @@ class PropertyTranslator:
                 and not (around.always or around.loops or around.start)
                 and (e.name != "<>" or self.is_temporal(e.args[0], scope))
             ):
-                self.translate_temporal(
-                    e,
-                    scope,
-                    replace(around, premises=(), start=self.translate_premises(around).text),
-                )
+                earlier = len(self.t.risky)
+                start = self.translate_premises(around).text
+                self.declare_context_operands(around.premises[0][0], earlier)
+                self.translate_temporal(e, scope, replace(around, premises=(), start=start))
             case s.Apply("<>", (a,)):
                 self.add_liveness_property(*self.expand_top_level(a, scope), around)
             case _:
@@ -253,7 +252,15 @@ class PropertyTranslator:
     def add_premise(self, e: s.Expr, scope: Scope, around: FormulaContext) -> FormulaContext:
         if self.t.levels.level_of(e, scope) & (NOW | NEXT):
             return replace(around, premises=(*around.premises, (e, scope)))
-        return replace(around, fixed=(*around.fixed, self.t.translate_condition(e, scope)))
+        earlier = len(self.t.risky)
+        test = self.t.translate_condition(e, scope)
+        self.declare_context_operands(e, earlier)
+        return replace(around, fixed=(*around.fixed, test))
+
+    def declare_context_operands(self, e: s.Expr, earlier: int) -> None:
+        """Declare the risky operands of a condition or a set around a temporal formula. TLC always
+        evaluates them, whereas the formula's methods may skip them, or may not exist."""
+        self.t.record_missing_operands(e, earlier, "")
 
     def add_initial_premise(self, around: FormulaContext) -> FormulaContext:
         if around.start:
@@ -264,7 +271,9 @@ class PropertyTranslator:
         loops, before = Comprehension(self.t), set(self.marked)
         try:
             with self.t.nested_scope():
+                earlier = len(self.t.risky)
                 inside, _ = loops.bind(e.bounds, scope)
+                self.declare_context_operands(e, earlier)
                 inner = replace(
                     around, loops=(*around.loops, *loops.names), fixed=(*around.fixed, *loops.tests)
                 )

@@ -52,6 +52,7 @@ class Restrictions:
         self.constant_sources: dict[str, Formula] = {}
         self.equal: list[tuple[Formula, Sort]] = []
         self.not_empty: list[Formula] = []
+        self.has_dependent_choice = False  # a set that must not be empty is not a constant
         self.replaced: set[str] = set()  # constants that follow a definition
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
 

@@ -105,7 +105,11 @@ def way_back(module: Path) -> str:
     except TlaError as error:
         return f"not imported: {error.message.partition(', for a spec')[0]}"
     return " ".join(
-        [BACK + " for the first levels" * ("# Compared with" in made.text), *made.warnings]
+        [
+            BACK
+            + " for the first levels" * ("# Compared with the module for the first" in made.text),
+            *made.warnings,
+        ]
     )
 
 

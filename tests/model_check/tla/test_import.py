@@ -47,7 +47,7 @@ def imported(path):
 
 def test_imports_pass_mypy(tmp_path):
     for path in SMALL:
-        assert "Compared with" not in imported(path)  # so with all states
+        assert "# Compared with the module only for the configured constants." in imported(path)
         (tmp_path / f"imported_{path.stem}.py").write_text(imported(path), encoding="utf-8")
     mypy = [sys.executable, "-m", "mypy", "--strict", *map(str, tmp_path.iterdir())]
     mypy += ["--config-file=", "--cache-dir", str(PEERS.parents[1] / ".mypy_cache" / "imported")]
