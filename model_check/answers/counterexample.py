@@ -145,6 +145,8 @@ class ViolatedProperty:
     because: tuple[str, ...] = ()
     is_mapping: bool = field(default=True, repr=False)
     """Whether a refinement is a mapping, and not the initial predicate of a TLA+ PROPERTY."""
+    is_postcondition: bool = field(default=False, repr=False)
+    """Whether a property of the kind ``REACHABLE`` is a TLA+ POSTCONDITION."""
 
     def with_reasons(self, *reasons: str) -> ViolatedProperty:
         """Return the property with further reasons why it is false."""
@@ -203,8 +205,9 @@ class Counterexample:
                 head = f"{claim.name} is false of step {steps}"
             case PropertyKind.REFINEMENT if not claim.is_mapping:
                 head = f"{claim.name} is false {after}"
-            case PropertyKind.REACHABLE if self.behaviour is not None:  # a POSTCONDITION
-                head = f"{claim.name} is false at the end of the search, which got this far"
+            case PropertyKind.REACHABLE if claim.is_postcondition:
+                head = f"postcondition {claim.name} is false at the end of the search"
+                head += ", which got this far" * (self.behaviour is not None)
             case PropertyKind.REFINEMENT:
                 head = (
                     f"step {steps} is neither a step nor a stuttering under {claim.name}"

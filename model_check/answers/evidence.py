@@ -72,6 +72,8 @@ class ReportOnlyDetails:
     """An unverified assumption on which "holds" depends."""
     notes: tuple[str, ...] = ()
     """Further lines about the search."""
+    postconditions: tuple[str, ...] = ()
+    """The properties of the kind ``REACHABLE`` that are TLA+ postconditions."""
     steps_cut: bool = False
     """Whether a constraint on steps excluded any."""
     assumptions_only: bool = False

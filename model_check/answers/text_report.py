@@ -285,7 +285,10 @@ def format_checked_properties(evidence: Evidence) -> list[str]:
     """List the checked properties, one line for each kind."""
     by_kind: dict[str, list[str]] = {}
     for claim in evidence.properties:
-        by_kind.setdefault(claim.kind.value, []).append(claim.name)
+        kind = claim.kind.value
+        if kind == "reachable" and claim.name in evidence.remarks.postconditions:
+            kind = "postcondition"
+        by_kind.setdefault(kind, []).append(claim.name)
     if not by_kind:
         return ["no property was checked" + ": the model states none" * (not evidence.unjudged)]
     if "deadlock" in by_kind:  # the name of that property, "no deadlock", would read as a verdict

@@ -253,6 +253,8 @@ def headline(verdict: Verdict) -> str:
         case Violated(_, violations):
             first = violations[0]
             more = f" (and {len(violations) - 1} more)" if len(violations) > 1 else ""
+            if first.counterexample.claim.is_postcondition:
+                return f"postcondition {first.name} is false{more}"
             if first.kind is PropertyKind.REACHABLE:
                 return f"{first.name} never reached{more}"
             return f"{first.name} violated in {describe_trace_length(first.counterexample)}{more}"

@@ -9,7 +9,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from ...spec.lang.errors import SpecError, Unsupported
-from ..answers.counterexample import Counterexample, ViolatedProperty, behaviour_of
+from ..answers.counterexample import Counterexample, behaviour_of
 from ..answers.evidence import (
     CheckedProperty,
     DeadAction,
@@ -48,6 +48,7 @@ from ..tla.temporal import tautology_error
 from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
 from .tla_instance_bounds import bounds_of_module
+from .tla_violations import describe_violated_formula
 from .tla_warnings import warn_of_blocking_constraints, warn_of_configuration
 
 __all__ = ["LoadedModule"]
@@ -121,7 +122,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         try:
             with limit_time(self.limits.seconds):
                 confirm = self._confirm_natively if may_compile else None
-                false = find_false_assumption(self.machine, confirm)
+                false = find_false_assumption(self.machine, confirm, prints=True)
         except DeadlineReached:
             return Unknown(self.build_instance_evidence(), StopReason.TIME)
         if false is not None:
@@ -598,12 +599,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return finding
 
     def build_violation(self, finding: Finding) -> Violation:
-        model = self.model
-        named = (*model.invariants, *model.properties, *model.postconditions, *model.possible)
-        place = next((str(c.at) for c in named if c.name == finding.name), None)
-        claim = ViolatedProperty(finding.kind, finding.name, place=place, is_mapping=False)
-        if finding.kind is PropertyKind.REACHABLE and self.plan.walks is not None:
-            claim = replace(claim, because=("this is the result of these random walks alone",))
+        claim = describe_violated_formula(self.model, finding, walks=self.plan.walks is not None)
         behaviour = (
             None if finding.path is None else behaviour_of(self.system, finding.path, finding.loop)
         )
@@ -618,6 +614,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         remarks = ReportOnlyDetails(
             reference="the evaluator",
             proviso=" and ".join(provisos),
+            postconditions=tuple(claim.name for claim in self.model.postconditions),
             notes=(*self._describe_symmetry(), *[NOTHING_CACHED] * (not self.plan.cache)),
         )
         return Evidence(

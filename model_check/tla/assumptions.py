@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 
 from ..explore.search import SimulationSettings
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.evaluator import Evaluator
 from .evaluate.frames import CLOSED
+from .evaluate.printing import printing
 from .evaluate.registers import AT_FIRST, REGISTERS
 from .evaluate.values import Function
 from .evaluate.work_budget import BudgetExceeded, speculative
@@ -52,17 +53,21 @@ def require_constants(machine: Evaluator) -> None:
 
 
 def find_false_assumption(
-    machine: Evaluator, confirm: Callable[[Assumption], bool] | None = None
+    machine: Evaluator, confirm: Callable[[Assumption], bool] | None = None, *, prints: bool = False
 ) -> tuple[str, str] | None:
     """Return the name and the place of the first false assumption, or None.
 
     ``confirm`` is a faster engine, for an assumption that takes long. If it does not confirm the
-    assumption, the evaluator decides. **Errors** TlaError, DeadlineReached.
+    assumption, the evaluator decides. With ``prints``, ``Print`` and ``PrintT`` have output.
+    **Errors** TlaError, DeadlineReached.
     """
     with machine.translating_errors():
         for name, e, scope in machine.model.root.assumptions:
-            assumption = machine.compile_assumption(e, scope)
-            if not _is_assumption_true(assumption, None if machine.x.asks_level else confirm):
+            with printing(machine.x, e, scope) if prints else nullcontext(False) as may_print:
+                assumption = machine.compile_assumption(e, scope)
+                needs_evaluator = may_print or machine.x.asks_level
+                is_true = _is_assumption_true(assumption, None if needs_evaluator else confirm)
+            if not is_true:
                 place = f"{e.at.file.rsplit('/', 1)[-1]}:{e.at.line}"
                 return name or f"ASSUME at {place}", place
     machine.x.impure = ""  # from here on it describes the search alone

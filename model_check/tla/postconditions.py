@@ -14,6 +14,7 @@ from ..explore.system import State
 from .configured_formulas import written_level
 from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT
+from .evaluate.printing import printing
 from .evaluate.registers import POSSIBLE, REGISTERS, unsupported_error
 from .semantics.symbols import ACTION
 from .side_effects import READERS, WRITERS, find_helper_call
@@ -63,7 +64,9 @@ def check_postconditions_of_walks(
 
 def _false_postconditions(machine: Evaluator) -> Iterator[str]:
     for claim in machine.model.postconditions:
-        if machine.evaluate_constant(claim.formula, claim.scope) is not True:
+        with printing(machine.x, claim.formula, claim.scope):
+            value = machine.evaluate_constant(claim.formula, claim.scope)
+        if value is not True:
             yield claim.name
 
 

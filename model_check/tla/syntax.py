@@ -317,3 +317,5 @@ class Module(Node):
     comment: str = ""
     recursive: tuple[Parameter, ...] = ()
     statements: tuple[Statement, ...] = ()
+    extends_at: tuple[Span, ...] = field(default=(), compare=False, repr=False)
+    """The location of each name in ``extends``."""

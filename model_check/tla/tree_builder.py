@@ -79,7 +79,7 @@ class SyntaxTreeBuilder:
             k: []
             for k in (
                 "extends", "constants", "variables", "definitions", "instances", "assumptions",
-                "theorems", "modules", "remarks", "recursive", "statements",
+                "theorems", "modules", "remarks", "recursive", "statements", "extends_at",
             )
         }  # fmt: skip
         comment: list[str] = []
@@ -124,6 +124,7 @@ class SyntaxTreeBuilder:
         match node.type:
             case "extends":
                 parts["extends"] += [self.source_text(c) for c in self.named_children(node)]
+                parts["extends_at"] += [self.span_of(c) for c in self.named_children(node)]
             case "variable_declaration":
                 return self.parse_variables(node, parts)
             case "constant_declaration":

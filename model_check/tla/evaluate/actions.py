@@ -700,6 +700,8 @@ class ActionCompiler:
                     meaning
                 ):
                     return self.recursions.compile_call(meaning, e, scope, frame, place, then)
+                if definition.name == ":=":  # Apalache's assignment is part of the calling action
+                    place = place.inside_action()
                 found, chosen, values = self.bind_arguments(definition, e, scope, frame, place)
                 if place.head:
                     place = ActionContext(definition.name, chosen, True, place.loops, definition.at)

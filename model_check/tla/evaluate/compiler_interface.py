@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Callable
 from typing import Protocol
 
 from .. import syntax as s
@@ -28,6 +29,7 @@ class Compiler(Protocol):
     levels: LevelAnalysis
     root: RootModule
     asks_level: bool
+    print_value: Callable[..., Value] | None
     impure: str
 
     @property

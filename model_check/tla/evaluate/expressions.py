@@ -104,6 +104,7 @@ class ExpressionCompiler:
         self.sources: dict[str, ast.FunctionDef] = {}
         self.recursive: set[str] = set()  # every cycle of calls goes through one of these
         self.asks_level = False
+        self.print_value: Callable[..., Value] | None = None  # None while Print is silent
         self.impure = ""  # an operator in use whose value its arguments do not determine
         self.enabled: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
         self.composed: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None

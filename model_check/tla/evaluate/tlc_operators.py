@@ -34,6 +34,9 @@ def compile_tlc_operator(
             layout = infer_tlc_value_layout(x, *args[0])
             helper = x.store_global(partial(to_string, layout=layout), "op")
             return code.call(helper, x.compile_argument(args[0], frame))
+        case "Print" | "PrintT", _ if x.print_value is not None:
+            given = wrap_arguments(x, name, [x.compile_argument(a, frame) for a in args])
+            return code.call(x.store_global(x.print_value, "op"), *given)
         case "TLCGet", ("level",):
             return compile_tlcget_level(x, e, frame)
         case "TLCGet", ("config",):

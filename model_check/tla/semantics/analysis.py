@@ -112,10 +112,10 @@ class _ModuleAnalyser:
     # ------------------------------------------------------------------------------- units
     def check_module(self) -> Exports:
         table, module = self.table, self.table.module
-        for name in module.extends:
-            other = self.imported_exports(name, module.at)
+        for name, at in zip(module.extends, module.extends_at, strict=True):
+            other = self.imported_exports(name, at)
             for symbol in other.symbols.values():
-                table.merge(symbol, module.at, export=True, any_arity=True)
+                table.merge(symbol, at, export=True, any_arity=True)
             for symbol, limit in other.limits.items():
                 self.restrict_level(symbol, limit)
             table.incomplete = table.exports.incomplete = table.incomplete or other.incomplete

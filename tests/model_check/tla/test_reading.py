@@ -1,5 +1,6 @@
 """Where modules and configurations are found, and what is said about the way they were read."""
 
+import json
 import zlib
 
 import pytest
@@ -10,7 +11,7 @@ from ballotproof.model_check.tla.stale_pluscal import describe_stale_translation
 
 from .test_command import run
 from .test_verdicts import written
-from .verdicts import INV, ORDER, Case
+from .verdicts import INV, ORDER, SPEC, Case
 
 
 def check(case, folder, *options):
@@ -88,6 +89,116 @@ def test_a_stale_translation_gets_a_warning(tmp_path):
     found = check(Case("holds", pluscal("n % 4", step, step)), tmp_path)
     assert found.exit_code == 0
     assert "the PlusCal algorithm has changed since its last translation" in found.output
+
+
+ALGORITHMS = [
+    "{ macro Add(v, k) { v := v + k } process (P \\in S) variable y = 0; "
+    "{ a: while (x < y) { Add(x, y) }; b: await x > y; y := x; goto a } }",
+    "macro Add(v, k) begin v := v + k end macro; process P \\in S variable y = 0; begin "
+    "a: while x < y do Add(x, y) end while; b: await x > y; y := x; goto a end process "
+    "end algorithm",
+]
+TRANSLATED = r"""
+a(self) == /\ pc[self] = "a"
+           /\ IF x < y[self]
+                 THEN /\ x' = x + y[self]
+                      /\ pc' = [pc EXCEPT ![self] = "a"]
+                 ELSE /\ pc' = [pc EXCEPT ![self] = "b"]
+                      /\ x' = x
+           /\ y' = y
+b(self) == /\ pc[self] = "b"
+           /\ x > y[self]
+           /\ y' = [y EXCEPT ![self] = x]
+           /\ pc' = [pc EXCEPT ![self] = "a"]
+           /\ x' = x
+"""
+
+
+@pytest.mark.parametrize("algorithm", ALGORITHMS)
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("y := x", "y := x + x"),
+        ("y := x", "z := x"),
+        ("y := x", "assert x = y; y := x"),
+        ("y := x", "print x; y := x"),
+        ("x < y", "y < x"),
+        ("x > y", "x >= y"),
+        ("v + k", "v * k"),
+        ("goto a", "goto Done"),
+    ],
+)
+def test_a_statement_without_a_counterpart_makes_a_translation_stale(algorithm, old, new):
+    text = (
+        f"(* --algorithm A {algorithm} *)\n"
+        '\\* BEGIN TRANSLATION (chksum(pcal) = "1" /\\ chksum(tla) \\in STRING)'
+        f"{TRANSLATED}\\* END TRANSLATION"
+    )
+    assert describe_stale_translation(text) is None
+    assert "algorithm has changed" in describe_stale_translation(text.replace(old, new, 1))
+
+
+def test_assumptions_and_postconditions_print_once_what_they_reach(tmp_path):
+    text = r"""Said == PrintT("constant")
+Show(x) == PrintT(<<x, "\n", "ESC">>)
+ASSUME Said /\ \A i \in 1..2 : Show(i)
+ASSUME LET unused == Print("not reached", FALSE) IN IF 1 < 2 THEN TRUE ELSE unused
+Inv == PrintT(n) /\ Show(3)
+Post == PrintT("post") /\ Print(TLCGet("generated"), FALSE)""".replace("ESC", "\x1b")
+    found = check(Case("violated", text, INV + "POSTCONDITION Post"), tmp_path, "--json")
+    shown = [rf'<<{i}, "\n", "\x1b">>' for i in (1, 2)]
+    assert found.stderr.splitlines() == ['"constant"', *shown, '"post"', "5"]
+    assert (found.exit_code, "reachable" in str(json.loads(found.stdout))) == (12, True)
+
+
+def test_a_printed_random_constant_has_the_value_that_the_search_sees(tmp_path):
+    text = """R == LET r == 1 IN Print(r, RandomElement(1..99999))
+ASSUME PrintT(R) /\\ TLCSet(1, R)
+Inv == TLCGet(1) = R"""
+    assert check(Case("holds", text, INV), tmp_path).exit_code == 0
+
+
+@pytest.mark.parametrize("command", ["check", "simulate"])
+def test_a_false_postcondition_is_called_one(command, tmp_path):
+    path = written(Case("violated", "Post == FALSE", SPEC + "POSTCONDITION Post"), tmp_path)
+    found = run(command, str(path), *["--walks", "2"] * (command == "simulate"))
+    assert found.exit_code == 12
+    assert "postcondition Post is false for" in found.output
+    assert "postcondition: Post" in found.output
+    assert "never" not in found.output
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_data_files_may_have_a_byte_order_mark_crlf_and_empty_lines(encoding, tmp_path):
+    (tmp_path / "lines").write_bytes("[1]\r\n\r\n[2]\r\n".encode(encoding))
+    (tmp_path / "whole").write_bytes("\r\n[1,\r\n2]\r\n".encode(encoding))
+    text = f"""INSTANCE Json
+INSTANCE CSV
+ASSUME ndJsonDeserialize("{tmp_path}/lines") = <<<<1>>, <<2>>>>
+ASSUME JsonDeserialize("{tmp_path}/whole") = <<1, 2>>
+ASSUME CSVRecords("{tmp_path}/lines") = 3"""
+    assert check(Case("holds", text), tmp_path).exit_code == 0
+
+
+@pytest.mark.parametrize(
+    ("reader", "data"), [("ndJsonDeserialize", "1\n\n[1, x]"), ("JsonDeserialize", "[\n\n 1, x]")]
+)
+def test_an_error_in_json_names_the_line_of_the_file(reader, data, tmp_path):
+    (tmp_path / "data").write_text(data)
+    case = Case("error", f'INSTANCE Json\nASSUME {reader}("{tmp_path}/data") = <<>>')
+    assert "line 3 column 5" in check(case, tmp_path).output
+
+
+def test_a_step_is_not_named_after_the_assignment_operator(tmp_path):
+    text = "INSTANCE Apalache\nStep == \\E i \\in {1} : n' := n + i\nInv == n = 0"
+    output = check(Case("violated", text, "INIT Init NEXT Step INVARIANT Inv"), tmp_path).output
+    assert "1  Step" in output
+    assert ":=" not in output
+
+
+def test_a_missing_module_is_reported_where_it_is_named(tmp_path):
+    output = check(Case("rejected", "EXTENDS TLC,\n  Absent", ""), tmp_path).output
+    assert "It.tla:3:3: error[TLA102]" in output
 
 
 @pytest.mark.parametrize("case", ORDER[:3])

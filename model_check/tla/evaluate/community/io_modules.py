@@ -15,6 +15,8 @@ import re
 from pathlib import Path
 from typing import Any
 
+from .....spec.lang.errors import UsageError
+from ....text_files import decode_text
 from ...errors import EvaluationError
 from ..standard_modules import Operator, function_entries, merge_functions
 from ..tlc_order import in_tlc_order
@@ -81,9 +83,11 @@ def to_json_array(value: Value) -> str:
 
 
 def read_text(file: str) -> str:
-    """Read a text file. **Errors** EvaluationError."""
+    """Read a text file without its byte-order mark. **Errors** EvaluationError."""
     try:
-        return Path(file).read_text(encoding="utf-8")
+        return decode_text(Path(file).read_bytes(), Path(file))
+    except UsageError as error:
+        raise EvaluationError(str(error), "save the file as text in UTF-8") from None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or "it is not text"
         raise EvaluationError(
@@ -91,11 +95,15 @@ def read_text(file: str) -> str:
         ) from None
 
 
-def parse_json(source: str, file: str) -> Value:
+def parse_json(source: str, file: str, line: int | None = None) -> Value:
+    """Parse a whole file, or the given line of one. **Errors** EvaluationError."""
     try:
         return from_json(json.loads(source))
+    except json.JSONDecodeError as error:
+        reason = f"{error.msg}: line {line or error.lineno} column {error.colno}"
     except (ValueError, OverflowError) as error:
-        raise EvaluationError(f"{file} is not JSON: {error}", "look at that place") from None
+        reason = f"{error}: line {line}" if line else str(error)
+    raise EvaluationError(f"{file} is not JSON: {reason}", "look at that place")
 
 
 def from_json(x: Any) -> Value:
@@ -119,7 +127,8 @@ def read_lines(file: str) -> list[str]:
 
 
 def read_ndjson(file: str) -> Value:
-    return tuple(parse_json(line, file) for line in read_lines(file) if line.strip())
+    lines = enumerate(read_lines(file), 1)
+    return tuple(parse_json(line, file, number) for number, line in lines if line.strip())
 
 
 JSON: dict[str, Operator] = {
