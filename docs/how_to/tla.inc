@@ -4,8 +4,8 @@
 | `check` refuses, or finds no value | modules |
 | --- | --- |
 | Init does not say what passes is | 2 |
-| IOEnvExec reaches outside the module | 1 |
+| \"install\" is not in the domain of \[mode \|\-\> \"bfs\", deadlock \|\-\> TRUE, worker \|\-\> 1\] | 1 |
 
 | `check` stays in Python for | modules |
 | --- | --- |
-| TLCSet | 1 |
+| native code cannot take TLCGet or TLCSet during the search | 1 |

@@ -140,8 +140,10 @@ class _Recorder:
         return result
 
     def _record_import(self, name: str) -> None:
-        module, parts = sys.modules.get(name), name.split(".")
-        if not self.executing or module is None or parts[0] in sys.stdlib_module_names:
+        module, parts = cast("object", sys.modules.get(name)), name.split(".")
+        if not isinstance(module, ModuleType):  # any object may stand in, as Pyodide's `js` does
+            return
+        if not self.executing or parts[0] in sys.stdlib_module_names:
             return
         effects = _effects[self.executing[-1]]
         effects.imports[module] = None

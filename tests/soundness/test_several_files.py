@@ -17,6 +17,9 @@ FAILING = "Model(name='stops', protocol=Counter, deadlock=True)"
 def in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
+    for name, module in list(sys.modules.items()):  # earlier tests leave their files imported
+        if str(getattr(module, "__dict__", {}).get("__file__")).startswith(str(tmp_path.parent)):
+            monkeypatch.delitem(sys.modules, name)
 
 
 @pytest.mark.parametrize(
@@ -173,3 +176,10 @@ def test_a_file_may_have_the_name_of_a_standard_module() -> None:
     run = subprocess.run(command, capture_output=True, text=True, check=False)
     assert run.returncode == 0, run.stderr
     assert "2 checked" in run.stdout
+
+
+def test_an_import_may_give_an_object_that_is_no_module(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Pyodide's ``js`` is one; it cannot be hashed."""
+    monkeypatch.setitem(sys.modules, "stand_in", [])
+    write({"base.py": counter("import stand_in\nMOST = 2")})
+    assert afresh("check", "base.py")[0] == 0

@@ -85,7 +85,7 @@ class Predicate:
 def fill_placeholders(text: str, arguments: Sequence[str]) -> str:
     """Replace the placeholders of a text.
 
-    >>> substitute("self.term[$0] > $1", ["s", "t"])
+    >>> fill_placeholders("self.term[$0] > $1", ["s", "t"])
     'self.term[s] > t'
     """
     return PLACEHOLDER.sub(lambda match: arguments[int(match[1])], text)

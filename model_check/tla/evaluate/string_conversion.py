@@ -53,7 +53,8 @@ def to_string(value: Value, layout: Layout = ValueOrigin.UNKNOWN) -> str:
     """Evaluate ``ToString(value)``. **Errors** EvaluationError.
 
     >>> to_string(
-    ...     (frozenset({0, 1}), frozenset({0, 1})), {1: Origin.INTERVAL, 2: Origin.BRACES}
+    ...     (frozenset({0, 1}), frozenset({0, 1})),
+    ...     {1: ValueOrigin.INTERVAL, 2: ValueOrigin.BRACES},
     ... )
     '<<0..1, {0, 1}>>'
     """

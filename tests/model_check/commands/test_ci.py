@@ -87,7 +87,7 @@ def afresh(*words: str) -> tuple[int, str]:
     """As in a new process: what was imported of the project is forgotten."""
     path, before = list(sys.path), set(sys.modules)
     importlib.invalidate_caches()
-    run = CliRunner().invoke(main, words)
+    run = CliRunner().invoke(main, words, catch_exceptions=False)
     for name in set(sys.modules) - before:
         file = getattr(sys.modules[name], "__file__", None) or ""
         if file.startswith(str(Path.cwd())):

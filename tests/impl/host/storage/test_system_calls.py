@@ -207,8 +207,8 @@ def test_where_python_has_no_fcntl_the_store_says_what_does_not_run() -> None:
     program = (
         "import sys; sys.modules['fcntl'] = None\n"
         "from pathlib import Path\n"
-        "from ballotproof.impl.host.storage import files, kept, store, system\n"
-        "print(system.explain_unsupported_platform())\n"
+        "from ballotproof.impl.host.storage import files, kept, store, system_calls\n"
+        "print(system_calls.explain_unsupported_platform())\n"
         "try: files.RealFiles(Path('never'))\n"
         "except files.StorageFailure as error: print(error)\n"
     )

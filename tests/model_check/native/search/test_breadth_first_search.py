@@ -275,6 +275,8 @@ class Large(Counting):
 
 def test_what_does_not_fit_is_refused_with_its_place(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(layout, "MOST_LANES", 2)
-    with pytest.raises(Unsupported, match=r"test_search.py:\d+:\d+: the field `seen`.*interpret"):
+    with pytest.raises(
+        Unsupported, match=r"test_breadth_first_search.py:\d+:\d+: the field `seen`.*interpret"
+    ):
         run(counting(3, protocol=Large))
-    assert Path(__file__).name == "test_search.py"
+    assert Path(__file__).name == "test_breadth_first_search.py"
