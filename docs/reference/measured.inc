@@ -2,54 +2,54 @@ Made by `python -m benchmarks real-search --repeats 1` on Linux, Intel(R) Xeon(R
 
 | what | measured |
 | --- | --- |
-| Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5, depth 10 | 11 times in CPU time: 2.11 s, TLC 22 s; 30,907 states |
-| pingcap+tla-plus: DistributedTransaction/Test2, depth 13 | 31 times in CPU time: 0.93 s, TLC 29 s; 70,059 states |
-| pingcap+tla-plus: ConcurrentPercolator/Test1, depth 14 | 34 times in CPU time: 1.14 s, TLC 39 s; 235,751 states |
-| Vanlightly+vsr-tlaplus: 03-state-transfer/VR_STATE_TRANSFER, depth 9 | 29 times in CPU time: 1.08 s, TLC 31 s; 36,564 states |
-| Vanlightly+kafka-tlaplus: kip_996/kraft_kip_996, depth 2 | 25 times in CPU time: 2.61 s, TLC 66 s; 916 states |
-| afonsonf+ceph-consensus-spec: src/ceph, depth 21 | 35 times in CPU time: 0.67 s, TLC 24 s; 73,550 states |
-| tlaplus+azure-cosmos-tla: simple-model/MCCosmosDBWithAllReads, depth 4 | 22 times in CPU time: 1.29 s, TLC 29 s; 70,940 states |
-| Cjen1+consensus-tlaplus: LogPaxos/MC, depth 18 | 41 times in CPU time: 0.91 s, TLC 37 s; 109,607 states |
-| Vanlightly+bookkeeper-tlaplus: LedgerChaining | 47 times in CPU time: 0.69 s, TLC 32 s; 375,963 states |
-| Vanlightly+table-formats-tlaplus: basic_cow/delta_lake, depth 10 | 50 times in CPU time: 0.53 s, TLC 26 s; 73,886 states |
-| invariants, median of 10 | 32 times in CPU time; worst 11 |
+| Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5, depth 10 | 8 times in CPU time: 1.74 s, TLC 15 s; 30,907 states |
+| pingcap+tla-plus: DistributedTransaction/Test2, depth 13 | 44 times in CPU time: 0.64 s, TLC 28 s; 70,059 states |
+| pingcap+tla-plus: ConcurrentPercolator/Test1, depth 14 | 46 times in CPU time: 0.74 s, TLC 34 s; 235,751 states |
+| Vanlightly+vsr-tlaplus: 03-state-transfer/VR_STATE_TRANSFER, depth 9 | 25 times in CPU time: 1.00 s, TLC 25 s; 36,564 states |
+| Vanlightly+kafka-tlaplus: kip_996/kraft_kip_996, depth 2 | 29 times in CPU time: 2.35 s, TLC 69 s; 916 states |
+| afonsonf+ceph-consensus-spec: src/ceph, depth 21 | 34 times in CPU time: 0.87 s, TLC 30 s; 73,550 states |
+| tlaplus+azure-cosmos-tla: simple-model/MCCosmosDBWithAllReads, depth 4 | 18 times in CPU time: 2.49 s, TLC 45 s; 70,940 states |
+| Cjen1+consensus-tlaplus: LogPaxos/MC, depth 18 | 28 times in CPU time: 1.54 s, TLC 43 s; 109,607 states |
+| Vanlightly+bookkeeper-tlaplus: LedgerChaining | 34 times in CPU time: 0.67 s, TLC 23 s; 375,963 states |
+| Vanlightly+table-formats-tlaplus: basic_cow/delta_lake, depth 10 | 34 times in CPU time: 0.55 s, TLC 19 s; 73,886 states |
+| invariants, median of 10 | 32 times in CPU time; worst 8 |
 
 Made by `python -m benchmarks real-liveness --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| quickwit-oss+quickwit: tla/MergePipelineShutdown | 23 times in CPU time: 0.46 s, TLC 11 s; 15,732 states |
-| pingcap+tla-plus: ResolvedTS/MC | 29 times in CPU time: 1.44 s, TLC 42 s; 481,533 states |
-| Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions, 3 TxnLogPartitions, 3 Brokers, 2 Clients, 2 TransactionIds | 22 times in CPU time: 0.67 s, TLC 15 s; 9,025 states |
-| Alexander-N+tla-specs: asyncio-lock/step3, 6 Tasks | 73 times in CPU time: 0.53 s, TLC 39 s; 111,868 states |
-| Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions | 24 times in CPU time: 0.82 s, TLC 20 s; 10,897 states |
-| liveness, median of 5 | 24 times in CPU time; worst 22 |
+| quickwit-oss+quickwit: tla/MergePipelineShutdown | 22 times in CPU time: 0.40 s, TLC 9 s; 15,732 states |
+| pingcap+tla-plus: ResolvedTS/MC | 29 times in CPU time: 1.34 s, TLC 38 s; 481,533 states |
+| Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions, 3 TxnLogPartitions, 3 Brokers, 2 Clients, 2 TransactionIds | 27 times in CPU time: 0.70 s, TLC 19 s; 9,025 states |
+| Alexander-N+tla-specs: asyncio-lock/step3, 6 Tasks | 55 times in CPU time: 0.80 s, TLC 44 s; 111,868 states |
+| Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions | 13 times in CPU time: 1.13 s, TLC 15 s; 10,897 states |
+| liveness, median of 5 | 27 times in CPU time; worst 13 |
 
 Made by `python -m benchmarks real-simulation --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| pingcap+tla-plus: CollapseRollbacks/Test2 | 231 times in CPU time: 2,027,107 steps a second, TLC 8,763 |
-| pingcap+tla-plus: Percolator/Test2 | 109 times in CPU time: 3,259,278 steps a second, TLC 29,855 |
-| Cjen1+consensus-tlaplus: Paxos/MC | 70 times in CPU time: 2,350,030 steps a second, TLC 33,809 |
-| Vanlightly+table-formats-tlaplus: basic_cow/hudi | 378 times in CPU time: 383,547 steps a second, TLC 1,015 |
-| pingcap+tla-plus: DistributedTransaction/Test5 | 125 times in CPU time: 271,197 steps a second, TLC 2,165 |
-| simulation, median of 5 | 125 times in CPU time; worst 70 |
+| pingcap+tla-plus: CollapseRollbacks/Test2 | 147 times in CPU time: 3,044,938 steps a second, TLC 20,741 |
+| pingcap+tla-plus: Percolator/Test2 | 149 times in CPU time: 1,405,152 steps a second, TLC 9,440 |
+| Cjen1+consensus-tlaplus: Paxos/MC | 15 times in CPU time: 1,095,138 steps a second, TLC 71,583 |
+| Vanlightly+table-formats-tlaplus: basic_cow/hudi | 384 times in CPU time: 968,010 steps a second, TLC 2,519 |
+| pingcap+tla-plus: DistributedTransaction/Test5 | 38 times in CPU time: 159,372 steps a second, TLC 4,167 |
+| simulation, median of 5 | 147 times in CPU time; worst 15 |
 
 Made by `python -m benchmarks real-trace --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| etcd-io+raft: tla/Traceetcdraft | 24 times in CPU time: 2.58 s, TLC 63 s; 1,031 states, for the first 1000 events |
+| etcd-io+raft: tla/Traceetcdraft | 19 times in CPU time: 2.22 s, TLC 42 s; 1,031 states, for the first 1000 events |
 
 Made by `python -m benchmarks real-memory --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5 | 114 bytes a state: 217 MiB for 2,000,000 states |
-| pingcap+tla-plus: DistributedTransaction/Test2 | 213 bytes a state: 406 MiB for 2,000,000 states |
-| pingcap+tla-plus: ConcurrentPercolator/Test1 | 211 bytes a state: 384 MiB for 1,905,970 states |
-| peak memory, median of 3 | 211 bytes a state; worst 213 |
+| Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5 | 128 bytes a state: 244 MiB for 2,000,000 states |
+| pingcap+tla-plus: DistributedTransaction/Test2 | 86 bytes a state: 164 MiB for 2,000,000 states |
+| pingcap+tla-plus: ConcurrentPercolator/Test1 | 208 bytes a state: 378 MiB for 1,905,970 states |
+| peak memory, median of 3 | 128 bytes a state; worst 208 |
 
 Made by `python -m benchmarks validation` on Linux, AMD EPYC, Python 3.11.2:
 
