@@ -15,7 +15,6 @@ import ast
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial
 
 from .. import syntax as s
 from ..errors import EvaluationError, TlaError
@@ -31,23 +30,20 @@ from ..names import (
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_trivial
 from .binders import compile_quantifier_bounds
-from .enabled_in_instances import find_ambiguity, require_agreement
+from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import compile_every_branch
 from .levels import NEXT, NOW, PRIMED, bound_names, count_uses, is_strict_in
 from .recursive_actions import (
     RecursiveActions,
-    bind_with_singleton_exists,
     rewrite_forall_as_recursion,
+    unfold_function,
 )
 from .strict import expect_set
 from .tlc_order import in_tlc_order
 
 __all__ = ["ActionCompiler", "ActionLabel"]
-
-OwnVariables = tuple[Scope, list[tuple[Variable, Substitution]]]
-"""A scope in which fresh variables replace some substitutions, and those pairs."""
 
 MOST_LOOPS = 12
 """Python allows only twenty nested blocks."""
@@ -62,28 +58,6 @@ def raise_unassigned_variable(name: str, action: str) -> None:
     )
 
 
-def copy_scope_with_new_parent(
-    scope: Scope, to: dict[Scope, Scope], *, arguments: bool = True
-) -> Scope:
-    """Copy a scope and optionally the arguments in it, replacing the enclosing module scopes."""
-    if scope not in to and scope.module is None and scope.outer is not None:
-        made = to[scope] = copy_scope_with_new_parent(
-            scope.outer, to, arguments=arguments
-        ).child_scope(scope.names)
-        for name, meaning in scope.names.items():
-            if isinstance(meaning, Substitution) and arguments:
-                made.names[name] = Substitution(
-                    meaning.expression,
-                    copy_scope_with_new_parent(meaning.scope, to, arguments=arguments),
-                )
-            elif isinstance(meaning, DefinedOperator):
-                made.names[name] = DefinedOperator(
-                    meaning.definition,
-                    copy_scope_with_new_parent(meaning.scope, to, arguments=arguments),
-                )
-    return to.get(scope, scope)
-
-
 class ActionCompiler:
     """Compiles actions and initial predicates into Python functions."""
 
@@ -92,10 +66,10 @@ class ActionCompiler:
         self.code = expressions.code
         self.variables = expressions.root.variables
         self.mode = CompileMode()
-        self.seen: dict[int, OwnVariables | None] = {}
         self.recursions = RecursiveActions(self)
-        expressions.enabled = self.compile_enabled
-        expressions.composed = self.compile_step_test
+        tests = EnabledCompiler(self)
+        expressions.enabled = tests.compile_enabled
+        expressions.composed = tests.compile_step_test
         expressions.globals["unassigned"] = raise_unassigned_variable
 
     # --------------------------------------------------------------------------- functions
@@ -191,123 +165,6 @@ class ActionCompiler:
         if mode.detailed:
             items.insert(1, code.tuple([code.name(c) for _, c in place.arguments]))
         return [code.expression_statement(code.call("add", code.tuple(items)))]
-
-    def compile_enabled(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-        """Compile ``ENABLED e`` to a function that tests whether a step exists."""
-        home, seen, error = scope.module_scope, self.scope_with_own_variables(scope), None
-        if home is not self.x.root.scope:
-            names = sorted(home.variables)
-            targets = {n: self.as_variable(s.Apply(n), home, primed=False) for n in names}
-            error = find_ambiguity(self.x.levels, e, scope, targets)
-        if error is None:
-            return self.compile_enabled_in(e, scope, frame, seen)
-        if home.module is None:
-            raise error
-        # Evaluate it as TLA+ defines it, and in each way in which TLC may read the arguments.
-        readings = [self.compile_enabled_in(e, scope, frame, seen)]
-        own = self.elaborate_with_own_variables(home, home.module, also_renamed=True)
-        assert own is not None
-        apart = copy_scope_with_new_parent(scope, {home: own[0]}, arguments=False), own[1]
-        try:
-            others = [apart] if seen is None else [apart, None]
-            readings += [self.compile_enabled_in(e, scope, frame, x) for x in others]
-        except TlaError:
-            raise error from None
-        check = self.x.store_global(partial(require_agreement, error), "agreement")
-        return self.code.call(check, *readings)
-
-    def compile_enabled_in(
-        self, e: s.Expr, scope: Scope, frame: Frame, seen: OwnVariables | None
-    ) -> ast.expr:
-        """Compile ``ENABLED e``, in the scope ``seen`` if there is one."""
-        code, variables, now = self.code, self.variables, frame.now
-        body: list[ast.stmt] = []
-        if seen is not None and now is not None:
-            scope, more = seen
-            values = [self.x.compile_expression(m.expression, m.scope, frame) for _, m in more]
-            self.variables = [*variables, *(v for v, _ in more)]
-            whole = code.binary(now.as_tuple(code), ast.Add(), code.tuple(values))
-            now = WholeState(code.fresh_state_name("seen"), now.ahead)
-            body.append(code.assign(now.code, whole))
-        inner = Frame(now, PartialState(len(self.variables), ahead=None))
-        try:
-            return self.define_enabledness_test(e, scope, inner, body)
-        finally:
-            self.variables = variables
-
-    def compile_step_test(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-        r"""Compile ``A \cdot B`` to a test of a step whose two states are known."""
-        if frame.then is None:
-            advice = "use `\\cdot` in actions and in properties `[][...]_vars`"
-            raise TlaError("there is no next state here", advice, e.at, "TLA201")
-        target, body = PartialState(len(self.variables), ahead=None), []
-        for variable in self.variables:
-            if isinstance(frame.then, PartialState):  # a test assigns nothing
-                name = frame.then.codes.get(variable.index, "unset")
-                target = target.with_variable(variable.index, name)
-                continue
-            name = self.code.fresh_name(variable.name)
-            body.append(self.code.assign(name, frame.then.read(self.code, variable, e.at)))
-            target = target.with_variable(variable.index, name)
-        return self.define_enabledness_test(e, scope, Frame(frame.now, target), body)
-
-    def define_enabledness_test(
-        self, e: s.Expr, scope: Scope, frame: Frame, body: list[ast.stmt]
-    ) -> ast.expr:
-        """Define a function that runs ``body`` and tests whether an action has a step; call it."""
-        code = self.code
-        before, self.mode = self.mode, CompileMode(enabled=True)
-        try:
-            place = ActionContext("ENABLED", head=False)
-            body += self.compile_action(
-                e, scope, frame, place, Continuation(self.emit_state, small=True)
-            )
-        finally:
-            self.mode = before
-        body.append(code.return_statement(code.constant(False)))
-        tree = code.function_definition("it", [], body)
-        names = self.x.captured_python_names(tree, ["it"])
-        made = code.fresh_name("enabled")
-        self.x.define_function(code.function_definition(made, names, body))
-        self.x.globals.setdefault(made, None)
-        return code.call(made, *[code.name(n) for n in names])
-
-    def scope_with_own_variables(self, scope: Scope) -> OwnVariables | None:
-        """Return the scope of an instance in which fresh variables replace the substituted
-        expressions, or None if there are none.
-
-        ENABLED is evaluated in the instantiated module alone: the expression substituted for ``x``
-        need not be able to take the value that the action gives ``x'``. **Source** "Specifying
-        Systems", 17.8.
-        """
-        at: Scope | None = scope
-        while at is not None and at.module is None:
-            at = at.outer
-        if at is None or at.module is None:
-            return None
-        if id(at) not in self.seen:
-            self.seen[id(at)] = self.elaborate_with_own_variables(at, at.module)
-        made = self.seen[id(at)]
-        return None if made is None else (copy_scope_with_new_parent(scope, {at: made[0]}), made[1])
-
-    def elaborate_with_own_variables(
-        self, scope: Scope, module: s.Module, *, also_renamed: bool = False
-    ) -> OwnVariables | None:
-        given: dict[str, Meaning] = {name: scope.names[name] for name in scope.declared}
-        found: list[tuple[Variable, Substitution]] = []
-        taken: list[Variable | None] = [None]
-        for name, meaning in sorted(given.items()):
-            if isinstance(meaning, Substitution) and name in scope.variables:
-                variable = self.as_variable(s.Apply(name), scope, primed=False)
-                if variable in taken or (also_renamed and variable and variable.name != name):
-                    index = len(self.variables) + len(found)
-                    found.append((Variable(name, index, module.at), meaning))
-                taken.append(variable)
-        if not found:
-            return None
-        given.update({v.name: v for v, _ in found})
-        root = self.x.root
-        return root.elaborate(module, given, {}, scope.outer, dict(scope.context)), found
 
     # ----------------------------------------------------------------------------- actions
     def compile_action(
@@ -410,7 +267,7 @@ class ActionCompiler:
                 return self.compile_exists(e, scope, frame, place, then)
             case s.Quantified("\\A"):
                 return self.compile_forall(e, scope, frame, place, then)
-            case s.FunctionApplication() if applied := self.unfold_function(e, scope):
+            case s.FunctionApplication() if applied := unfold_function(self.x.levels, e, scope):
                 return self.compile_action(*applied, frame, place.inside_action(), then)
             case s.If(test, yes, no):
                 return self.compile_branches([(test, yes)], no, scope, frame, place, then)
@@ -714,27 +571,6 @@ class ActionCompiler:
             case _:
                 pass
         return self.compile_guard(e, scope, frame, place, then)
-
-    def unfold_function(
-        self, e: s.FunctionApplication, scope: Scope
-    ) -> tuple[s.Expr, Scope] | None:
-        r"""Rewrite ``F[a]``, where ``F[i \in S] == A`` is not recursive, to the action A."""
-        if not isinstance(e.function, s.Apply) or e.function.args:
-            return None
-        match self.x.levels.resolve_name(e.function, scope)[0]:
-            case DefinedOperator(s.Definition(name, _, s.FunctionLiteral(bounds, body)), around):
-                pairs = [(n, b.domain) for b in bounds for n in b.names if b.domain]
-                has_pattern = any(b.tuple for b in bounds)
-                if has_pattern or len(pairs) != len(e.args) or count_uses(body, name):
-                    return None
-            case _:
-                return None
-        given = {f"{i}": Substitution(a, scope) for i, a in enumerate(e.args)}
-        tests = tuple(s.Apply("\\in", (s.Apply(n, at=e.at), of), at=e.at) for n, of in pairs)
-        guarded: s.Expr = s.Case(((s.Apply("/\\", tests, at=e.at), body),), None, at=e.at)
-        for (n, _), arg in zip(pairs, given, strict=True):
-            guarded = bind_with_singleton_exists(n, s.Apply(arg, at=e.at), guarded)
-        return guarded, around.child_scope(given)
 
     def bind_arguments(
         self,

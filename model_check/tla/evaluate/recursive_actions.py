@@ -19,14 +19,20 @@ from ..names import DefinedOperator, LocalBinding, Meaning, Scope, Substitution,
 from .action_context import ActionContext, CompileMode, Continuation
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState
+from .levels import LevelAnalysis, count_uses
 
-__all__ = ["RecursiveActions", "bind_with_singleton_exists", "rewrite_forall_as_recursion"]
+__all__ = [
+    "ActionCompilerInterface",
+    "RecursiveActions",
+    "rewrite_forall_as_recursion",
+    "unfold_function",
+]
 
 MOST_NESTED = 16
 
 
-class _ActionCompilerInterface(Protocol):
-    """What this module uses of :class:`.actions.ActionCompiler`."""
+class ActionCompilerInterface(Protocol):
+    """What this module and :mod:`.enabled` use of :class:`.actions.ActionCompiler`."""
 
     x: ExpressionCompiler
     mode: CompileMode
@@ -40,6 +46,7 @@ class _ActionCompilerInterface(Protocol):
     def compile_guard(
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]: ...
+    def emit_state(self, frame: Frame, place: ActionContext) -> list[ast.stmt]: ...
     def as_variable(self, e: s.Expr, scope: Scope, *, primed: bool) -> Variable | None: ...
     def may_assign_variable(self, e: s.Expr, scope: Scope, frame: Frame) -> bool: ...
     def call_action_function(self, called: ast.expr) -> ast.stmt: ...
@@ -60,7 +67,7 @@ class _RecursiveActionFunction:
 class RecursiveActions:
     """The recursive actions whose bodies are being compiled."""
 
-    def __init__(self, actions: _ActionCompilerInterface) -> None:
+    def __init__(self, actions: ActionCompilerInterface) -> None:
         self.actions, self.x, self.code = actions, actions.x, actions.x.code
         self.open: dict[Hashable, _RecursiveActionFunction] = {}
 
@@ -200,6 +207,28 @@ def bind_with_singleton_exists(name: str, value: s.Expr, body: s.Expr) -> s.Expr
     r"""Return ``\E name \in {value} : body``. Unlike with LET, a prime leaves the name alone."""
     bound = s.QuantifierBound((name,), s.SetLiteral((value,), at=value.at), at=value.at)
     return s.Quantified("\\E", (bound,), body, at=body.at)
+
+
+def unfold_function(
+    levels: LevelAnalysis, e: s.FunctionApplication, scope: Scope
+) -> tuple[s.Expr, Scope] | None:
+    r"""Rewrite ``F[a]``, where ``F[i \in S] == A`` is not recursive, to the action A."""
+    if not isinstance(e.function, s.Apply) or e.function.args:
+        return None
+    match levels.resolve_name(e.function, scope)[0]:
+        case DefinedOperator(s.Definition(name, _, s.FunctionLiteral(bounds, body)), around):
+            pairs = [(n, b.domain) for b in bounds for n in b.names if b.domain]
+            has_pattern = any(b.tuple for b in bounds)
+            if has_pattern or len(pairs) != len(e.args) or count_uses(body, name):
+                return None
+        case _:
+            return None
+    given = {f"{i}": Substitution(a, scope) for i, a in enumerate(e.args)}
+    tests = tuple(s.Apply("\\in", (s.Apply(n, at=e.at), of), at=e.at) for n, of in pairs)
+    guarded: s.Expr = s.Case(((s.Apply("/\\", tests, at=e.at), body),), None, at=e.at)
+    for (n, _), arg in zip(pairs, given, strict=True):
+        guarded = bind_with_singleton_exists(n, s.Apply(arg, at=e.at), guarded)
+    return guarded, around.child_scope(given)
 
 
 def rewrite_forall_as_recursion(e: s.Quantified) -> s.Expr:
