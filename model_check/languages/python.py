@@ -89,7 +89,7 @@ class LoadedProtocol(SearchableProtocol):
         plan, walks = self.plan, self.plan.walks
         assert walks is not None
         assert isinstance(self.system, Interpreter)
-        found = native.native_walks(
+        found = native.run_native_walks(
             self.system,
             self.claims,
             native.WalkPlan(

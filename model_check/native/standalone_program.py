@@ -47,7 +47,7 @@ def render_standalone_program(title: str, spec: n.Spec, model: Model, *, symmetr
     programs = ProgramCache(system)
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     estimate_bounds(system, bounds)
-    bounds.equalise_related_ints()
+    bounds.equalise_related_int_bounds()
     selected = None if model.properties is None else set(model.properties)
     claims = PropertyChecker(system, selected, deadlock=model.deadlock)
     symmetry = system.symmetry() if symmetric else None
@@ -236,7 +236,7 @@ def _main_constant_lines(
     source: Source, spec: n.Spec, model: Model, states: Sequence[Sequence[int]]
 ) -> Iterable[str]:
     """Yield the constants that :mod:`.standalone_main` needs."""
-    yield "SCRATCH = " + str(source.scratch)
+    yield "SCRATCH = " + str(source.scratch_words)
     yield "THIN = NEVER  # so that run() starts every level by itself"
     yield "CHECKS_DEADLOCK = " + str(int(model.deadlock))
     yield "ACTIONS: tuple[str, ...] = " + _tuple_literal(repr(a.name) for a in spec.actions)

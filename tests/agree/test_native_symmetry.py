@@ -27,7 +27,7 @@ from ballotproof.model_check.native.lower import code_writer
 from ballotproof.model_check.native.lower.adaptive_bounds import Bounds, OutOfBounds
 from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
 from ballotproof.model_check.native.lower.permutation_orders import (
-    adjacent_swaps_through_all_orders,
+    adjacent_swaps_through_all_permutations,
     generator_walk_through_group,
 )
 from ballotproof.model_check.native.machine.runtime import Code, InterpretedProgram
@@ -205,11 +205,11 @@ def lawful(model: Model, states: int) -> None:
         return
     bounds = Bounds(find_int_flow_groups(inline(system.spec)))
     estimate_bounds(system, bounds)
-    bounds.equalise_related_ints()
+    bounds.equalise_related_int_bounds()
     idle = replace(system.spec, actions=(), properties=(), refinements=())  # no step is taken
     source = generate_program(inline(idle), system.codec, bounds, (), {}, symmetry)
     code = InterpretedProgram(source.text)
-    memory, scratch = code.allocate(source.words), code.allocate(max(1, source.scratch))
+    memory, scratch = code.allocate(source.words), code.allocate(max(1, source.scratch_words))
 
     def words_of(state: Any) -> list[int]:
         return source.layout.state_to_words(system.cells.cells_to_fields(as_cell_tuple(state)))
@@ -264,7 +264,7 @@ def test_one_representative_for_each_orbit_of_random_specifications() -> None:
 def test_plain_changes_bring_things_into_every_order_once(count: int) -> None:
     things = list(range(count))
     met = {tuple(things)}
-    for k in adjacent_swaps_through_all_orders(count):
+    for k in adjacent_swaps_through_all_permutations(count):
         things[k], things[k + 1] = things[k + 1], things[k]
         assert tuple(things) not in met
         met.add(tuple(things))

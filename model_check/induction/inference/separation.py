@@ -35,7 +35,7 @@ __all__ = ["LemmaSeparator", "load_native_kernel"]
 MAX_ATOMS = 2_048
 MAX_VARIABLES = 8
 MAX_LITERALS = 8
-FUNCTIONS = ("write_target_rows", "add_refuting_rows", "find_cube")
+FUNCTIONS = ("write_target_state_rows", "add_rows_satisfying_cube", "find_cube")
 NO_BOUND = 1 << 30
 
 Memory = Any

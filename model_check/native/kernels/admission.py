@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from .intrinsics import ld, sto
 
 
-def admit_state(meta: Memory, inside: int, tmp: Memory) -> int:
+def check_constraint_and_limits(meta: Memory, inside: int, tmp: Memory) -> int:
     """Return 1 if the new state is within the constraint and 0 if it is not. Return 2 plus a status
     if a limit or an error stops the search."""
     counted = 1
@@ -47,7 +47,7 @@ def admit_state(meta: Memory, inside: int, tmp: Memory) -> int:
     return counted
 
 
-def check_new_state(meta: Memory, number: int, a: int, tmp: Memory) -> int:
+def check_new_state_invariants(meta: Memory, number: int, a: int, tmp: Memory) -> int:
     """Check the invariants that action ``a`` can break in the new state, and return a status. The
     state's ``number`` is recorded as a witness if it satisfies a pending reachability property or
     premise."""

@@ -206,7 +206,7 @@ def look_up_state_numbers(
     return 0
 
 
-def fetch_record_rows(
+def copy_stored_rows_of_records(
     keys: Memory,
     parents: Memory,
     extra: Memory,
@@ -288,8 +288,9 @@ def expand_thin_levels(
     tmp: Memory,
 ) -> int:
     """Expand the frontier as one batch, and then further levels while they are thin; see
-    :class:`..program.batch_store.GeneratorCallbacks`. Anything unusual is left to Python: the last
-    level is either untouched, or expanded with some of its new states still candidates."""
+    :class:`..program.batch_store.SuccessorGeneratorCallbacks`. Anything unusual is left to Python:
+    the last level is either untouched, or expanded with some of its new states still candidates.
+    """
     context = ld(hooks, HOOK_CONTEXT)
     while 1:
         first = ld(meta, FROM)

@@ -20,7 +20,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .admission import admit_state, check_new_state
+    from .admission import check_constraint_and_limits, check_new_state_invariants
     from .copying import copy_state
     from .generated import (
         BEFORE,
@@ -154,7 +154,7 @@ def admit_candidates(
             fetch_key(keys, x * STRIDE, tmp, KEY)
             unpack(tmp, KEY, tmp, NEW)
             a = ld8(actions, x + shift)
-            counted = admit_state(meta, inside, tmp)
+            counted = check_constraint_and_limits(meta, inside, tmp)
             if counted > 1:
                 status = counted - 2
             else:
@@ -166,7 +166,7 @@ def admit_candidates(
                     inside = inside + 1
                     sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
                 n = n + 1
-                status = check_new_state(meta, n - 1, a, tmp)
+                status = check_new_state_invariants(meta, n - 1, a, tmp)
             if status != IS_EDGE:
                 sto(meta, TARGET, 1)
                 sto(meta, SOURCE, w)

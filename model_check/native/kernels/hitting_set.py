@@ -61,7 +61,7 @@ def write_atom_row(
     return 0
 
 
-def write_target_rows(
+def write_target_state_rows(
     columns: Memory,
     layout: Memory,
     atoms: Memory,
@@ -78,7 +78,7 @@ def write_target_rows(
     return 0
 
 
-def add_refuting_rows(
+def add_rows_satisfying_cube(
     columns: Memory,
     words: int,
     layout: Memory,
@@ -223,7 +223,7 @@ def extend_cube(
                 sto(masks, allowed + width + v, ld(masks, allowed + v))
                 v = v + 1
             if depth + 2 == ld(cube, 2):
-                if complete_cube(
+                if choose_last_cube_atom(
                     atoms, width, cube, diffs, lists, masks, first, end, depth + 1, more
                 ):
                     return 1
@@ -240,7 +240,7 @@ def extend_cube(
     return 0
 
 
-def complete_cube(
+def choose_last_cube_atom(
     atoms: Memory,
     width: int,
     cube: Memory,

@@ -19,7 +19,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .admission import admit_state, check_new_state
+    from .admission import check_constraint_and_limits, check_new_state_invariants
     from .copying import copy_record, copy_state
     from .generated import (
         APART,
@@ -74,7 +74,7 @@ if TYPE_CHECKING:
     from .intrinsics import ctz, ld, ld8, ld32, prefetch, st8, sto, sto32
 
 
-def probe_table(
+def probe_table_for_tag_matches(
     keys: Memory,
     actions: Memory,
     table: Memory,
@@ -129,7 +129,9 @@ def filter_duplicates(
             sto(tmp, MAYBE_NEW + x, first + x * R)
             x = x + 1
         return total
-    queued = probe_table(keys, actions, table, meta, records, first, total, extra, tmp)
+    queued = probe_table_for_tag_matches(
+        keys, actions, table, meta, records, first, total, extra, tmp
+    )
     if queued:
         compare_with_compressed_states(parents, extra, queued, records, first, tmp)
     fresh = ld(meta, FRESH)
@@ -244,14 +246,18 @@ def try_admit_batch(
     first = ld(meta, COUNT)
     x = 0
     while x < new_count:
-        inside = inside + count_new_state(parents, counts, first + x, records, ld(tmp, QUEUE + x))
+        inside = inside + record_constraint_result(
+            parents, counts, first + x, records, ld(tmp, QUEUE + x)
+        )
         x = x + 1
     sto(meta, COUNT, first + new_count)
     sto(meta, INSIDE, inside)
     return 1
 
 
-def count_new_state(parents: Memory, counts: Memory, n: int, records: Memory, k: int) -> int:
+def record_constraint_result(
+    parents: Memory, counts: Memory, n: int, records: Memory, k: int
+) -> int:
     """Record whether new state ``n`` is within the constraint, as its record says. Return 1 if it
     is."""
     w = ld(records, k + HASH + 1)
@@ -272,14 +278,18 @@ def admit_one_by_one(
     while x < new_count:
         k = ld(tmp, QUEUE + x)
         unpack(records, k, tmp, NEW)
-        r = admit_state(meta, ld(meta, INSIDE), tmp)
+        r = check_constraint_and_limits(meta, ld(meta, INSIDE), tmp)
         status = r - 2
         if r < 2:
             n = ld(meta, COUNT)
             sto(meta, COUNT, n + 1)
             sto(records, k + HASH, r)
-            sto(meta, INSIDE, ld(meta, INSIDE) + count_new_state(parents, counts, n, records, k))
-            status = check_new_state(meta, n, ld(records, k + HASH + 1) >> 32, tmp)
+            sto(
+                meta,
+                INSIDE,
+                ld(meta, INSIDE) + record_constraint_result(parents, counts, n, records, k),
+            )
+            status = check_new_state_invariants(meta, n, ld(records, k + HASH + 1) >> 32, tmp)
         if status != IS_EDGE:
             sto(meta, TARGET, 1)
             sto(meta, SOURCE, ld(records, k + HASH + 1) & LOW_HALF)

@@ -246,7 +246,7 @@ def draw_network_partition(walk: Memory, swarm: Memory, masks: Memory, chance: i
     return 0
 
 
-def status_of_check(meta: Memory, result: int, broken: int) -> int:
+def check_result_to_status(meta: Memory, result: int, broken: int) -> int:
     """Return the status for a result that is not 1: an error if negative, and else ``broken``."""
     sto(meta, CODE, result)
     if result < 0:
@@ -281,13 +281,13 @@ def step_to_random_successor(
         if CHECKS_STEPS:
             r = check_step(tmp, OLD, tmp, NEW, a, tmp)
             if r != 1:
-                return status_of_check(meta, r, IS_BROKEN_STEP)
+                return check_result_to_status(meta, r, IS_BROKEN_STEP)
         r = check_invariants(tmp, NEW, a, tmp)
         if r != 1:
-            return status_of_check(meta, r, IS_BROKEN)
+            return check_result_to_status(meta, r, IS_BROKEN)
         r = new_state_within_constraint(tmp)
         if r < 0:
-            return status_of_check(meta, r, IS_FAILED)
+            return check_result_to_status(meta, r, IS_FAILED)
         if r:
             sto(meta, DONE, 1)
             break
@@ -326,7 +326,7 @@ def take_weighted_step(
         sto(meta, TARGET, 0)
         end = apply_action(a, tmp, OLD, out, 0, tmp)
         if end < 0:
-            return status_of_check(meta, end, IS_FAILED)
+            return check_result_to_status(meta, end, IS_FAILED)
         if end > 0:
             enabled = 1
             status = step_to_random_successor(meta, walk, masks, out, div(end, W), a, trail, tmp)
@@ -336,7 +336,7 @@ def take_weighted_step(
     if enabled == 0 and ld(meta, DEADLOCK):
         r = is_terminal(tmp, OLD, tmp)
         if r != 1:
-            return status_of_check(meta, r, IS_STUCK)
+            return check_result_to_status(meta, r, IS_STUCK)
     return IS_EDGE
 
 

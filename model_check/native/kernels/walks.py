@@ -16,7 +16,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .admission import check_new_state
+    from .admission import check_new_state_invariants
     from .copying import copy_state
     from .generated import (
         AT,
@@ -238,7 +238,7 @@ def visit_successor(
             sto(counts, 4 * NA + a, ld(counts, 4 * NA + a) + inside)
             if ld(meta, INSIDE) > ld(meta, LIMIT):
                 return IS_STATES
-        r = check_new_state(meta, ld(walk, AT) + 1, a, tmp)
+        r = check_new_state_invariants(meta, ld(walk, AT) + 1, a, tmp)
         if r != IS_EDGE:
             return r
     sto(walk, NOW, n)

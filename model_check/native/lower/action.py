@@ -20,7 +20,7 @@ from .domains import (
     new_lane_loop_variable,
     unroll_domain,
     write_domain_loop,
-    write_set_bit_loop,
+    write_loop_over_one_bits,
 )
 from .element_masks import restrict_to_loop_positions
 from .equality_and_selection import are_equal, select_value
@@ -42,7 +42,7 @@ from .value_access import (
     value_from_lanes,
 )
 from .values import (
-    ConstantLoopVariable,
+    LoopIndexOverConstants,
     MapValue,
     RuntimeValue,
     StaticValue,
@@ -94,11 +94,11 @@ class SuccessorWriter(ExpressionWriter):
         self.loaded_fields = dict(self.fields)
         parameters = [p for p in self.action.parameters if not p.drawn]
         if self.program.compact:
-            self.write_action_with_loops(parameters)
+            self.write_parameters_as_loops(parameters)
         else:
             self.write_action_instances(parameters, self.action.body)
 
-    def write_action_with_loops(self, parameters: list[n.Parameter]) -> None:
+    def write_parameters_as_loops(self, parameters: list[n.Parameter]) -> None:
         room = STEPS * self.program.bounds.capacity("steps of one action") ** 2
         self.add_line(f"end = o + {room * self.layout.words}")
         self.write_action_instances(parameters, self.action.body)
@@ -110,11 +110,13 @@ class SuccessorWriter(ExpressionWriter):
         """Write the body for all values of these parameters, behind the guards that need none of
         them."""
         if not parameters:
-            first, body = self.split_hoistable(body, parameters)
+            first, body = self.split_off_hoistable_guards(body, parameters)
             self.write_action_instance((*first, *body))
             return
         domains = [tuple(self.codec.all_values(p.sort)) for p in parameters]
-        first, body = self.split_hoistable(body, parameters) if all(domains) else ((), body)
+        first, body = (
+            self.split_off_hoistable_guards(body, parameters) if all(domains) else ((), body)
+        )
         p, *rest = parameters
 
         def enumerate_parameter() -> None:
@@ -133,7 +135,9 @@ class SuccessorWriter(ExpressionWriter):
 
         self.write_statements(first, enumerate_parameter)
 
-    def split_hoistable(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
+    def split_off_hoistable_guards(
+        self, body: Block, parameters: list[n.Parameter]
+    ) -> tuple[Block, Block]:
         """Return the guards and locals that can precede these parameters, and the remaining
         statements."""
         key = id(body), len(parameters)
@@ -148,13 +152,13 @@ class SuccessorWriter(ExpressionWriter):
     def write_statements(self, body: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write the statements. The continuation ``done`` writes what follows them."""
         for i, s in enumerate(body):
-            if self.may_block(s):
+            if self.may_block_or_fork(s):
                 self.write_statement(s, body[i + 1 :], done)
                 return
             self.write_statement(s, (), lambda: None)  # avoids deep recursion in a long action
         done()
 
-    def may_block(self, s: n.Stmt) -> bool:
+    def may_block_or_fork(self, s: n.Stmt) -> bool:
         """Test whether the code after a statement may run other than exactly once."""
         if id(s) not in self._blocks:
             inside = walk.statements_in((s,))
@@ -243,12 +247,12 @@ class SuccessorWriter(ExpressionWriter):
         ):
             for part in domain.shape.parts:
                 for k in range(len(part.sizes)):
-                    self.write_choice_in_lane(s, rest, domain, part, k, take)
+                    self.write_choice_from_bit_set_lane(s, rest, domain, part, k, take)
             return
         listed = self.unrolled_choices(domain)
         if listed is not None:
             for x, condition in listed:
-                is_it = self.has_sort_condition(x, s.sort)
+                is_it = self.lower_sort_test(x, s.sort)
                 facts = self.facts
                 with self.if_block(t.conjunction((condition, is_it))):
                     if t.conjunction((condition, is_it)) != FALSE:
@@ -257,14 +261,14 @@ class SuccessorWriter(ExpressionWriter):
             return
 
         def visit_element(x: Val) -> None:
-            is_it = self.has_sort_condition(x, s.sort)
+            is_it = self.lower_sort_test(x, s.sort)
             if is_it != FALSE:
                 with self.if_block(is_it):
                     take(self.downcast_to_record(x, s.sort))
 
         write_domain_loop(self, domain, visit_element, once=True)
 
-    def write_choice_in_lane(
+    def write_choice_from_bit_set_lane(
         self,
         s: n.Choose,
         rest: tuple[n.Stmt, ...],
@@ -287,19 +291,19 @@ class SuccessorWriter(ExpressionWriter):
                     take(StaticValue(part.element.sort, (x,)))
                 self.facts = facts
             return
-        for mask in self.group_by_map_keys(s, rest, part, scan):
-            scan = ConstantLoopVariable(self.fresh_name("i"), scan.domain)
+        for mask in self.element_masks_by_map_key(s, rest, part, scan):
+            scan = LoopIndexOverConstants(self.fresh_name("i"), scan.domain)
             inside = tabulate_static_value(
                 part.element.sort,
                 (scan,),
-                partial(_scanned_element, scan),
+                partial(_element_at_loop_positions, scan),
             )
             visit = partial(take, restrict_to_loop_positions(inside, scan, mask))
-            write_set_bit_loop(self, t.bitwise_and(lane, Const(mask)), scan, visit)
+            write_loop_over_one_bits(self, t.bitwise_and(lane, Const(mask)), scan, visit)
             self.facts = facts
 
-    def group_by_map_keys(
-        self, s: n.Choose, rest: tuple[n.Stmt, ...], part: BitSetPart, scan: ConstantLoopVariable
+    def element_masks_by_map_key(
+        self, s: n.Choose, rest: tuple[n.Stmt, ...], part: BitSetPart, scan: LoopIndexOverConstants
     ) -> list[int]:
         """Return masks that group a lane's elements by the fields that the statements use as map
         keys."""
@@ -328,7 +332,7 @@ class SuccessorWriter(ExpressionWriter):
             once.append((x, t.conjunction((condition, *new))))
         return once
 
-    def has_sort_condition(self, x: Val, sort: Sort) -> Term:
+    def lower_sort_test(self, x: Val, sort: Sort) -> Term:
         """Return the condition that an element has this sort."""
         match sort:
             case RecordSort():
@@ -352,7 +356,7 @@ class SuccessorWriter(ExpressionWriter):
             self.assign_to_local(test, "b") if t.term_size(test) > 3 else test,
             partial(self.write_statements, s.then),
             partial(self.write_statements, s.orelse),
-            self.may_block(s),
+            self.may_block_or_fork(s),
             lambda: self.write_statements(rest, done),
         )
 
@@ -402,12 +406,12 @@ class SuccessorWriter(ExpressionWriter):
             self.env, self.fields = one
         else:
             self.fields = {
-                name: self.merge_values(test, first[1][name], second[1][name])
+                name: self.merge_branch_values(test, first[1][name], second[1][name])
                 for name in start_fields
             }
             names = first[0].keys() & second[0].keys()
             self.env = {
-                x: self.merge_values(test, first[0][x], second[0][x]) for x in sorted(names)
+                x: self.merge_branch_values(test, first[0][x], second[0][x]) for x in sorted(names)
             }
         if going is not None:
             with self.if_block(going):
@@ -415,7 +419,7 @@ class SuccessorWriter(ExpressionWriter):
         else:
             after()
 
-    def merge_values(self, test: Term, a: Val, b: Val) -> Val:
+    def merge_branch_values(self, test: Term, a: Val, b: Val) -> Val:
         """Select between two values. A large result is assigned to a local: the following code may
         be written in both arms of the next branch, and the text would double at each branch."""
         return (
@@ -590,10 +594,12 @@ class TransitionTestWriter(SuccessorWriter):
         self._kept: list[int] = []
         self._set: list[dict[int, int]] = []
 
-    def write_action_with_loops(self, parameters: list[n.Parameter]) -> None:
+    def write_parameters_as_loops(self, parameters: list[n.Parameter]) -> None:
         self.write_action_instances(parameters, self.action.body)
 
-    def split_hoistable(self, body: Block, parameters: list[n.Parameter]) -> tuple[Block, Block]:
+    def split_off_hoistable_guards(
+        self, body: Block, parameters: list[n.Parameter]
+    ) -> tuple[Block, Block]:
         return (), body
 
     def write_action_instance(self, body: tuple[n.Stmt, ...]) -> None:
@@ -677,7 +683,9 @@ def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
     return found
 
 
-def _scanned_element(scan: ConstantLoopVariable, places: dict[ConstantLoopVariable, int]) -> Value:
+def _element_at_loop_positions(
+    scan: LoopIndexOverConstants, places: dict[LoopIndexOverConstants, int]
+) -> Value:
     """Return the element of a scan's domain at these loop positions."""
     return scan.domain[places[scan]]
 

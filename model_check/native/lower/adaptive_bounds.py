@@ -68,14 +68,14 @@ class Bounds:
         self._widened: set[int] = set()
         self._met: dict[str, set[Any]] = {}
 
-    def take_unseen_elements(self, place: str, elements: Iterable[Any]) -> list[Any]:
+    def record_and_return_new_elements(self, place: str, elements: Iterable[Any]) -> list[Any]:
         """Return the elements not seen at this place before, and remember them."""
         met = self._met.setdefault(place, set())
         new = [x for x in elements if x not in met]
         met.update(new)
         return new
 
-    def bound_number(self, which: str, place: str) -> int:
+    def id_of_bound(self, which: str, place: str) -> int:
         """Return the number by which a program reports that it exceeded this bound."""
         key = (which, place)
         if key not in self._numbers:
@@ -96,7 +96,7 @@ class Bounds:
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
-    def sizes_by_place(self) -> dict[str, int]:
+    def bound_sizes_by_place(self) -> dict[str, int]:
         """Return, for each place, a number that grows whenever its bounds are widened."""
         facts = {f"facts {x}": len(seen) for x, seen in self.patterns.seen.items()}
         ints = {f"ints {x}": high - self.low[x] for x, high in self.high.items()}
@@ -109,7 +109,7 @@ class Bounds:
             if (room := self.room[place]) > 3:
                 self.widen_to_include_length(place, min(len(elements), room + room // 3))
 
-    def binding_unroll_limit_id(self) -> int | None:
+    def unroll_limit_id_if_reached(self) -> int | None:
         """Return the number of the bound :data:`BRIEF` if it has made the program slower, else
         None."""
         return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None
@@ -158,9 +158,9 @@ class Bounds:
                 self.room[place] += max(1, self.room[place] // 2)
         if which == "room" and self.room[place] >= LONG_LIST:
             self.capacity(DENSE)
-        self.equalise_related_ints()
+        self.equalise_related_int_bounds()
 
-    def equalise_related_ints(self) -> None:
+    def equalise_related_int_bounds(self) -> None:
         """Give each int the same upper bound as the ints that flow into or out of it."""
         done: set[str] = set()
         for place in list(self.high):
@@ -234,7 +234,7 @@ def widen_for_value(sort: Sort, value: Any, place: str, bounds: Bounds, codec: C
                 widen_for_value(SetSort(record), mine, f"{place}.{record}", bounds, codec)
         case SetSort():
             bounds.widen_to_include_length(place, len(value))
-            for x in bounds.take_unseen_elements(place, value):
+            for x in bounds.record_and_return_new_elements(place, value):
                 bounds.patterns.record_element(sort.of, x)
                 widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
         case BagSort():

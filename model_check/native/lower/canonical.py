@@ -31,7 +31,7 @@ from . import terms as t
 from .code_writer import FunctionWriter, GeneratedFunction, ProgramWriter, render_lines
 from .layout import Layout
 from .permutation import Permuter
-from .permutation_orders import generator_walk_through_group, swaps_through_all_group_orders
+from .permutation_orders import generator_walk_through_group, swaps_through_all_block_permutations
 from .symmetry_signatures import SignatureWriter
 from .terms import Name
 
@@ -121,8 +121,12 @@ class _GroupFactorWriter:
             lines = self.load_state_lines()
             lines += [f"sto(tmp, {self.next + k}, {x.text})" for k, x in enumerate(self.names)]
             table = self.program.intern_table((*steps, -1))
-            self.add_level_function(
-                [*lines, *self.next_level_lines(), *self.try_all_orders_lines(table.text, "0")]
+            self.add_least_state_function(
+                [
+                    *lines,
+                    *self.call_next_factor_lines(),
+                    *self.try_all_permutations_lines(table.text, "0"),
+                ]
             )
 
     # ------------------------------------------------------------------------------ a sort
@@ -138,12 +142,12 @@ class _GroupFactorWriter:
             f.add_line(f"g{x} = {name.text}")
         if len(neighbours) > MOST_TIED:
             self.add_permutation_function(list(exchanges.values()))
-            self.add_level_function(
+            self.add_least_state_function(
                 [
                     *self.load_state_lines(),
                     *_render_unindented(f.lines),
                     *self.sorting_loop_lines(blocks),
-                    *self.next_level_lines(),
+                    *self.call_next_factor_lines(),
                 ]
             )
             return
@@ -169,13 +173,19 @@ class _GroupFactorWriter:
         for k, word in enumerate(self.names):
             f.add_line(f"sto(tmp, {self.next + k}, {word.text})")
         self.add_permutation_function([exchanges[pair] for pair in neighbours])
-        lines = [*self.load_state_lines(), *_render_unindented(f.lines), *self.next_level_lines()]
+        lines = [
+            *self.load_state_lines(),
+            *_render_unindented(f.lines),
+            *self.call_next_factor_lines(),
+        ]
         starts, steps = self.tie_breaking_tables(blocks, len(neighbours))
         where = self.program.intern_table(starts)
         table = self.program.intern_table(steps)
         lines.append("if open:")
-        lines += ["    " + x for x in self.try_all_orders_lines(table.text, f"{where.text}[tied]")]
-        self.add_level_function(lines)
+        lines += [
+            "    " + x for x in self.try_all_permutations_lines(table.text, f"{where.text}[tied]")
+        ]
+        self.add_least_state_function(lines)
 
     def sorting_loop_lines(self, blocks: tuple[tuple[int, ...], ...]) -> list[str]:
         """Return a loop that sorts many elements by swaps. Unrolled, its size would be
@@ -238,7 +248,7 @@ class _GroupFactorWriter:
                         else:
                             groups.append((k, 2))
             starts.append(len(steps))
-            steps += itertools.islice(swaps_through_all_group_orders(groups), most - 1)
+            steps += itertools.islice(swaps_through_all_block_permutations(groups), most - 1)
             steps.append(-1)
         return tuple(starts), tuple(steps)
 
@@ -246,7 +256,7 @@ class _GroupFactorWriter:
     def load_state_lines(self) -> list[str]:
         return [f"{w.text} = ld(tmp, {self.start + k})" for k, w in enumerate(self.names)]
 
-    def next_level_lines(self) -> list[str]:
+    def call_next_factor_lines(self) -> list[str]:
         """Return the lines that pass the state at ``next`` to the following level."""
         if self.following is None:
             return [f"r = {self.next}"]
@@ -269,7 +279,7 @@ class _GroupFactorWriter:
             lines += render_lines(f.lines, 2)
         self.add_function(f"move_{self.number}", [*lines, "    return 0"])
 
-    def try_all_orders_lines(self, table: str, start: str) -> list[str]:
+    def try_all_permutations_lines(self, table: str, start: str) -> list[str]:
         """Return lines that try every order in a table of swaps, and leave the least state at
         ``best``."""
         words = range(self.words)
@@ -300,7 +310,7 @@ class _GroupFactorWriter:
         lines += ["    p = p + 1", f"    k = {table}[p]", f"r = {best}"]
         return lines
 
-    def add_level_function(self, lines: list[str]) -> None:
+    def add_least_state_function(self, lines: list[str]) -> None:
         name = f"least_{self.number}"
         self.add_function(name, [f"def {name}(tmp):", *("    " + x for x in lines), "    return r"])
 

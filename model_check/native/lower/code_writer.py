@@ -131,11 +131,11 @@ def assemble_function(
     text = "\n".join([f"def {name}({parameters}):", *(line for line, _ in body)])
     spans = (body[0][1], *(span for _, span in body))
     return GeneratedFunction(
-        name, text, constant, successors, spans, result, tuple(_guards_in(lines))
+        name, text, constant, successors, spans, result, tuple(_if_conditions_in(lines))
     )
 
 
-def _guards_in(lines: Lines) -> Iterator[Term]:
+def _if_conditions_in(lines: Lines) -> Iterator[Term]:
     work = lines[::-1]
     while work:
         x = work.pop()
@@ -181,7 +181,7 @@ class ProgramWriter:
                 if "    " * DEEPEST not in made.text:
                     return made
             if brief:
-                self.bounds.bound_number("brief", BRIEF)
+                self.bounds.id_of_bound("brief", BRIEF)
                 self.bounds.capacity(f"{BRIEF} {name}")
             new = list(self.helpers.values())[helpers:]  # they stay, with what they use
             self.lines = lines + sum(len(x.spans) for x in new)
@@ -301,7 +301,7 @@ class FunctionWriter:
                 yield
 
     @contextmanager
-    def with_repeat_count(self, times: int) -> Iterator[None]:
+    def with_max_iteration_count(self, times: int) -> Iterator[None]:
         """Note that the enclosed code runs at most ``times`` times for each run of the code around
         it."""
         before = self.repeats
@@ -368,10 +368,10 @@ class FunctionWriter:
         if self.needed is not None:
             self.needed.append(t.disjunction((t.negation(when), condition)))
         elif condition != TRUE:
-            number = self.program.bounds.bound_number(which, place or "temporary")
+            number = self.program.bounds.id_of_bound(which, place or "temporary")
             self.require(condition, -2 - number, when)
 
-    def collect_bound_checks(self, write: Callable[[], R]) -> tuple[R, Term]:
+    def capture_bound_conditions(self, write: Callable[[], R]) -> tuple[R, Term]:
         """Call ``write`` without writing its bound checks. Return its result, and the condition
         that all those bounds hold."""
         before, self.needed = self.needed, []

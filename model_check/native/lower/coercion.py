@@ -18,13 +18,13 @@ from .element_codes import (
     code_or_zeros,
     encode_element,
     is_code_less,
-    list_slots,
     max_code,
     min_code,
+    sorted_list_slot_codes,
 )
 from .encoding import encode
 from .loops import LoopCarriedValue, collection_capacity, unroll_collection, write_element_loop
-from .scratch_areas import ScratchArea, is_long_value
+from .scratch_areas import ScratchArea, has_many_lanes
 from .sequences import sequence_from_codes, sequence_item
 from .shape_inference import infer_shape
 from .shapes import (
@@ -59,8 +59,8 @@ from .values import CollectionLiteral, RuntimeValue, StaticValue, Val
 
 __all__ = [
     "add_filtered_elements",
+    "all_zero_value",
     "coerce",
-    "empty_value",
     "is_member",
     "make_collection_accumulator",
     "materialise",
@@ -112,7 +112,7 @@ def coerce(f: FunctionWriter, v: Val, shape: Shape, when: Term = TRUE) -> Runtim
             return RuntimeValue(shape, tuple(x for lanes in entries for x in lanes))
 
 
-def empty_value(shape: Shape) -> RuntimeValue:
+def all_zero_value(shape: Shape) -> RuntimeValue:
     return RuntimeValue(shape, (Const(0),) * len(shape.lanes))
 
 
@@ -180,7 +180,7 @@ def coerce_union(f: FunctionWriter, v: Val, shape: UnionShape, when: Term) -> Ru
         inner = coerce(f, narrow_to_record(f, v, record), product, t.conjunction((when, is_it)))
         mine: list[Term] = [Const(0)] * len(shape.lanes)
         mine[0] = Const(number)
-        for seat, x in zip(shape.lane_indices[number], inner.lanes, strict=True):
+        for seat, x in zip(shape.lane_indices_by_class[number], inner.lanes, strict=True):
             mine[seat] = x
         last = record == records[-1]
         lanes = mine if last else [t.select(is_it, x, y) for x, y in zip(mine, lanes, strict=True)]
@@ -198,7 +198,7 @@ def coerce_sequence(f: FunctionWriter, v: Val, shape: SeqShape, when: Term) -> R
     if isinstance(v, CollectionLiteral):
         if len(v.items) > shape.room:
             f.require_bound("room", shape.place, FALSE, when)
-            return empty_value(shape)
+            return all_zero_value(shape)
         codes = [encode_element(shape, coerce(f, x, shape.of, when)) for x in v.items]
         return sequence_from_codes(shape, Const(len(codes)), codes)
     assert isinstance(v, RuntimeValue)
@@ -219,14 +219,14 @@ def coerce_sequence(f: FunctionWriter, v: Val, shape: SeqShape, when: Term) -> R
 
 
 def _pad_or_truncate_lanes(shape: Shape, lanes: tuple[Term, ...]) -> RuntimeValue:
-    return RuntimeValue(shape, (*lanes, *empty_value(shape).lanes)[: len(shape.lanes)])
+    return RuntimeValue(shape, (*lanes, *all_zero_value(shape).lanes)[: len(shape.lanes)])
 
 
 def coerce_collection(
     f: FunctionWriter, v: Val, shape: BitSetShape | SortedListShape | SplitSetShape, when: Term
 ) -> RuntimeValue:
     if isinstance(v, CollectionLiteral):
-        made = empty_value(shape)
+        made = all_zero_value(shape)
         for x in v.items:
             made = with_element(f, made, x, when)
         return made
@@ -235,7 +235,7 @@ def coerce_collection(
     match v.shape, shape:
         case _, SplitSetShape(parts=parts):
             return join_set_classes(
-                shape, [coerce(f, given.get(p.sort.of, empty_value(p)), p, when) for p in parts]
+                shape, [coerce(f, given.get(p.sort.of, all_zero_value(p)), p, when) for p in parts]
             )
         case BitSetShape(parts=(old,)), BitSetShape(parts=(new,)) if old.domain == new.domain:
             return RuntimeValue(shape, v.lanes)
@@ -248,7 +248,7 @@ def coerce_collection(
         case SplitSetShape(), _ if shape.sort.of in given:
             return coerce(f, given[shape.sort.of], shape, when)
         case _:
-            return add_filtered_elements(f, empty_value(shape), v, when=when)
+            return add_filtered_elements(f, all_zero_value(shape), v, when=when)
 
 
 def add_filtered_elements(
@@ -278,10 +278,10 @@ def make_collection_accumulator(
     """Return a set or bag as it is after a loop, and a function that conditionally adds an element
     inside the loop."""
     shape = start.shape
-    if not (isinstance(shape, SortedListShape) and is_long_value(start.lanes)):
+    if not (isinstance(shape, SortedListShape) and has_many_lanes(start.lanes)):
         made = LoopCarriedValue(f, start)
         return made.value, lambda x, when: made.write(with_element(f, made.read(), x, when))
-    area = ScratchArea(f, len(start.lanes), spare=len(shape.lanes_per_word))
+    area = ScratchArea(f, len(start.lanes), spare=len(shape.lane_ranges_by_word))
     area.fill(start.lanes)
 
     def add_element(x: Val, when: Term) -> None:
@@ -318,7 +318,7 @@ def with_element(
         return insert_into_sorted_list(f, collection, shape, x, when)
     assert isinstance(shape, BitSetShape)
     lanes = list(collection.lanes)
-    for part, is_it, element in matching_set_parts(f, shape, x):
+    for part, is_it, element in bit_set_parts_for_element(f, shape, x):
         condition = t.conjunction((when, is_it))
         if not isinstance(element, StaticValue):
             for which, place, ok in element_bound_conditions(f, part.element, element):
@@ -335,7 +335,7 @@ def insert_into_sorted_list(
     f: FunctionWriter, old: RuntimeValue, shape: SortedListShape, x: Val, when: Term
 ) -> RuntimeValue:
     code = encode_element(shape, coerce(f, x, shape.of, when))
-    codes = list_slots(shape, old.lanes)
+    codes = sorted_list_slot_codes(shape, old.lanes)
     if isinstance(shape.sort, SetSort):
         code = tuple(map(f.assign_to_local_if_large, code))
         when = t.conjunction((when, *(t.negation(are_codes_equal(here, code)) for here in codes)))
@@ -368,7 +368,7 @@ def without_element(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Runt
         return remove_from_sorted_list(f, collection, shape, x)
     assert isinstance(shape, BitSetShape)
     lanes = list(collection.lanes)
-    for part, is_it, element in matching_set_parts(f, shape, x):
+    for part, is_it, element in bit_set_parts_for_element(f, shape, x):
         masks, _ = element_bit_masks(f, part, element, is_it)
         for lane, mask in masks:
             gone = t.select(is_it, mask, Const(0))
@@ -381,7 +381,7 @@ def remove_from_sorted_list(
     f: FunctionWriter, old: RuntimeValue, shape: SortedListShape, x: Val
 ) -> RuntimeValue:
     code, placed = try_encode_list_element(f, shape, x)
-    codes = list_slots(shape, old.lanes)
+    codes = sorted_list_slot_codes(shape, old.lanes)
     there = t.conjunction((placed, t.disjunction(are_codes_equal(here, code) for here in codes)))
     if isinstance(shape.sort, BagSort):
         f.require(there)
@@ -406,11 +406,11 @@ def is_member(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Term:
         return t.disjunction(found)
     if isinstance(shape, SortedListShape):
         code, placed = try_encode_list_element(f, shape, x)
-        codes = list_slots(shape, collection.lanes)
+        codes = sorted_list_slot_codes(shape, collection.lanes)
         return t.conjunction((placed, t.disjunction(are_codes_equal(here, code) for here in codes)))
     assert isinstance(shape, BitSetShape)
     answers = []
-    for part, is_it, element in matching_set_parts(f, shape, x):
+    for part, is_it, element in bit_set_parts_for_element(f, shape, x):
         masks, _ = element_bit_masks(f, part, element, is_it)
         inside = []
         for lane, mask in masks:
@@ -430,14 +430,14 @@ def try_encode_list_element(f: FunctionWriter, shape: SortedListShape, x: Val) -
         others = (r for r in records_of(x.sort) if r not in records_of(shape.sort.of))
         belongs = t.negation(t.disjunction(is_record_class(f, x, r) for r in others))
         if belongs == FALSE:
-            return (Const(0),) * len(shape.lanes_per_word), FALSE
-    inner, placed = f.collect_bound_checks(lambda: coerce(f, x, shape.of))
+            return (Const(0),) * len(shape.lane_ranges_by_word), FALSE
+    inner, placed = f.capture_bound_conditions(lambda: coerce(f, x, shape.of))
     return tuple(map(f.assign_to_local_if_large, encode_element(shape, inner))), t.conjunction(
         (belongs, placed)
     )
 
 
-def matching_set_parts(
+def bit_set_parts_for_element(
     f: FunctionWriter, shape: BitSetShape, x: Val
 ) -> list[tuple[BitSetPart, Term, Val]]:
     """Return each part that an element may belong to, with the condition that it does and the
@@ -480,7 +480,7 @@ def element_bit_masks(
             if any(table):
                 masks.append((lane, table_lookup(f, table, x.scans)))
         return masks, table_lookup(f, [int(r is not None) for r in rows], x.scans)
-    number, placed = enumeration_index(f, part.element, x)
+    number, placed = index_among_shape_values(f, part.element, x)
     if placed == FALSE:
         return [], FALSE
     number = f.assign_to_local_if_large(number)
@@ -499,7 +499,7 @@ def element_bit_masks(
     return masks, placed
 
 
-def enumeration_index(f: FunctionWriter, shape: Shape, v: Val) -> tuple[Term, Term]:
+def index_among_shape_values(f: FunctionWriter, shape: Shape, v: Val) -> tuple[Term, Term]:
     """Return a value's index among all values of a shape, and the condition that it is one of
     them."""
     match shape:
@@ -518,7 +518,7 @@ def enumeration_index(f: FunctionWriter, shape: Shape, v: Val) -> tuple[Term, Te
             present, of = split_option(f, v)
             if of is None:
                 return Const(0), TRUE
-            number, placed = enumeration_index(f, shape.of, of)
+            number, placed = index_among_shape_values(f, shape.of, of)
             return (
                 t.select(present, t.add(number, Const(1)), Const(0)),
                 t.disjunction((t.negation(present), placed)),
@@ -531,7 +531,7 @@ def enumeration_index(f: FunctionWriter, shape: Shape, v: Val) -> tuple[Term, Te
             for part, x in zip(shape.parts, record_or_tuple_parts(v), strict=True):
                 size = cardinality(part)
                 assert size is not None
-                number, placed = enumeration_index(f, part, x)
+                number, placed = index_among_shape_values(f, part, x)
                 made = t.add(t.multiply(made, Const(size)), number)
                 places.append(placed)
             return made, t.conjunction(places)

@@ -10,8 +10,8 @@ from ...ir.sorts import BOOL, INT, BagSort, ElementSort, SeqSort, SetSort, Sort,
 from . import terms as t
 from .coercion import (
     add_filtered_elements,
+    all_zero_value,
     coerce,
-    empty_value,
     is_member,
     materialise,
     materialise_sequence,
@@ -19,11 +19,11 @@ from .coercion import (
     with_element,
     without_element,
 )
-from .element_codes import are_codes_equal, list_slots
+from .element_codes import are_codes_equal, sorted_list_slot_codes
 from .encoding import encode
 from .equality_and_selection import are_equal
 from .loops import collection_capacity
-from .scratch_areas import is_long_value, lower_sublist_test
+from .scratch_areas import has_many_lanes, lower_sublist_test
 from .sequences import concatenate_sequences, sequence_item, slice_sequence
 from .shape_inference import infer_shape, join_shapes, temporary_shape, unreachable_placeholder
 from .shapes import (
@@ -155,7 +155,7 @@ def lower_class_filter(f: StateFunctionWriter, e: n.Of) -> Val:
         case SortedListShape(sort=SetSort()):
             return collection
         case SortedListShape():
-            start = empty_value(temporary_shape(f, e.sort))
+            start = all_zero_value(temporary_shape(f, e.sort))
             return add_filtered_elements(
                 f, start, collection, lambda x: is_record_class(f, x, e.record)
             )
@@ -170,7 +170,7 @@ def lower_bag_count(f: StateFunctionWriter, e: n.Count) -> Val:
     code, placed = try_encode_list_element(f, bag.shape, f.lower_expression(e.element))
     placed = f.assign_to_local_if_large(placed)
     total: Term = Const(0)
-    for here in list_slots(bag.shape, bag.lanes):
+    for here in sorted_list_slot_codes(bag.shape, bag.lanes):
         total = f.assign_to_local_if_large(
             t.add(total, t.conjunction((placed, are_codes_equal(here, code)))), 100
         )
@@ -217,9 +217,9 @@ def combine_same_shape_sets(
         if isinstance(e, n.UnionOf):
             return add_filtered_elements(f, a, b)
         if isinstance(e, n.Intersect):
-            return add_filtered_elements(f, empty_value(shape), a, lambda x: is_member(f, b, x))
+            return add_filtered_elements(f, all_zero_value(shape), a, lambda x: is_member(f, b, x))
         return add_filtered_elements(
-            f, empty_value(shape), a, lambda x: t.negation(is_member(f, b, x))
+            f, all_zero_value(shape), a, lambda x: t.negation(is_member(f, b, x))
         )
     lanes: list[Term] = []
     for one, other in zip(a.lanes, b.lanes, strict=True):
@@ -242,12 +242,14 @@ def lower_subset_test(f: StateFunctionWriter, e: n.Within) -> Term:
     a, b = coerce(f, left, shape), coerce(f, right, shape)
     conditions = []
     for (_, x), (_, y) in zip(split_set_by_class(a), split_set_by_class(b), strict=True):
-        if isinstance(x.shape, SortedListShape) and is_long_value(x.lanes):
-            conditions.append(lower_sublist_test(f, x.lanes, y.lanes, len(x.shape.lanes_per_word)))
+        if isinstance(x.shape, SortedListShape) and has_many_lanes(x.lanes):
+            conditions.append(
+                lower_sublist_test(f, x.lanes, y.lanes, len(x.shape.lane_ranges_by_word))
+            )
         elif isinstance(x.shape, SortedListShape):
-            for code in list_slots(x.shape, x.lanes):
+            for code in sorted_list_slot_codes(x.shape, x.lanes):
                 same = t.disjunction(
-                    are_codes_equal(code, here) for here in list_slots(x.shape, y.lanes)
+                    are_codes_equal(code, here) for here in sorted_list_slot_codes(x.shape, y.lanes)
                 )
                 conditions.append(t.disjunction((t.negation(t.nonzero(code[0])), same)))
         else:
@@ -277,7 +279,9 @@ def lower_size(f: StateFunctionWriter, e: n.Size) -> Val:
     whole = materialise(f, v)
     for _, piece in split_set_by_class(whole):
         if isinstance(piece.shape, SortedListShape):
-            counts = [t.nonzero(code[0]) for code in list_slots(piece.shape, piece.lanes)]
+            counts = [
+                t.nonzero(code[0]) for code in sorted_list_slot_codes(piece.shape, piece.lanes)
+            ]
         else:
             counts = [t.popcount(lane) for lane in piece.lanes]
         for count in counts:

@@ -20,7 +20,7 @@ from .terms import FALSE, TRUE, Const, Term
 from .value_access import interval_of, scalar_term, split_set_by_class, table_lookup
 from .values import (
     CollectionLiteral,
-    ConstantLoopVariable,
+    LoopIndexOverConstants,
     MapValue,
     OptionalValue,
     ProductValue,
@@ -37,7 +37,7 @@ __all__ = [
     "new_lane_loop_variable",
     "unroll_domain",
     "write_domain_loop",
-    "write_set_bit_loop",
+    "write_loop_over_one_bits",
 ]
 
 UNROLLED = 4
@@ -144,23 +144,23 @@ def unroll_range(f: StateFunctionWriter, domain: n.Range) -> list[tuple[Val, Ter
 
 def new_lane_loop_variable(
     f: StateFunctionWriter, part: BitSetPart, number: int
-) -> tuple[ConstantLoopVariable, StaticValue]:
+) -> tuple[LoopIndexOverConstants, StaticValue]:
     """Return a loop variable for one lane of a bit set, and the element that it points to."""
     start = sum(part.sizes[:number])
     elements = part.domain[start : start + part.sizes[number]]
-    scan = ConstantLoopVariable(f.fresh_name("i"), elements)
+    scan = LoopIndexOverConstants(f.fresh_name("i"), elements)
     return scan, tabulate_static_value(
         part.element.sort, (scan,), lambda places: elements[places[scan]]
     )
 
 
-def write_set_bit_loop(
-    f: StateFunctionWriter, word: Term, scan: ConstantLoopVariable, visit: Callable[[], None]
+def write_loop_over_one_bits(
+    f: StateFunctionWriter, word: Term, scan: LoopIndexOverConstants, visit: Callable[[], None]
 ) -> None:
     """Write a loop over the bits that are set in a word."""
     left = f.fresh_name("x")
     f.add_line(f"{left.text} = {t.to_source(word)}")
-    with f.indented_block(f"while {left.text}:"), f.with_repeat_count(len(scan.domain)):
+    with f.indented_block(f"while {left.text}:"), f.with_max_iteration_count(len(scan.domain)):
         f.add_line(f"{scan.index.text} = ctz({left.text})")
         f.add_line(f"{left.text} = {left.text} & ({left.text} - 1)")
         visit()
@@ -196,7 +196,7 @@ def write_domain_loop(
                     visit(
                         f.assign_large_parts_to_locals(
                             materialise(
-                                f, StaticValue(of, table, (ConstantLoopVariable(i, table),))
+                                f, StaticValue(of, table, (LoopIndexOverConstants(i, table),))
                             ),
                             0,
                         )

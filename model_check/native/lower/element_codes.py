@@ -23,9 +23,9 @@ __all__ = [
     "encode_element",
     "is_code_less",
     "lanes_of_code",
-    "list_slots",
     "max_code",
     "min_code",
+    "sorted_list_slot_codes",
 ]
 
 Code = tuple[Term, ...]
@@ -36,7 +36,7 @@ def code_from_lanes(holder: Holder, lanes: Sequence[Term]) -> Code:
     """Return the code of an element whose lanes are given in stored form, counted from 0."""
     words = [
         t.concatenate_bit_fields((lanes[i], holder.lane_positions[i][1]) for i in g)
-        for g in holder.lanes_per_word
+        for g in holder.lane_ranges_by_word
     ]
     if isinstance(holder, SortedListShape):
         words[0] = t.bitwise_or(Const(holder.occupied_bit), words[0])
@@ -63,9 +63,9 @@ def decode_element(holder: Holder, code: Code) -> Val:
     return value_from_lanes(holder.of, tuple(t.add(x, Const(lane.low)) for x, lane in pairs))
 
 
-def list_slots(shape: SortedListShape, lanes: tuple[Term, ...]) -> list[Code]:
+def sorted_list_slot_codes(shape: SortedListShape, lanes: tuple[Term, ...]) -> list[Code]:
     """Return the codes in all slots of a list. A slot is occupied if its first word is not 0."""
-    words = len(shape.lanes_per_word)
+    words = len(shape.lane_ranges_by_word)
     return [lanes[i : i + words] for i in range(0, len(lanes), words)]
 
 

@@ -20,7 +20,7 @@ from .static_evaluation import EVALUATION_ERRORS, can_fail
 from .terms import Term
 from .value_access import split_set_by_class
 from .values import (
-    ConstantLoopVariable,
+    LoopIndexOverConstants,
     RuntimeValue,
     StaticValue,
     Val,
@@ -31,8 +31,8 @@ from .values import (
 
 __all__ = [
     "apply_membership_masks",
-    "live_element_masks",
     "lower_condition_in_env",
+    "masks_of_unfiltered_elements",
     "restrict_to_loop_positions",
     "specialise_to_loop_position",
     "split_static_conditions",
@@ -41,7 +41,7 @@ __all__ = [
 
 
 def split_static_conditions(
-    f: StateFunctionWriter, parts: list[n.Expr], scan: ConstantLoopVariable
+    f: StateFunctionWriter, parts: list[n.Expr], scan: LoopIndexOverConstants
 ) -> tuple[StaticValue, list[tuple[n.Expr, Env]]]:
     """Return which elements satisfy the parts known at compile time, and the remaining parts.
 
@@ -51,7 +51,7 @@ def split_static_conditions(
     left: list[tuple[n.Expr, Env]] = []
     for e, env in conjuncts(f, parts):
         if not any(can_fail(x) for x, _ in left):
-            narrowed = try_apply_static_condition(f, alive, e, env)
+            narrowed = try_filter_by_static_condition(f, alive, e, env)
             if narrowed is not None:
                 alive = narrowed
                 continue
@@ -59,7 +59,7 @@ def split_static_conditions(
     return alive, left
 
 
-def try_apply_static_condition(
+def try_filter_by_static_condition(
     f: StateFunctionWriter, alive: StaticValue, e: n.Expr, env: Env
 ) -> StaticValue | None:
     """Return ``alive`` and ``e``, or None if ``e`` is not known at compile time."""
@@ -76,7 +76,7 @@ def try_apply_static_condition(
     if not f.try_reserve_lookup_table(scans):
         return None
     holds = f.static.as_memoised_function(e)
-    rows = zip(*[v.table_over(scans) for v in (alive, *values.values())], strict=True)
+    rows = zip(*[v.value_table_for_loops(scans) for v in (alive, *values.values())], strict=True)
     try:
         return StaticValue(BOOL, tuple([row[0] and bool(holds(*row[1:])) for row in rows]), scans)
     except EVALUATION_ERRORS:
@@ -114,10 +114,13 @@ def conjuncts(f: StateFunctionWriter, parts: Iterable[n.Expr]) -> Iterator[tuple
                 yield e, env
 
 
-def live_element_masks(alive: StaticValue, scan: ConstantLoopVariable) -> StaticValue:
+def masks_of_unfiltered_elements(alive: StaticValue, scan: LoopIndexOverConstants) -> StaticValue:
     """Return the mask of the elements that are alive, for each position of the other loops."""
     others = tuple(s for s in alive.scans if s is not scan)
-    table, bits = alive.table_over((*others, scan)), [1 << i for i in range(len(scan.domain))]
+    table, bits = (
+        alive.value_table_for_loops((*others, scan)),
+        [1 << i for i in range(len(scan.domain))],
+    )
     rows = (table[i : i + len(bits)] for i in range(0, len(table), len(bits))) if bits else [()]
     return static_from_table(INT, others, [sum(compress(bits, row)) for row in rows])
 
@@ -137,7 +140,7 @@ def apply_membership_masks(
         asked = e.of if isinstance(e, n.Not) else e
         other = None
         if not any(can_fail(x) for x, _ in rest) and isinstance(asked, n.In):
-            other = matching_field_lane(f, asked, env, element, part, number)
+            other = field_lane_aligned_with_element(f, asked, env, element, part, number)
         if other is None:
             rest.append((e, env))
             continue
@@ -146,7 +149,7 @@ def apply_membership_masks(
     return f.assign_to_local_if_large(lane), rest
 
 
-def matching_field_lane(
+def field_lane_aligned_with_element(
     f: StateFunctionWriter,
     asked: n.In,
     env: Env,
@@ -185,7 +188,7 @@ def lower_condition_in_env(f: StateFunctionWriter, e: n.Expr, env: Env) -> Term:
         f.env = before
 
 
-def specialise_to_loop_position(v: Val, scan: ConstantLoopVariable, place: int) -> Val:
+def specialise_to_loop_position(v: Val, scan: LoopIndexOverConstants, place: int) -> Val:
     """Specialise a compile-time value to one position of a loop."""
     if not isinstance(v, StaticValue) or scan not in v.scans:
         return v
@@ -193,7 +196,7 @@ def specialise_to_loop_position(v: Val, scan: ConstantLoopVariable, place: int) 
     return tabulate_static_value(v.sort, rest, lambda places: v.value_at({**places, scan: place}))
 
 
-def restrict_to_loop_positions(v: Val, scan: ConstantLoopVariable, possible: int) -> Val:
+def restrict_to_loop_positions(v: Val, scan: LoopIndexOverConstants, possible: int) -> Val:
     """Simplify a compile-time value for a loop that visits only the ``possible`` positions."""
     if not isinstance(v, StaticValue) or scan not in v.scans:
         return v
@@ -202,7 +205,7 @@ def restrict_to_loop_positions(v: Val, scan: ConstantLoopVariable, possible: int
         visited = [x if possible >> i & 1 else v.table[some] for i, x in enumerate(v.table)]
         return static_from_table(v.sort, v.scans, visited)
 
-    def value_at(places: dict[ConstantLoopVariable, int]) -> object:
+    def value_at(places: dict[LoopIndexOverConstants, int]) -> object:
         return v.value_at(places if possible >> places[scan] & 1 else {**places, scan: some})
 
     return tabulate_static_value(v.sort, v.scans, value_at)

@@ -30,7 +30,7 @@ from ...ir.sorts import (
     TupleSort,
 )
 
-__all__ = ["ElementPatterns", "compare_element_parts"]
+__all__ = ["ElementPatterns", "relations_between_element_parts"]
 
 FEWEST = 4
 """No conclusion is drawn about a class until this many distinct elements have been seen."""
@@ -38,7 +38,7 @@ FEWEST = 4
 Leaf = tuple[str, Sort | None, Any]
 
 
-def compare_element_parts(sort: Sort, value: Any) -> frozenset[str]:
+def relations_between_element_parts(sort: Sort, value: Any) -> frozenset[str]:
     """Return how the parts of an element compare. ``1<3.0`` says that field 1 is less than the
     first part of field 3, and ``3?`` that the optional field 3 has a value."""
     found: list[str] = []
@@ -91,16 +91,16 @@ class ElementPatterns:
         key = (str(sort), value)
         if key not in self._noted:
             self._noted.add(key)
-            self.seen.setdefault(key[0], set()).update(compare_element_parts(sort, value))
+            self.seen.setdefault(key[0], set()).update(relations_between_element_parts(sort, value))
             self.number[key[0]] = self.number.get(key[0], 0) + 1
 
-    def flag_expected_elements(self, sort: Sort, domain: tuple[Any, ...]) -> list[bool]:
+    def predict_which_elements_occur(self, sort: Sort, domain: tuple[Any, ...]) -> list[bool]:
         """Return, for each possible element, whether it gets a bit."""
         name = str(sort)
         if name in self.wide or self.number.get(name, 0) < FEWEST:
             return [True] * len(domain)
         seen = self.seen[name]
-        return [compare_element_parts(sort, x) <= seen for x in domain]
+        return [relations_between_element_parts(sort, x) <= seen for x in domain]
 
     def widen(self, name: str) -> None:
         """Record that an element of this class had no bit."""

@@ -49,7 +49,7 @@ def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
             which = tags.index(value[0])
             lanes = [which] + [0] * (len(shape.lanes) - 1)
             inner = encode(shape.records[which], value, codec)
-            for seat, x in zip(shape.lane_indices[which], inner, strict=True):
+            for seat, x in zip(shape.lane_indices_by_class[which], inner, strict=True):
                 lanes[seat] = x
             return lanes
         case SeqShape():
@@ -98,16 +98,16 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
         case OptionShape():
             return decode(shape.of, lanes[1:], codec) if lanes[0] else None
         case ProductShape():
-            ends = shape.starts[1:]
+            ends = shape.part_lane_offsets[1:]
             parts = tuple(
                 decode(p, lanes[i:j], codec)
-                for p, i, j in zip(shape.parts, shape.starts, ends, strict=False)
+                for p, i, j in zip(shape.parts, shape.part_lane_offsets, ends, strict=False)
             )
             return (codec.tags[shape.sort], *parts) if isinstance(shape.sort, RecordSort) else parts
         case UnionShape():
             which = lanes[0]
             return decode(
-                shape.records[which], [lanes[i] for i in shape.lane_indices[which]], codec
+                shape.records[which], [lanes[i] for i in shape.lane_indices_by_class[which]], codec
             )
         case SeqShape():
             elements = []
@@ -121,14 +121,14 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
         case BitSetShape():
             return frozenset([x for part in shape.parts for x in part.present_elements(lanes)])
         case SortedListShape():
-            words = len(shape.lanes_per_word)
+            words = len(shape.lane_ranges_by_word)
             codes = (lanes[i : i + words] for i in range(0, len(lanes), words))
             elements = [decode_element_words(shape, code, codec) for code in codes if code[0]]
             if isinstance(shape.sort, BagSort):
                 return frozenset((x, elements.count(x)) for x in elements)
             return frozenset(elements)
         case SplitSetShape():
-            pairs = zip(shape.starts, shape.starts[1:], strict=False)
+            pairs = zip(shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False)
             sets = (
                 decode(split, lanes[i:j], codec)
                 for split, (i, j) in zip(shape.parts, pairs, strict=False)
@@ -146,7 +146,7 @@ def encode_element_words(
     holder: SeqShape | SortedListShape, value: Value, codec: Codec
 ) -> list[int]:
     """Return the words of an element's code."""
-    code = [0] * len(holder.lanes_per_word)
+    code = [0] * len(holder.lane_ranges_by_word)
     if isinstance(holder, SortedListShape):
         code[0] = holder.occupied_bit
     given = encode(holder.of, value, codec)

@@ -10,7 +10,7 @@ from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, OptionSort, SeqSort
 from ...ir.walk import split_loop_fold
 from . import terms as t
-from .coercion import coerce, empty_value
+from .coercion import all_zero_value, coerce
 from .domains import (
     LONGEST_RANGE,
     UNROLLED,
@@ -18,12 +18,12 @@ from .domains import (
     new_lane_loop_variable,
     unroll_domain,
     write_domain_loop,
-    write_set_bit_loop,
+    write_loop_over_one_bits,
 )
 from .element_masks import (
     apply_membership_masks,
-    live_element_masks,
     lower_condition_in_env,
+    masks_of_unfiltered_elements,
     restrict_to_loop_positions,
     specialise_to_loop_position,
     split_static_conditions,
@@ -47,7 +47,7 @@ from .value_access import (
 )
 from .values import (
     CollectionLiteral,
-    ConstantLoopVariable,
+    LoopIndexOverConstants,
     OptionalValue,
     RuntimeValue,
     StaticValue,
@@ -160,7 +160,7 @@ def lower_exists_in_lane(
     elements = scan.domain
     f.env = {**outer, g.name: element}
     alive, left = split_static_conditions(f, parts, scan)
-    masks = live_element_masks(alive, scan)
+    masks = masks_of_unfiltered_elements(alive, scan)
     mask = table_lookup(f, masks.table, masks.scans)
     if mask == Const(0):
         return FALSE
@@ -193,7 +193,7 @@ def lower_exists_in_lane(
             f.add_line(f"{result.text} = 1")
             f.add_line("break")
 
-    write_set_bit_loop(f, t.bitwise_and(lane, mask), scan, break_if_witness)
+    write_loop_over_one_bits(f, t.bitwise_and(lane, mask), scan, break_if_witness)
     return result
 
 
@@ -205,7 +205,7 @@ def lower_lane_element_test(
     g: n.Generator,
     part: BitSetPart,
     left: list[tuple[n.Expr, Env]],
-    scan: ConstantLoopVariable,
+    scan: LoopIndexOverConstants,
 ) -> Term:
     """Return the condition that one element of a lane is present and satisfies the remaining
     parts."""
@@ -297,7 +297,7 @@ def for_each_binding_in_lane(
     scan, element = new_lane_loop_variable(f, part, number)
     f.env = {**outer, g.name: element}
     alive, left = split_static_conditions(f, [] if g.where is None else [g.where], scan)
-    masks = live_element_masks(alive, scan)
+    masks = masks_of_unfiltered_elements(alive, scan)
     mask = table_lookup(f, masks.table, masks.scans)
     possible = union_of_masks(masks)
     if not possible:
@@ -325,7 +325,7 @@ def for_each_binding_in_lane(
                     f.env = {x: specialise_to_loop_position(v, scan, i) for x, v in here.items()}
                     for_each_binding(f, rest, body, visit)
     else:
-        write_set_bit_loop(f, t.bitwise_and(lane, mask), scan, visit_element)
+        write_loop_over_one_bits(f, t.bitwise_and(lane, mask), scan, visit_element)
 
 
 def lower_sum(f: StateFunctionWriter, e: n.Fold) -> Val:
@@ -389,7 +389,7 @@ def lower_min_or_max(f: StateFunctionWriter, e: n.Fold) -> Val:
 
 def lower_sequence_comprehension(f: StateFunctionWriter, e: n.Fold, shape: SeqShape) -> Val:
     """Lower a comprehension that builds a sequence, in the order of the generators."""
-    made = LoopCarriedValue(f, empty_value(shape))
+    made = LoopCarriedValue(f, all_zero_value(shape))
 
     def append_element(v: Val) -> None:
         before = made.read()

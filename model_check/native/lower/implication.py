@@ -63,14 +63,14 @@ def _as_difference_constraint(term: Term) -> Difference | None:
             (x, a), (y, b) = _split_constant_offset(left), _split_constant_offset(right)
             return x, y, b - a - (op == "<")
         case Op("not", (MaskTest(Name() as word, mask, 0),)):
-            return _positive_bits_constraint(word, mask)
+            return _nonzero_bit_field_constraint(word, mask)
         case MaskTest(Name() as word, mask, value) if mask == value and mask.bit_count() == 1:
-            return _positive_bits_constraint(word, mask)
+            return _nonzero_bit_field_constraint(word, mask)
         case _:
             return None
 
 
-def _positive_bits_constraint(word: Name, mask: int) -> Difference | None:
+def _nonzero_bit_field_constraint(word: Name, mask: int) -> Difference | None:
     bits = Bits(word, (mask & -mask).bit_length() - 1, mask.bit_count())
     return (ZERO, bits, -1) if bits.mask == mask else None
 

@@ -189,7 +189,7 @@ class Layout:
             )
         return shape
 
-    def element_code_tables(
+    def bit_index_to_code_tables(
         self, shape: BitSetShape
     ) -> tuple[SortedListShape, list[tuple[int, ...]]]:
         """Return a list shape for the elements of a bit set, and a table for each word of their
@@ -207,7 +207,7 @@ class Layout:
         whole = sum(map(self._bits, self.fields, state))
         return [whole >> 64 * k & (1 << WORD_BITS) - 1 for k in range(self.words)]
 
-    def state_columns_to_words(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
+    def state_batch_to_words(self, columns: Mapping[str, Sequence[Value]]) -> bytes:
         """Convert many states, given field by field, to words. **Errors** OutOfBounds."""
         parts = []
         for name, column in columns.items():
@@ -254,7 +254,7 @@ class Layout:
         used = [0] * self.words
         never: dict[str, list[int]] = {}
         for name, shape in self.fields.items():
-            masks = self._expected_lane_bits(shape)
+            masks = self._lane_bits_expected_to_occur(shape)
             for place, (bits, of) in zip(self.places[name], masks, strict=True):
                 used[place.word] |= bits << place.offset
                 missing = ((1 << place.lane.width) - 1) & ~bits
@@ -267,13 +267,13 @@ class Layout:
             return tuple(whole), {}
         return tuple(used), {of: tuple(row) for of, row in never.items()}
 
-    def _expected_lane_bits(self, shape: Shape) -> list[tuple[int, str]]:
+    def _lane_bits_expected_to_occur(self, shape: Shape) -> list[tuple[int, str]]:
         """Return, for each lane, the bits that are expected to occur and their element class."""
         match shape:
             case BitSetShape():
                 made = []
                 for part in shape.parts:
-                    admitted = self.bounds.patterns.flag_expected_elements(
+                    admitted = self.bounds.patterns.predict_which_elements_occur(
                         shape.sort.of, part.domain
                     )
                     whole = sum(1 << i for i, here in enumerate(admitted) if here)
@@ -282,13 +282,13 @@ class Layout:
                         whole >>= size
                 return made
             case SplitSetShape():
-                return [x for part in shape.parts for x in self._expected_lane_bits(part)]
+                return [x for part in shape.parts for x in self._lane_bits_expected_to_occur(part)]
             case MapShape():
-                return self._expected_lane_bits(shape.of) * shape.keys
+                return self._lane_bits_expected_to_occur(shape.of) * shape.keys
             case ProductShape():
-                return [x for part in shape.parts for x in self._expected_lane_bits(part)]
+                return [x for part in shape.parts for x in self._lane_bits_expected_to_occur(part)]
             case OptionShape():
-                return [(1, ""), *self._expected_lane_bits(shape.of)]
+                return [(1, ""), *self._lane_bits_expected_to_occur(shape.of)]
             case _:
                 return [((1 << lane.width) - 1, "") for lane in shape.lanes]
 

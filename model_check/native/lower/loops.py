@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from ...ir.sorts import BagSort
 from . import terms as t
 from .code_writer import FunctionWriter
-from .element_codes import are_codes_equal, decode_element, list_slots
-from .scratch_areas import ScratchArea, is_long_value
+from .element_codes import are_codes_equal, decode_element, sorted_list_slot_codes
+from .scratch_areas import ScratchArea, has_many_lanes
 from .shapes import WORD_BITS, BitSetShape, SortedListShape
 from .terms import Const, Name, Term
 from .value_access import split_set_by_class
@@ -34,7 +34,7 @@ class LoopCarriedValue:
     def __init__(self, f: FunctionWriter, first: RuntimeValue) -> None:
         self._f = f
         self.shape = first.shape
-        self._area = ScratchArea(f, len(first.lanes)) if is_long_value(first.lanes) else None
+        self._area = ScratchArea(f, len(first.lanes)) if has_many_lanes(first.lanes) else None
         lanes = self._area.lanes if self._area else tuple(f.fresh_name("a") for _ in first.lanes)
         self.value = RuntimeValue(first.shape, lanes)
         self.write(first)
@@ -55,7 +55,10 @@ def write_counting_loop(f: FunctionWriter, low: Term, end: Term, most: int) -> I
     """Write a loop from ``low`` up to ``end``, exclusive, of at most ``most`` iterations."""
     i, end = f.fresh_name("i"), f.assign_to_local_if_large(end, 0)
     f.add_line(f"{i.text} = {t.to_source(t.subtract(low, Const(1)))}")
-    with f.indented_block(f"while {i.text} + 1 < {t.to_source(end)}:"), f.with_repeat_count(most):
+    with (
+        f.indented_block(f"while {i.text} + 1 < {t.to_source(end)}:"),
+        f.with_max_iteration_count(most),
+    ):
         f.add_line(f"{i.text} = {i.text} + 1")
         yield i
 
@@ -85,7 +88,7 @@ def unroll_collection(
                     )
             continue
         assert isinstance(shape, SortedListShape)
-        codes = list_slots(shape, tuple(map(f.assign_to_local, piece.lanes)))
+        codes = sorted_list_slot_codes(shape, tuple(map(f.assign_to_local, piece.lanes)))
         for i, code in enumerate(codes):
             there = t.nonzero(code[0])
             if i and isinstance(shape.sort, BagSort) and not copies:
@@ -114,14 +117,14 @@ def _write_bit_set_loop(
     f: FunctionWriter, shape: BitSetShape, lanes: Sequence[Term], visit: Callable[[Val], None]
 ) -> None:
     (part,) = shape.parts
-    holder, columns = f.layout.element_code_tables(shape)
+    holder, columns = f.layout.bit_index_to_code_tables(shape)
     left, lane, number = f.fresh_name("x").text, f.fresh_name("k").text, f.fresh_name("i")
     f.add_line(f"{left} = {t.to_source(lanes[0])}")
     f.add_line(f"{lane} = 0")
     at = _spill_to_scratch(f, lanes[1:])
     with (
         f.indented_block(f"while {left} or {lane} < {len(lanes) - 1}:"),
-        f.with_repeat_count(len(part.domain)),
+        f.with_max_iteration_count(len(part.domain)),
     ):
         if len(lanes) > 1:
             following = [f"{left} = ld(tmp, {at} + {lane})", f"{lane} = {lane} + 1", "continue"]
@@ -143,16 +146,16 @@ def _write_list_loop(
 ) -> None:
     # Unrolled code stores a list of the state word by word, without the calls that fill an area.
     of_state = isinstance(lanes[0], t.Bits) and lanes[0].word.text[0] == "w"
-    if is_long_value(lanes) and (f.program.compact or not of_state):
+    if has_many_lanes(lanes) and (f.program.compact or not of_state):
         at = ScratchArea.address_of_list(f, lanes)
     else:
         at = _spill_to_scratch(f, (*lanes, Const(0)))
     place = f.fresh_name("u").text
     once = isinstance(shape.sort, BagSort) and not copies
-    last = tuple(f.assign_to_local(Const(0), "c") for _ in shape.lanes_per_word if once)
+    last = tuple(f.assign_to_local(Const(0), "c") for _ in shape.lane_ranges_by_word if once)
     f.add_line(f"{place} = {at}")
-    with f.indented_block(f"while ld(tmp, {place}):"), f.with_repeat_count(shape.room):
-        code = tuple(f.fresh_name("c") for _ in shape.lanes_per_word)
+    with f.indented_block(f"while ld(tmp, {place}):"), f.with_max_iteration_count(shape.room):
+        code = tuple(f.fresh_name("c") for _ in shape.lane_ranges_by_word)
         for word in code:
             f.add_line(f"{word.text} = ld(tmp, {place})")
             f.add_line(f"{place} = {place} + 1")

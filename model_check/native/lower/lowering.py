@@ -112,14 +112,14 @@ class Lowering:
             for i, x in enumerate(image):
                 function.add_line(f"sto(tmp, {at + i}, {t.to_source(x)})")
         for i in range(len(abstract.spec.actions)):
-            arrives = abstract.generate_step_test(i)
+            arrives = abstract.generate_transition_test(i)
             function.add_line(f"r = {arrives.name}(tmp, {places[0]}, tmp, {places[1]}, tmp)")
             function.lines += ["if r != 0:", ["return r"]]
         function.add_line("return 0")
         return self._finish_function(name, "st, s, out, t, tmp", function)
 
     @_with_compact_fallback
-    def generate_step_test(self, number: int) -> GeneratedFunction:
+    def generate_transition_test(self, number: int) -> GeneratedFunction:
         """Generate ``arrives_k(st, s, out, t, tmp)``, which tests whether one action leads from
         ``st[s:]`` to ``out[t:]``."""
         action = self.spec.actions[number]

@@ -41,7 +41,7 @@ class Packing:
         masks, never = layout.stored_and_dropped_bits()
         bounds = layout.bounds
         return cls(
-            masks, tuple((bounds.bound_number("pattern", x), row) for x, row in never.items())
+            masks, tuple((bounds.id_of_bound("pattern", x), row) for x, row in never.items())
         )
 
     @classmethod
@@ -94,7 +94,7 @@ class Packing:
         triples = zip(self.bit_offsets, self.widths, self.masks, strict=True)
         return [scatter(whole >> start & (1 << w) - 1, mask) for start, w, mask in triples]
 
-    def violated_bound(self, words: list[int]) -> int | None:
+    def violated_bound_id(self, words: list[int]) -> int | None:
         """Return the number of the bound that a state violates by setting a dropped bit, or
         None."""
         for number, row in self.never:
@@ -188,7 +188,7 @@ class Packing:
         """Generate ``fetch_key(st, b, q, j)``, which copies the key stored at byte ``b`` to
         ``q[j:]``."""
         lines = ["def fetch_key(st, b, q, j):"]
-        lines += [f"    sto(q, j + {k}, {self._stored_word_text(k)})" for k in range(self.words)]
+        lines += [f"    sto(q, j + {k}, {self._key_word_load_text(k)})" for k in range(self.words)]
         return "\n".join([*lines, "    return 0"])
 
     def _generate_key_equals(self) -> str:
@@ -196,11 +196,11 @@ class Packing:
         ``q[j:]``."""
         lines = ["def key_equals(st, b, q, j):", "    d = 0"]
         lines += [
-            f"    d = d | {self._stored_word_text(k)} ^ ld(q, j + {k})" for k in range(self.words)
+            f"    d = d | {self._key_word_load_text(k)} ^ ld(q, j + {k})" for k in range(self.words)
         ]
         return "\n".join([*lines, "    return d == 0"])
 
-    def _stored_word_text(self, k: int) -> str:
+    def _key_word_load_text(self, k: int) -> str:
         whole = f"ldu(st, b + {8 * k})"
         left = self.size - 8 * k
         return whole if left >= 8 else f"{whole} & {(1 << 8 * left) - 1}"

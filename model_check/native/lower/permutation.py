@@ -11,7 +11,14 @@ from ...backends.symmetry import Permutation, SymmetryGroup
 from ...ir.sorts import Sort
 from . import terms as t
 from .code_writer import FunctionWriter
-from .element_codes import Code, code_or_zeros, lanes_of_code, list_slots, max_code, min_code
+from .element_codes import (
+    Code,
+    code_or_zeros,
+    lanes_of_code,
+    max_code,
+    min_code,
+    sorted_list_slot_codes,
+)
 from .layout import LanePosition, Layout
 from .sequences import element_code_at, sequence_from_codes
 from .shapes import (
@@ -122,10 +129,14 @@ class Permuter:
                     new_entry = target[j * width : (j + 1) * width]
                     self.permute_into(shape.of, entry, new_entry, made, names)
             case ProductShape():
-                for part, i, j in zip(shape.parts, shape.starts, shape.starts[1:], strict=False):
+                for part, i, j in zip(
+                    shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
+                ):
                     self.permute_into(part, source[i:j], target[i:j], made, names)
             case SplitSetShape():
-                for split, i, j in zip(shape.parts, shape.starts, shape.starts[1:], strict=False):
+                for split, i, j in zip(
+                    shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
+                ):
                     self.permute_into(split, source[i:j], target[i:j], made, names)
             case BitSetShape():
                 for (lane, to, by), bits in self.bit_set_shifts(shape).items():
@@ -177,7 +188,9 @@ class Permuter:
                     *self.permute_lanes(shape.of, lanes[1:], t.conjunction((when, lanes[0]))),
                 )
             case ProductShape() | SplitSetShape():
-                pairs = zip(shape.parts, shape.starts, shape.starts[1:], strict=False)
+                pairs = zip(
+                    shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
+                )
                 return tuple(
                     x for p, i, j in pairs for x in self.permute_lanes(p, lanes[i:j], when)
                 )
@@ -219,7 +232,7 @@ class Permuter:
     ) -> tuple[Term, ...]:
         made = list(lanes)
         for number, (seats, record) in enumerate(
-            zip(shape.lane_indices, shape.records, strict=True)
+            zip(shape.lane_indices_by_class, shape.records, strict=True)
         ):
             is_it = t.conjunction((when, t.equal(lanes[0], Const(number))))
             old = tuple(lanes[i] for i in seats)
@@ -255,7 +268,7 @@ class Permuter:
             tuple(
                 map(f.assign_to_local, self.permute_element_code(shape, code, t.nonzero(code[0])))
             )
-            for code in list_slots(shape, tuple(map(f.assign_to_local, lanes)))
+            for code in sorted_list_slot_codes(shape, tuple(map(f.assign_to_local, lanes)))
         ]
         for end in range(len(made), 1, -1):
             for i in range(end - 1):

@@ -8,25 +8,25 @@ from typing import Any
 from ...backends.symmetry import Permutation
 
 __all__ = [
-    "adjacent_swaps_through_all_orders",
+    "adjacent_swaps_through_all_permutations",
     "generator_walk_through_group",
-    "swaps_through_all_group_orders",
+    "swaps_through_all_block_permutations",
 ]
 
 
-def adjacent_swaps_through_all_orders(count: int) -> Iterator[int]:
+def adjacent_swaps_through_all_permutations(count: int) -> Iterator[int]:
     """Yield adjacent swaps, each named by its left position, that visit every order of ``count``
     items once (the Steinhaus-Johnson-Trotter algorithm).
 
     **Source** the plain changes of English bell-ringers; D. E. Knuth, TAOCP 4A, 7.2.1.2.
 
-    >>> list(adjacent_swaps_through_all_orders(3))
+    >>> list(adjacent_swaps_through_all_permutations(3))
     [1, 0, 1, 0, 1]
     """
     if count < 2:
         return
     down = True
-    for inner in [*adjacent_swaps_through_all_orders(count - 1), None]:
+    for inner in [*adjacent_swaps_through_all_permutations(count - 1), None]:
         places = range(count - 2, -1, -1) if down else range(count - 1)
         yield from places
         if inner is not None:
@@ -34,14 +34,14 @@ def adjacent_swaps_through_all_orders(count: int) -> Iterator[int]:
         down = not down
 
 
-def swaps_through_all_group_orders(groups: Sequence[tuple[int, int]]) -> Iterator[int]:
+def swaps_through_all_block_permutations(groups: Sequence[tuple[int, int]]) -> Iterator[int]:
     """Yield adjacent swaps that visit every combination of the orders of several groups. A group is
     given by its first position and its size."""
     if not groups:
         return
     (first, count), *rest = groups
-    inner = list(swaps_through_all_group_orders(rest))
-    for change in adjacent_swaps_through_all_orders(count):
+    inner = list(swaps_through_all_block_permutations(rest))
+    for change in adjacent_swaps_through_all_permutations(count):
         yield from inner
         yield first + change
     yield from inner

@@ -16,7 +16,7 @@ from .code_writer import FunctionWriter, GeneratedFunction, Lines, assemble_func
 from .element_codes import Code, are_codes_equal, is_code_less
 from .terms import Const, Name, Term
 
-__all__ = ["ScratchArea", "is_long_value", "lower_sublist_test"]
+__all__ = ["ScratchArea", "has_many_lanes", "lower_sublist_test"]
 
 LONG = 12
 """A value of more lanes is kept in an area while a loop changes it."""
@@ -24,7 +24,7 @@ LONG = 12
 ZERO = Const(0)
 
 
-def is_long_value(lanes: Sequence[object]) -> bool:
+def has_many_lanes(lanes: Sequence[object]) -> bool:
     return len(lanes) > LONG
 
 
@@ -44,13 +44,15 @@ class ScratchArea:
         f, lanes = self._f, _without_trailing_zeros(lanes)
         source = f.areas.get(lanes)
         copied = 0 if source is None else len(lanes)
-        f.add_line(_call_kernel(f, "fill_area", self.start, self.end, source or 0, copied))
+        f.add_line(_kernel_call_text(f, "fill_area", self.start, self.end, source or 0, copied))
         i = copied
         while i < len(lanes):
             x, count = lanes[i], _count_adjacent_lanes(lanes, i)
             if isinstance(x, t.Bits) and count > 2:
                 whole = t.to_source(t.Bits(x.word, x.offset, count * x.width))
-                f.add_line(_call_kernel(f, "unpack_word_into_area", self.start + i, whole, x.width))
+                f.add_line(
+                    _kernel_call_text(f, "unpack_word_into_area", self.start + i, whole, x.width)
+                )
                 i += count
                 continue
             if x != ZERO:
@@ -71,7 +73,7 @@ class ScratchArea:
         the condition that it fitted."""
         f, fitted = self._f, self._f.fresh_name("b")
         given = self.start, self.end, int(once), *map(t.to_source, code)
-        call = _call_generated_helper(
+        call = _generated_helper_call_text(
             f, f"area_inserted_{len(code)}", _generate_sorted_insert(len(code)), *given
         )
         f.add_line(f"{fitted.text} = {call}")
@@ -86,7 +88,9 @@ def lower_sublist_test(
         (ScratchArea.address_of_list(f, some), ScratchArea.address_of_list(f, whole)),
         f.fresh_name("b"),
     )
-    call = _call_generated_helper(f, f"area_part_{words}", _generate_sublist_test(words), *given)
+    call = _generated_helper_call_text(
+        f, f"area_part_{words}", _generate_sublist_test(words), *given
+    )
     f.add_line(f"{answer.text} = {call}")
     return answer
 
@@ -109,14 +113,14 @@ def _count_adjacent_lanes(lanes: Sequence[Term], first: int) -> int:
     return count
 
 
-def _call_generated_helper(
+def _generated_helper_call_text(
     f: FunctionWriter, name: str, function: tuple[str, Lines], *given: object
 ) -> str:
     f.program.get_or_generate_helper(name, partial(assemble_function, name, *function))
     return f"{name}({', '.join(map(str, given))}, tmp)"
 
 
-def _call_kernel(f: FunctionWriter, name: str, *given: object) -> str:
+def _kernel_call_text(f: FunctionWriter, name: str, *given: object) -> str:
     f.program.get_or_generate_helper(
         name, partial(GeneratedFunction, name, read_kernel_sources("scratch_areas")[name])
     )

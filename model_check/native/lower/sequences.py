@@ -35,7 +35,7 @@ def element_code_at(f: FunctionWriter, v: RuntimeValue, i: Term) -> Code:
     shape = _sequence_shape(v)
     row, place = _row_and_position(f, shape, i)
     code = []
-    for bits, column in _split_into_columns(v):
+    for bits, column in _split_codes_into_word_columns(v):
         word = _word_in_row(column, row)
         if isinstance(place, Const):
             code.append(slice_bits(word, place.value * bits, bits))
@@ -66,7 +66,7 @@ def slice_sequence(f: FunctionWriter, v: RuntimeValue, low: Term, high: Term) ->
     length = f.assign_to_local_if_large(t.subtract(high, low))
     row, place = _row_and_position(f, shape, low)
     columns = []
-    for bits, column in _split_into_columns(v):
+    for bits, column in _split_codes_into_word_columns(v):
         by = t.multiply(place, Const(bits))
         back = t.subtract(Const(shape.codes_per_row * bits), by)
         moved = list(
@@ -90,7 +90,7 @@ def concatenate_sequences(
     row, place = _row_and_position(f, shape, a.lanes[0])
     columns = []
     for (bits, first), (_, second) in zip(
-        _split_into_columns(a), _split_into_columns(b), strict=True
+        _split_codes_into_word_columns(a), _split_codes_into_word_columns(b), strict=True
     ):
         by = t.multiply(place, Const(bits))
         if shape.row_count == 1:
@@ -118,7 +118,7 @@ def _sequence_shape(v: RuntimeValue) -> SeqShape:
     return v.shape
 
 
-def _split_into_columns(v: RuntimeValue) -> list[tuple[int, tuple[Term, ...]]]:
+def _split_codes_into_word_columns(v: RuntimeValue) -> list[tuple[int, tuple[Term, ...]]]:
     """Return, for each word of a code, its width and its part of every row."""
     widths = _sequence_shape(v).word_widths
     return [(bits, v.lanes[1 + i :: len(widths)]) for i, bits in enumerate(widths)]

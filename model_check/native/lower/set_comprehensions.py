@@ -9,18 +9,18 @@ from ...ir import nodes as n
 from ...ir.sorts import SetSort
 from . import terms as t
 from .adaptive_bounds import OutOfBounds
-from .coercion import empty_value, make_collection_accumulator, with_element
+from .coercion import all_zero_value, make_collection_accumulator, with_element
 from .domains import lower_domain, new_lane_loop_variable
-from .element_masks import live_element_masks, split_static_conditions
+from .element_masks import masks_of_unfiltered_elements, split_static_conditions
 from .encoding import bit_position_of
 from .folds import for_each_binding
-from .scratch_areas import is_long_value
+from .scratch_areas import has_many_lanes
 from .shapes import BitSetPart, BitSetShape, SortedListShape, SplitSetShape
 from .state_function import StateFunctionWriter
 from .static_evaluation import StaticEvaluationError
 from .terms import Const, Name, Term
 from .value_access import join_set_classes, split_set_by_class, table_lookup
-from .values import ConstantLoopVariable, RuntimeValue, StaticValue, Val
+from .values import LoopIndexOverConstants, RuntimeValue, StaticValue, Val
 
 __all__ = ["LARGEST_WRITTEN_OUT", "lower_set_comprehension"]
 
@@ -46,8 +46,8 @@ def lower_set_comprehension(f: StateFunctionWriter, e: n.Fold) -> Val:
         )
     else:
         shape = with_capacity_for_bindings(f, shape, e.generators)
-    if isinstance(shape, SortedListShape) and is_long_value(shape.lanes):
-        made, add = make_collection_accumulator(f, empty_value(shape))
+    if isinstance(shape, SortedListShape) and has_many_lanes(shape.lanes):
+        made, add = make_collection_accumulator(f, all_zero_value(shape))
         for_each_binding(f, e.generators, e.body, lambda x: add(x, t.TRUE))
         return made
     names = tuple(f.fresh_name("a") for _ in shape.lanes)
@@ -117,12 +117,12 @@ def try_filter_class_by_mask(
             for k, size in enumerate(part.sizes):
                 start = sum(part.sizes[:k])
                 elements = part.domain[start : start + size]
-                scan = ConstantLoopVariable(Name("?"), elements)
+                scan = LoopIndexOverConstants(Name("?"), elements)
                 f.env = {**outer, first.name: StaticValue(part.element.sort, elements, (scan,))}
                 alive, left = split_static_conditions(f, [first.where], scan)
                 if left:
                     return None
-                masks = live_element_masks(alive, scan)
+                masks = masks_of_unfiltered_elements(alive, scan)
                 mask = table_lookup(f, masks.table, masks.scans)
                 lanes[part.first + k] = t.bitwise_and(lanes[part.first + k], mask)
     finally:
@@ -159,7 +159,7 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
             return None
         for part in piece.shape.parts:
             for k in range(len(part.sizes)):
-                found = lane_bit_shifts(f, e, part, k, shape, known_of)
+                found = group_lane_bits_by_shift(f, e, part, k, shape, known_of)
                 if found is None:
                     return None
                 for (target, by), mask in found.items():
@@ -174,7 +174,7 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
     return RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, lanes)))
 
 
-def lane_bit_shifts(
+def group_lane_bits_by_shift(
     f: StateFunctionWriter,
     e: n.Fold,
     part: BitSetPart,
@@ -192,7 +192,7 @@ def lane_bit_shifts(
         alive, left = split_static_conditions(f, [] if first.where is None else [first.where], scan)
     finally:
         f.env = outer
-    masks = live_element_masks(alive, scan)
+    masks = masks_of_unfiltered_elements(alive, scan)
     if left or masks.scans:
         return None
     found: dict[tuple[int, int], int] = {}

@@ -128,7 +128,7 @@ class ProductShape:
         return tuple(lane for part in self.parts for lane in part.lanes)
 
     @cached_property
-    def starts(self) -> tuple[int, ...]:
+    def part_lane_offsets(self) -> tuple[int, ...]:
         """The first lane of each part."""
         return tuple(itertools.accumulate((len(p.lanes) for p in self.parts), initial=0))
 
@@ -141,7 +141,7 @@ class UnionShape:
     records: tuple[ProductShape, ...]
 
     @cached_property
-    def lane_indices(self) -> tuple[tuple[int, ...], ...]:
+    def lane_indices_by_class(self) -> tuple[tuple[int, ...], ...]:
         """For each class, the lane of the union that holds each of its own lanes."""
         return self._shared_lane_assignment[0]
 
@@ -158,7 +158,7 @@ class UnionShape:
         taken: list[set[int]] = [set() for _ in self.records]
         seats: list[dict[int, int]] = [{} for _ in self.records]
         fields = [
-            (r, name, shape, record.starts[i])
+            (r, name, shape, record.part_lane_offsets[i])
             for r, record in enumerate(self.records)
             for i, ((name, _), shape) in enumerate(
                 zip(record.sort.fields, record.parts, strict=True)  # type: ignore[union-attr]  # no tuples
@@ -205,7 +205,7 @@ class CodedElementsShape:
         return {}
 
     @cached_property
-    def lanes_per_word(self) -> tuple[range, ...]:
+    def lane_ranges_by_word(self) -> tuple[range, ...]:
         """For each word of a code, the lanes of the element that it holds."""
         starts, used = [0], self.SPARE
         for i, lane in enumerate(self.of.lanes):
@@ -218,14 +218,16 @@ class CodedElementsShape:
     @cached_property
     def word_widths(self) -> tuple[int, ...]:
         """The bits used in each word of a code."""
-        return tuple(sum(self.of.lanes[i].width for i in group) for group in self.lanes_per_word)
+        return tuple(
+            sum(self.of.lanes[i].width for i in group) for group in self.lane_ranges_by_word
+        )
 
     @cached_property
     def lane_positions(self) -> tuple[tuple[int, int], ...]:
         """For each lane of an element, its word in the code and its lowest bit there."""
         return tuple(
             (word, sum(lane.width for lane in self.of.lanes[i + 1 : group.stop]))
-            for word, group in enumerate(self.lanes_per_word)
+            for word, group in enumerate(self.lane_ranges_by_word)
             for i in group
         )
 
@@ -342,7 +344,7 @@ class SplitSetShape:
         return tuple(lane for part in self.parts for lane in part.lanes)
 
     @cached_property
-    def starts(self) -> tuple[int, ...]:
+    def part_lane_offsets(self) -> tuple[int, ...]:
         """The first lane of each part."""
         return tuple(itertools.accumulate((len(p.lanes) for p in self.parts), initial=0))
 

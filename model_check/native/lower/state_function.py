@@ -18,7 +18,7 @@ from .static_evaluation import EVALUATION_ERRORS, StaticEvaluator
 from .terms import Const, Name, Term
 from .value_access import scalar_term, value_from_lanes
 from .values import (
-    ConstantLoopVariable,
+    LoopIndexOverConstants,
     RuntimeValue,
     StaticValue,
     Val,
@@ -130,12 +130,12 @@ class StateFunctionWriter(FunctionWriter, ABC):
             if not self.try_reserve_lookup_table(scans):
                 return None
             return static_from_table(
-                e.sort, scans, map(function, *[v.table_over(scans) for v in values])
+                e.sort, scans, map(function, *[v.value_table_for_loops(scans) for v in values])
             )
         except EVALUATION_ERRORS:
             return None
 
-    def try_reserve_lookup_table(self, scans: tuple[ConstantLoopVariable, ...]) -> bool:
+    def try_reserve_lookup_table(self, scans: tuple[LoopIndexOverConstants, ...]) -> bool:
         """Test whether a lookup table over these loops is small enough, and if so charge for its
         size."""
         size = prod([len(s.domain) for s in scans])

@@ -24,7 +24,7 @@ from ...ir.sorts import (
 )
 from . import terms as t
 from .code_writer import FunctionWriter
-from .element_codes import Code, lanes_of_code, list_slots
+from .element_codes import Code, lanes_of_code, sorted_list_slot_codes
 from .layout import Layout
 from .permutation import bit_field, small_table_lookup
 from .sequences import element_code_at
@@ -161,7 +161,9 @@ class SignatureWriter:
                 features = self.value_features(shape.of, lanes[1:], x, own=own, when=inner)
                 return [(lanes[0], 1), *features] if own else features
             case ProductShape() | SplitSetShape():
-                pairs = zip(shape.parts, shape.starts, shape.starts[1:], strict=False)
+                pairs = zip(
+                    shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
+                )
                 return [
                     feature
                     for part, i, j in pairs
@@ -174,7 +176,7 @@ class SignatureWriter:
                     f for part in shape.parts for f in self.bit_set_features(part, lanes, x, own)
                 ]
             case SortedListShape():
-                return [self.list_feature(shape, lanes, x, own)]
+                return [self.sorted_list_feature(shape, lanes, x, own)]
             case SeqShape():
                 return [self.sequence_feature(shape, lanes, x, own)]
             case MapShape():
@@ -203,7 +205,7 @@ class SignatureWriter:
     ) -> list[Feature]:
         made: Term = Const(0)
         for number, (seats, record) in enumerate(
-            zip(shape.lane_indices, shape.records, strict=True)
+            zip(shape.lane_indices_by_class, shape.records, strict=True)
         ):
             is_it = t.conjunction((when, t.equal(lanes[0], Const(number))))
             of = tuple(lanes[i] for i in seats)
@@ -213,18 +215,18 @@ class SignatureWriter:
         tag = [(lanes[0], shape.lanes[0].width)] if own else []
         return [*tag, (self.function.assign_to_local(made), 64)]
 
-    def list_feature(
+    def sorted_list_feature(
         self, shape: SortedListShape, lanes: tuple[Term, ...], x: int, own: bool
     ) -> Feature:
         """Combine the elements that mention ``x``, independently of their order."""
         parts, there = [], []
-        for code in list_slots(shape, tuple(map(self.function.assign_to_local, lanes))):
-            speaks, features = self.code_features(shape, code, x, own)
+        for code in sorted_list_slot_codes(shape, tuple(map(self.function.assign_to_local, lanes))):
+            speaks, features = self.element_code_features(shape, code, x, own)
             parts.append(features)
             there.append(t.conjunction((t.nonzero(code[0]), speaks)))
         return self.combine_unordered(parts, there)
 
-    def code_features(
+    def element_code_features(
         self, holder: SeqShape | SortedListShape, code: Code, x: int, own: bool
     ) -> tuple[Term, list[Feature]]:
         """Return the condition that an element mentions ``x``, and its features."""
@@ -246,7 +248,7 @@ class SignatureWriter:
         there: list[Term] = []
         for i in range(shape.room):
             code = element_code_at(f, whole, Const(i))
-            speaks, features = self.code_features(shape, code, x, own)
+            speaks, features = self.element_code_features(shape, code, x, own)
             parts.append([(Const(i), 8), *features])
             there.append(t.conjunction((t.less(Const(i), length), speaks)))
         return self.combine_unordered(parts, there)

@@ -35,7 +35,7 @@ from .shapes import (
 )
 from .terms import FALSE, TRUE, Const, Name, Term
 from .values import (
-    ConstantLoopVariable,
+    LoopIndexOverConstants,
     MapValue,
     OptionalValue,
     ProductValue,
@@ -84,7 +84,7 @@ def map_static_values(
 
 
 def table_lookup(
-    f: FunctionWriter, table: Sequence[int], scans: tuple[ConstantLoopVariable, ...]
+    f: FunctionWriter, table: Sequence[int], scans: tuple[LoopIndexOverConstants, ...]
 ) -> Term:
     """Return a term that looks up a number by the positions of these loops."""
     if table.count(table[0]) == len(table):
@@ -154,7 +154,7 @@ def require_int_fits(f: FunctionWriter, fits: Term) -> None:
     """Write a check that ends the search, naming the source position, unless an int is small
     enough."""
     facts = f.facts
-    f.require(fits, -2 - f.program.bounds.bound_number("size", str(f.span)))
+    f.require(fits, -2 - f.program.bounds.id_of_bound("size", str(f.span)))
     f.facts = facts  # a sum is checked again after it has changed
 
 
@@ -205,7 +205,7 @@ def narrow_to_record(f: FunctionWriter, v: Val, record: RecordSort) -> Val:
     """Narrow a value that is known to be of this record class."""
     match v:
         case RuntimeValue(UnionShape() as shape):
-            for seats, r in zip(shape.lane_indices, shape.records, strict=True):
+            for seats, r in zip(shape.lane_indices_by_class, shape.records, strict=True):
                 if r.sort == record:
                     return RuntimeValue(r, tuple(v.lanes[i] for i in seats))
             raise InternalError(f"{v.sort} is never {record}")
@@ -228,10 +228,10 @@ def record_or_tuple_parts(v: Val) -> tuple[Val, ...]:
         case ProductValue():
             return v.parts
         case RuntimeValue(ProductShape() as shape):
-            ends = shape.starts[1:]
+            ends = shape.part_lane_offsets[1:]
             return tuple(
                 value_from_lanes(p, v.lanes[i:j])
-                for p, i, j in zip(shape.parts, shape.starts, ends, strict=False)
+                for p, i, j in zip(shape.parts, shape.part_lane_offsets, ends, strict=False)
             )
         case StaticValue(RecordSort() as sort):
             return tuple(
@@ -285,10 +285,10 @@ def split_set_by_class(v: RuntimeValue) -> list[tuple[Sort, RuntimeValue]]:
     """Split a set by record class, and return each piece with the sort of its elements."""
     shape = v.shape
     if isinstance(shape, SplitSetShape):
-        ends = shape.starts[1:]
+        ends = shape.part_lane_offsets[1:]
         return [
             (part.sort.of, RuntimeValue(part, v.lanes[i:j]))
-            for part, i, j in zip(shape.parts, shape.starts, ends, strict=False)
+            for part, i, j in zip(shape.parts, shape.part_lane_offsets, ends, strict=False)
         ]
     assert isinstance(shape, BitSetShape | SortedListShape)
     return [(shape.sort.of, v)]
@@ -315,7 +315,7 @@ def slice_bits(word: Term, offset: int, width: int) -> Term:
     return t.bitwise_and(t.shift_right(word, Const(offset)), Const((1 << width) - 1))
 
 
-def static_component_at(v: StaticValue, i: int, places: dict[ConstantLoopVariable, int]) -> Value:
+def static_component_at(v: StaticValue, i: int, places: dict[LoopIndexOverConstants, int]) -> Value:
     """Return part ``i`` of a compile-time value at these loop positions."""
     found: tuple[Value, ...] = v.value_at(places)
     return found[i]

@@ -17,7 +17,7 @@ from .terms import Name, Term
 
 __all__ = [
     "CollectionLiteral",
-    "ConstantLoopVariable",
+    "LoopIndexOverConstants",
     "MapValue",
     "OptionalValue",
     "ProductValue",
@@ -28,7 +28,7 @@ __all__ = [
 
 
 @dataclass(frozen=True, eq=False)
-class ConstantLoopVariable:
+class LoopIndexOverConstants:
     """The variable of a run-time loop over constants: ``index`` is the position in ``domain``.
     Scans are compared by identity."""
 
@@ -45,7 +45,7 @@ class StaticValue(Struct, frozen=True):
 
     sort: Sort
     table: tuple[Value, ...]
-    scans: tuple[ConstantLoopVariable, ...] = ()
+    scans: tuple[LoopIndexOverConstants, ...] = ()
 
     @property
     def is_constant(self) -> bool:
@@ -57,14 +57,14 @@ class StaticValue(Struct, frozen=True):
             raise InternalError("not one value")
         return self.table[0]
 
-    def value_at(self, places: dict[ConstantLoopVariable, int]) -> Value:
+    def value_at(self, places: dict[LoopIndexOverConstants, int]) -> Value:
         """Return the value at these loop positions."""
         number = 0
         for scan in self.scans:
             number = number * len(scan.domain) + places[scan]
         return self.table[number]
 
-    def table_over(self, scans: tuple[ConstantLoopVariable, ...]) -> Sequence[Value]:
+    def value_table_for_loops(self, scans: tuple[LoopIndexOverConstants, ...]) -> Sequence[Value]:
         """Return the table for these loops, which include the value's own."""
         if scans == self.scans:
             return self.table
@@ -124,16 +124,16 @@ class MapValue(Struct, frozen=True):
 Val = StaticValue | RuntimeValue | ProductValue | OptionalValue | CollectionLiteral | MapValue
 
 
-def loop_variables_of(values: Iterable[Val]) -> tuple[ConstantLoopVariable, ...]:
+def loop_variables_of(values: Iterable[Val]) -> tuple[LoopIndexOverConstants, ...]:
     """Return all loops on which these compile-time values depend."""
     return tuple(dict.fromkeys(s for v in values if isinstance(v, StaticValue) for s in v.scans))
 
 
 def all_loop_positions(
-    scans: tuple[ConstantLoopVariable, ...],
-) -> list[dict[ConstantLoopVariable, int]]:
+    scans: tuple[LoopIndexOverConstants, ...],
+) -> list[dict[LoopIndexOverConstants, int]]:
     """Return every combination of loop positions, in table order."""
-    made: list[dict[ConstantLoopVariable, int]] = [{}]
+    made: list[dict[LoopIndexOverConstants, int]] = [{}]
     for scan in scans:
         made = [{**m, scan: i} for m in made for i in range(len(scan.domain))]
     return made
@@ -141,8 +141,8 @@ def all_loop_positions(
 
 def tabulate_static_value(
     sort: Sort,
-    scans: tuple[ConstantLoopVariable, ...],
-    value: Callable[[dict[ConstantLoopVariable, int]], Any],
+    scans: tuple[LoopIndexOverConstants, ...],
+    value: Callable[[dict[LoopIndexOverConstants, int]], Any],
 ) -> StaticValue:
     """Evaluate a function at every combination of loop positions. The scans are dropped if the
     result is constant."""
@@ -150,7 +150,7 @@ def tabulate_static_value(
 
 
 def static_from_table(
-    sort: Sort, scans: tuple[ConstantLoopVariable, ...], values: Iterable[Value]
+    sort: Sort, scans: tuple[LoopIndexOverConstants, ...], values: Iterable[Value]
 ) -> StaticValue:
     """Build a compile-time value from its values in table order. The scans are dropped if all are
     equal."""

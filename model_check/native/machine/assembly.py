@@ -46,7 +46,7 @@ class FunctionBuilder:
         return "\n".join([*made, "}"])
 
     # ------------------------------------------------------------------------ instructions
-    def emit_effect(self, instruction: str) -> None:
+    def emit_void_instruction(self, instruction: str) -> None:
         """Emit an instruction that has no result."""
         self._lines.append(instruction)
 

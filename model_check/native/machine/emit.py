@@ -491,14 +491,16 @@ class _FunctionTranslator:
                 return pure(f"mul i64 {args[0]}, {args[1]}")
             case "prefetch":
                 place = self.emit_address(args[0], args[1], 64)
-                out.emit_effect(f"call void @llvm.prefetch.p0(ptr {place}, i32 0, i32 3, i32 1)")
+                out.emit_void_instruction(
+                    f"call void @llvm.prefetch.p0(ptr {place}, i32 0, i32 3, i32 1)"
+                )
                 return "0"
             case "match_bytes":
                 return self.emit_byte_match(
                     self.emit_checked_address(args[0], args[1], 8, 128, e), args[2]
                 )
             case "words_equal" | "copy_words":
-                return self.emit_compare_or_copy(name == "words_equal", args, e)
+                return self.emit_vector_compare_or_copy(name == "words_equal", args, e)
             case "gather" | "scatter" if args[1][0] == "%":
                 if not self.module.gathers:
                     return self.emit_call(f"{name}_by_runs", args, e)
@@ -553,7 +555,7 @@ class _FunctionTranslator:
         )
         if len(args) == 3:
             x = args[2] if bits == 64 else out.emit_pure(f"trunc i64 {args[2]} to i{bits}")
-            out.emit_effect(f"store i{bits} {x}, {place}")
+            out.emit_void_instruction(f"store i{bits} {x}, {place}")
             return "0"
         x = out.emit_impure(f"load i{bits}, {place}")
         widened = "zext" if bits == 8 else "sext"
@@ -569,7 +571,7 @@ class _FunctionTranslator:
         x = emit(f"bitcast <16 x i1> {x} to i16")
         return emit(f"zext i16 {x} to i64")
 
-    def emit_compare_or_copy(self, compare: bool, args: list[str], e: ast.expr) -> str:
+    def emit_vector_compare_or_copy(self, compare: bool, args: list[str], e: ast.expr) -> str:
         """Compare or copy words in vectors of up to four. The last two vectors may overlap."""
         emit, words = self.out.emit_impure, int(args[4])
         width = min(4, 1 << words.bit_length() - 1)
@@ -585,7 +587,7 @@ class _FunctionTranslator:
                 x = emit(f"xor {row} {x}, " + emit(f"load {row}, ptr {q}, align 8"))
                 differing = emit(f"or {row} {differing}, {x}")
             else:
-                self.out.emit_effect(f"store {row} {x}, ptr {q}, align 8")
+                self.out.emit_void_instruction(f"store {row} {x}, ptr {q}, align 8")
         if not compare:
             return "0"
         x = emit(f"bitcast {row} {differing} to i{64 * width}")
@@ -635,7 +637,9 @@ class _FunctionTranslator:
         out.branch_if(holds, good, bad)
         out.begin_block(bad)
         line = self.before + e.lineno
-        out.emit_effect(f"call void @note(i64 {4 * line + breach}, i64 {number}, i64 {limit})")
+        out.emit_void_instruction(
+            f"call void @note(i64 {4 * line + breach}, i64 {number}, i64 {limit})"
+        )
         out.jump(good)
         out.begin_block(good)
         return self.emit_select(holds, number, "0")

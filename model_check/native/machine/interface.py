@@ -81,7 +81,7 @@ LOOPS = (
     "sort_records_by_source",
     "route_to_outboxes",
     "expand_group",
-    "probe_table",
+    "probe_table_for_tag_matches",
     "filter_duplicates",
     "store_new_states",
     "compare_with_compressed_states",

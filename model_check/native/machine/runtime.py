@@ -57,7 +57,7 @@ class Code(Protocol):
     def view(self, memory: Any, first: int, size: int) -> memoryview: ...
     def release(self, memory: Any, first: int, before: int, end: int) -> None: ...
     def free_compiler_memory(self) -> bool: ...
-    def expect_more_work(self, times: float) -> None: ...
+    def set_remaining_work_estimate(self, times: float) -> None: ...
 
 
 # --------------------------------------------------------------------------------- by CPython
@@ -101,7 +101,7 @@ class InterpretedProgram:
     def free_compiler_memory(self) -> bool:
         return False
 
-    def expect_more_work(self, times: float) -> None:
+    def set_remaining_work_estimate(self, times: float) -> None:
         pass
 
 
@@ -355,7 +355,7 @@ class CompiledProgram:
             if self.tier is not Tier.BEST:
                 self._load_or_compile(self._compile_request(Tier.BEST))
 
-    def expect_more_work(self, times: float) -> None:
+    def set_remaining_work_estimate(self, times: float) -> None:
         self._ahead = min(times, MOST_AHEAD)
 
     def free_compiler_memory(self) -> bool:

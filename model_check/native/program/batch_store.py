@@ -20,8 +20,8 @@ __all__ = [
     "STORE_FUNCTIONS",
     "THIN",
     "CandidateStatus",
-    "GeneratorCallbacks",
-    "StoreProgram",
+    "StateStoreProgram",
+    "SuccessorGeneratorCallbacks",
     "build_store_program",
 ]
 
@@ -36,12 +36,13 @@ STORE_FUNCTIONS = (
     "add_step_counts", "admit_checked_candidates", "checksum_keys", "compress_blocks",
     "decompress_states", "drop_candidates_found_on_disk", "expand_thin_levels", "find_wanted_keys",
     "hash_records", "insert_batch", "look_up_state_numbers", "add_candidates_to_bloom_filter",
-    "fetch_record_rows", "mark_duplicates_of_disk_states", "rehash",
+    "copy_stored_rows_of_records", "mark_duplicates_of_disk_states", "rehash",
 )  # fmt: skip
 """The functions that Python calls."""
 
 ONLY_FOR_KEYS = (
-    "drop_candidates_found_on_disk", "expand_thin_levels", "fetch_record_rows", "find_wanted_keys",
+    "drop_candidates_found_on_disk", "expand_thin_levels", "copy_stored_rows_of_records",
+    "find_wanted_keys",
 )  # fmt: skip
 COMPRESSING = (
     "column_mask", "column_value", "compress_blocks", "compressed_key_equals", "decompress_state",
@@ -54,7 +55,7 @@ READING_BLOCKS = (
 )  # fmt: skip
 
 
-class GeneratorCallbacks(NamedTuple):
+class SuccessorGeneratorCallbacks(NamedTuple):
     """The native functions of a successor generator, by which the store searches thin levels on its
     own. Each gets ``context`` and the address of all rows, and then:
 
@@ -80,28 +81,28 @@ class CandidateStatus(IntEnum):
     UNDECIDED = 2  # anything else: the reference implementation has to look at it
 
 
-class StoreProgram(NamedTuple):
+class StateStoreProgram(NamedTuple):
     """The text of a store program, and the sizes that a :class:`..search.store.Shard` needs.
 
     ``packing`` describes a whole row as half words, and ``key_packing`` its key. A record has
-    ``record`` words: the row, its hash, ``parent | action << 32``, and room for a fingerprint.
+    ``record_words`` words: the row, its hash, ``parent | action << 32``, and fingerprint space.
     """
 
     text: str
     packing: Packing
     key_packing: Packing
     stride: int
-    record: int
-    scratch: int
-    factors: int | None
-    actions: int
-    batch: int = 1
-    successors: int = 1024  # an estimate, which the shard raises as it sees larger batches
+    record_words: int
+    scratch_words: int
+    hash_multiplier_offset: int | None
+    action_count: int
+    states_per_batch: int = 1
+    max_successors: int = 1024  # an estimate, which the shard raises as it sees larger batches
 
 
 def build_store_program(
     row_words: int, key_words: int, actions: int, fingerprint_bytes: int = 0
-) -> StoreProgram:
+) -> StateStoreProgram:
     """Return the program for rows whose first ``key_words`` words are their key. It stores
     fingerprints instead if ``fingerprint_bytes`` is given and is less than the size of a row."""
     packing, key_packing = (Packing.dense((32,) * 2 * words) for words in (row_words, key_words))
@@ -135,7 +136,7 @@ def build_store_program(
         **compression_constants(packing.size, key_packing.size),
         "THIN": THIN,
         "MOST_VERDICTS": MOST_VERDICTS,
-        **{f"HOOK_{name.upper()}": i for i, name in enumerate(GeneratorCallbacks._fields)},
+        **{f"HOOK_{name.upper()}": i for i, name in enumerate(SuccessorGeneratorCallbacks._fields)},
         **{x.name: x.value for x in Meta},
         **{f"IS_{x.name}": x.value for x in Status},
         **{f"VERDICT_{x.name}": x.value for x in CandidateStatus},
@@ -163,7 +164,7 @@ def build_store_program(
         )
     head = [f"{name} = {value}" for name, value in constants.items()]
     text = "\n".join([*head, *functions.values(), storage])
-    return StoreProgram(text, packing, key_packing, stride, record, scratch, factors, actions)
+    return StateStoreProgram(text, packing, key_packing, stride, record, scratch, factors, actions)
 
 
 def _generate_key_mixing_function(key_words: int) -> str:

@@ -13,8 +13,8 @@ FIRST_BLOCK = 2
 def compression_constants(key_bytes: int, compared_bytes: int | None = None) -> dict[str, int]:
     """Return the constants that the kernel needs for keys of this size. If ``compared_bytes`` is
     given, only that many identify a state."""
-    columns, last_column = _split_into_columns(key_bytes)
-    key_columns, last_key_column = _split_into_columns(compared_bytes or key_bytes)
+    columns, last_column = _column_count_and_last_mask(key_bytes)
+    key_columns, last_key_column = _column_count_and_last_mask(compared_bytes or key_bytes)
     return {
         "COLUMNS": columns,
         "HEAD": 2 * columns + 2,
@@ -25,7 +25,7 @@ def compression_constants(key_bytes: int, compared_bytes: int | None = None) -> 
     }
 
 
-def _split_into_columns(size: int) -> tuple[int, int]:
+def _column_count_and_last_mask(size: int) -> tuple[int, int]:
     """Return the number of columns for this many bytes, and the mask of the last."""
     columns = -(-size // 7)
     return columns, (1 << 8 * (size - 7 * (columns - 1))) - 1

@@ -54,7 +54,7 @@ class LivenessProgram:
             if places := [d.places[a.name] for d in demands if a.name in d.places]:
                 kept = sorted({k for some in places for k in some})
                 self._ghost_fields[a.name] = _ghost_fields(a.parameters[k] for k in kept)
-                actions[i] = _with_step_label(a, i + 1, self._ghost_fields[a.name])
+                actions[i] = _add_step_label_assignments(a, i + 1, self._ghost_fields[a.name])
         sorts = {x: p.sort for some in self._ghost_fields.values() for x, p in some.items()}
         more = [n.FieldDecl(x, sort) for x, sort in {ACTION: INT, **sorts}.items()]
         spec = replace(spec, fields=(*spec.fields, *more), actions=tuple(actions))
@@ -83,12 +83,12 @@ class LivenessProgram:
                 )
             )
             lines += [f"    if claim == {i}:", f"        return {asked}"]
-        lines += ["    return -1", *_generate_detach_label(layout, more)]
+        lines += ["    return -1", *_generate_label_extraction(layout, more)]
         constants = {
             "W": layout.words,
             "LABEL": out.allocate_scratch(layout.words),
             "STEPS": out.allocate_scratch(layout.words * sum(a.successors for a in acts)),
-            "MORE_LABELS": -2 - bounds.bound_number("room", "labels"),
+            "MORE_LABELS": -2 - bounds.id_of_bound("room", "labels"),
             "ROWS": ROWS,
             **{x.name: x.value for x in Node},
             **{x.name: x.value for x in GraphCounter},
@@ -109,7 +109,7 @@ class LivenessProgram:
     def encode_property_arguments(self, claim: LivenessInstance) -> bytes:
         """Return the state words that pass its arguments to a property."""
         pairs = zip(self._ghost_fields[claim.name], claim.arguments, strict=True)
-        return self.layout.state_columns_to_words({ACTION: [0], **{name: [x] for name, x in pairs}})
+        return self.layout.state_batch_to_words({ACTION: [0], **{name: [x] for name, x in pairs}})
 
 
 def _ghost_fields(parameters: Iterable[n.Parameter]) -> Ghosts:
@@ -117,7 +117,7 @@ def _ghost_fields(parameters: Iterable[n.Parameter]) -> Ghosts:
     return {f"ghost {i} {p.sort}": p for i, p in enumerate(parameters)}
 
 
-def _with_step_label(a: n.Action, number: int, ghosts: Ghosts) -> n.Action:
+def _add_step_label_assignments(a: n.Action, number: int, ghosts: Ghosts) -> n.Action:
     noted = [n.Assign(x, n.Var(p.name, p.sort), span=a.span) for x, p in ghosts.items()]
     return replace(a, body=(*a.body, *noted, n.Assign(ACTION, n.Literal(number, INT), span=a.span)))
 
@@ -144,7 +144,7 @@ def _call_text(f: GeneratedFunction) -> str:
     return f"{f.name}(st, s, tmp)" if f.constant is None else str(f.constant)
 
 
-def _generate_detach_label(layout: Layout, ghosts: Iterable[n.FieldDecl]) -> list[str]:
+def _generate_label_extraction(layout: Layout, ghosts: Iterable[n.FieldDecl]) -> list[str]:
     """Return ``detach_label(tmp, o)``, which moves the ghost fields of a successor to LABEL."""
     masks: dict[int, int] = {}
     for p in (p for f in ghosts for p in layout.places[f.name]):

@@ -174,14 +174,14 @@ def _make_cache_entry(source: Source) -> CachedProgram:
         source.packing.masks,
         source.packing.never,
         source.words,
-        source.actions,
-        source.batch,
-        source.successors,
-        source.record,
-        source.scratch,
+        source.action_count,
+        source.states_per_batch,
+        source.max_successors,
+        source.record_words,
+        source.scratch_words,
         source.saved,
         source.pending,
-        source.factors,
+        source.hash_multiplier_offset,
         source.mark,
         source.counted,
     )
@@ -196,7 +196,7 @@ def model_cache_key_parts(system: Interpreter) -> Iterator[str]:
     for element, pool in codec.universe.elements.items():
         members = [sorted(x.index for x in e) if isinstance(e, Iterable) else None for e in pool]
         yield f"{element.__name__} {members}"
-    for one in (codec, *abstract_codecs(system).values()):
+    for one in (codec, *abstract_spec_codecs(system).values()):
         for name, sort in one.spec.constants:
             yield f"{name} {_with_stable_repr(one.constant_value(name, sort))!r}"
 
@@ -225,7 +225,7 @@ def package_source_digest() -> str:
     return hash_key_parts(parts)
 
 
-def abstract_codecs(system: Interpreter) -> dict[str, Codec]:
+def abstract_spec_codecs(system: Interpreter) -> dict[str, Codec]:
     """Return, for each refinement, the codec for the values of the abstract specification."""
     codec = system.codec
     return {
@@ -262,7 +262,7 @@ def build_program(
         system.codec,
         bounds,
         selected_property_names(claims),
-        abstract_codecs(system),
+        abstract_spec_codecs(system),
         symmetry,
         checked=checked,
         walks=walks,

@@ -25,16 +25,16 @@ class Source:
     packing: Packing
     bounds: Bounds
     words: int
-    actions: int
-    batch: int
-    successors: int
-    record: int
-    scratch: int
+    action_count: int
+    states_per_batch: int
+    max_successors: int
+    record_words: int
+    scratch_words: int
     saved: int
     pending: tuple[str, ...]
     spans: Mapping[str, tuple[Span | None, ...]]
     """For each function generated from the specification, the source span of each line."""
-    factors: int | None = None
+    hash_multiplier_offset: int | None = None
     """Where the fingerprint's random factors are in scratch memory; None if whole keys are
     stored."""
     mark: int = 0
@@ -47,7 +47,7 @@ class Source:
     @property
     def stride(self) -> int:
         """The number of bytes stored for each state."""
-        return self.packing.size if self.factors is None else self.mark
+        return self.packing.size if self.hash_multiplier_offset is None else self.mark
 
     def span_of_line(self, line: int) -> Span | None:
         """Return the source span from which a line of the program was generated. Lines count from

@@ -30,8 +30,8 @@ from ..program.batch_store import (
     MOST_VERDICTS,
     THIN,
     CandidateStatus,
-    GeneratorCallbacks,
-    StoreProgram,
+    StateStoreProgram,
+    SuccessorGeneratorCallbacks,
 )
 from .store import STATES, Shard
 from .store_interfaces import StateFiles
@@ -78,7 +78,7 @@ class SuccessorGenerator(Protocol):
 
     action_count: int
 
-    def count_threads(self, states: int) -> int:
+    def choose_thread_count(self, states: int) -> int:
         """Return how many threads should work on this many states."""
         ...
 
@@ -123,12 +123,12 @@ class BatchStore(Shard):
 
     ACTION_BYTES = 4
     code: CompiledProgram
-    source: StoreProgram
+    source: StateStoreProgram
 
     def __init__(
         self,
         code: CompiledProgram,
-        program: StoreProgram,
+        program: StateStoreProgram,
         marks: Fingerprinter | None,
     ) -> None:
         super().__init__(code, program, marks=marks)
@@ -142,9 +142,9 @@ class BatchStore(Shard):
         super()._set_level_start()
         self.meta[Meta.SETTLED] = self.resident_count
 
-    def release_to_disk(self, files: StateFiles) -> None:
+    def free_states_written_to_disk(self, files: StateFiles) -> None:
         self.places = 2 * STATES  # the generator's own tables may need the memory
-        super().release_to_disk(files)
+        super().free_states_written_to_disk(files)
 
     # ---------------------------------------------------------------------------- insertion
     def has_room_for(self, records: int) -> bool:
@@ -159,17 +159,17 @@ class BatchStore(Shard):
             self.code.optimise()
         self._insert_batch(
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
-            batch.size, hashed, self.auxiliary_memory, self.scratch,
+            batch.size, hashed, self.extra_state_memory, self.scratch,
         )  # fmt: skip
 
-    def fetch_stored_rows(self, batch: Batch, first: int) -> int:
+    def fetch_stored_states_of_batch(self, batch: Batch, first: int) -> int:
         """Return the address of one row for each record of an inserted batch: that of its state, if
         the number of that is at least ``first``. The rows are valid until the next call."""
         words = batch.size * self.source.packing.words + 1
         if len(self._fetched) < words:
             self._fetched = self.code.allocate(2 * words)
-        self.code.function("fetch_record_rows")(
-            self.keys, self.parents, self.auxiliary_memory, batch.records, batch.size, first,
+        self.code.function("copy_stored_rows_of_records")(
+            self.keys, self.parents, self.extra_state_memory, batch.records, batch.size, first,
             self._fetched,
         )  # fmt: skip
         return self._fetched.address
@@ -186,9 +186,9 @@ class BatchStore(Shard):
         assert len(verdicts) == self.candidate_count
         self.meta[Meta.LIMIT], self.meta[Meta.DEEPER] = NEVER, 1
         memory = array("B", verdicts)
-        self._admit_with_verdicts(memory.buffer_info()[0], len(memory))
+        self._admit_checked_candidates(memory.buffer_info()[0], len(memory))
 
-    def _admit_with_verdicts(self, verdicts: int, count: int) -> Status:
+    def _admit_checked_candidates(self, verdicts: int, count: int) -> Status:
         return Status(
             self._admit_checked(self.parents, self.acts, self.meta, self.counts, verdicts, count)
         )
@@ -203,21 +203,23 @@ class BatchStore(Shard):
             self.meta,
             batch.records,
             batch.size,
-            self.auxiliary_memory,
+            self.extra_state_memory,
         )
 
     def find_state_numbers(self, rows: Sequence[bytes]) -> list[int]:
         """Return the number of the state that has the key of each row, or -1. All that is not in
         the table is read once. **Errors** OSError; CheckpointError for damage."""
         source, memory = self.source, self.code.allocate
-        records = memory(source.record * len(rows) + 1)
+        records = memory(source.record_words * len(rows) + 1)
         batch = Batch(records.address, len(rows), 0, 0)
         for i, row in enumerate(rows):
-            memmove(records.address + 8 * source.record * i, row, len(row))
+            memmove(records.address + 8 * source.record_words * i, row, len(row))
 
         def numbers_in(shard: BatchStore) -> list[int]:
             shard._look_up_batch(batch)
-            return [records[source.record * i + source.packing.words] for i in range(len(rows))]
+            return [
+                records[source.record_words * i + source.packing.words] for i in range(len(rows))
+            ]
 
         found, unlisted = [-1] * len(rows), self.count
         if self.table is not None:
@@ -232,7 +234,7 @@ class BatchStore(Shard):
         for keys, _, start, stop in self.read_chunks(0, unlisted):
             self.code.function("find_wanted_keys")(
                 keys.address + start * source.stride, stop - start, first, read.buffer_info()[0],
-                wanted.keys, wanted.parents, wanted.table, wanted.meta, wanted.auxiliary_memory,
+                wanted.keys, wanted.parents, wanted.table, wanted.meta, wanted.extra_state_memory,
                 wanted.scratch,
             )  # fmt: skip
             first += stop - start
@@ -245,7 +247,7 @@ class BatchShard(BatchStore):
     def __init__(
         self,
         code: CompiledProgram,
-        program: StoreProgram,
+        program: StateStoreProgram,
         marks: Fingerprinter | None,
         generator: SuccessorGenerator,
         reference: ReferenceEvaluator,
@@ -267,14 +269,14 @@ class BatchShard(BatchStore):
         untouched = not (self.meta[Meta.NEXT] or self.blocked or self.first < self.freezer.count)
         return untouched and self.size <= THIN and self.batch_states >= LEAST_BATCH
 
-    def expand_thin_levels(self, hooks: GeneratorCallbacks, batch: Batch) -> None:
+    def expand_thin_levels(self, hooks: SuccessorGeneratorCallbacks, batch: Batch) -> None:
         """Search as many levels as :mod:`.thin_levels` has allowed in one native call. ``batch`` is
         the memory that the hooks fill. :meth:`expand` must follow, to do what is left."""
         words = array("q", hooks)
         self._round_start = 0
         self.code.function("expand_thin_levels")(
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
-            batch.counts, self._verdicts, words.buffer_info()[0], self.auxiliary_memory,
+            batch.counts, self._verdicts, words.buffer_info()[0], self.extra_state_memory,
             self.scratch,
         )  # fmt: skip
 
@@ -282,7 +284,7 @@ class BatchShard(BatchStore):
         """Run one round: expand some states of the frontier, and check the new states unless they
         have to be compared with the disk first."""
         if self.blocked:
-            self._expand_with_reference()
+            self._expand_with_reference_evaluator()
         elif self.unexpanded_count:
             self._round_start = self.meta[Meta.NEXT]
             self.compression_task()()
@@ -294,7 +296,7 @@ class BatchShard(BatchStore):
         """Rows are wide, so they are compressed before they are expanded."""
         return self.count - RECENT
 
-    def shrink_while_idle(self) -> None:
+    def compress_and_free_table(self) -> None:
         """Compress the states and free the table, if there are many, because another store takes
         over. They can still be read and looked up; call :meth:`reserve` before an insertion."""
         end = self._compressible_count
@@ -302,12 +304,12 @@ class BatchShard(BatchStore):
             self.freezer.compress(self.keys, self.parents, end)
             self.release_table()
 
-    def _next_batch(self) -> tuple[Any, Any]:
+    def _next_batch_buffers(self) -> tuple[Any, Any]:
         """Compressed states are expanded from a window that has a whole batch. Where a batch ends
         decides the order of states, so it must not depend on when they were compressed."""
         at, level_end, (start, end) = self.expanded_count, self.first + self.size, self._window
         if at >= self.freezer.count:
-            return super()._next_batch()
+            return super()._next_batch_buffers()
         buffers = self._decompressed = self._decompressed or self.freezer.allocate_buffers()
         if at < start or end < min(at + self.batch_states, level_end):
             count = self.freezer.decompress_into_buffers(
@@ -319,11 +321,11 @@ class BatchShard(BatchStore):
 
     def _frontier_addresses(self) -> tuple[int, int]:
         """Return the addresses that the row and the parent at position 0 would have."""
-        keys, parents = self._next_batch()
+        keys, parents = self._next_batch_buffers()
         offset = self.meta[Meta.FROM]
         return keys.address + offset * self.source.packing.size, parents.address + 4 * offset
 
-    def _expand_with_reference(self) -> None:
+    def _expand_with_reference_evaluator(self) -> None:
         batch = self._reference.expand_state(self.expanded_count)
         if self.has_room_for(batch.size):
             self.commit(batch, hashed=False)
@@ -343,8 +345,8 @@ class BatchShard(BatchStore):
         last, self.meta[Meta.NEXT] = self.meta[Meta.NEXT], end
         rows, parents = self._frontier_addresses()
         self.meta[Meta.NEXT] = last
-        counts, first = self.code.allocate(2 * self.source.actions), end
-        memmove(counts.address, self.counts.address, 16 * self.source.actions)
+        counts, first = self.code.allocate(2 * self.source.action_count), end
+        memmove(counts.address, self.counts.address, 16 * self.source.action_count)
         while first < last:
             stop = min(last, first + LEAST_BATCH)
             batch = self.generator.expand(0, rows, parents, first, stop)
@@ -352,7 +354,7 @@ class BatchShard(BatchStore):
                 return  # the generator needed smaller batches here: keep the count of the round
             self._add_step_counts(counts, batch.counts, self.generator.action_count, -1)
             first = batch.end
-        memmove(self.counts.address, counts.address, 16 * self.source.actions)
+        memmove(self.counts.address, counts.address, 16 * self.source.action_count)
         self.meta[Meta.NEXT] = end
 
     # ----------------------------------------------------------------------------- checking
@@ -367,17 +369,17 @@ class BatchShard(BatchStore):
             self.rebuild_table()
         status = Status.EDGE
         while status is Status.EDGE and (count := min(self.candidate_count, ROUND_CANDIDATES)):
-            self._compute_verdicts(count)
-            status = self._admit_with_reference(count)
+            self._check_candidate_states(count)
+            status = self._admit_with_reference_evaluator(count)
         return status
 
-    def _compute_verdicts(self, count: int) -> None:
+    def _check_candidate_states(self, count: int) -> None:
         generator, size, verdicts = self.generator, self.source.packing.size, self._verdicts.address
         first = self.meta[Meta.SETTLED]
         rows = self.keys.address + first * size
         if self.marks is not None:
             rows = self.reached.address + (first - self.meta[Meta.FRESH]) * size
-        threads = generator.count_threads(count)
+        threads = generator.choose_thread_count(count)
         share = count if threads == 1 else min(-(-count // threads), MOST_BATCH // 2)
         starts = iter(range(0, count, share))
 
@@ -387,13 +389,13 @@ class BatchShard(BatchStore):
 
         generator.run_on_threads(check, threads)
 
-    def _admit_with_reference(self, count: int) -> Status:
+    def _admit_with_reference_evaluator(self, count: int) -> Status:
         """Count candidates that have verdicts. Return early after a violation, because a search
         that keeps going no longer checks that invariant."""
         first = self.count
         while True:
             done = self.count - first
-            status = self._admit_with_verdicts(self._verdicts.address + done, count - done)
+            status = self._admit_checked_candidates(self._verdicts.address + done, count - done)
             if status is not Status.FAILED:
                 return status
             number = self.count
@@ -403,7 +405,7 @@ class BatchShard(BatchStore):
                 else CandidateStatus.OUTSIDE
             )
             memset(self._verdicts.address + number - first, verdict, 1)
-            status = self._admit_with_verdicts(self._verdicts.address + number - first, 1)
+            status = self._admit_checked_candidates(self._verdicts.address + number - first, 1)
             if status is not Status.EDGE or self._reference.check_state(number):
                 return status
 
@@ -420,7 +422,7 @@ class _ParallelExpansionRound:
         self.assigned, self.end = shard.meta[Meta.NEXT], shard.meta[Meta.END]
         states = self.end - self.assigned
         narrowed = shard.batch_states < LEAST_BATCH
-        self.threads = 1 if narrowed else shard.generator.count_threads(states)
+        self.threads = 1 if narrowed else shard.generator.choose_thread_count(states)
         self.most_states = -(-states // self.threads)
         self.most_held = shard.resident_count + ROUND_CANDIDATES
         self.deadline_s = shard.clock() + ROUND_S

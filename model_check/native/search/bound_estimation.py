@@ -55,7 +55,7 @@ class BoundExceeded(Exception):
 
 def choose_unroll_limit_to_raise(bounds: Bounds, levels: list[int], states: int) -> int | None:
     """Return the number of the unrolling limit if the search is long enough to raise it."""
-    number = bounds.binding_unroll_limit_id()
+    number = bounds.unroll_limit_id_if_reached()
     lasts = number is not None and states >= LONG and levels[-1] >= max(levels[-100:])
     return number if lasts else None
 
@@ -105,7 +105,7 @@ def _widen_by_random_walks(
     chance, taken = random.Random(0), dict.fromkeys(system.actions, 1)
     seen: dict[State, None] = {}
     leading: dict[str, list[State]] = {}  # for each bound, the path on which it last grew
-    extent, steps, idle = bounds.sizes_by_place(), 0, 0
+    extent, steps, idle = bounds.bound_sizes_by_place(), 0, 0
     starts = [x for x in starts[:SAMPLE] if system.within(x)]
     for number in range(WALKS if starts else 0):
         if number % 3 and leading:
@@ -124,7 +124,7 @@ def _widen_by_random_walks(
                 if system.within(target):
                     path.append(target)
                     break
-        wider = bounds.sizes_by_place()
+        wider = bounds.bound_sizes_by_place()
         for place in wider:
             if wider[place] != extent.get(place):
                 leading.pop(place, None)

@@ -76,7 +76,7 @@ def explore_natively(
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     if not programs.load_sampled_bounds(bounds):
         estimate_bounds(system, bounds)
-        bounds.equalise_related_ints()
+        bounds.equalise_related_int_bounds()
         programs.save_sampled_bounds(bounds)
     folder, earlier_s = resources.checkpoint, prepare_directories(resources)
     if folder is not None and resources.resume:

@@ -52,7 +52,7 @@ class StateChunk(msgspec.Struct, frozen=True):
     parents: str
 
 
-class ValueChunk(msgspec.Struct, frozen=True):
+class ValueTableChunk(msgspec.Struct, frozen=True):
     """Bytes that were appended together to the file of values."""
 
     size: int
@@ -106,7 +106,7 @@ class Header(msgspec.Struct, frozen=True, kw_only=True):
     """Whether states outside the constraint were not stored."""
     home: str = "0"
     """The bits of a key that decide its shard, in hexadecimal (:mod:`.partition_bits`)."""
-    values: list[ValueChunk] = []
+    values: list[ValueTableChunk] = []
     """The parts of the file of values, if the keys refer to a table of values, as those of TLA+."""
     generator: dict[str, Any] = {}
     """What else the TLA+ kernel needs to continue. Empty for a program generated from the IR."""
@@ -170,7 +170,7 @@ class CheckpointFiles:
         self.serial = 0
         self.pieces: list[list[StateChunk]] = []
         self.files: list[tuple[BinaryIO, BinaryIO]] = []
-        self.segments: list[ValueChunk] = []
+        self.segments: list[ValueTableChunk] = []
 
     # ---------------------------------------------------------------------------- writing
     def begin_generation(self, shards: int) -> None:
@@ -234,7 +234,7 @@ class CheckpointFiles:
             StateChunk(states, total, of_keys.hexdigest(), of_parents.hexdigest())
         )
 
-    def append_value_table(self, table: memoryview) -> list[ValueChunk]:
+    def append_value_table(self, table: memoryview) -> list[ValueTableChunk]:
         """Write the new part of an append-only table of values, and return all its chunks."""
         written = sum(segment.size for segment in self.segments)
         path, new = _values_path(self.folder, self.generation), table[written:]
@@ -243,7 +243,7 @@ class CheckpointFiles:
             _write_all(file, new)
             os.fsync(file.fileno())
         if len(new):
-            self.segments.append(ValueChunk(len(new), hashlib.sha256(new).hexdigest()))
+            self.segments.append(ValueTableChunk(len(new), hashlib.sha256(new).hexdigest()))
         return self.segments
 
     def read_keys(self, shard: int, first: int, view: memoryview) -> None:
@@ -263,7 +263,7 @@ class CheckpointFiles:
                 raise damaged_file_error(self._key_and_parent_paths(shard)[which])
             at += got
 
-    def drop_stored_candidates(self, shard: Shard) -> None:
+    def drop_candidates_already_on_disk(self, shard: Shard) -> None:
         """Scan the shard's file, and drop the candidate states that are in it.
 
         **Errors** CheckpointError, OSError.
@@ -277,7 +277,7 @@ class CheckpointFiles:
                 stop = min(at + shard.window, end)
                 if at < reached < stop:
                     stop = reached
-                total ^= shard.drop_stored_candidates(at, stop)
+                total ^= shard.drop_candidates_already_on_disk(at, stop)
                 at = stop
             if total != piece.sum:
                 raise damaged_file_error(self._key_and_parent_paths(shard.number)[0])
@@ -302,7 +302,7 @@ class CheckpointFiles:
         return [
             ShardHeader(
                 next=at,
-                inside=shard.inside_count,
+                inside=shard.within_constraint_count,
                 counts=counts + [shard.counts[len(counts) + i] for i in range(len(counts) // 2)],
                 pieces=self.pieces[shard.number],
                 tail=tail,
@@ -371,7 +371,7 @@ class CheckpointFiles:
         self.pieces, self.segments = [list(s.pieces) for s in header.shards], list(header.values)
         for shard, kept, fresh in zip(shards, header.shards, header.starts[-1], strict=True):
             if into_memory:
-                shard.resize_to_count(self.count_written_states(shard.number))
+                shard.set_count_and_reserve(self.count_written_states(shard.number))
             paths = self._key_and_parent_paths(shard.number)
             try:
                 keys, parents = self._open(shard.number, "r+b")
@@ -396,7 +396,7 @@ class CheckpointFiles:
                 at += piece.states
             if not into_memory:
                 shard.base = at
-                shard.release_to_disk(self)
+                shard.free_states_written_to_disk(self)
             tail = self._action_file_path(shard.number, self.serial)
             try:
                 actions = tail.read_bytes()

@@ -90,7 +90,7 @@ def is_same_search(
         or header.deadlock != claims.deadlock
         or header.actions not in ([], list(system.actions))  # version 1 did not name them
         or header.stride != archive.stride
-        or any(len(s.counts) != 3 * source.actions for s in header.shards)
+        or any(len(s.counts) != 3 * source.action_count for s in header.shards)
         or any(len(words) != source.words for words in header.witnesses)
     ):
         raise _checkpoint_mismatch_error(header, archive)
@@ -176,7 +176,7 @@ class CheckpointStateReader:
         self._archive, self._code, self._source = archive, code, source
         self._size = source.packing.size
         self._keys = code.allocate(WINDOW * self._size // 8 + 2)
-        self._scratch = code.allocate(source.scratch)
+        self._scratch = code.allocate(source.scratch_words)
 
     def _read(self, shard: int, first: int, end: int) -> Iterator[tuple[int, int]]:
         """Read a range of keys, and yield the first number and the size of each chunk."""
@@ -220,12 +220,12 @@ class CheckpointStateReader:
         The result is True without counting if more than :data:`COUNTED` states were expanded.
         """
         source, code, memory = self._source, self._code, self._code.allocate
-        header, figures = self.header, 2 * self._source.actions
+        header, figures = self.header, 2 * self._source.action_count
         ends = [s + x.next for s, x in zip(header.starts[-2], header.shards, strict=True)]
         if sum(ends) > COUNTED:
             return True
         parents, meta = memory(WINDOW, half=True), memory(Meta.WITNESS + 64)
-        recount, counts = code.function("recount_steps"), memory(5 * source.actions)
+        recount, counts = code.function("recount_steps"), memory(5 * source.action_count)
         for shard, end in enumerate(ends):
             for first, states in self._read(shard, 0, end):
                 with code.view(parents, 0, states * 4) as view:
@@ -253,10 +253,14 @@ def search_first_levels(
     start = inside_before = 0
     while start < shard.count:
         end = shard.count
-        yield end - start, shard.inside_count - inside_before, shard.checksum_keys(start, end)
+        yield (
+            end - start,
+            shard.within_constraint_count - inside_before,
+            shard.checksum_keys(start, end),
+        )
         if end >= SEARCHED:
             return
-        inside_before = shard.inside_count
+        inside_before = shard.within_constraint_count
         shard.begin_level(start)
         while shard.unexpanded_count:
             shard.reserve(shard.count)

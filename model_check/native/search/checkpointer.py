@@ -57,7 +57,7 @@ class Checkpointer:
         """Remember how far the search is. Every successor generated so far must be stored."""
         if len(self._stored.starts) > 1:
             self.progress = [
-                (int(s.meta[Meta.NEXT]), s.action_counts()[: 2 * s.source.actions])
+                (int(s.meta[Meta.NEXT]), s.action_counts()[: 2 * s.source.action_count])
                 for s in self._stored.shards
             ]
 

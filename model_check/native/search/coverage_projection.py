@@ -18,7 +18,7 @@ from ...ir.sorts import ElementSort, MapSort, Sort, SubsetSort, TupleSort
 from ..lower.layout import LanePosition, Layout
 from ..lower.shapes import BitSetShape, MapShape, OptionShape, ScalarShape, Shape, SplitSetShape
 
-__all__ = ["ProjectedLane", "Projection", "Projector", "find_node_sort"]
+__all__ = ["ProjectedLane", "Projection", "ProjectionSampler", "find_node_sort"]
 
 
 class ProjectedLane(NamedTuple):
@@ -55,7 +55,7 @@ def _first_map_key_sort(sort: Sort) -> Sort | None:
     return sort.key.items[0] if isinstance(sort.key, TupleSort) else sort.key
 
 
-class Projector:
+class ProjectionSampler:
     """Draws projections for one state layout. ``spec`` has its helpers inlined."""
 
     def __init__(self, spec: n.Spec, layout: Layout) -> None:

@@ -66,7 +66,7 @@ class DecodedStates(StoredLevels):
         self.code = code
         self._canonical = code.function("canonical")
         self._words = code.allocate(source.words)
-        self._scratch = code.allocate(source.scratch)
+        self._scratch = code.allocate(source.scratch_words)
 
     def field_values(self, state: State) -> tuple[Any, ...]:
         """Return the values of all fields of an interpreter state."""
@@ -187,7 +187,7 @@ class DecodedStates(StoredLevels):
             return None
         words = self.representative(words)
         packing = self.source.packing
-        return None if packing.violated_bound(words) is not None else packing.pack(words)
+        return None if packing.violated_bound_id(words) is not None else packing.pack(words)
 
     def sample_last_level(self) -> None:
         """Keep some states of the level just expanded, if only fingerprints are stored."""
@@ -220,8 +220,8 @@ class DecodedStates(StoredLevels):
         if self._marks is not None:
             self.sample_last_level()
             return self._kept
-        step = max(1, sum(s.inside_count for s in self.shards) // SHOWN)
-        all_inside = all(s.inside_count == s.count for s in self.shards)
+        step = max(1, sum(s.within_constraint_count for s in self.shards) // SHOWN)
+        all_inside = all(s.within_constraint_count == s.count for s in self.shards)
         try:
             some = [
                 (shard, number)

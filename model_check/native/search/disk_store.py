@@ -88,7 +88,7 @@ class DiskStore:
             for shard in shards:
                 files.append(shard)
         for shard in shards:
-            shard.release_to_disk(files)
+            shard.free_states_written_to_disk(files)
 
     def _ensure_files(self, shards: int) -> CheckpointFiles:
         if self.archive is not None:
@@ -101,9 +101,9 @@ class DiskStore:
             self._passing.begin_generation(shards)
         return self._passing
 
-    def drop_stored_candidates(self, shard: Shard) -> None:
+    def drop_candidates_already_on_disk(self, shard: Shard) -> None:
         """Drop those of a shard's candidate states that are already on disk."""
-        self._ensure_files(shard.shards).drop_stored_candidates(shard)
+        self._ensure_files(shard.shards).drop_candidates_already_on_disk(shard)
 
     def used_bytes(self, shards: Sequence[Shard]) -> int:
         """Return the size of the files, or 0 if all states are still in memory."""

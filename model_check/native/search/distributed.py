@@ -85,7 +85,7 @@ class RemoteShard(Shard):
         self.base = self.first = self.size = 0
         self.source = search.source
         self.meta: Any = RemoteCounters()
-        self.counts: Any = [0] * (3 * search.source.actions)
+        self.counts: Any = [0] * (3 * search.source.action_count)
 
     def update_counters(self, said: bytes) -> Status:
         status, *words = words_from_bytes(said)
@@ -118,7 +118,7 @@ class RemoteShard(Shard):
         self.update_counters(self.call_worker("recount", end))
 
     def action_counts(self) -> list[int]:
-        return list(self.counts[: 3 * self.source.actions])
+        return list(self.counts[: 3 * self.source.action_count])
 
     def used_bytes(self) -> int:
         return 0
@@ -216,7 +216,7 @@ class DistributedSearch(ProgramSearch):
         except ray.exceptions.RayError as error:
             raise translate_ray_error(ray, error) from error
 
-    def _await_processors(self) -> None:
+    def _wait_for_worker_cpus(self) -> None:
         """Wait until each worker has a processor, and report a long wait. **Errors** as
         :meth:`await_results`."""
         left = asked = [s.actor.process_id.remote() for s in self.remote_shards()]
@@ -247,11 +247,11 @@ class DistributedSearch(ProgramSearch):
                 shards=spread.workers,
                 box=spread.box,
                 words=source.words,
-                actions=source.actions,
-                batch=source.batch,
-                successors=source.successors,
-                record=source.record,
-                scratch=source.scratch,
+                actions=source.action_count,
+                batch=source.states_per_batch,
+                successors=source.max_successors,
+                record=source.record_words,
+                scratch=source.scratch_words,
                 saved=source.saved,
                 size=source.packing.size,
             )
@@ -317,9 +317,9 @@ class DistributedSearch(ProgramSearch):
         return deeper
 
     def _record_snapshot_counters(self, shards: Sequence[Shard], pending: int) -> None:
-        copy, actions = self.copy, self.source.actions
+        copy, actions = self.copy, self.source.action_count
         copy.states = [s.count for s in shards]
-        copy.inside = [s.inside_count for s in shards]
+        copy.inside = [s.within_constraint_count for s in shards]
         copy.counts = [[int(s.counts[i]) for i in range(3 * actions)] for s in shards]
         copy.starts = [list(s) for s in self.starts]
         copy.levels = list(self.result.levels)
@@ -330,7 +330,7 @@ class DistributedSearch(ProgramSearch):
     def _restore_snapshot(self) -> None:
         copy = self.copy
         self.stored.shards = self._start_workers()
-        self._await_processors()
+        self._wait_for_worker_cpus()
         self.stored.starts = [list(s) for s in copy.starts]
         self.result.levels = list(copy.levels)
         self.result.depth = len(copy.levels)
@@ -374,7 +374,7 @@ class DistributedSearch(ProgramSearch):
     def _after_level(self) -> None:
         """Do nothing: the states are on other machines, so validation uses only the sample."""
 
-    def _widen_or_prepare_level(self) -> None:
+    def _prepare_level_or_raise_unroll_limit(self) -> None:
         pass
 
     def _on_search_end(self, stop: BaseException | None) -> None:
@@ -384,7 +384,7 @@ class DistributedSearch(ProgramSearch):
         """Enforce the state limit; workers grow their own stores. **Errors** LimitReached."""
         self.budget.update_peak(0)
         limit = self.limits.states
-        if limit is not None and sum(s.inside_count for s in self.shards) >= limit:
+        if limit is not None and sum(s.within_constraint_count for s in self.shards) >= limit:
             raise LimitReached(StopReason.STATES)
 
     def _expand_round(self) -> tuple[Shard, Status] | None:

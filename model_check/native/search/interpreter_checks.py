@@ -83,10 +83,10 @@ class InterpreterChecks:
                 yield from map(self._encode_in_interpreter, states)
             else:
                 for start in range(0, len(states), SOWN):
-                    self.stored.code.expect_more_work(len(states) / (start + 1))
+                    self.stored.code.set_remaining_work_estimate(len(states) / (start + 1))
                     yield from self._encode_natively(states[start : start + SOWN])
         except OutOfBounds as error:
-            raise BoundExceeded(self.source.bounds.bound_number(error.which, error.place)) from None
+            raise BoundExceeded(self.source.bounds.id_of_bound(error.which, error.place)) from None
         self.here = lambda: None
 
     def _encode_in_interpreter(self, state: State) -> tuple[State, bytes, int, bool]:
@@ -95,13 +95,13 @@ class InterpreterChecks:
         words = self.stored.representative(
             self.source.layout.state_to_words(self.stored.field_values(state))
         )
-        if (broken_bound := self.source.packing.violated_bound(words)) is not None:
+        if (broken_bound := self.source.packing.violated_bound_id(words)) is not None:
             raise BoundExceeded(broken_bound)
         return state, self.source.packing.pack(words), inside, False
 
     def _encode_natively(self, states: Sequence[State]) -> Iterator[tuple[State, bytes, int, bool]]:
         code, size, end = self.stored.code, self.source.packing.size, len(states)
-        data = self.source.layout.state_columns_to_words(
+        data = self.source.layout.state_batch_to_words(
             bound_estimation.values_by_field(self.system, states)
         )
         words, keys, flags = (code.allocate(x // 8 + 2) for x in (len(data), end * size, end))
@@ -253,4 +253,4 @@ class InterpreterChecks:
                         widen_for_state(self.system, self.source.bounds, target, met)
         except SpecError:
             pass  # the search itself will report the error
-        self.source.bounds.equalise_related_ints()
+        self.source.bounds.equalise_related_int_bounds()

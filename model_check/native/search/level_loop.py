@@ -88,7 +88,7 @@ class LevelSearch(Search, Generic[S]):
     def _report_failure(self, shard: Shard, status: Status) -> None:
         """Explain why native code stopped, other than for a limit."""
 
-    def _continue_earlier_search(self) -> bool:
+    def _adopt_states_of_earlier_attempt(self) -> bool:
         """Take over the states of an earlier attempt, and return whether there was one."""
         return False
 
@@ -141,7 +141,7 @@ class LevelSearch(Search, Generic[S]):
     def _search_levels(self) -> None:
         if self.resources.resume:
             self._resume()
-        elif not self._continue_earlier_search():
+        elif not self._adopt_states_of_earlier_attempt():
             self._store_initial_states()
             self._begin_level()
         while self._expand_level():
@@ -149,7 +149,7 @@ class LevelSearch(Search, Generic[S]):
 
     def _begin_level(self) -> None:
         """Make the states that were found last the frontier."""
-        self._inside = sum(s.inside_count for s in self.shards)
+        self._inside = sum(s.within_constraint_count for s in self.shards)
         for shard, start in zip(self.shards, self.starts[-1], strict=True):
             shard.begin_level(start)
         self.starts.append([s.count for s in self.shards])
@@ -180,7 +180,7 @@ class LevelSearch(Search, Generic[S]):
         self._after_level()
         self._update_statistics()
         result.depth = len(result.levels)
-        return sum(s.inside_count for s in self.shards) > self._inside
+        return sum(s.within_constraint_count for s in self.shards) > self._inside
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
         """Expand some states of each shard. Return the first shard that stopped, and why."""
@@ -193,7 +193,7 @@ class LevelSearch(Search, Generic[S]):
         """End the search where native code stopped. **Errors** LimitReached, and those of
         :meth:`_report_failure`."""
         if status in (Status.STATES, Status.DEPTH, Status.BROKEN):
-            self._count_steps_up_to(shard, shard.meta[Meta.SOURCE])
+            self._recount_steps_up_to_state(shard, shard.meta[Meta.SOURCE])
         self._update_statistics()
         if status is Status.STATES:
             raise LimitReached(StopReason.STATES)
@@ -201,7 +201,7 @@ class LevelSearch(Search, Generic[S]):
             raise LimitReached(StopReason.DEPTH)
         self._report_failure(shard, status)
 
-    def _count_steps_up_to(self, shard: Shard, position: int) -> None:
+    def _recount_steps_up_to_state(self, shard: Shard, position: int) -> None:
         """Count the steps of the frontier up to one state, and not those of the rest of its batch,
         as the interpreter does. That is defined only for a single shard in memory."""
         if len(self.shards) == 1 and not shard.base:
@@ -268,7 +268,7 @@ class LevelSearch(Search, Generic[S]):
         if not any(s.base for s in shards):
             return
         with self.disk.stop_on_os_error():
-            self.team.run_each(self.disk.drop_stored_candidates, shards)
+            self.team.run_each(self.disk.drop_candidates_already_on_disk, shards)
         statuses = rounds.admit_candidates(shards, self.team, self.limits.states)
         self._after_round()
         for shard, status in zip(shards, statuses, strict=False):
@@ -289,9 +289,9 @@ class LevelSearch(Search, Generic[S]):
         self._start_s -= header.seconds
         if self.limits.seconds is not None:
             self.limits = replace(self.limits, seconds=self.limits.seconds + header.seconds)
-        self._continue_within_level(header.levels)
+        self._resume_partly_expanded_level(header.levels)
 
-    def _continue_within_level(self, levels: list[int]) -> None:
+    def _resume_partly_expanded_level(self, levels: list[int]) -> None:
         """Continue where the shards say. They have been filled with levels of these sizes."""
         result = self.result
         for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):

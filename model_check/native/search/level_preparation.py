@@ -62,7 +62,7 @@ def _is_worth_sorting(shards: Sequence[Shard]) -> bool:
     source = shards[0].source
     if source.stride > SHORT_KEY or any(s.base or s.past for s in shards):
         return False
-    steps: int = sum(s.counts[i] for s in shards for i in range(source.actions))
+    steps: int = sum(s.counts[i] for s in shards for i in range(source.action_count))
     return steps >= (RENUMBERED + source.stride / 2) * sum(s.first for s in shards)
 
 
@@ -116,9 +116,9 @@ class LevelPreparer:
         if max(s.size for s in shards) >= WIDE:
             team.run_each(prepare_shard, shards)
 
-    def abandon_ranks_if_violated(self, shards: list[Shard]) -> None:
+    def disable_sweep_line_if_violated(self, shards: list[Shard]) -> None:
         """Stop using ranks once a successor's rank has differed from that of its level."""
         if any(s.meta[Meta.RANK] < 0 for s in shards):
             self._rank = None
             for shard in shards:
-                shard.require_full_table()
+                shard.mark_table_for_full_rebuild()

@@ -122,12 +122,12 @@ class _StateGraph:
         numbering = self.states, table, labels, index, meta
         initial = self.system.initial()
         roots = self.copy_to_native(
-            self.program.layout.state_columns_to_words(values_by_field(self.system, initial))
+            self.program.layout.state_batch_to_words(values_by_field(self.system, initial))
         )
         failed = self.call_graph_kernel("add_roots", *numbering, roots, len(initial), self.tmp)
         self.initial = meta[GraphCounter.STATES]
         for v in range(0, states, ROUND):
-            self.code.expect_more_work(2 * states / (v + 1) - 1)
+            self.code.set_remaining_work_estimate(2 * states / (v + 1) - 1)
             failed = failed or self.call_graph_kernel(
                 "add_edges", *numbering, *self.links, v, v + ROUND, self.tmp
             )
@@ -171,8 +171,10 @@ class _StateGraph:
                 self.tmp,
             )
             if spoken < 0:  # a run-time error, which the interpreter will report
-                return CycleCandidates(True, self.with_ancestors([self.meta[GraphCounter.AT]]))
-        self.validate(claim)
+                return CycleCandidates(
+                    True, self.with_shortest_path_ancestors([self.meta[GraphCounter.AT]])
+                )
+        self.compare_with_interpreter(claim)
         anywhere = claim.form is TemporalOperator.EVENTUALLY_ALWAYS
         sources = self.initial if anywhere or claim.form is TemporalOperator.EVENTUALLY else states
         listed = self.call_graph_kernel(
@@ -187,9 +189,9 @@ class _StateGraph:
             while v not in ways:
                 ways.add(v)
                 v = self.finder.read_node_field(v, Node.BEFORE)
-        return CycleCandidates(bool(spoken), self.with_ancestors(ways))
+        return CycleCandidates(bool(spoken), self.with_shortest_path_ancestors(ways))
 
-    def validate(self, claim: LivenessInstance) -> None:
+    def compare_with_interpreter(self, claim: LivenessInstance) -> None:
         """Compare some nodes with the interpreter. **Errors** InternalError.
 
         It compares the property's values, and once for each node its edges and the fairness
@@ -230,6 +232,6 @@ class _StateGraph:
         values = self.program.layout.words_to_state(self.read_state_words(self.states, v))
         return self.system.cells.fields_to_cells(values[: len(self.system.spec.fields)])
 
-    def with_ancestors(self, ends: Iterable[int]) -> list[State]:
+    def with_shortest_path_ancestors(self, ends: Iterable[int]) -> list[State]:
         """Return these states, and those on a shortest path to each."""
-        return [self.state(v) for v in self.finder.with_ancestors(ends, self.initial)]
+        return [self.state(v) for v in self.finder.with_shortest_path_ancestors(ends, self.initial)]

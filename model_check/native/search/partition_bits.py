@@ -83,13 +83,13 @@ def _sample_steps(states: DecodedStates, keys: Sequence[bytes]) -> Iterator[tupl
     """
     code, source = states.code, states.source
     stranger = Shard(code, source, 2, 2, SAMPLE)
-    stranger.resize_to_count(len(keys))
+    stranger.set_count_and_reserve(len(keys))
     with code.view(stranger.keys, 0, len(keys) * source.stride) as view:
         view[:] = b"".join(keys)
     stranger.begin_level(0)
     stranger.meta[Meta.BUDGET], stranger.meta[Meta.ROOM] = SAMPLE // 4, NEVER
     stranger.expand()  # the search itself will report any failure
-    size, sent = 8 * source.record, [stranger.sent[0], stranger.sent[1]]
+    size, sent = 8 * source.record_words, [stranger.sent[0], stranger.sent[1]]
     for box, records in enumerate(sent):
         with code.view(stranger.boxes, box * stranger.box * size, records * size) as view:
             data = bytes(view)

@@ -82,7 +82,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             claims, bounds, symmetry, checked=checked, mark=mark
         )
         compiled, marks = code(self.source.text), None
-        if seed is not None and self.source.factors is not None:
+        if seed is not None and self.source.hash_multiplier_offset is not None:
             marks = Fingerprinter(self.source.packing, seed, mark)
         stored = DecodedStates(system, self.source, compiled, symmetry, marks)
         stored.shards = [Shard(compiled, self.source, marks=marks)]
@@ -104,7 +104,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         (shard,) = self.shards
         met = self.confirmation.store_initial_states()
         result = self.result
-        result.initial = result.states = shard.inside_count
+        result.initial = result.states = shard.within_constraint_count
         result.levels = [result.initial] if result.initial else []
         result.depth = len(result.levels)
         self._ahead = LevelPreparer(self.source.counted, met)
@@ -117,21 +117,21 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     def _begin_level(self) -> None:
         result = self.result
         self.stored.sample_last_level()
-        self.code.expect_more_work(
+        self.code.set_remaining_work_estimate(
             forecast_growth(result.levels, result.states, self.limits.states)
         )
         self._partition_among_threads()
         super()._begin_level()
         for shard in self.shards:
             shard.freezes = self.marks is None and (self._divided or self._inside > FROZEN_ANYWAY)
-        self._widen_or_prepare_level()
+        self._prepare_level_or_raise_unroll_limit()
 
     def _capture_search_snapshot(self) -> None:
         self.reached = SearchSnapshot.capture(
             self.stored, self.disk, self.result.levels, self.confirmation.seen
         )
 
-    def _widen_or_prepare_level(self) -> None:
+    def _prepare_level_or_raise_unroll_limit(self) -> None:
         self._capture_search_snapshot()
         number = bound_estimation.choose_unroll_limit_to_raise(
             self.source.bounds, self.result.levels, self.result.states
@@ -145,14 +145,14 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         result = self.result
         if self.resources.forget_outside and not self.claims.liveness:
             # The first ones are stored: whether there are any is part of the verdict.
-            result.outside_at_least |= any(s.count > s.inside_count for s in self.shards)
+            result.outside_at_least |= any(s.count > s.within_constraint_count for s in self.shards)
         for shard in self.shards:
             shard.meta[Meta.FORGETS] = int(result.outside_at_least)
         return super()._expand_level()
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
         if self.archive is None:
-            thin_levels.allow_several_levels(
+            thin_levels.allow_multi_level_round(
                 self.stored, self.result.depth, self.limits.depth, self._inside
             )
         stopped = super()._expand_round()
@@ -166,7 +166,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         with self.disk.stop_on_os_error():
             self._witnesses.update()
 
-    def _continue_earlier_search(self) -> bool:
+    def _adopt_states_of_earlier_attempt(self) -> bool:
         """Take over the states of a search with narrower bounds, if they can be re-encoded."""
         reached, stored = self.reached, self.stored
         if reached is None:
@@ -196,16 +196,16 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             [reached.stored.decode_words(words) for words in reached.witnesses]
         )
         self.team.run_each(Shard.rebuild_table, self.shards)
-        self._continue_within_level(reached.levels)
+        self._resume_partly_expanded_level(reached.levels)
         return True
 
-    def _continue_within_level(self, levels: list[int]) -> None:
-        super()._continue_within_level(levels)
+    def _resume_partly_expanded_level(self, levels: list[int]) -> None:
+        super()._resume_partly_expanded_level(levels)
         self._ahead = LevelPreparer(self.source.counted)
         self._capture_search_snapshot()
 
     @property
-    def _round_size(self) -> int:
+    def _states_per_round(self) -> int:
         """How many states a shard expands at once; fewer if there is a memory limit."""
         if len(self.shards) == 1:
             return BUDGET
@@ -220,7 +220,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     def _configure_shards(self, pending: int | None = None) -> None:
         for shard in self.shards:
             meta = shard.meta
-            meta[Meta.BUDGET] = self._round_size
+            meta[Meta.BUDGET] = self._states_per_round
             meta[Meta.DEADLOCK] = int(self.claims.deadlock)
             meta[Meta.PENDING] = (
                 self.confirmation.missing_witness_mask() if pending is None else pending
@@ -228,11 +228,11 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     # ------------------------------------------------------------------------------- memory
     def _make_room(self) -> None:
-        self._ahead.abandon_ranks_if_violated(self.shards)
+        self._ahead.disable_sweep_line_if_violated(self.shards)
         if len(self.shards) > 1 and self.resources.memory_bytes is None:
             used = rounds.used_bytes(self.shards)
             rounds.balance_next_round_size(
-                self.shards, self._round_size, self.budget.remaining_bytes(used)
+                self.shards, self._states_per_round, self.budget.remaining_bytes(used)
             )
         super()._make_room()
 

@@ -57,11 +57,11 @@ class _ProgramSizes:
 
     def __init__(self, plan: WorkerConfig) -> None:
         self.words = plan.words
-        self.actions = plan.actions
-        self.batch = plan.batch
-        self.successors = plan.successors
-        self.record = plan.record
-        self.scratch = plan.scratch
+        self.action_count = plan.actions
+        self.states_per_batch = plan.batch
+        self.max_successors = plan.successors
+        self.record_words = plan.record
+        self.scratch_words = plan.scratch
         self.saved = plan.saved
         self.packing = _PackingSizes(plan.size)
         self.stride = plan.size
@@ -182,7 +182,7 @@ class ShardWorker:
                     self._accept(
                         shard.keys, shard.parents, shard.acts, shard.table, shard.meta,
                         shard.counts, self.inbox, 0, len(data) // (8 * self.plan.record),
-                        shard.auxiliary_memory, shard.scratch,
+                        shard.extra_state_memory, shard.scratch,
                     )
                 )  # fmt: skip
         return self.counters(status)

@@ -41,7 +41,7 @@ def repartition_shards(
     begin = Repartitioner(shards, made, team).repartition_levels(
         [*starts, [s.count for s in shards]], done
     )
-    for i in range(3 * first.source.actions):
+    for i in range(3 * first.source.action_count):
         made[0].counts[i] = sum(s.counts[i] for s in shards)
     team.run_each(Shard.rebuild_table, made)
     return made, begin
@@ -116,7 +116,7 @@ class Repartitioner:
 
         def fill_shard(new: Shard) -> None:
             meta, begin = new.meta, self._begin[-1][new.number]
-            new.resize_to_count(new.resident_count, end - first)
+            new.set_count_and_reserve(new.resident_count, end - first)
             meta[Meta.FROM], meta[Meta.SETTLED] = begin - new.base, NEVER
             at = new.count - begin
             code.function("repartition")(

@@ -17,7 +17,7 @@ __all__ = [
     "admit_candidates",
     "balance_next_round_size",
     "expand_round",
-    "record_counts",
+    "record_state_and_action_counts",
     "reserve_next_batch",
     "update_statistics",
     "used_bytes",
@@ -116,8 +116,8 @@ def _expand_sequentially(shards: Sequence[Shard], limit: int | None) -> tuple[Sh
 
 def _set_state_quota(shard: Shard, shards: Sequence[Shard], limit: int | None) -> None:
     """Let a shard store as many states as remain of the limit for all shards."""
-    left = NEVER if limit is None else limit - sum(s.inside_count for s in shards)
-    shard.meta[Meta.LIMIT] = shard.inside_count + left
+    left = NEVER if limit is None else limit - sum(s.within_constraint_count for s in shards)
+    shard.meta[Meta.LIMIT] = shard.within_constraint_count + left
 
 
 def _is_far_from_state_limit(shards: Sequence[Shard], limit: int | None) -> bool:
@@ -128,7 +128,7 @@ def _is_far_from_state_limit(shards: Sequence[Shard], limit: int | None) -> bool
         return False
     # Each shard may find as many states itself as it can be sent.
     reach = sum(int(s.meta[Meta.ROOM]) - s.count + number * s.box for s in shards)
-    return limit - sum(s.inside_count for s in shards) > reach
+    return limit - sum(s.within_constraint_count for s in shards) > reach
 
 
 def reserve_next_batch(
@@ -151,16 +151,18 @@ def reserve_next_batch(
 
 def update_statistics(result: Exploration, shards: Sequence[Shard], inside_before: int) -> None:
     """Update the statistics of a search from the counters of its shards."""
-    stored, inside = sum(s.count for s in shards), sum(s.inside_count for s in shards)
+    stored, inside = sum(s.count for s in shards), sum(s.within_constraint_count for s in shards)
     result.outside = stored - inside
     result.frontier = stored - sum(s.expanded_count for s in shards)
     counts, *others = (s.action_counts() for s in shards)
     for other in others:
         counts = [*map(add, counts, other)]
-    record_counts(result, inside, inside_before, counts)
+    record_state_and_action_counts(result, inside, inside_before, counts)
 
 
-def record_counts(result: Exploration, inside: int, inside_before: int, counts: list[int]) -> None:
+def record_state_and_action_counts(
+    result: Exploration, inside: int, inside_before: int, counts: list[int]
+) -> None:
     """Record the number of states within the constraint, now and when the level began, and the
     counts of each action in the layout of :meth:`.Shard.action_counts`."""
     result.states = inside

@@ -81,7 +81,9 @@ class Shard:
         self.marks = marks
         self.number = number
         self.shards = shards
-        most = self.most_new = source.batch * source.successors  # states that one batch may add
+        most = self.most_new = (
+            source.states_per_batch * source.max_successors
+        )  # states that one batch may add
         self.box = max(box, 2 * most) if shards > 1 else 0  # a batch must fit into one
         self.room = STATES
         self.places = 2 * STATES
@@ -99,23 +101,25 @@ class Shard:
         self._window = (0, 0)  # the numbers of the states that were read last
         self._read: tuple[Any, Any] = (None, None)  # their keys and parents
         memory = code.allocate
-        self.keys: Any = memory(self._key_words(self.room))  # or fingerprints, with the keys of:
+        self.keys: Any = memory(
+            self._word_count_for_keys(self.room)
+        )  # or fingerprints, with the keys of:
         self.parents: Any = memory(self.room + 1, half=True)
         self.front: Any = None  # the level that is expanded
         self.front_parents: Any = None
         self.reached: Any = None  # and the level being built
         if marks is not None:
             self.front = memory(2)
-            self.reached = memory(self._next_level_words())
+            self.reached = memory(self._next_level_key_word_count())
         self.freezer = CompressedStates(code, source.stride)
         self.freezes = False
         self.acts = memory(self.room * self.ACTION_BYTES // 8 + 1)
-        self.table = memory(self._table_words())
+        self.table = memory(self._hash_table_word_count())
         self.meta = memory(Meta.TRAIL + 1 + 2 * TRAILED)
-        self.counts = memory(5 * source.actions)
-        self.boxes = memory(max(1, self.shards * self.box * source.record))
+        self.counts = memory(5 * source.action_count)
+        self.boxes = memory(max(1, self.shards * self.box * source.record_words))
         self.sent = memory(shards)
-        self.scratch = memory(source.scratch)
+        self.scratch = memory(source.scratch_words)
         self._rehash = code.function("rehash")
         if marks is None:
             self._mark = code.function("add_candidates_to_bloom_filter")
@@ -129,8 +133,10 @@ class Shard:
         meta[Meta.SETTLED] = NEVER
         meta[Meta.DEEPER] = 1
         if marks is not None:
-            assert source.factors is not None
-            for i, factor in enumerate(marks.signed_hash_multipliers(), start=source.factors):
+            assert source.hash_multiplier_offset is not None
+            for i, factor in enumerate(
+                marks.signed_hash_multipliers(), start=source.hash_multiplier_offset
+            ):
                 self.scratch[i] = factor
         self._update_capacity()
 
@@ -146,7 +152,7 @@ class Shard:
         return int(self.meta[Meta.COUNT])
 
     @property
-    def inside_count(self) -> int:
+    def within_constraint_count(self) -> int:
         """The number of states within the constraint."""
         return int(self.meta[Meta.INSIDE])
 
@@ -163,7 +169,7 @@ class Shard:
     def action_counts(self) -> list[int]:
         """Return three lists in one: for each action its steps, the states that enable it, and the
         states that it discovered."""
-        with self.code.view(self.counts, 0, 24 * self.source.actions) as view:
+        with self.code.view(self.counts, 0, 24 * self.source.action_count) as view:
             return view.cast("q").tolist()
 
     @property
@@ -171,15 +177,17 @@ class Shard:
         """Whether the store must grow before the next batch."""
         margin = 2 * self.most_new
         return (
-            self._stale or self.meta[Meta.ROOM] - self.resident_count < margin or self.is_overfull
+            self._stale
+            or self.meta[Meta.ROOM] - self.resident_count < margin
+            or self.has_too_many_resident_states
         )
 
     @property
-    def is_overfull(self) -> bool:
+    def has_too_many_resident_states(self) -> bool:
         return self.resident_count > MOST_HELD
 
     @property
-    def max_batch_states(self) -> int:
+    def max_new_states_per_batch(self) -> int:
         """The most states that one batch and the inboxes can add."""
         return self.most_new + self._inbox_capacity
 
@@ -190,12 +198,12 @@ class Shard:
     def needed_bytes(self, states: int) -> int:
         """Estimate the memory needed to hold this many more states."""
         each = self.source.stride + 4 + SLOT / FULL
-        return self.used_bytes() + int((states + self.max_batch_states) * each)
+        return self.used_bytes() + int((states + self.max_new_states_per_batch) * each)
 
     def used_bytes(self) -> int:
         """Return the memory in use."""
         source = self.source
-        fixed = source.scratch + (self.shards - 1) * self.box * source.record
+        fixed = source.scratch_words + (self.shards - 1) * self.box * source.record_words
         acts = max(self._widest, self.base + self.resident_count - self.first - self.size)
         each = source.stride + 4
         windows = self.window * each if self.base else 0
@@ -211,11 +219,11 @@ class Shard:
 
         With ``early``, make room for all the states that the level is likely to add.
         """
-        if self.is_overfull:
+        if self.has_too_many_resident_states:
             return False
         states = (
             max(self.resident_count, self._forecast_state_count if early else 0)
-            + self.max_batch_states
+            + self.max_new_states_per_batch
         )
         needed = states - self.past
         needed = max(needed - self._inbox_capacity, int(needed * FULL / BRIM) + 1)
@@ -251,7 +259,9 @@ class Shard:
         """Empty the table, because no successor can equal a state found so far."""
         had_all, self.past = not self.past, self.resident_count
         if had_all:  # one level needs a far smaller table
-            self.places = min(self.places, max(2 * STATES, 2 * self.size + self.max_batch_states))
+            self.places = min(
+                self.places, max(2 * STATES, 2 * self.size + self.max_new_states_per_batch)
+            )
             self.rebuild_table()
         else:
             self.code.function("clear_table")(self.table, self._bucket_count)
@@ -275,7 +285,7 @@ class Shard:
             self.scratch,
         )
 
-    def require_full_table(self) -> None:
+    def mark_table_for_full_rebuild(self) -> None:
         """Allow successors to equal any stored state again; :meth:`try_grow` rebuilds the table."""
         self._stale |= self.past > 0
         self.past = self.meta[Meta.RANK] = 0
@@ -293,7 +303,7 @@ class Shard:
         first, second, third = (sum(sizes[-k * n :][:n]) for k in (3, 2, 1))
         coming = MARGIN * (estimate_remaining_states(first, second, third) - third)
         wanted = (
-            (self.first + self.size - self.base + coming + self.max_batch_states)
+            (self.first + self.size - self.base + coming + self.max_new_states_per_batch)
             / FULL
             / self.places
         )
@@ -301,7 +311,7 @@ class Shard:
 
     def reserve(self, states: int) -> None:
         """Make room for this many states, regardless of the memory limit."""
-        needed = states + self.max_batch_states
+        needed = states + self.max_new_states_per_batch
         if needed > self.room:
             self._grow_state_arrays(max(2 * self.room, needed))
         if needed > FULL * self.places:
@@ -309,24 +319,24 @@ class Shard:
             self.rebuild_table()
         self._update_capacity()
 
-    def resize_to_count(self, states: int, more: int = 0) -> None:
+    def set_count_and_reserve(self, states: int, more: int = 0) -> None:
         """Set the count to ``states``, which are not yet in the table, with room for ``more``."""
-        needed = states + more + self.max_batch_states
+        needed = states + more + self.max_new_states_per_batch
         if needed > self.room:
             self._grow_state_arrays(max(2 * self.room, needed))
         self.places = max(self.places, int(needed / FULL) + 1)
         self.meta[Meta.COUNT] = states
 
-    def release_to_disk(self, files: StateFiles) -> None:
+    def free_states_written_to_disk(self, files: StateFiles) -> None:
         """Free the memory of all states, which must be in ``files``."""
-        self.require_full_table()
+        self.mark_table_for_full_rebuild()
         self.files = files
         self._widest = max(self._widest, self.count - self.first - self.size)
         self.base = self.count
         self.meta[Meta.COUNT] = 0
         self.keys = self.parents = None
         self.freezer = CompressedStates(self.code, self.source.stride)
-        self.keys = self.code.allocate(self._key_words(self.room))
+        self.keys = self.code.allocate(self._word_count_for_keys(self.room))
         self.parents = self.code.allocate(self.room + 1, half=True)
         self._set_level_start()
         self.rebuild_table()
@@ -338,7 +348,7 @@ class Shard:
     def rebuild_table(self) -> None:
         """Build a table of the current size from the states in memory."""
         self.table = None
-        self.table = self.code.allocate(self._table_words())
+        self.table = self.code.allocate(self._hash_table_word_count())
         done, self._stale = self.past, False
         for keys, _, first, end in self.read_chunks(
             self.base + done, self.base + self.resident_count
@@ -350,22 +360,22 @@ class Shard:
         self._update_capacity()
 
     def _grow_state_arrays(self, states: int) -> None:
-        self.keys = self.code.grow(self.keys, self._key_words(states))
+        self.keys = self.code.grow(self.keys, self._word_count_for_keys(states))
         self.parents = self.code.grow(self.parents, states + 1, half=True)
         self.room = states
         self._grow_action_labels()
-        self._grow_next_level()
+        self._grow_next_level_key_buffer()
 
     def _grow_action_labels(self) -> None:
         words = (self.meta[Meta.BEFORE] + self.room) * self.ACTION_BYTES // 8 + 1
         if words > len(self.acts):
             self.acts = self.code.grow(self.acts, words)
 
-    def _grow_next_level(self) -> None:
-        if self.reached is not None and self._next_level_words() > len(self.reached):
-            self.reached = self.code.grow(self.reached, self._next_level_words())
+    def _grow_next_level_key_buffer(self) -> None:
+        if self.reached is not None and self._next_level_key_word_count() > len(self.reached):
+            self.reached = self.code.grow(self.reached, self._next_level_key_word_count())
 
-    def _next_level_words(self) -> int:
+    def _next_level_key_word_count(self) -> int:
         """Return the words for the keys of the level being built, at the current capacity."""
         return max(0, self.room - self.first - self.size) * self.source.packing.size // 8 + 2
 
@@ -378,11 +388,11 @@ class Shard:
         )
         meta[Meta.ROOM] = min(most, self.past + int(FULL * self.places))
 
-    def _key_words(self, states: int) -> int:
+    def _word_count_for_keys(self, states: int) -> int:
         """Return the words for this many keys, with slack for a word written at the last byte."""
         return states * self.source.stride // 8 + 2
 
-    def _table_words(self) -> int:
+    def _hash_table_word_count(self) -> int:
         return 8 * self._bucket_count
 
     @property
@@ -408,7 +418,7 @@ class Shard:
         if first < end:
             yield self.keys, self.parents, first, end
 
-    def read_full_chunk(self, first: int, end: int) -> Part:
+    def read_chunk_with_full_keys(self, first: int, end: int) -> Part:
         """Return the first chunk of a range of states, with full keys.
 
         If only fingerprints are stored, the states must belong to the level that is expanded.
@@ -419,8 +429,8 @@ class Shard:
 
     def store_initial_keys(self, initial: dict[bytes, int]) -> None:
         """Store the keys of initial states with their parents; they are not yet in the table."""
-        if len(initial) + self.max_batch_states >= self.room:
-            self._grow_state_arrays(2 * (len(initial) + self.max_batch_states))
+        if len(initial) + self.max_new_states_per_batch >= self.room:
+            self._grow_state_arrays(2 * (len(initial) + self.max_new_states_per_batch))
         keys = b"".join(initial)
         parts = [(self.keys, keys)]
         if self.marks is not None:
@@ -473,7 +483,7 @@ class Shard:
             raise InternalError("a state that is neither in memory nor on disk")
         return self.files
 
-    def _raw_parent(self, number: int) -> int:
+    def _parent_with_constraint_flag(self, number: int) -> int:
         if number >= self.base + self.freezer.count:
             return int(self.parents[number - self.base])
         if number >= self.base:
@@ -489,11 +499,11 @@ class Shard:
         return [self.scratch[source.saved + i] for i in range(source.words)]
 
     def is_outside_constraint(self, number: int) -> bool:
-        return self._raw_parent(number) < 0
+        return self._parent_with_constraint_flag(number) < 0
 
     def parent(self, number: int) -> int:
         """Return the position of a state's parent within the parent's level."""
-        return self._raw_parent(number) & (OUTSIDE - 1)
+        return self._parent_with_constraint_flag(number) & (OUTSIDE - 1)
 
     # ---------------------------------------------------------------------------- running
     def begin_level(self, start: int, end: int | None = None, done: int = 0) -> None:
@@ -513,9 +523,11 @@ class Shard:
         code = self.code
         self.front = self.reached
         self.reached = None
-        self.reached = code.allocate(self._next_level_words())
+        self.reached = code.allocate(self._next_level_key_word_count())
         self.front_parents = None
-        if self.inside_count < self.count:  # the parents tell which states are not expanded
+        if (
+            self.within_constraint_count < self.count
+        ):  # the parents tell which states are not expanded
             self.front_parents = code.allocate(max(1, self.size), half=True)
             with (
                 code.view(self.parents, 4 * self.first, 4 * self.size) as given,
@@ -542,7 +554,7 @@ class Shard:
         self._window = (0, 0)
         self._grow_action_labels()
 
-    def _next_batch(self) -> tuple[Any, Any]:
+    def _next_batch_buffers(self) -> tuple[Any, Any]:
         """Return the keys and parents of the states to expand next."""
         meta, at = self.meta, self.expanded_count
         if self.marks is not None:
@@ -566,7 +578,7 @@ class Shard:
         code, size = self.code, self.source.packing.size
         if self._read[0] is None:
             self._read = (
-                code.allocate(self._key_words(self.window)),
+                code.allocate(self._word_count_for_keys(self.window)),
                 code.allocate(self.window, half=True),
             )
         self._window = (start, end) if parents else (0, 0)
@@ -598,16 +610,16 @@ class Shard:
             return Status.EDGE
         if freezing:
             self.compression_task()()
-        keys, parents = self._next_batch()
+        keys, parents = self._next_batch_buffers()
         return Status(
             self.code.function("run")(
                 keys, parents, self.keys, self.parents, self.acts, self.table, self.meta,
-                self.counts, self.boxes, self.sent, self.auxiliary_memory, self.scratch,
+                self.counts, self.boxes, self.sent, self.extra_state_memory, self.scratch,
             )
         )  # fmt: skip
 
     @property
-    def auxiliary_memory(self) -> Any:
+    def extra_state_memory(self) -> Any:
         """The compressed states, or the full keys of the next level if fingerprints are stored."""
         return self.freezer.memory if self.marks is None else self.reached
 
@@ -626,7 +638,7 @@ class Shard:
         return Status(
             self.code.function("drain_inboxes")(
                 self.keys, self.parents, self.acts, self.table, self.meta, self.counts, self.boxes,
-                self.sent, self.auxiliary_memory, self.scratch,
+                self.sent, self.extra_state_memory, self.scratch,
             )
         )  # fmt: skip
 
@@ -641,7 +653,7 @@ class Shard:
         self._bits = self.code.allocate(self._of // 64 + 1)
         self._mark(self.keys, self._bits, self._of, self.meta, self.scratch)
 
-    def drop_stored_candidates(self, start: int, end: int) -> int:
+    def drop_candidates_already_on_disk(self, start: int, end: int) -> int:
         """Drop the candidates that occur in a range of states on disk; return its checksum.
 
         Either all states of the range belong to the level being built, or none does. **Errors** as
@@ -652,7 +664,7 @@ class Shard:
         keys, parents = self._read
         return self._sift(
             keys, parents, place, end - start, self.keys, self.parents, self.acts, self.table,
-            self._bits, self._of, self.meta, self.counts, self.auxiliary_memory, self.scratch,
+            self._bits, self._of, self.meta, self.counts, self.extra_state_memory, self.scratch,
         )  # fmt: skip
 
     def admit_candidates(self) -> Status:
@@ -679,7 +691,7 @@ class Shard:
 
     def discard_batch_counts(self) -> None:
         """Undo the step counts of the batch in which native code has stopped."""
-        actions = self.source.actions
+        actions = self.source.action_count
         for i in range(2 * actions):
             self.counts[i] = self.counts[3 * actions + i]
 

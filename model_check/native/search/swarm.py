@@ -37,7 +37,7 @@ from ..machine.runtime import Code, CompiledProgram
 from ..program.program_cache import build_program
 from ..program.source import Source
 from .bound_estimation import BoundExceeded, estimate_bounds
-from .coverage_projection import Projector
+from .coverage_projection import ProjectionSampler
 from .validation_probes import WalkProbe
 from .walks import STEPS, SinglePathSearch
 
@@ -62,14 +62,14 @@ VALIDATED = 100
 def compile_swarm(text: str) -> Code:
     """Compile a program for swarm search to native code."""
     code = CompiledProgram(text, exported=EXPORTED)
-    code.expect_more_work(1.0)
+    code.set_remaining_work_estimate(1.0)
     return code
 
 
 class _CompiledSwarmProgram(NamedTuple):
     source: Source
     code: Code
-    projector: Projector
+    projector: ProjectionSampler
 
 
 class SwarmSearch:
@@ -99,7 +99,7 @@ class SwarmSearch:
         largest = min(LEAST_INT_BOUND, max(self._bounds.high.values(), default=0))
         for place in list(self._bounds.high):
             self._bounds.widen_to_include_int(place, largest)
-        self._bounds.equalise_related_ints()
+        self._bounds.equalise_related_int_bounds()
         self._bounds.capacity(BRIEF)
 
     def run(self, steps: int, round_steps: int, seconds: float | None = None) -> Exploration:
@@ -144,7 +144,7 @@ class SwarmSearch:
             constants = "".join(f"{word.name} = {word.value}\n" for word in Swarm)
             code = self._compile(constants + source.text + join_kernel_sources("swarm"))
             self._program = _CompiledSwarmProgram(
-                source, code, Projector(self.system.inlined_spec, source.layout)
+                source, code, ProjectionSampler(self.system.inlined_spec, source.layout)
             )
             self._too_narrow = []
         return self._program
@@ -172,7 +172,10 @@ class _SwarmRound(SinglePathSearch):
         self.swarm, self.tree = memory(len(Swarm)), memory(room * (source.words + 3))
         self.cells, self.regions = memory(3 * room), memory(3 * room)
         self.members, self.table = memory(4 * room), memory(2 * slots)
-        self.counts, self.exceeded = memory(2 * source.actions), memory(len(source.bounds.keys) + 1)
+        self.counts, self.exceeded = (
+            memory(2 * source.action_count),
+            memory(len(source.bounds.keys) + 1),
+        )
         self.trail = memory((max(WALK_LENGTHS) + 2) * (source.words + 1))
         self.swarm[Swarm.TREE_ROOM], self.swarm[Swarm.SLOT_MASK] = room, slots - 1
         self.walk[Walk.CHANCE] = chance.getrandbits(62) | 1
@@ -187,7 +190,7 @@ class _SwarmRound(SinglePathSearch):
             memory[i] = word
         return memory
 
-    def _set_projection(self, projector: Projector, chance: random.Random) -> None:
+    def _set_projection(self, projector: ProjectionSampler, chance: random.Random) -> None:
         lanes, region_lanes, symmetric = projector.draw(chance)
         projected, nodes = [0] * self.source.words, projector.nodes
         for lane in lanes:
@@ -257,15 +260,15 @@ class _SwarmRound(SinglePathSearch):
         self.walk[Walk.AT] += self.tree[entry * (words + 3) + words + 2] - skipped
         while entry >= self.walk[Walk.INITIALS]:
             action, entry = (self.tree[entry * (words + 3) + words + k] for k in (0, 1))
-            path[:0] = [*self._words_in_tree(entry), action]
+            path[:0] = [*self._state_words_of_tree_entry(entry), action]
         self.trail = self._copy_to_native_memory(path)
 
-    def _words_in_tree(self, entry: int) -> list[int]:
+    def _state_words_of_tree_entry(self, entry: int) -> list[int]:
         words = self.source.words
         return [self.tree[entry * (words + 3) + k] for k in range(words)]
 
     def finish(self) -> None:
-        owner, actions = self._owner, self.source.actions
+        owner, actions = self._owner, self.source.action_count
         owner.walks += self.walk[Walk.WALK]
         for a in range(actions):
             owner.tried[a] += self.counts[a]
@@ -278,7 +281,9 @@ class _SwarmRound(SinglePathSearch):
         size, layout = self.swarm[Swarm.TREE_SIZE], self.source.layout
         entries = range(size - 1, -1, -max(1, size // VALIDATED))[::-1]
         self.result.expanded = [
-            self.system.cells.fields_to_cells(layout.words_to_state(self._words_in_tree(entry)))
+            self.system.cells.fields_to_cells(
+                layout.words_to_state(self._state_words_of_tree_entry(entry))
+            )
             for entry in entries
         ]
         self.result.probe = WalkProbe(self.system, self.source, self.code)

@@ -10,13 +10,15 @@ from ...explore.search import Exploration
 from ..machine.interface import TRAILED, Meta
 from .stored_levels import StoredLevels
 
-__all__ = ["allow_several_levels", "record_thin_level_sizes"]
+__all__ = ["allow_multi_level_round", "record_thin_level_sizes"]
 
 DEEP = 100
 """The depth from which this is done."""
 
 
-def allow_several_levels(stored: StoredLevels, depth: int, limit: int | None, inside: int) -> None:
+def allow_multi_level_round(
+    stored: StoredLevels, depth: int, limit: int | None, inside: int
+) -> None:
     """Let the next round go beyond this level, which began with ``inside`` states stored."""
     shard, *others = stored.shards
     plain = not (others or shard.base or shard.meta[Meta.RANK]) and shard.marks is None

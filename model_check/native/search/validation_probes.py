@@ -61,7 +61,7 @@ class SearchProbe:
         source, code = self._stored.source, self._stored.code
         if (key := self._stored.key(state)) is None:
             return ()
-        words, scratch = code.allocate(source.words), code.allocate(source.scratch)
+        words, scratch = code.allocate(source.words), code.allocate(source.scratch_words)
         for i, word in enumerate(source.packing.unpack(key)):
             words[i] = word
         return [a for a in actions if code.function("check_state")(words, a, scratch) == 1]
@@ -84,9 +84,9 @@ class WalkProbe:
     def expand(self, states: Sequence[State]) -> NativeExpansion | None:
         source, memory, cells = self._source, self._code.allocate, self._system.cells
         successors, within = map(self._code.function, ("all_successors", "within_constraint"))
-        given, out = memory(source.words), memory(source.successors * source.words)
-        tags, counts = memory(source.successors, half=True), memory(5 * source.actions)
-        scratch, steps, targets = memory(source.scratch), Counter[str](), dict[State, bool]()
+        given, out = memory(source.words), memory(source.max_successors * source.words)
+        tags, counts = memory(source.max_successors, half=True), memory(5 * source.action_count)
+        scratch, steps, targets = memory(source.scratch_words), Counter[str](), dict[State, bool]()
         for state in states:
             for i, word in enumerate(
                 source.layout.state_to_words(cells.cells_to_fields(as_cell_tuple(state)))
@@ -126,7 +126,7 @@ class ActionWitnesses:
     def update(self) -> None:
         """Look for the missing ones in the levels that were expanded since the last call."""
         stored = self._stored
-        missing = (a for a in range(stored.source.actions) if a not in self.found)
+        missing = (a for a in range(stored.source.action_count) if a not in self.found)
         wanted = [a for a in missing if any(shard.counts[a] for shard in stored.shards)]
         for shard, first in zip(stored.shards, stored.starts[self._level], strict=True):
             if wanted:
@@ -135,8 +135,11 @@ class ActionWitnesses:
 
     def _find_enabling_states(self, shard: Shard, wanted: list[int], first: int) -> None:
         stored, code = self._stored, self._stored.code
-        meta, scratch = code.allocate(Meta.WITNESS), code.allocate(stored.source.scratch)
-        counts, recount = code.allocate(5 * stored.source.actions), code.function("recount_steps")
+        meta, scratch = code.allocate(Meta.WITNESS), code.allocate(stored.source.scratch_words)
+        counts, recount = (
+            code.allocate(5 * stored.source.action_count),
+            code.function("recount_steps"),
+        )
 
         def first_enabling(action: int, keys: Any, parents: Any, low: int, high: int) -> int:
             while high - low > 1:
@@ -167,7 +170,7 @@ def _read_expanded_state_chunks(
     """The expanded states from a number on: the number of a chunk's first state, the memories of
     its keys and parents, and its range there. A chunk is valid until the next is asked for."""
     while first < shard.expanded_count:
-        keys, parents, start, end = shard.read_full_chunk(
+        keys, parents, start, end = shard.read_chunk_with_full_keys(
             first, min(first + CHUNK, shard.expanded_count)
         )
         yield first, keys, parents, start, end

@@ -42,7 +42,7 @@ from ..program.source import Source
 from .bound_estimation import BoundExceeded, as_cell_tuple, estimate_bounds
 from .validation_probes import WalkProbe
 
-__all__ = ["SinglePathSearch", "WalkPlan", "native_walks"]
+__all__ = ["SinglePathSearch", "WalkPlan", "run_native_walks"]
 
 MOST_KEPT = 1 << 22
 """The most states that are stored. Further ones are checked but not counted."""
@@ -66,7 +66,7 @@ def compile_walks(source: str, *, checked: bool = False, cache: bool = True) -> 
     return CompiledProgram(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
 
 
-def native_walks(
+def run_native_walks(
     system: Interpreter,
     claims: PropertyChecker,
     plan: WalkPlan,
@@ -87,7 +87,7 @@ def native_walks(
     """
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     estimate_bounds(system, bounds)
-    bounds.equalise_related_ints()
+    bounds.equalise_related_int_bounds()
     found: list[Finding] = []
     again = True
     start_s = time.monotonic()
@@ -145,8 +145,8 @@ class SinglePathSearch(Search):
         self._interrupted = False
         self.meta = code.allocate(Meta.WITNESS + 64)
         self.walk = code.allocate(len(Walk))
-        self.out = code.allocate(source.successors * source.words)
-        self.scratch = code.allocate(source.scratch)
+        self.out = code.allocate(source.max_successors * source.words)
+        self.scratch = code.allocate(source.scratch_words)
 
     def _initial_states(self) -> Sequence[State]:
         """Return the initial states, after writing their words to native memory."""
@@ -159,9 +159,9 @@ class SinglePathSearch(Search):
                 packed = self.source.layout.state_to_words(whole)
             except OutOfBounds as error:
                 raise BoundExceeded(
-                    self.source.bounds.bound_number(error.which, error.place)
+                    self.source.bounds.id_of_bound(error.which, error.place)
                 ) from None
-            number = self.source.packing.violated_bound(packed)
+            number = self.source.packing.violated_bound_id(packed)
             if number is not None:
                 raise BoundExceeded(number)
             for k, word in enumerate(packed):
@@ -249,20 +249,20 @@ class NativeWalks(SinglePathSearch):
         super().__init__(system, claims, limits, report, source, code(source.text))
         self.plan = plan
         self.most = most
-        self._reach = self.source.batch * self.source.successors
+        self._reach = self.source.states_per_batch * self.source.max_successors
         self._room = max(FIRST_KEPT, 2 * self._reach)
         memory = self.code.allocate
-        self.keys = memory(self._key_words())
+        self.keys = memory(self._key_buffer_word_count())
         self.flags = memory(self._room, half=True)
-        self.counts = memory(5 * source.actions)
-        self.tags = memory(source.successors, half=True)
-        self.record = memory(source.record)
+        self.counts = memory(5 * source.action_count)
+        self.tags = memory(source.max_successors, half=True)
+        self.record = memory(source.record_words)
         self.trail = memory((plan.steps + 2) * (source.words + 1))
         self._walks = self.code.function("run_walks")
         self._rehash = self.code.function("rehash")
 
     # ---------------------------------------------------------------------------- memory
-    def _key_words(self) -> int:
+    def _key_buffer_word_count(self) -> int:
         return self._room * self.source.packing.size // 8 + 2
 
     def _rebuild_hash_table(self) -> None:
@@ -277,7 +277,7 @@ class NativeWalks(SinglePathSearch):
             self.walk[Walk.FULL] = 1
             return
         self._room = min(4 * self._room, max(self.most, 2 * self._reach))
-        self.keys = self.code.grow(self.keys, self._key_words())
+        self.keys = self.code.grow(self.keys, self._key_buffer_word_count())
         self.flags = self.code.grow(self.flags, self._room, half=True)
         self._rebuild_hash_table()
 
@@ -352,7 +352,7 @@ class NativeWalks(SinglePathSearch):
         meta[Meta.SEEN] = 0
 
     def _update_statistics(self) -> None:
-        result, meta, counts, number = self.result, self.meta, self.counts, self.source.actions
+        result, meta, counts, number = self.result, self.meta, self.counts, self.source.action_count
         result.states = int(meta[Meta.INSIDE])
         result.outside = int(meta[Meta.COUNT] - meta[Meta.INSIDE])
         result.walks = int(self.walk[Walk.WALK]) - self.plan.first
@@ -372,7 +372,7 @@ class NativeWalks(SinglePathSearch):
                 whole = self.system.cells.cells_to_fields(as_cell_tuple(step.target))
                 for f, value in zip(self.system.spec.fields, whole, strict=True):
                     widen_for_value(f.sort, value, f.name, self.source.bounds, self.system.codec)
-        self.source.bounds.equalise_related_ints()
+        self.source.bounds.equalise_related_int_bounds()
 
     def finish(self) -> None:
         size, layout = self.source.packing.size, self.source.layout

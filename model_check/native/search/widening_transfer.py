@@ -57,7 +57,7 @@ class SearchSnapshot:
     ) -> SearchSnapshot | None:
         """Capture the search; None if it has too few states to be worth keeping."""
         shards, view = stored.shards, stored.code.view
-        if sum(s.inside_count for s in shards) < WORTH:
+        if sum(s.within_constraint_count for s in shards) < WORTH:
             return None
         return cls(
             stored,
@@ -68,7 +68,7 @@ class SearchSnapshot:
             [s.count for s in shards],
             [int(s.meta[Meta.NEXT]) for s in shards],
             [bytes(view(s.acts, 0, s.count - s.first - s.size)) for s in shards],
-            [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.actions)],
+            [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.action_count)],
             list(seen),
         )
 
@@ -103,7 +103,7 @@ class SearchSnapshot:
                     shard.freezer.compress(shard.keys, shard.parents, end)
             used = sum(s.used_bytes() for s in new) + dealer.used_bytes()
             budget.update_peak(used)
-            if budget.remaining_bytes(used) < 0 or any(s.is_overfull for s in new):
+            if budget.remaining_bytes(used) < 0 or any(s.has_too_many_resident_states for s in new):
                 disk.spill_states(new)
 
         dealer = Repartitioner(old, new, team, rewriter.widen_chunks, compress_expanded)
@@ -133,7 +133,7 @@ class KeyWidener:
         self._to, self._widen = to, program.function("widen_states")
         memory, source = to.code.allocate, to.source
         self._words = memory(WINDOW * source.words + 1)
-        self._scratch = memory(scratch_words), memory(source.scratch)
+        self._scratch = memory(scratch_words), memory(source.scratch_words)
         self._keys, self._parents = (
             memory(WINDOW * source.stride // 8 + 2),
             memory(WINDOW, half=True),

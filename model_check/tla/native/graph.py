@@ -36,7 +36,7 @@ class StateGraph:
     def complete(self) -> None:
         """Finish the graph of a complete search."""
         self._add_edges_of_records(0, 0, self.shard.count)
-        if self.shard.inside_count < self.shard.count:
+        if self.shard.within_constraint_count < self.shard.count:
             self.kernel.runner.call("drop_outside_edges", self.shard.parents.address)
 
     def edges(self, node: int) -> range:

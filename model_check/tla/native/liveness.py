@@ -181,7 +181,10 @@ class ProductSearch(ABC):
         if roots < 0:
             raise NotCompilable("so little memory")
         component = finder.find_nearest_fair_component(ld(address, at.NODE_COUNT))
-        return {node_pairs[node] >> shift for node in finder.with_ancestors(component, roots)}
+        return {
+            node_pairs[node] >> shift
+            for node in finder.with_shortest_path_ancestors(component, roots)
+        }
 
     # ----------------------------------------------------------------- translation validation
     def _edge_targets_with_flag(

@@ -9,7 +9,7 @@ from ctypes import memmove, string_at
 from functools import cached_property
 from typing import Any
 
-from ...native.program.batch_store import GeneratorCallbacks
+from ...native.program.batch_store import SuccessorGeneratorCallbacks
 from ...native.search.batch_shard import Batch
 from ..evaluate.evaluator import State
 from ..evaluate.registers import REGISTERS
@@ -203,10 +203,10 @@ class ModelKernel:
         return bool(find_asymmetry(self.formulas))
 
     # -------------------------------------------------------------------- the batch interface
-    def count_threads(self, states: int) -> int:
+    def choose_thread_count(self, states: int) -> int:
         if not self.pool.is_worth_using(states) or self.depends_on_order:
             return 1
-        return self.pool.count_threads(states)
+        return self.pool.choose_thread_count(states)
 
     def run_on_threads(self, task: Callable[[int], None], threads: int) -> None:
         self.pool.run(task, threads)
@@ -231,12 +231,14 @@ class ModelKernel:
         self.runner.raise_deferred_exception()
         return verdicts.tobytes()
 
-    def prepare_store_callbacks(self, level: int, *, adds_edges: bool) -> GeneratorCallbacks:
+    def prepare_store_callbacks(
+        self, level: int, *, adds_edges: bool
+    ) -> SuccessorGeneratorCallbacks:
         """Return the functions by which the store searches the levels from this one on."""
         self.words[at.NEXT_LEVEL] = level if self.machine.x.asks_level else 0
         expand, check = map(function_address, ("expand_stored_level", "check_stored_rows"))
         inserted = function_address("add_batch_edges") if adds_edges else 0
-        return GeneratorCallbacks(self.heap.m, expand, inserted, check, self.action_count)
+        return SuccessorGeneratorCallbacks(self.heap.m, expand, inserted, check, self.action_count)
 
     def collected_batch(self, end: int = 0, thread: int = 0) -> Batch:
         """Return the records that a thread has collected."""

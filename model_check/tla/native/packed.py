@@ -80,8 +80,8 @@ class PackedStore:
     ) -> None:
         self.kernel, self.shard, self.width = kernel, shard, width
         self.heap, self.words, self.runner = kernel.heap, kernel.words, kernel.runner
-        self.first_new, self.inside = shard.count, shard.inside_count
-        self.outside = shard.count - shard.inside_count
+        self.first_new, self.inside = shard.count, shard.within_constraint_count
+        self.outside = shard.count - shard.within_constraint_count
         images = len(kernel.formulas.group) + 1
         self.span = width * images
         if width > at.MOST_WORDS or self.span > at.MOST_SPAN or kernel.depends_on_order:
@@ -150,7 +150,11 @@ class PackedStore:
             function_address("record_flipped_bits"),
             self._counts.buffer_info()[0],
         )
-        counts, actions, stride = shard.action_counts(), kernel.action_count, shard.source.actions
+        counts, actions, stride = (
+            shard.action_counts(),
+            kernel.action_count,
+            shard.source.action_count,
+        )
         for i in range(3 * actions):
             self._counts[i] = counts[i // actions * stride + i % actions]
         self.regroup_actions_and_properties(
@@ -310,7 +314,7 @@ class PackedStore:
                 self.runner.call("mark_range_seen", self.unstamped, end)
             words[at.STAMP], self.unstamped = 1, end
             memset(words[at.SCRATCH] + at.CREDITS, 0, 8 * at.PRESENT)
-        threads = self._busy = min(self.kernel.count_threads(len(level)), self.threads)
+        threads = self._busy = min(self.kernel.choose_thread_count(len(level)), self.threads)
         words[at.BATCH] = min(-(-len(level) // threads), MOST_BATCH)
         words[at.DEALT], words[at.END], words[at.HALTED] = first, end, False
         words[at.MOST_STATES] = most_states
@@ -374,7 +378,7 @@ class PackedStore:
             yield self.kernel.buffered_steps_as_batch(0, count)
 
     def copy_counts_to(self, shard: BatchShard) -> None:
-        actions, stride = self.kernel.action_count, shard.source.actions
+        actions, stride = self.kernel.action_count, shard.source.action_count
         for i, count in enumerate(self._counts):
             shard.counts[i // actions * stride + i % actions] = count
 

@@ -89,11 +89,13 @@ class PackingSearch(TlaSearch):
         words, result = self.kernel.words, self.result
         result.outside = words[at.OUTSIDE]
         result.frontier = words[at.STATES] - self.packed.expanded
-        rounds.record_counts(result, words[at.STATES], self._inside, self.packed.action_counts())
+        rounds.record_state_and_action_counts(
+            result, words[at.STATES], self._inside, self.packed.action_counts()
+        )
 
-    def _count_steps_up_to(self, shard: Shard, position: int) -> None:
+    def _recount_steps_up_to_state(self, shard: Shard, position: int) -> None:
         if self.packed is None:
-            super()._count_steps_up_to(shard, position)
+            super()._recount_steps_up_to_state(shard, position)
 
     # ------------------------------------------------------------------------------ packing
     def _is_worth_packing(self) -> bool:
@@ -119,7 +121,7 @@ class PackingSearch(TlaSearch):
         self._attempt = packed
         packed.pack_shard_states()
         self.stored.packed = packed
-        self.shard.shrink_while_idle()
+        self.shard.compress_and_free_table()
         return packed
 
     def _expand_packed_level(self, packed: PackedStore) -> bool:
@@ -208,7 +210,7 @@ class PackingSearch(TlaSearch):
             shard.begin_level(first)
         self.starts[-1] = [shard.count]
         packed.copy_counts_to(shard)
-        if shard.inside_count != self._inside or shard.meta[Meta.NEXT]:
+        if shard.within_constraint_count != self._inside or shard.meta[Meta.NEXT]:
             raise engine_disagreement_error("the number of packed states")
 
     def _append_batch_to_shard(self, batch: Batch | None, verdict: CandidateStatus) -> None:

@@ -124,13 +124,13 @@ class TlaSearch(LevelSearch[StoredStates]):
         size = 0 if seed is None else resources.fingerprint_bits // 8
         program = build_store_program(kernel.row_words, kernel.key_words, kernel.action_count, size)
         marks = None
-        if seed is not None and program.factors is not None:
+        if seed is not None and program.hash_multiplier_offset is not None:
             marks = Fingerprinter(program.key_packing, seed, size)
         code = CompiledProgram(program.text, exported=STORE_FUNCTIONS)
         if resources.memory_bytes is not None:
             code.optimise()  # later, the compiler's memory would count as that of the search
             code.free_compiler_memory()
-        kernel.allocate_buffers(program.record)
+        kernel.allocate_buffers(program.record_words)
         shard = BatchShard(code, program, marks, kernel, self)
         self._open_store(code, StoredStates(kernel, shard), marks, resources)
         return shard
@@ -169,9 +169,9 @@ class TlaSearch(LevelSearch[StoredStates]):
         for first in range(0, total, BUFFERED):
             self._insert_initial_states(first, min(BUFFERED, total - first))
         self._deduplicate_against_disk()
-        shard.counts[2 * shard.source.actions] = 0  # no action has discovered them
+        shard.counts[2 * shard.source.action_count] = 0  # no action has discovered them
         self._update_statistics()
-        self.result.initial = shard.inside_count
+        self.result.initial = shard.within_constraint_count
 
     def _insert_initial_states(self, first: int, count: int) -> None:
         self.shard.has_room_for(count)
@@ -214,7 +214,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def _expand_small_levels_natively(self) -> None:
         """Search without Python for as long as levels are thin, and nothing unusual happens."""
         kernel, result, stored = self.kernel, self.result, self.stored
-        thin_levels.allow_several_levels(stored, result.depth, self.limits.depth, self._inside)
+        thin_levels.allow_multi_level_round(stored, result.depth, self.limits.depth, self._inside)
         if self.shard.meta[Meta.ONWARD] <= 0:
             return
         hooks = kernel.prepare_store_callbacks(result.depth, adds_edges=self.graph is not None)
@@ -325,10 +325,10 @@ class TlaSearch(LevelSearch[StoredStates]):
         kernel.runner.stop_polling()
         kernel.pool.close()
         if self._violating_parent is not None and result.findings:
-            self._count_steps_up_to(self.shard, self._violating_parent)
+            self._recount_steps_up_to_state(self.shard, self._violating_parent)
         if len(self.starts) == 1:
-            self.shard.counts[2 * self.shard.source.actions] = 0
-            result.initial = self.shard.inside_count
+            self.shard.counts[2 * self.shard.source.action_count] = 0
+            result.initial = self.shard.within_constraint_count
         self._update_statistics()
         result.cut = bool(kernel.words[at.CUT])
         kernel.note_order_dependence()

@@ -175,13 +175,13 @@ class LazyStates(Sequence[TlaState]):
         if self._numbers is None:
             stored = self._stored
             self._numbers = range(stored.count)
-            if stored.shard.inside_count < stored.shard.count:
+            if stored.shard.within_constraint_count < stored.shard.count:
                 self._numbers = [n for n in self._numbers if not stored.is_outside_constraint(n)]
         return self._numbers
 
     def __len__(self) -> int:
         shard = self._stored.shard
-        return self._stored.count - (shard.count - shard.inside_count)
+        return self._stored.count - (shard.count - shard.within_constraint_count)
 
     def __getitem__(self, index: Any) -> Any:
         chosen = self._numbers_within_constraints()[index]

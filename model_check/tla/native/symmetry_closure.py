@@ -165,7 +165,9 @@ class _SymmetryClosure:
         kernel.runner.call("permute_rows", address, len(rows) if permutation else 0, permutation)
         batch = kernel.expand(0, address, parents.buffer_info()[0], 0, len(rows))
         kernel.runner.raise_deferred_exception()
-        is_too_large = shard.candidate_count > MOST_NEW * shard.count or shard.is_overfull
+        is_too_large = (
+            shard.candidate_count > MOST_NEW * shard.count or shard.has_too_many_resident_states
+        )
         if batch.end < len(rows) or is_too_large or not self._has_memory():
             raise _ClosureInconclusive
         shard.reserve(shard.resident_count + batch.size)

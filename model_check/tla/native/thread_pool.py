@@ -74,7 +74,7 @@ class ThreadPool:
             return False
         return runner.work_done >= max(WORTH_THREADS, PYTHON_WORK * runner.computed)
 
-    def count_threads(self, states: int) -> int:
+    def choose_thread_count(self, states: int) -> int:
         """Start the threads, and return how many of them this many states can keep busy."""
         self.start()
         return min(len(self._runner.threads), states // FEWEST)

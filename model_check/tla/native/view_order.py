@@ -74,7 +74,7 @@ class ViewRivalDetector:
         """Look at a batch that has just been inserted."""
         if not self.is_watching:
             return
-        rows = self.shard.fetch_stored_rows(batch, self._first)
+        rows = self.shard.fetch_stored_states_of_batch(batch, self._first)
         given = batch.records, batch.size, rows, self._first
         if any(self.kernel.runner.call(name, *given, x) for name, x in self._checks.items()):
             self.assume_rivals()

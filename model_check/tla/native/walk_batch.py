@@ -110,7 +110,7 @@ class WalkBatch:
             sto(self._words, word, value)
         kernel.set_tlcget_levels(self.steps + 1, self.steps + 2)
         parts = -(-size // at.LANES)
-        threads = min(kernel.pool.count_threads(size), parts) if self._is_worth_threads else 1
+        threads = min(kernel.pool.choose_thread_count(size), parts) if self._is_worth_threads else 1
         starts = [min(size, parts * i // threads * at.LANES) for i in range(threads + 1)]
         least = [0] * threads
 

@@ -102,7 +102,7 @@ class NativeWalks(Search):
             [ViolatedProperty(f.kind, f.name) for f in self.result.findings]
         )
         program = build_store_program(kernel.row_words, kernel.key_words, kernel.action_count)
-        kernel.allocate_buffers(program.record)
+        kernel.allocate_buffers(program.record_words)
         self._visited = BatchStore(
             CompiledProgram(program.text, exported=STORE_FUNCTIONS), program, None
         )
@@ -186,7 +186,7 @@ class NativeWalks(Search):
             verdicts[i] = CandidateStatus.INSIDE if is_within else CandidateStatus.OUTSIDE
             self.fallback.check_state(state, [state].copy)
         visited.admit_all_candidates(verdicts.tobytes())
-        self.result.initial = visited.inside_count
+        self.result.initial = visited.within_constraint_count
         self._count_states()
 
     # -------------------------------------------------------------------------------- walks
@@ -253,13 +253,16 @@ class NativeWalks(Search):
 
     def _count_states(self) -> None:
         if self._counts_states:
-            inside = self.result.states = self._visited.inside_count
+            inside = self.result.states = self._visited.within_constraint_count
             self.result.outside = self._visited.count - inside
 
     def _enforce_state_limit(self) -> None:
         if not self._counts_states:
             return
-        if self.limits.states is not None and self._visited.inside_count > self.limits.states:
+        if (
+            self.limits.states is not None
+            and self._visited.within_constraint_count > self.limits.states
+        ):
             raise LimitReached(StopReason.STATES)
         if self._visited.count > MOST_KEPT:
             self._counts_states, self.result.at_least = False, True
@@ -273,7 +276,7 @@ class NativeWalks(Search):
         expanded, enabling = kernel.count_enabling_states(
             visited.keys.address, visited.parents.address, end
         )
-        discovered = visited.action_counts()[2 * visited.source.actions :]
+        discovered = visited.action_counts()[2 * visited.source.action_count :]
         discovered[0] -= result.initial
         for i, count in enumerate(result.actions.values()):
             count.enabled_in = max(count.enabled_in, enabling[i], min(count.transitions, 1))

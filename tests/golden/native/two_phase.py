@@ -573,7 +573,7 @@ def rehash(keys, table, first, end, shift, size, tmp):
         x = x + 1
     return 0
 
-def admit_state(meta, inside, tmp):
+def check_constraint_and_limits(meta, inside, tmp):
     """Return 1 if the new state is within the constraint and 0 if it is not. Return 2 plus a status
     if a limit or an error stops the search."""
     counted = 1
@@ -589,7 +589,7 @@ def admit_state(meta, inside, tmp):
             return 2 + IS_STATES
     return counted
 
-def check_new_state(meta, number, a, tmp):
+def check_new_state_invariants(meta, number, a, tmp):
     """Check the invariants that action ``a`` can break in the new state, and return a status. The
     state's ``number`` is recorded as a witness if it satisfies a pending reachability property or
     premise."""
@@ -610,7 +610,7 @@ def check_new_state(meta, number, a, tmp):
         return IS_FAILED
     return IS_BROKEN
 
-def probe_table(keys, actions, table, meta, records, first, total, extra, tmp):
+def probe_table_for_tag_matches(keys, actions, table, meta, records, first, total, extra, tmp):
     """List in MAYBE_NEW the first state whose tag matches each record, or -1, and prefetch it. List
     in QUEUE the records for which that state is compressed, and return their number."""
     size = ld(meta, SIZE)
@@ -643,7 +643,9 @@ def filter_duplicates(keys, parents, actions, table, meta, records, first, total
             sto(tmp, MAYBE_NEW + x, first + x * R)
             x = x + 1
         return total
-    queued = probe_table(keys, actions, table, meta, records, first, total, extra, tmp)
+    queued = probe_table_for_tag_matches(
+        keys, actions, table, meta, records, first, total, extra, tmp
+    )
     if queued:
         compare_with_compressed_states(parents, extra, queued, records, first, tmp)
     fresh = ld(meta, FRESH)
@@ -743,13 +745,15 @@ def try_admit_batch(parents, meta, counts, records, new_count, tmp):
     first = ld(meta, COUNT)
     x = 0
     while x < new_count:
-        inside = inside + count_new_state(parents, counts, first + x, records, ld(tmp, QUEUE + x))
+        inside = inside + record_constraint_result(
+            parents, counts, first + x, records, ld(tmp, QUEUE + x)
+        )
         x = x + 1
     sto(meta, COUNT, first + new_count)
     sto(meta, INSIDE, inside)
     return 1
 
-def count_new_state(parents, counts, n, records, k):
+def record_constraint_result(parents, counts, n, records, k):
     """Record whether new state ``n`` is within the constraint, as its record says. Return 1 if it
     is."""
     w = ld(records, k + HASH + 1)
@@ -767,14 +771,18 @@ def admit_one_by_one(parents, meta, counts, records, new_count, tmp):
     while x < new_count:
         k = ld(tmp, QUEUE + x)
         unpack(records, k, tmp, NEW)
-        r = admit_state(meta, ld(meta, INSIDE), tmp)
+        r = check_constraint_and_limits(meta, ld(meta, INSIDE), tmp)
         status = r - 2
         if r < 2:
             n = ld(meta, COUNT)
             sto(meta, COUNT, n + 1)
             sto(records, k + HASH, r)
-            sto(meta, INSIDE, ld(meta, INSIDE) + count_new_state(parents, counts, n, records, k))
-            status = check_new_state(meta, n, ld(records, k + HASH + 1) >> 32, tmp)
+            sto(
+                meta,
+                INSIDE,
+                ld(meta, INSIDE) + record_constraint_result(parents, counts, n, records, k),
+            )
+            status = check_new_state_invariants(meta, n, ld(records, k + HASH + 1) >> 32, tmp)
         if status != IS_EDGE:
             sto(meta, TARGET, 1)
             sto(meta, SOURCE, ld(records, k + HASH + 1) & LOW_HALF)
@@ -1440,7 +1448,7 @@ def admit_candidates(keys, parents, actions, meta, counts, tmp):
             fetch_key(keys, x * STRIDE, tmp, KEY)
             unpack(tmp, KEY, tmp, NEW)
             a = ld8(actions, x + shift)
-            counted = admit_state(meta, inside, tmp)
+            counted = check_constraint_and_limits(meta, inside, tmp)
             if counted > 1:
                 status = counted - 2
             else:
@@ -1452,7 +1460,7 @@ def admit_candidates(keys, parents, actions, meta, counts, tmp):
                     inside = inside + 1
                     sto(counts, 2 * NA + a, ld(counts, 2 * NA + a) + 1)
                 n = n + 1
-                status = check_new_state(meta, n - 1, a, tmp)
+                status = check_new_state_invariants(meta, n - 1, a, tmp)
             if status != IS_EDGE:
                 sto(meta, TARGET, 1)
                 sto(meta, SOURCE, w)

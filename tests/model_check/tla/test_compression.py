@@ -115,18 +115,21 @@ def test_rivals_are_found_in_a_compressed_store(invariant, tmp_path):
 
 
 def test_the_rows_that_are_searched_for_rivals_are_the_stored_ones(tmp_path):
-    fetch, compressed = batch_shard.BatchStore.fetch_stored_rows, set()
+    fetch, compressed = batch_shard.BatchStore.fetch_stored_states_of_batch, set()
 
     def compare(shard, inserted, first):
         rows, source = fetch(shard, inserted, first), shard.source
         for i in range(inserted.size):
-            number = ld(inserted.records, i * source.record + source.packing.words)
+            number = ld(inserted.records, i * source.record_words + source.packing.words)
             if number >= first:
                 assert string_at(rows + i * source.stride, source.stride) == shard.key(number)
                 compressed.add(number < shard.freezer.count)
         return rows
 
-    with compressing(), patch.object(batch_shard.BatchStore, "fetch_stored_rows", compare):
+    with (
+        compressing(),
+        patch.object(batch_shard.BatchStore, "fetch_stored_states_of_batch", compare),
+    ):
         checked(wide(tmp_path, "VIEW View INVARIANT Reads"), "native")
     assert compressed == {False, True}
 

@@ -20,7 +20,7 @@ from ballotproof.model_check.ir.sorts import ElementSort, OptionSort, RecordSort
 from ballotproof.model_check.native.lower import element_patterns, layout
 from ballotproof.model_check.native.lower.element_patterns import (
     ElementPatterns,
-    compare_element_parts,
+    relations_between_element_parts,
 )
 from ballotproof.model_check.native.lower.packing import Packing
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
@@ -53,9 +53,17 @@ PROMISE = RecordSort("Promise", (("by", NODE), ("ballot", BALLOT), ("vote", Opti
 
 
 def test_facts_of_a_record() -> None:
-    assert compare_element_parts(PROMISE, (0, 1, 3, None)) == {".2-"}
-    assert compare_element_parts(PROMISE, (0, 1, 3, (1, 2, 0))) == {".2?", ".0!.2.1", ".1>.2.0"}
-    assert compare_element_parts(PROMISE, (0, 1, 3, (1, 3, 1))) == {".2?", ".0=.2.1", ".1=.2.0"}
+    assert relations_between_element_parts(PROMISE, (0, 1, 3, None)) == {".2-"}
+    assert relations_between_element_parts(PROMISE, (0, 1, 3, (1, 2, 0))) == {
+        ".2?",
+        ".0!.2.1",
+        ".1>.2.0",
+    }
+    assert relations_between_element_parts(PROMISE, (0, 1, 3, (1, 3, 1))) == {
+        ".2?",
+        ".0=.2.1",
+        ".1=.2.0",
+    }
 
 
 def test_only_what_compares_like_something_seen_is_admitted() -> None:
@@ -64,20 +72,24 @@ def test_only_what_compares_like_something_seen_is_admitted() -> None:
     votes += [(0, a, b, (1, c, a)) for a in range(2) for b in range(3) for c in range(b)]
     other = (0, 0, 1, (1, 2, 0))
     domain = (*votes, other, (0, 0, 1, (1, 0, 1)))
-    assert all(seen.flag_expected_elements(PROMISE, domain))  # nothing is known
+    assert all(seen.predict_which_elements_occur(PROMISE, domain))  # nothing is known
     for x in votes[:-1]:
         seen.record_element(PROMISE, x)
-    assert seen.flag_expected_elements(PROMISE, domain) == [*[True] * len(votes), False, False]
+    assert seen.predict_which_elements_occur(PROMISE, domain) == [
+        *[True] * len(votes),
+        False,
+        False,
+    ]
     again = ElementPatterns()
     again.restore(seen.to_json())
-    assert again.flag_expected_elements(PROMISE, domain) == seen.flag_expected_elements(
+    assert again.predict_which_elements_occur(PROMISE, domain) == seen.predict_which_elements_occur(
         PROMISE, domain
     )
     seen.widen("Promise")
     seen.record_element(PROMISE, other)
-    assert seen.flag_expected_elements(PROMISE, domain) == [*[True] * len(votes), True, False]
+    assert seen.predict_which_elements_occur(PROMISE, domain) == [*[True] * len(votes), True, False]
     seen.widen("Promise")
-    assert all(seen.flag_expected_elements(PROMISE, domain))
+    assert all(seen.predict_which_elements_occur(PROMISE, domain))
 
 
 def paxos(ballots: int) -> Model:

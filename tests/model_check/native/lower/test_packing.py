@@ -66,7 +66,7 @@ def test_a_bit_that_is_not_kept_is_noticed() -> None:
         given_words = code.allocate(2)
         for words, number in (([0b1101, 3], None), ([0b10, 0], 3), ([0, 0b100], 5), ([2, 4], 3)):
             given_words[0], given_words[1] = words
-            assert packing.violated_bound(words) == number
+            assert packing.violated_bound_id(words) == number
             assert ask(given_words, 0) == (0 if number is None else -2 - number)
 
 

@@ -178,7 +178,7 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
     monkeypatch.setattr(runtime, "FOR_BEST", 8)
     for ahead, calls in ((0, [7, 48, 5]), (10, [1, 5, 54])):
         code = CompiledProgram(text, cache=False)
-        code.expect_more_work(ahead)
+        code.set_remaining_work_estimate(ahead)
         seen = [(code.function("run")(0), code.tier) for _ in range(60)]
         assert [seen.count((x is object_code.Tier.BEST, x)) for x in object_code.Tier] == calls
 

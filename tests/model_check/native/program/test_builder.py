@@ -6,7 +6,7 @@ from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.program.builder import generate_program
-from ballotproof.model_check.native.program.program_cache import abstract_codecs
+from ballotproof.model_check.native.program.program_cache import abstract_spec_codecs
 from ballotproof.model_check.native.program.source import Source
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -29,7 +29,7 @@ def generated(model: Model, *selected: str) -> Source:
         system.codec,
         Bounds(),
         selected or None,
-        abstract_codecs(system),
+        abstract_spec_codecs(system),
     )
 
 

@@ -155,7 +155,7 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
                 bounds = Bounds()
                 if not kept.load_sampled_bounds(bounds):
                     estimate_bounds(system, bounds)
-                    bounds.equalise_related_ints()
+                    bounds.equalise_related_int_bounds()
                     kept.save_sampled_bounds(bounds)
                 sources.append(
                     kept.load_or_build_program(PropertyChecker(system), bounds, symmetry)

@@ -43,12 +43,12 @@ def test_of_any_states_and_steps(model, monkeypatch):
         assert ("k0 = ~" in source.text) == bool(share)
         code = CompiledProgram(source.text, exported=("check_invariants", "check_step"))
         check, steps = code.function("check_invariants"), code.function("check_step")
-        words, scratch = code.allocate(2), code.allocate(source.scratch)
+        words, scratch = code.allocate(2), code.allocate(source.scratch_words)
         chance, found = random.Random(0), []
         for _ in range(4_000):
             words[1] = words[0] ^ 1 << chance.randrange(source.packing.bits)
-            a = chance.randrange(source.actions)
-            holds = all(check(words, 1, b, scratch) == 1 for b in range(source.actions))
+            a = chance.randrange(source.action_count)
+            holds = all(check(words, 1, b, scratch) == 1 for b in range(source.action_count))
             steps(words, 0, words, 0, a, scratch)
             found.append((holds, steps(words, 0, words, 1, a, scratch) == 1))
             words[0] = words[holds]

@@ -39,7 +39,7 @@ from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.program.program_cache import build_program
 from ballotproof.model_check.native.search import walks as native
 from ballotproof.model_check.native.search.bound_estimation import as_cell_tuple, estimate_bounds
-from ballotproof.model_check.native.search.walks import WalkPlan, compile_walks, native_walks
+from ballotproof.model_check.native.search.walks import WalkPlan, compile_walks, run_native_walks
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang.errors import SpecError
@@ -83,20 +83,20 @@ class Order:
         self.system = system
         self.bounds = Bounds(find_int_flow_groups(inline(system.spec)))
         estimate_bounds(system, self.bounds)
-        self.bounds.equalise_related_ints()
+        self.bounds.equalise_related_int_bounds()
         self.source = build_program(system, PropertyChecker(system), self.bounds, None, walks=True)
         self.code = InterpretedProgram(self.source.text)
 
     def steps(self, state: State) -> list[Transition]:
         source, memory, layout = self.source, self.code.allocate, self.source.layout
         whole = self.system.cells.cells_to_fields
-        out = memory(source.successors * source.words)
-        tags = memory(source.successors, half=True)
+        out = memory(source.max_successors * source.words)
+        tags = memory(source.max_successors, half=True)
         st = memory(source.words)
         for i, word in enumerate(layout.state_to_words(whole(as_cell_tuple(state)))):
             st[i] = word
         end = self.code.function("all_successors")(
-            st, 0, out, 0, tags, memory(5 * source.actions), memory(source.scratch)
+            st, 0, out, 0, tags, memory(5 * source.action_count), memory(source.scratch_words)
         )
         left = list(self.system.successors(state))  # which raises a mistake
         assert end >= 0
@@ -205,7 +205,7 @@ def compare(model: Model, plan: WalkPlan, **settings: Any) -> Exploration | None
     mine: Exploration | None
     code = ""
     try:
-        mine = native_walks(system, claims, plan, **settings)
+        mine = run_native_walks(system, claims, plan, **settings)
     except RuntimeErrorFound as mistake:
         code = mistake.error.code
         mine = None
@@ -250,7 +250,7 @@ def test_machine_code_takes_the_same_walks() -> None:
     system = system_of(model)
     plan = WalkPlan(seed=1, walks=30, steps=40)
     made = [
-        figures(native_walks(system, PropertyChecker(system), plan, code=code, checked=checked))
+        figures(run_native_walks(system, PropertyChecker(system), plan, code=code, checked=checked))
         for code, checked in (
             (by_cpython, True),
             (lambda text: compile_walks(text, checked=True, cache=False), True),
@@ -275,10 +275,12 @@ def test_random_specifications() -> None:
 def test_a_walk_can_be_taken_alone() -> None:
     model = find_models("broken.paxos_own_value")[0].model
     system = system_of(model)
-    found = native_walks(system, PropertyChecker(system), WalkPlan(seed=1, walks=1_000, steps=100))
+    found = run_native_walks(
+        system, PropertyChecker(system), WalkPlan(seed=1, walks=1_000, steps=100)
+    )
     assert found.halted
     plan = WalkPlan(seed=1, walks=1, steps=100, first=found.walks)
-    alone = native_walks(system, PropertyChecker(system), plan)
+    alone = run_native_walks(system, PropertyChecker(system), plan)
     assert [f.path for f in alone.findings] == [f.path for f in found.findings]
 
 
@@ -288,10 +290,10 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
     model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
     plan = WalkPlan(seed=1, walks=2_000, steps=60)
-    everything = native_walks(system, PropertyChecker(system), plan)
+    everything = run_native_walks(system, PropertyChecker(system), plan)
     assert not everything.at_least
     monkeypatch.setattr(native, "FIRST_KEPT", 1)  # still room for some batches
-    few = native_walks(system, PropertyChecker(system), plan, most_kept=1)
+    few = run_native_walks(system, PropertyChecker(system), plan, most_kept=1)
     assert few.at_least
     assert few.states < everything.states
     assert few.transitions == everything.transitions == 120_000
@@ -301,8 +303,8 @@ def test_states_that_are_not_kept_are_judged_all_the_same(
     broken = find_models("broken.paxos_own_value")[0].model
     system = system_of(broken)
     plan = WalkPlan(seed=3, walks=500, steps=100)
-    named = {f.name for f in native_walks(system, PropertyChecker(system), plan).findings}
-    again = native_walks(system, PropertyChecker(system), plan, most_kept=1).findings
+    named = {f.name for f in run_native_walks(system, PropertyChecker(system), plan).findings}
+    again = run_native_walks(system, PropertyChecker(system), plan, most_kept=1).findings
     assert named
     assert {f.name for f in again} == named
 
@@ -311,10 +313,10 @@ def test_limits() -> None:
     model = find_models("paxos.single_decree/3-acceptors-2-ballots")[0].model
     system = system_of(model)
     plan = WalkPlan(seed=1, walks=10, steps=100)
-    found = native_walks(system, PropertyChecker(system), plan, Limits(states=50))
+    found = run_native_walks(system, PropertyChecker(system), plan, Limits(states=50))
     assert (found.stopped, found.states) == (StopReason.STATES, 51)
     endless = WalkPlan(seed=1, walks=SimulationSettings.MANY, steps=100)
-    found = native_walks(system, PropertyChecker(system), endless, Limits(seconds=0.2))
+    found = run_native_walks(system, PropertyChecker(system), endless, Limits(seconds=0.2))
     assert found.stopped is StopReason.TIME
 
 
