@@ -7,7 +7,7 @@ the state of the interpreter gives it, and formulas are evaluated by trying all 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, reduce
 from itertools import combinations
@@ -108,46 +108,76 @@ class Structure:
         return self._parameters[t]
 
     def tried(self, t: Term, names: Mapping[Term, Any]) -> bool:
-        body, inner, every = evaluator(t.args[0]), dict(names), t.op == "forall"
-        for choice in self.choices(t, names):
-            inner.update(choice)
+        body, every = evaluator(t.args[0]), t.op == "forall"
+        for inner in self.assignments(stages_of(t), dict(names)):
             if bool(body(self, inner)) is not every:
                 return not every
         return every
 
-    def choices(self, t: Term, names: Mapping[Term, Any]) -> list[dict[Term, Any]]:
-        """All values of the variables, but those for which a relation of the state in the guard is
-        false. Many quantifiers go through the same messages."""
-        guard = relation_of(t)
-        if guard is None:
-            key: Any = tuple(x.sort for x in t.binders)
-        else:
-            places = [
-                (t.binders.index(x), "bound") if x in t.binders else names[x] for x in guard.args
-            ]
-            key = (guard.function, *(x.sort for x in t.binders), *places)
+    def assignments(self, stages: Sequence[Stage], names: dict[Term, Any]) -> Iterator[Any]:
+        """All values of the variables, except those for which a guard is false."""
+        if not stages:
+            yield names
+            return
+        variables, relation, guards = stages[0]
+        for choice in self.choices(variables, relation, names):
+            names.update(zip(variables, choice, strict=True))
+            if all(self.value(guard, names) for guard in guards):
+                yield from self.assignments(stages[1:], names)
+
+    def choices(
+        self, variables: Sequence[Term], relation: Term | None, names: Mapping[Term, Any]
+    ) -> Sequence[tuple[Any, ...]]:
+        """The values of the variables that satisfy a relation of the state. They are remembered,
+        since many quantifiers range over the same messages."""
+        every = itertools.product(*(self.elements(x.sort) for x in variables))
+        if relation is None:
+            return list(every)
+        places = [
+            (variables.index(x), "bound") if x in variables else names[x] for x in relation.args
+        ]
+        key = (relation.function, *places)
         if key not in self.known:
             self.known[key] = [
                 c
-                for c in itertools.product(*(self.elements(x.sort) for x in t.binders))
-                if guard is None
-                or self.value(guard, {**names, **dict(zip(t.binders, c, strict=True))})
+                for c in every
+                if self.value(relation, {**names, **dict(zip(variables, c, strict=True))})
             ]
-        return [dict(zip(t.binders, c, strict=True)) for c in self.known[key]]
+        return self.known[key]
+
+
+Stage = tuple[list[Term], Term | None, list[Term]]
+"""Variables to choose together, a relation that restricts them, and the guards to test then."""
 
 
 @cache
-def relation_of(t: Term) -> Term | None:
-    """A relation of the state over variables, where the quantifier says nothing unless it holds."""
+def stages_of(t: Term) -> list[Stage]:
+    """The order in which a quantifier's variables are chosen: relation by relation, then singly."""
+    guards = guards_of(t)
+    relations = [
+        x
+        for x in guards
+        if x.op == "app" and x.name.startswith("$") and all(a.op == "var" for a in x.args)
+    ]
+    unbound = list(t.binders)
+    stages: list[Stage] = []
+    for relation, arguments in [*((r, r.args) for r in relations), *((None, [x]) for x in unbound)]:
+        if variables := [x for x in unbound if x in arguments]:
+            unbound = [x for x in unbound if x not in variables]
+            ready = [g for g in guards if not any(x in g.free for x in unbound)]
+            guards = [g for g in guards if g not in ready]
+            stages.append((variables, relation, ready if unbound else []))
+    return stages
+
+
+def guards_of(t: Term) -> list[Term]:
+    """The conjuncts without which the body of a quantifier cannot decide its value."""
     guard = t.args[0]
     if t.op == "forall":
         if guard.op not in ("implies", "not"):
-            return None
+            return []
         guard = guard.args[0]
-    for x in guard.args if guard.op == "and" else [guard]:
-        if x.op == "app" and x.name.startswith("$") and all(a.op == "var" for a in x.args):
-            return x
-    return None
+    return list(guard.args) if guard.op == "and" else [guard]
 
 
 @cache
