@@ -38,7 +38,10 @@ from typing import Any
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.explore.search import StopReason
-from ballotproof.model_check.tla.native.kernel_loader import load_packed_state_kernel, optimise
+from ballotproof.model_check.tla.native.kernel_loader import (
+    load_packed_state_kernel,
+    switch_to_optimised_kernel,
+)
 
 from . import tlc
 from .process import Failed, Took, ours, run
@@ -166,7 +169,7 @@ def run_ours(
     command: str, module: Path, *options: str, variables: Variables = None, limit: int | None = None
 ) -> tuple[dict[str, Any], Took]:
     """Return the JSON of the model, and the cost. The kernel is in the cache."""
-    optimise()
+    switch_to_optimised_kernel()
     load_packed_state_kernel()
     given = command, str(module), "--no-deadlock", *options
     ours(*given, "--max-states=20000", variables=variables, accepted=NO_VIOLATION)

@@ -22,7 +22,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.tla.native.kernel_loader import load_packed_state_kernel, optimise
+from ballotproof.model_check.tla.native.kernel_loader import (
+    load_packed_state_kernel,
+    switch_to_optimised_kernel,
+)
 
 from . import tlc
 from .process import BYTECODE, Failed, Took, run
@@ -88,7 +91,7 @@ def middle(runs: list[Took]) -> Took:
 
 def by_ours(module: Path, configuration: Path, repeats: int, threads: int = 1) -> tuple[int, Took]:
     """The distinct states, and the run of median time. The kernel is in the cache."""
-    optimise()
+    switch_to_optimised_kernel()
     load_packed_state_kernel()
     command: list[str | Path] = [
         Path(sys.executable).with_name("ballotproof"),

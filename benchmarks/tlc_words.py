@@ -11,7 +11,7 @@ import sys
 from pathlib import PurePosixPath
 from zipfile import ZipFile
 
-from ballotproof.model_check.tla.tlc_intern_order import WORDS, read_module_words
+from ballotproof.model_check.tla.tlc_intern_order import WORDS, read_identifiers_and_strings
 
 FOLDERS = (".", "tla2sany/StandardModules")
 
@@ -26,7 +26,9 @@ def main(jars: list[str]) -> None:
                     and str(path.parent) in FOLDERS
                     and "_proofs" not in path.stem
                 ):
-                    words = read_module_words(archive.read(str(path)).decode(), path.stem)
+                    words = read_identifiers_and_strings(
+                        archive.read(str(path)).decode(), path.stem
+                    )
                     lists = ["|".join(x for x in each if "|" not in x) for each in words]
                     modules.setdefault(path.stem, lists)
     lines = (f'"{name}": {json.dumps(modules[name])}' for name in sorted(modules))

@@ -50,7 +50,7 @@ TIMED = {
         # Validation asks for it first, but check needs it anyway, for the lines never reached.
         "languages.python.LoadedProtocol.measure_coverage": -1,
     },
-    "tla": {"tla.native.search.TlaSearch._validate": 1},
+    "tla": {"tla.native.search.TlaSearch._cross_check_with_evaluator": 1},
     "simulate": SEARCH,
     "bound": SEARCH | {"bound.simulate_circuit": 1},
     "prove": {"prove.validate_encodings": 1},

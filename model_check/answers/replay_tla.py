@@ -112,7 +112,7 @@ class _TraceReplayer:
     def violated_initial_predicates(self, state: TlaState) -> Iterator[ViolatedProperty]:
         system = self.system
         for name, parts in system.parts.items():
-            predicates = map(system.machine.compile_function, parts.initial)
+            predicates = map(system.machine.compile_formula_to_function, parts.initial)
             if any(system.evaluate(p, 1, state.values) is not True for p in predicates):
                 yield ViolatedProperty(PropertyKind.REFINEMENT, name)
 
@@ -202,7 +202,7 @@ class _Lasso:
 
     def evaluate_atom(self, atom: Atom) -> list[bool]:
         formula, of_step = self.system.reader.atoms[atom.number]
-        function = self.system.machine.compile_function(formula, steps=of_step)
+        function = self.system.machine.compile_formula_to_function(formula, steps=of_step)
         values = []
         for source, target in self.steps:
             states = (source.values, target.values) if of_step else (source.values,)

@@ -528,9 +528,16 @@ class CommandRun:
         if not self.options.coverage or result.outcome is None:
             return
         if isinstance(result.found, FoundModule):
-            from ..tla.coverage import coverage_table  # noqa: PLC0415  # when asked for
+            from ..tla.coverage import search_and_format_line_coverage  # noqa: PLC0415  # when asked for
 
-            echo_lines(["", *coverage_table(result.found.model.load, search_limits(self.options))])
+            echo_lines(
+                [
+                    "",
+                    *search_and_format_line_coverage(
+                        result.found.model.load, search_limits(self.options)
+                    ),
+                ]
+            )
         else:
             from ..coverage import format_coverage_table, measure_full_coverage  # noqa: PLC0415  # when asked for
 

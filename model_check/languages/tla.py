@@ -28,21 +28,21 @@ from ..system_loading import Engine
 from ..tla.assumptions import (
     Assumption,
     find_false_assumption,
-    no_behaviours_error,
-    require_constants,
+    missing_next_action_error,
+    require_values_for_all_constants,
     reset_registers,
 )
 from ..tla.evaluate.evaluator import Evaluator
 from ..tla.evaluate.registers import REGISTERS, CounterUnavailable
 from ..tla.evaluate.values import Value
-from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, limit_time, speculative
-from ..tla.ordered_search import OrderedSearch
+from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, abort_if_slow, limit_time
+from ..tla.ordered_search import TlcOrderSearch
 from ..tla.postconditions import (
-    PossibleWitnesses,
+    PossibleFormulaWitnessFinder,
     check_postconditions,
     check_postconditions_of_walks,
 )
-from ..tla.side_effects import find_helper_call
+from ..tla.side_effects import find_tlc_helper_call
 from ..tla.system import TlaSystem, as_tla_state
 from ..tla.temporal import tautology_error
 from ..tla_model import TlaModel
@@ -93,8 +93,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
         """The first line that may distinguish the values that SYMMETRY permutes."""
         self.unreduced: tuple[TlaSystem, Exploration] | None = None
         """The search without SYMMETRY that such a line has made necessary."""
-        self._ordered: OrderedSearch | None = None  # the latest
-        self._witnesses: PossibleWitnesses | None = None
+        self._ordered: TlcOrderSearch | None = None  # the latest
+        self._witnesses: PossibleFormulaWitnessFinder | None = None
         self._ends_of_walks: dict[State, None] = {}
         self._exited = self._checked_images = False
         self._lists_postconditions = plan.walks is None
@@ -131,9 +131,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         has_behaviours = model.next is not None and (model.root.variables or model.initial)
         checks = model.invariants or model.properties or model.postconditions or model.possible
         if not has_behaviours and (model.root.variables or model.initial or checks):
-            raise no_behaviours_error(model)
+            raise missing_next_action_error(model)
         self._after_assumptions = dict(REGISTERS)
-        require_constants(self.machine)
+        require_values_for_all_constants(self.machine)
         if has_behaviours:
             return None
         evidence = self.build_instance_evidence()
@@ -160,7 +160,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.claims = self._select_properties(self.system)
         if self.plan.walks is not None and self.model.possible:
             with self.machine.translating_errors():
-                self._witnesses = PossibleWitnesses(self.system)
+                self._witnesses = PossibleFormulaWitnessFinder(self.system)
         if not self.settings.safety_only:
             self._refuse_tautology()
         refuse_fingerprints_for_liveness(self.plan, self.claims.liveness)
@@ -220,7 +220,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         found = self._run_engine(system, self.claims, first)
         if resumes_second and found.stopped:
             found.checkpoint = str(resources.checkpoint)
-        self._rests_on_view = system.formulas.view_may_merge
+        self._rests_on_view = system.formulas.view_may_merge_states
         if self._rests_on_view and self.engine != EVALUATOR and found.complete:
             found = found if found.findings else self._confirm_view_order(found)
         self._after_search = dict(REGISTERS)
@@ -296,7 +296,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         duplicates: bool = False,
     ) -> Exploration:
         keep_going = self.plan.keep_going
-        self._ordered = OrderedSearch(
+        self._ordered = TlcOrderSearch(
             system, claims, limits, keep_going=keep_going, report=self.report, duplicates=duplicates
         )
         return self._ordered.run()
@@ -359,7 +359,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self, system: TlaSystem, claims: PropertyChecker, resources: Resources, limits: Limits
     ) -> Exploration:
         if not (system.reevaluates or self.machine.x.impure):
-            with suppress(BudgetExceeded), speculative():
+            with suppress(BudgetExceeded), abort_if_slow():
                 small = search_if_small(
                     system,
                     claims.fresh_copy(),
@@ -401,9 +401,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         plan = self.plan
         assert plan.walks is not None
         self._refuse_side_effects(self.system)
-        from ..tla.native.entry_points import walk_natively  # noqa: PLC0415  # loads the kernel
+        from ..tla.native.entry_points import run_random_walks_natively  # noqa: PLC0415  # loads the kernel
 
-        found = walk_natively(
+        found = run_random_walks_natively(
             self.system,
             self.claims.fresh_copy(),
             plan.walks,
@@ -435,14 +435,14 @@ class LoadedModule(LoadedModel[TlaSystem]):
         return found
 
     def _check_liveness_of_walked_states(self, found: Exploration) -> None:
-        if not (self.claims.liveness and self.system.walks_check_liveness):
+        if not (self.claims.liveness and self.system.can_check_liveness_in_walks):
             return
-        from ..tla.liveness import TlaProperties, find_violations_among  # noqa: PLC0415  # seldom
+        from ..tla.liveness import TlaProperties, find_liveness_violations_in_states  # noqa: PLC0415  # seldom
 
         with self.machine.translating_errors(), suppress(LimitReached):
             properties = TlaProperties(self.system, Exploration(), {})
             names, states = self.claims.liveness, [*found.expanded, *self._ends_of_walks]
-            findings = find_violations_among(properties, states, names, self.limits)
+            findings = find_liveness_violations_in_states(properties, states, names, self.limits)
             found.findings += findings if self.plan.keep_going else findings[:1]
             found.long_run = True
 
@@ -487,7 +487,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         system = self.system
         for name, parts in system.parts.items():
             for formula in parts.initial:
-                holds = self.machine.compile_function(formula)
+                holds = self.machine.compile_formula_to_function(formula)
                 states = map(as_tla_state, system.initial())
                 bad = next(
                     (s for s in states if system.evaluate(holds, 1, s.values) is not True), None
@@ -500,7 +500,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def _check_liveness(self, found: Exploration) -> Exploration:
         from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness
-        from ..tla.liveness import TlaProperties, holds_without_ordered_search  # noqa: PLC0415  # likewise
+        from ..tla.liveness import TlaProperties, queue_properties_hold_in_any_order  # noqa: PLC0415  # likewise
 
         if self._exited:
             return replace(found, stopped=StopReason.CONSTRAINT)
@@ -509,7 +509,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             search = self._ordered
             if search is None and not (found.outside or found.cut):
                 self._restore_registers(self._after_assumptions)
-                if holds_without_ordered_search(self.system, found, self.claims.liveness):
+                if queue_properties_hold_in_any_order(self.system, found, self.claims.liveness):
                     return replace(found, long_run=True)
             if search is None or search.system.formulas.group or not search.result.complete:
                 system = self._build_system(symmetry=False)
@@ -535,9 +535,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
             sift=graph.sifter and graph.sifter(graph, names),
         )
         _keep_largest_validation(result, found, graph)
-        merged = system.formulas.view_may_merge and not watches_queue
+        merged = system.formulas.view_may_merge_states and not watches_queue
         if system.formulas.view is not None:  # one state may have other steps at another level
-            merged |= bool(find_helper_call(self.machine, ["level"], self.machine.successors()[0]))
+            merged |= bool(
+                find_tlc_helper_call(self.machine, ["level"], self.machine.successors()[0])
+            )
         if merged and not result.findings and result.long_run:
             result.stopped, result.long_run = StopReason.VIEW, False  # a behaviour may be missing
         return result

@@ -7,7 +7,7 @@ from ..tla import syntax as s
 from ..tla.errors import TlaError
 from ..tla.evaluate.evaluator import Evaluator
 from ..tla.evaluate.values import show
-from ..tla.evaluate.work_budget import BudgetExceeded, speculative
+from ..tla.evaluate.work_budget import BudgetExceeded, abort_if_slow
 from ..tla.names import Constant
 
 __all__ = ["bounds_of_module"]
@@ -34,7 +34,7 @@ def _show_constant(machine: Evaluator, constant: Constant) -> str:
     if constant.arity:
         return "as configured"
     try:
-        with speculative():
+        with abort_if_slow():
             text = show(machine.evaluate_constant(s.Apply(constant.name), machine.model.root.scope))
     except BudgetExceeded:
         return "as configured"

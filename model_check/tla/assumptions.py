@@ -10,18 +10,18 @@ from . import syntax as s
 from .errors import TlaError
 from .evaluate.evaluator import Evaluator
 from .evaluate.frames import CLOSED
-from .evaluate.printing import printing
+from .evaluate.printing import enable_print_operators
 from .evaluate.registers import AT_FIRST, REGISTERS
 from .evaluate.values import Function
-from .evaluate.work_budget import BudgetExceeded, speculative
+from .evaluate.work_budget import BudgetExceeded, abort_if_slow
 from .model import Model
 from .system import TlaSystem
 
 __all__ = [
     "find_false_assumption",
     "load_system",
-    "no_behaviours_error",
-    "require_constants",
+    "missing_next_action_error",
+    "require_values_for_all_constants",
     "reset_registers",
 ]
 
@@ -38,7 +38,7 @@ def reset_registers(*, deadlock: bool, walks: SimulationSettings | None = None) 
     REGISTERS.update(AT_FIRST, config=config)
 
 
-def require_constants(machine: Evaluator) -> None:
+def require_values_for_all_constants(machine: Evaluator) -> None:
     """As in TLC, every constant needs a value, even if nothing uses it. **Errors** TlaError."""
     root, x = machine.model.root, machine.x
     for name, constant in root.constants.items():
@@ -47,7 +47,7 @@ def require_constants(machine: Evaluator) -> None:
         if meaning is constant:
             x.compile_declared_constant(constant, (), use, CLOSED)
         elif not constant.arity:
-            with suppress(BudgetExceeded), speculative():
+            with suppress(BudgetExceeded), abort_if_slow():
                 machine.evaluate_constant(use, root.scope)
     x.impure = ""
 
@@ -63,7 +63,11 @@ def find_false_assumption(
     """
     with machine.translating_errors():
         for name, e, scope in machine.model.root.assumptions:
-            with printing(machine.x, e, scope) if prints else nullcontext(False) as may_print:
+            with (
+                enable_print_operators(machine.x, e, scope)
+                if prints
+                else nullcontext(False) as may_print
+            ):
                 assumption = machine.compile_assumption(e, scope)
                 needs_evaluator = may_print or machine.x.asks_level
                 is_true = _is_assumption_true(assumption, None if needs_evaluator else confirm)
@@ -79,7 +83,7 @@ def _is_assumption_true(
 ) -> bool:
     if confirm is not None:
         registers = dict(REGISTERS)
-        with suppress(BudgetExceeded), speculative():
+        with suppress(BudgetExceeded), abort_if_slow():
             return assumption() is True
         REGISTERS.update(registers)
         if confirm(assumption):
@@ -87,7 +91,7 @@ def _is_assumption_true(
     return assumption() is True
 
 
-def no_behaviours_error(model: Model) -> TlaError:
+def missing_next_action_error(model: Model) -> TlaError:
     """Return the error for a model that has no next-state action."""
     return TlaError(
         f"nothing says which behaviours of {model.root.module.name} to check",
@@ -109,6 +113,6 @@ def load_system(model: Model, *, ordered: bool = False) -> TlaSystem:
         name, place = false
         raise TlaError(f"the assumption {name} is false ({place})", "choose other constants")
     if model.next is None:
-        raise no_behaviours_error(model)
+        raise missing_next_action_error(model)
     with machine.translating_errors():
         return TlaSystem(machine, reports_all=True, skips_undefined=True, ordered=ordered)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-__all__ = ["blank_comments", "comment_above", "comment_text", "find_end_of_comment"]
+__all__ = ["blank_comments", "comment_above", "find_end_of_comment", "strip_comment_marks"]
 
 MODULE_START = re.compile(r"-{4,} *MODULE\b")
 LANDMARK = re.compile(
@@ -72,10 +72,10 @@ def comment_above(rows: Sequence[str], row: int) -> str:
             break
         found.insert(0, "\n".join(rows[first : end + 1]))
         row = first
-    return "\n".join(filter(None, map(comment_text, found)))
+    return "\n".join(filter(None, map(strip_comment_marks, found)))
 
 
-def comment_text(text: str) -> str:
+def strip_comment_marks(text: str) -> str:
     """Strip a comment's delimiters and ruled lines. A PlusCal algorithm gives an empty string."""
     if "--algorithm" in text or "--fair" in text:
         return ""

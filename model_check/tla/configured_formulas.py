@@ -18,10 +18,10 @@ from .names import DefinedOperator, Scope
 from .semantics.symbols import ACTION, CONSTANT, TEMPORAL
 from .temporal import TemporalDecomposer
 
-__all__ = ["check_configured_levels", "written_level"]
+__all__ = ["check_configured_levels", "sany_level_of_definition"]
 
 
-def written_level(model: Model, claim: NamedFormula) -> int:
+def sany_level_of_definition(model: Model, claim: NamedFormula) -> int:
     """Return the level that SANY gives to a definition."""
     return model.root.facts.levels.get(claim.at, CONSTANT)
 
@@ -35,11 +35,11 @@ def check_configured_levels(reader: TemporalDecomposer, initial: Iterable[Formul
         return TlaError(what, advice, config.places.get(claim.name, claim.at), "TLA108")
 
     for claim in model.invariants:
-        if written_level(model, claim) >= ACTION and not _is_constant(reader, claim):
+        if sany_level_of_definition(model, claim) >= ACTION and not _is_constant(reader, claim):
             what = f"INVARIANT needs a state predicate, and {claim.name} is not written as one"
             raise error(claim, what, "remove its primes, also from constants and arguments")
     for claim in model.possible:
-        if written_level(model, claim) == TEMPORAL:
+        if sany_level_of_definition(model, claim) == TEMPORAL:
             what = f"_POSSIBLE needs a state predicate or an action, and {claim.name} is neither"
             raise error(claim, what, "remove its temporal operators")
     for e, scope in initial:
@@ -48,7 +48,7 @@ def check_configured_levels(reader: TemporalDecomposer, initial: Iterable[Formul
     replaced = {given.name for given in config.constants if given.replaces}
     for claim in (*model.possible, *model.action_constraints):
         if claim.name not in replaced and _is_constant(reader, claim):
-            known = reader.machine.x.known_value(claim.formula, claim.scope)
+            known = reader.machine.x.try_evaluate_constant(claim.formula, claim.scope)
             if known and not (known[0] is True and claim in model.action_constraints):
                 what = f"the configuration needs a formula, and {claim.name} is a constant"
                 raise error(claim, what, "name a definition that uses a variable")

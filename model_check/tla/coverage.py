@@ -24,12 +24,12 @@ from .evaluate.ast_builder import FILENAME
 from .evaluate.evaluator import Evaluator
 from .large_stack import with_large_stack
 from .model import Model
-from .ordered_search import OrderedSearch
+from .ordered_search import TlcOrderSearch
 
-__all__ = ["coverage_table"]
+__all__ = ["search_and_format_line_coverage"]
 
 
-def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
+def search_and_format_line_coverage(load: Callable[[], Model], limits: Limits) -> list[str]:
     """Search the model, and return each line that the search uses with how often it was evaluated.
 
     Liveness properties are not evaluated. **Errors** TlaError.
@@ -38,7 +38,7 @@ def coverage_table(load: Callable[[], Model], limits: Limits) -> list[str]:
     heading = f"times that each line was evaluated, from {found.states:,} states"
     lines, file = [heading if found.complete else f"{heading} and not all"], ""
     for number in sorted(set(_lines_of_generated_code(machine))):
-        span = machine.x.code.span_of_line(number)
+        span = machine.x.code.tla_span_of_generated_line(number)
         text = linecache.getline(span.file, span.line).rstrip()
         if text and span.file.lower().endswith(".tla"):  # the others are names in the configuration
             lines += [] if span.file == file else ["", shown_path(span.file)]
@@ -66,7 +66,7 @@ def _search_and_count_line_hits(
         system = load_system(model, ordered=True)
         with suppress(RuntimeErrorFound):  # beyond the violation at which the check has stopped
             if system.needs_tlc_order:
-                found = OrderedSearch(system, PropertyChecker(system), limits).run()
+                found = TlcOrderSearch(system, PropertyChecker(system), limits).run()
             else:
                 found = breadth_first(system, PropertyChecker(system), limits)
     finally:

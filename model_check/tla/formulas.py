@@ -44,7 +44,7 @@ class SearchFormulas:
         self.allowed = machine.compile_conjunction(model.action_constraints, steps=True)
         claim = model.view if view else None
         shown = _add_variables_to_view(machine, claim, also_shown) if claim else None
-        self.view = machine.compile_function(shown) if shown else None
+        self.view = machine.compile_formula_to_function(shown) if shown else None
         self.rival_variables: Sequence[int] = ()
         """What a native search has found that the VIEW hides: :mod:`.native.view_order`."""
         self.group = machine.symmetry_permutations() if symmetry else []
@@ -58,7 +58,7 @@ class SearchFormulas:
         machine.compile_initial()
 
     @property
-    def view_may_merge(self) -> bool:
+    def view_may_merge_states(self) -> bool:
         """Whether there is a VIEW, other than a tuple that has every variable."""
         machine, claim = self.machine, self.machine.model.view
         if claim is None or self.view is None:

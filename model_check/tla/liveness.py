@@ -25,7 +25,11 @@ from .evaluate.values import Value, values_equal
 from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, as_tla_state
 
-__all__ = ["TlaProperties", "find_violations_among", "holds_without_ordered_search"]
+__all__ = [
+    "TlaProperties",
+    "find_liveness_violations_in_states",
+    "queue_properties_hold_in_any_order",
+]
 
 POLL_EVERY_STATES = 256
 
@@ -71,7 +75,9 @@ class TlaProperties:
     def _compile_atom(self, number: int) -> Callable[..., Any]:
         if number not in self._atoms:
             formula, of_step = self._tla.reader.atoms[number]
-            self._atoms[number] = self._tla.machine.compile_function(formula, steps=of_step)
+            self._atoms[number] = self._tla.machine.compile_formula_to_function(
+                formula, steps=of_step
+            )
         return self._atoms[number]
 
     def evaluate(
@@ -133,7 +139,7 @@ class TlaProperties:
             )
 
 
-def find_violations_among(
+def find_liveness_violations_in_states(
     properties: TlaProperties,
     states: Iterable[State],
     names: Sequence[str],
@@ -151,7 +157,7 @@ def find_violations_among(
     return found.findings
 
 
-def holds_without_ordered_search(
+def queue_properties_hold_in_any_order(
     system: TlaSystem, search: Exploration, names: Sequence[str]
 ) -> bool:
     """Whether properties that read ``TLCGet("queue")`` certainly hold, without a search in order.

@@ -22,7 +22,7 @@ from .config import (
 )
 from .errors import TlaError, unsupported_construct
 from .evaluate.expressions import ExpressionCompiler
-from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children, select_part
+from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children, select_subexpression
 from .evaluate.strict import set_of
 from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import ModelValue, Value
@@ -197,8 +197,8 @@ class ConstantBinder:
                 if given.text != given.name:
                     unused.append(given.name)
                     continue
-            if given.at is not s.NOWHERE and is_tlc_value(e):
-                self.refuse_standard_set(given)
+            if given.at is not s.NOWHERE and is_valid_cfg_value(e):
+                self.reject_nat_like_model_value(given)
                 self.assign_value(
                     given, value_of_literal(parse_expression(escape_backslashes(given.text)))
                 )
@@ -216,7 +216,7 @@ class ConstantBinder:
             self.check_level(given)
         return tuple(unused)
 
-    def refuse_standard_set(self, given: ConstantAssignment) -> None:
+    def reject_nat_like_model_value(self, given: ConstantAssignment) -> None:
         """TLC reads ``K = Nat`` as a model value, which is rarely what was meant."""
         name, text = given.name, given.text
         defined = text in ("BOOLEAN", "STRING") or self.root.scope.find(text)
@@ -244,7 +244,7 @@ class ConstantBinder:
         for name in free_names(e):
             found = self.root.scope.find(name)
             if found is None or (isinstance(found, Constant) and not found.bound):
-                value = ModelValue.named(name)
+                value = ModelValue.get_or_create(name)
                 names[name] = Constant(name, 0, given.at, value, True)
         try:
             return ExpressionCompiler(self.root).evaluate_constant(
@@ -255,7 +255,7 @@ class ConstantBinder:
                 f"`{given.text}` has no value: {error}", "correct it", given.at, "TLA111"
             ) from error
 
-    def replace_meaning(self, given: ConstantAssignment, meaning: Meaning) -> None:
+    def rebind_name(self, given: ConstantAssignment, meaning: Meaning) -> None:
         """Replace the meaning of a name in the root module, or in the module of ``given``."""
         root, replacements = self.root, self.root.replacements
         names = root.scope.names if given.module is None else root.names_visible_in(given.module)
@@ -293,7 +293,7 @@ class ConstantBinder:
         old = self.root.constants.get(given.name)
         if old is None or old.arity or given.module:
             return
-        if LevelAnalysis(self.root).meaning_level(self.root.apply_replacement(old)) & (
+        if LevelAnalysis(self.root).level_of_resolved_name(self.root.apply_replacement(old)) & (
             NOW | NEXT | TEMPORAL
         ):
             raise TlaError(
@@ -323,7 +323,7 @@ class ConstantBinder:
         if given.module is None and isinstance(target := self.look_up_constant(given), Constant):
             target.value, target.bound = value, True
         else:
-            self.replace_meaning(given, meaning)
+            self.rebind_name(given, meaning)
             if given.module is None:
                 self.values[given.name] = meaning
 
@@ -346,7 +346,7 @@ class ConstantBinder:
             arms.append((s.Apply("=", (arguments, s.Apply(f"key {i}"))), s.Apply(f"value {i}")))
         body = s.Case(tuple(arms), None, at=first.at)
         definition = s.Definition(first.name, parameters, body, at=first.at)
-        self.replace_meaning(
+        self.rebind_name(
             replace(first, replaces=True),
             DefinedOperator(definition, self.root.scope.child_scope(names)),
         )
@@ -358,7 +358,7 @@ class ConstantBinder:
             body = s.Apply(symbol, (s.Apply(left.name), s.Apply(right.name)), at=given.at)
             infix = s.Definition(given.name, (left, right), body, at=given.at)
             if symbol not in replaced:
-                self.replace_meaning(given, DefinedOperator(infix, self.root.scope))
+                self.rebind_name(given, DefinedOperator(infix, self.root.scope))
                 return
         e = self.parse_value(given)
         found: Meaning | None = None
@@ -382,7 +382,7 @@ class ConstantBinder:
                 )
         if found is None:
             found = DefinedOperator(s.Definition(given.name, (), e, at=given.at), self.root.scope)
-        self.replace_meaning(given, found)
+        self.rebind_name(given, found)
 
 
 def arity(meaning: Meaning) -> int:
@@ -391,10 +391,10 @@ def arity(meaning: Meaning) -> int:
     return meaning.arity if isinstance(meaning, Constant | BuiltInOperator) else 0
 
 
-def is_tlc_value(e: s.Expr) -> bool:
+def is_valid_cfg_value(e: s.Expr) -> bool:
     """Whether TLC accepts this value in a .cfg, where every name is a model value."""
     if isinstance(e, s.SetLiteral):
-        return all(map(is_tlc_value, e.items))
+        return all(map(is_valid_cfg_value, e.items))
     if isinstance(e, s.Apply) and e.name in STANDARD_SETS:
         return not e.args and not e.path
     return is_literal(e) and not isinstance(e, s.TupleLiteral)
@@ -424,7 +424,7 @@ def value_of_literal(e: s.Expr) -> Value:
         case s.Apply("TRUE" | "FALSE" as name):
             return name == "TRUE"
         case s.Apply(name):
-            return ModelValue.named(name)
+            return ModelValue.get_or_create(name)
         case s.SetLiteral(items):
             return set_of([value_of_literal(i) for i in items])
         case s.TupleLiteral(items):
@@ -454,7 +454,7 @@ class ModelBuilder:
 
     def build_model(self) -> Model:
         for reference, body in self.root.facts.references:
-            select_part(reference, body, is_used=False)
+            select_subexpression(reference, body, is_used=False)
         config, model = self.config, self.model
         if config.specification and (config.init or config.next):
             raise TlaError(
@@ -465,7 +465,7 @@ class ModelBuilder:
             )
         if config.specification:
             claim = self.look_up(config.specification)
-            self.split_specification(claim.formula, claim.scope)
+            self.split_into_init_next_fairness(claim.formula, claim.scope)
         if config.init:
             claim = self.look_up_state_predicate(config.init, "INIT")
             model.initial.append((claim.formula, claim.scope))
@@ -538,7 +538,7 @@ class ModelBuilder:
         place = meaning.definition.at if isinstance(meaning, DefinedOperator) else at
         return NamedFormula(name, e, scope, place)
 
-    def split_specification(self, e: s.Expr, scope: Scope) -> None:
+    def split_into_init_next_fairness(self, e: s.Expr, scope: Scope) -> None:
         """Split ``Init /\\ [][Next]_vars /\\ fairness`` into its conjuncts, and record them."""
         model = self.model
         level = self.levels.level_of(e, scope)
@@ -560,7 +560,7 @@ class ModelBuilder:
                 )
             case s.Apply("/\\", args):
                 for part in args:
-                    self.split_specification(part, scope)
+                    self.split_into_init_next_fairness(part, scope)
                 return
             case s.Apply("[]", (s.SubscriptedAction(action, subscript, False),)):
                 if model.next is not None:
@@ -578,14 +578,14 @@ class ModelBuilder:
                 meaning, _ = self.levels.resolve_name(e, scope)
                 unfolded = unfold_application(meaning, e, scope)
                 if unfolded is not None:
-                    self.split_specification(*unfolded)
+                    self.split_into_init_next_fairness(*unfolded)
                     return
             case s.Let(definitions, body):
                 inside = self.levels.let_scope(definitions, scope)
-                self.split_specification(body, inside)
+                self.split_into_init_next_fairness(body, inside)
                 return
             case s.Subexpression():
-                self.split_specification(*self.levels.resolve_subexpression(e, scope))
+                self.split_into_init_next_fairness(*self.levels.resolve_subexpression(e, scope))
                 return
             case _:
                 pass

@@ -35,7 +35,7 @@ from .names import (
 from .parse import parse
 from .replacements import Context, Replacements
 from .semantics.analysis import analyse
-from .semantics.symbols import built_in_module
+from .semantics.symbols import exports_of_built_in_module
 from .stale_pluscal import describe_stale_translation
 
 __all__ = ["ModuleLoader", "RootModule", "read_file"]
@@ -59,7 +59,7 @@ def built_in_operators(name: str) -> dict[str, BuiltInOperator]:
             found.update(built_in_operators(other))
         for op, function in MODULES[name].items():
             found[op] = BuiltInOperator(op, function, arity_of(function))
-        known = built_in_module(name).symbols
+        known = exports_of_built_in_module(name).symbols
         for op, native in found.items():
             if op not in known or known[op].tentative:
                 found[op] = replace(native, tentative=True)
@@ -337,11 +337,11 @@ def import_names(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
     """Add the names from an EXTENDS or INSTANCE. The first definition of a name wins."""
     for name, new in names.items():
         old = to.get(name)
-        if old is None or (is_tentative(old) and not is_tentative(new)):
+        if old is None or (is_overridable_built_in(old) and not is_overridable_built_in(new)):
             to[name] = new
 
 
-def is_tentative(meaning: Meaning) -> bool:
+def is_overridable_built_in(meaning: Meaning) -> bool:
     return isinstance(meaning, BuiltInOperator) and meaning.tentative
 
 

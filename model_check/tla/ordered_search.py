@@ -25,15 +25,15 @@ from ..explore.search import (
 )
 from ..explore.system import State, Transition, key_function
 from ..explore.visited_states import NO_PARENT, Store
-from .evaluate.registers import REGISTERS, count_possible_evaluation
+from .evaluate.registers import REGISTERS, count_evaluation_of_possible_formula
 from .evaluate.symmetry import make_permuter
 from .postconditions import compile_possible_formulas
 from .system import TlaState, TlaSystem, as_tla_state
 
-__all__ = ["OrderedSearch"]
+__all__ = ["TlcOrderSearch"]
 
 
-class OrderedSearch(Search):
+class TlcOrderSearch(Search):
     """With ``duplicates``, or if the model has side effects, steps are repeated as in TLC.
 
     Afterwards ``exited`` says whether ``TLCSet("exit", TRUE)`` ended the search. If a liveness
@@ -57,7 +57,7 @@ class OrderedSearch(Search):
         machine, formulas = system.machine, system.formulas
         with machine.translating_errors():
             duplicates |= system.has_side_effects
-            self._for_each_step = system.follow_tlc_order(duplicates=duplicates)
+            self._for_each_step = system.switch_to_tlc_order(duplicates=duplicates)
             self._possible = compile_possible_formulas(machine)
         self._permuters = [make_permuter(each) for each in formulas.group if formulas.view]
         self._store = Store()
@@ -110,7 +110,7 @@ class OrderedSearch(Search):
         REGISTERS["initial"] += 1
         self.report_progress()
         state = self._looking_at = as_tla_state(state)
-        within = self._is_within(state)
+        within = self._count_and_check_constraints(state)
         is_new = within and self._store_if_new(state)
         REGISTERS["queue"] += is_new
         self.result.initial = len(self._store)
@@ -139,7 +139,9 @@ class OrderedSearch(Search):
         counts = result.actions.setdefault(step.action, ActionCount())
         target = self._looking_at = as_tla_state(step.target)
         self.report_progress()
-        if (admitted := self._is_within(target)) and not system.allows(source, target):
+        if (admitted := self._count_and_check_constraints(target)) and not system.allows(
+            source, target
+        ):
             admitted = False
             result.cut |= target != source
         if admitted:
@@ -154,7 +156,7 @@ class OrderedSearch(Search):
         REGISTERS["queue"] += is_new
         self._looking_at = None
 
-    def _is_within(self, state: TlaState) -> bool:
+    def _count_and_check_constraints(self, state: TlaState) -> bool:
         REGISTERS["generated"] += 1
         if within := self.system.within(state):
             self._count_possible_formulas(state)
@@ -165,9 +167,11 @@ class OrderedSearch(Search):
     def _count_possible_formulas(self, *states: TlaState) -> None:
         for name, formula in self._possible[len(states)]:
             values = [state.values for state in states]
-            count_possible_evaluation(name, self.system.evaluate(formula, states[0].level, *values))
+            count_evaluation_of_possible_formula(
+                name, self.system.evaluate(formula, states[0].level, *values)
+            )
 
-    def _key(self, state: TlaState) -> Hashable:
+    def _deduplication_key(self, state: TlaState) -> Hashable:
         """TLC applies VIEW to the least state of a symmetry orbit."""
         view = self.system.formulas.view
         if view is None or not self._permuters:
@@ -178,7 +182,12 @@ class OrderedSearch(Search):
 
     def _store_if_new(self, state: TlaState) -> bool:
         """Store a state unless it is known; return whether it was new. **Errors** LimitReached."""
-        result, store, limits, key = self.result, self._store, self.limits, self._key(state)
+        result, store, limits, key = (
+            self.result,
+            self._store,
+            self.limits,
+            self._deduplication_key(state),
+        )
         if (known := store.number(key)) is not None:
             self._targets.append(known)
             return False

@@ -11,17 +11,17 @@ from itertools import pairwise
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Exploration, Finding
 from ..explore.system import State
-from .configured_formulas import written_level
+from .configured_formulas import sany_level_of_definition
 from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT
-from .evaluate.printing import printing
+from .evaluate.printing import enable_print_operators
 from .evaluate.registers import POSSIBLE, REGISTERS, unsupported_error
 from .semantics.symbols import ACTION
-from .side_effects import READERS, WRITERS, find_helper_call
+from .side_effects import READERS, WRITERS, find_tlc_helper_call
 from .system import TlaSystem, as_tla_state
 
 __all__ = [
-    "PossibleWitnesses",
+    "PossibleFormulaWitnessFinder",
     "check_postconditions",
     "check_postconditions_of_walks",
     "compile_possible_formulas",
@@ -49,7 +49,7 @@ def check_postconditions(machine: Evaluator, found: Exploration) -> Iterator[Fin
 
 
 def check_postconditions_of_walks(
-    system: TlaSystem, witnesses: PossibleWitnesses | None
+    system: TlaSystem, witnesses: PossibleFormulaWitnessFinder | None
 ) -> list[Finding]:
     """Return what is false after random walks.
 
@@ -64,7 +64,7 @@ def check_postconditions_of_walks(
 
 def _false_postconditions(machine: Evaluator) -> Iterator[str]:
     for claim in machine.model.postconditions:
-        with printing(machine.x, claim.formula, claim.scope):
+        with enable_print_operators(machine.x, claim.formula, claim.scope):
             value = machine.evaluate_constant(claim.formula, claim.scope)
         if value is not True:
             yield claim.name
@@ -73,10 +73,10 @@ def _false_postconditions(machine: Evaluator) -> Iterator[str]:
 def _refuse_changed_registers(system: TlaSystem) -> None:
     machine, formulas = system.machine, system.formulas
     checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed
-    if machine.model.possible or find_helper_call(machine, WRITERS, *checks):
+    if machine.model.possible or find_tlc_helper_call(machine, WRITERS, *checks):
         for claim in machine.model.postconditions:
             compiled = machine.compile_assumption(claim.formula, claim.scope)
-            if find_helper_call(machine, READERS, compiled):
+            if find_tlc_helper_call(machine, READERS, compiled):
                 raise unsupported_error(
                     f"TLCGet of a register in {claim.name}, after walks that change registers,",
                     "its value depends on TLC's order of evaluation, which only `check` follows",
@@ -91,12 +91,12 @@ def compile_possible_formulas(
     compiled: dict[int, list[tuple[str, Callable[..., bool]]]] = {1: [], 2: []}
     for claim in machine.model.possible:
         level = machine.x.levels.level_of(claim.formula, claim.scope)
-        steps = bool(level & NEXT) or written_level(machine.model, claim) == ACTION
+        steps = bool(level & NEXT) or sany_level_of_definition(machine.model, claim) == ACTION
         compiled[1 + steps].append((claim.name, machine.compile_conjunction([claim], steps=steps)))
     return compiled
 
 
-class PossibleWitnesses:
+class PossibleFormulaWitnessFinder:
     """Looks in random walks for a state or a step, within the constraints, of which each formula of
     ``_POSSIBLE`` is true. ``missing`` names those without one. **Errors** TlaError."""
 
@@ -113,31 +113,33 @@ class PossibleWitnesses:
         own = [formula for listed in self._formulas.values() for _, formula in listed]
         checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed
         for ours, theirs in ((READERS, WRITERS), (WRITERS, READERS)):
-            found = find_helper_call(machine, ours, *own)
-            if found and find_helper_call(machine, theirs, machine.successors()[0], *checks, *own):
+            found = find_tlc_helper_call(machine, ours, *own)
+            if found and find_tlc_helper_call(
+                machine, theirs, machine.successors()[0], *checks, *own
+            ):
                 raise unsupported_error(
                     "a register in _POSSIBLE, with walks that read and change registers,",
                     "its value depends on TLC's order of evaluation, which only `check` follows",
-                    machine.x.code.span_of_line(found.lineno),
+                    machine.x.code.tla_span_of_generated_line(found.lineno),
                 )
 
     @property
-    def wants_walks(self) -> bool:
+    def needs_more_walks(self) -> bool:
         return bool(self.missing) or self._inspected < LEAST_INSPECTED
 
     def inspect_initial_states(self) -> None:
         for state in self._system.initial():
             if self._system.within(state):
-                self._evaluate(state)
+                self._mark_witnessed_formulas(state)
 
     def inspect_walk(self, states: Sequence[State]) -> None:
         registers = dict(REGISTERS)  # a constraint that is evaluated again must not change them
-        for source, taken in pairwise(states if self.wants_walks else ()):
+        for source, taken in pairwise(states if self.needs_more_walks else ()):
             self._inspected += 1
             for target in (taken, *self._untried_successors(source)):
-                self._evaluate(target)
+                self._mark_witnessed_formulas(target)
                 if target != source or self._system.satisfies_action_constraints(source, target):
-                    self._evaluate(source, target)
+                    self._mark_witnessed_formulas(source, target)
         REGISTERS.update(registers)
 
     def _untried_successors(self, state: State) -> list[State]:
@@ -148,7 +150,7 @@ class PossibleWitnesses:
         targets = (target for _, _, target in system.successor_tuples(state))
         return [x for x in targets if system.within(x) and system.allows(state, x)]
 
-    def _evaluate(self, *states: State) -> None:
+    def _mark_witnessed_formulas(self, *states: State) -> None:
         level, values = (
             as_tla_state(states[0]).level,
             [as_tla_state(state).values for state in states],

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...spec.lang.errors import Span
 from .errors import TlaError
 
-__all__ = ["binds_tighter", "grouping_error", "is_associative_chain"]
+__all__ = ["ambiguous_precedence_error", "binds_tighter", "is_associative_chain"]
 
 RANGES = {
     name: bounds
@@ -57,7 +57,7 @@ def is_associative_chain(inner: str, outer: str) -> bool:
     return inner == outer and inner in ASSOCIATIVE
 
 
-def grouping_error(inner: str, outer: str, at: Span) -> TlaError:
+def ambiguous_precedence_error(inner: str, outer: str, at: Span) -> TlaError:
     """Return the error for two operators whose ranges overlap."""
     names = " and ".join(f"`{name.replace('-.', '-')}`" for name in (inner, outer))
     what = f"TLA+ does not say how {names} are grouped here"

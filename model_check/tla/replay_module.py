@@ -24,7 +24,7 @@ def build_replay_module(behaviour: Behaviour, model: Model, name: str) -> tuple[
     root = model.root
     states = behaviour.variable_values()
     variables = list(states[0])
-    known = {m.name for state in states for v in state.values() for m in model_values(v)}
+    known = {m.name for state in states for v in state.values() for m in model_values_in(v)}
     declared = sorted(known - set(root.constants))
     lines = [
         f"---- MODULE {name} ----",
@@ -65,16 +65,16 @@ def format_constant_entry(c: ConstantAssignment) -> str:
     return f"CONSTANT {c.name} {'<-' if replaces else '='} {module}{c.text}"
 
 
-def model_values(value: Value) -> Iterator[ModelValue]:
+def model_values_in(value: Value) -> Iterator[ModelValue]:
     match value:
         case ModelValue():
             yield value
         case Function():
             for k, v in value.items():
-                yield from model_values(k)
-                yield from model_values(v)
+                yield from model_values_in(k)
+                yield from model_values_in(v)
         case tuple() | frozenset():
             for x in value:
-                yield from model_values(x)
+                yield from model_values_in(x)
         case _:
             pass

@@ -24,16 +24,16 @@ __all__ = [
     "OBSERVERS",
     "READERS",
     "WRITERS",
-    "find_helper_call",
-    "needs_reevaluation",
+    "find_tlc_helper_call",
+    "must_reevaluate_on_duplicate_states",
     "refuse_tlcget_in_liveness",
 ]
 
 Compiled = Callable[..., Any] | None
 
 OBSERVERS = ("TLCGet", "TLCSet", "TLCGetOrDefault", "TLCGetAndSet", "Trace")
-READERS = ("get_any", "get_register", "register_or_default", "update_register")
-WRITERS = ("set_register", "update_register")
+READERS = ("get_any", "get_register", "register_or_default", "get_and_set_register")
+WRITERS = ("set_register", "get_and_set_register")
 NEED_ORDER = ("get_any", "get_counter", "get_trace", "request_exit")
 
 
@@ -49,7 +49,7 @@ def names_in_reachable_code(machine: Evaluator, *trees: ast.AST) -> Iterator[ast
                     waiting.append(sources[node.id])
 
 
-def find_helper_call(
+def find_tlc_helper_call(
     machine: Evaluator, helpers: Container[str], *functions: Compiled
 ) -> ast.Name | None:
     """Find a call of one of the helpers of :mod:`.evaluate.tlc_operators`."""
@@ -57,7 +57,7 @@ def find_helper_call(
     return next((x for x in names_in_reachable_code(machine, *trees) if x.id in helpers), None)
 
 
-def needs_reevaluation(
+def must_reevaluate_on_duplicate_states(
     machine: Evaluator,
     invariants: Sequence[NamedFormula],
     step_claims: Sequence[NamedFormula],
@@ -80,7 +80,11 @@ def needs_reevaluation(
     within = machine.compile_conjunction(model.constraints)
     allowed = machine.compile_conjunction(model.action_constraints, steps=True)
     successors, starts = machine.successors()[0], machine.compile_initial()
-    view = machine.compile_function((model.view.formula, model.view.scope)) if model.view else None
+    view = (
+        machine.compile_formula_to_function((model.view.formula, model.view.scope))
+        if model.view
+        else None
+    )
     checks = holds, within, allowed
     impure = x.impure  # of the search, which the postconditions are no part of
     after = []
@@ -88,30 +92,30 @@ def needs_reevaluation(
         after = [machine.compile_assumption(end.formula, end.scope) for end in model.postconditions]
     x.impure = impure
     others = successors, view, steps_hold
-    if ordered and find_helper_call(machine, NEED_ORDER, starts, *others, *checks):
+    if ordered and find_tlc_helper_call(machine, NEED_ORDER, starts, *others, *checks):
         return True
-    if find_helper_call(machine, READERS, starts, *after, *others, *checks):
-        if ordered and find_helper_call(machine, WRITERS, *others, *checks):
+    if find_tlc_helper_call(machine, READERS, starts, *after, *others, *checks):
+        if ordered and find_tlc_helper_call(machine, WRITERS, *others, *checks):
             return True
-        written = find_helper_call(machine, WRITERS, *checks)
-        read = written and find_helper_call(machine, READERS, *others)
-        if found := find_helper_call(machine, WRITERS, *others) or read:
+        written = find_tlc_helper_call(machine, WRITERS, *checks)
+        read = written and find_tlc_helper_call(machine, READERS, *others)
+        if found := find_tlc_helper_call(machine, WRITERS, *others) or read:
             raise unsupported_error(
                 f"{'TLCGet' if found is read else 'TLCSet'} in an action or a VIEW, of a register "
                 "that is both read and changed during the search,",
                 "its value depends on TLC's order of evaluation, which only `check` follows",
-                x.code.span_of_line(found.lineno),
+                x.code.tla_span_of_generated_line(found.lineno),
             )
         if written:
             return True
     if not x.asks_level or not (within or allowed):
         return False
-    return bool(find_helper_call(machine, ["level"], holds)) or not (
-        within is None or is_upper_bound_on_level(machine, x.sources[within.__name__])
+    return bool(find_tlc_helper_call(machine, ["level"], holds)) or not (
+        within is None or stays_false_at_greater_depth(machine, x.sources[within.__name__])
     )
 
 
-def is_upper_bound_on_level(machine: Evaluator, code: ast.AST | None) -> bool:
+def stays_false_at_greater_depth(machine: Evaluator, code: ast.AST | None) -> bool:
     """Whether a predicate that is false of a state is false of it at every deeper level too."""
 
     def is_level_free(tree: ast.AST) -> bool:
@@ -136,14 +140,14 @@ def is_upper_bound_on_level(machine: Evaluator, code: ast.AST | None) -> bool:
         case ast.FunctionDef(body=[ast.Return(value)]) | ast.Call(
             ast.Name("expect_boolean"), [value]
         ):
-            return is_upper_bound_on_level(machine, value)
+            return stays_false_at_greater_depth(machine, value)
         case ast.Call(ast.Name(name), args) if name in machine.x.sources and all(
             map(is_level_free, args)
         ):
             simple = name not in machine.x.recursive
-            return simple and is_upper_bound_on_level(machine, machine.x.sources[name])
+            return simple and stays_false_at_greater_depth(machine, machine.x.sources[name])
         case ast.BoolOp(_, values):
-            return all(is_upper_bound_on_level(machine, value) for value in values)
+            return all(stays_false_at_greater_depth(machine, value) for value in values)
         case ast.Compare(small, [ast.Lt() | ast.LtE()], [large]) | ast.Compare(
             large, [ast.Gt() | ast.GtE()], [small]
         ):
@@ -158,9 +162,9 @@ def refuse_tlcget_in_liveness(machine: Evaluator, *functions: Compiled) -> None:
     **Errors** TlaError if one depends on more than a state or a step."""
     refused = {'TLCGet("level")': ["level"], "TLCGet": READERS, "Trace": ["get_trace"]}
     for what, helpers in refused.items():
-        if found := find_helper_call(machine, helpers, *functions):
+        if found := find_tlc_helper_call(machine, helpers, *functions):
             raise unsupported_error(
                 f"{what} in a liveness property or a fairness condition",
                 "count the steps in a variable, or check the safety properties alone",
-                machine.x.code.span_of_line(found.lineno),
+                machine.x.code.tla_span_of_generated_line(found.lineno),
             )

@@ -65,8 +65,10 @@ def _algorithm_differs(text: str, start: re.Match[str], translation: re.Match[st
     elif source[1:2] == ["{"]:
         source = source[: _index_of_closing_brace(source) + 1]
     target = list(_tokenize(translation["text"]))
-    literals = _literal_operands(["is" if x == "=" else x for x in source])  # `=` of a declaration
-    if not set(_literal_operands(target)).issuperset(literals):
+    literals = _operator_literal_pairs(
+        ["is" if x == "=" else x for x in source]
+    )  # `=` of a declaration
+    if not set(_operator_literal_pairs(target)).issuperset(literals):
         return True
     copied = "".join(f"{word} " for word in _normalise(target)).replace("[ self ] ", "")
     return any(
@@ -88,23 +90,27 @@ def _statement_patterns(source: list[str]) -> Iterator[str]:
             parameters = [name for name in named if name != ","]
         elif word == ":=":
             value = _expression_at(source, i + 1)
-            yield from _fragments(["=", *value], parameters, END_OF_EXPRESSION)
+            yield from _patterns_between_replaced_names(
+                ["=", *value], parameters, END_OF_EXPRESSION
+            )
             if (variable := _assigned_variable(source, i)) not in assigned:
                 assigned.add(variable)
-                yield from _fragments([variable], parameters, r"[=\[] ")
+                yield from _patterns_between_replaced_names([variable], parameters, r"[=\[] ")
         elif word in KEYWORDS:
             call = [KEYWORDS[word], *_expression_at(source, i + 1)]
-            yield from _fragments(call, parameters, END_OF_EXPRESSION)
+            yield from _patterns_between_replaced_names(call, parameters, END_OF_EXPRESSION)
         elif word in CONDITIONS:
             test = _expression_at(source, i + 1 + is_c_syntax)
             if _normalise(test) != ["TRUE"]:  # the translator omits the test of an endless loop
-                yield from _fragments(["IF", *test, "THEN"], parameters, "")
+                yield from _patterns_between_replaced_names(["IF", *test, "THEN"], parameters, "")
         elif word == "goto" and i + 1 < len(source):
             label = re.escape(source[i + 1].strip('"'))
             yield rf'(?:=|\|->) "{label}(?:_\w*)?" '  # after a call, it is the return address
 
 
-def _fragments(tokens: list[str], parameters: list[str], following: str) -> Iterator[str]:
+def _patterns_between_replaced_names(
+    tokens: list[str], parameters: list[str], following: str
+) -> Iterator[str]:
     """Yield a pattern for each run of tokens between the names that the translator replaces."""
     replaced = "|".join(map(re.escape, ["self", *_normalise(parameters)]))
     text = "".join(f"{word} " for word in _normalise(tokens))
@@ -161,7 +167,7 @@ def _tokenize(text: str) -> Iterator[str]:
             yield found[0]
 
 
-def _literal_operands(tokens: list[str]) -> Iterator[tuple[str, str]]:
+def _operator_literal_pairs(tokens: list[str]) -> Iterator[tuple[str, str]]:
     """Yield each operator that is followed by a literal, with that literal."""
     for operator, operand in pairwise(token for token in tokens if token != "("):
         if operator in OPERATORS and (operand[0] in '"0123456789' or operand in ("TRUE", "FALSE")):

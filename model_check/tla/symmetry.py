@@ -44,7 +44,7 @@ BLIND = (
 Permuter = Callable[[Value], Value]
 
 
-class ReducedSearch(Protocol):
+class SymmetricSearchFormulas(Protocol):
     """The attributes of :class:`.formulas.SearchFormulas` that the analysis reads."""
 
     machine: Evaluator
@@ -58,7 +58,7 @@ class ReducedSearch(Protocol):
     def lines_depending_on_order(self) -> set[int]: ...
 
 
-def find_asymmetry(search: ReducedSearch, *, choices: bool = True) -> str:
+def find_asymmetry(search: SymmetricSearchFormulas, *, choices: bool = True) -> str:
     """Return the first line that may distinguish the permuted values; empty if none does. The
     monitored ``choices`` may be left out."""
     whole = (
@@ -73,7 +73,7 @@ def find_asymmetry(search: ReducedSearch, *, choices: bool = True) -> str:
 
 
 def find_asymmetric_lines(
-    search: ReducedSearch, exchanges: list[Permuter], arbitrary: set[int]
+    search: SymmetricSearchFormulas, exchanges: list[Permuter], arbitrary: set[int]
 ) -> Iterator[int]:
     x = search.machine.x
     roots = (

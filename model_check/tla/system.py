@@ -20,12 +20,18 @@ from .evaluate.registers import REGISTERS
 from .evaluate.sets import LazySet, find_infinite_set
 from .evaluate.string_conversion import evaluate_for_display
 from .evaluate.tlc_order import TlcOrder
-from .evaluate.values import FailedArgument, Function, ModelValue, Value, have_same_kinds
+from .evaluate.values import (
+    DeferredArgumentError,
+    Function,
+    ModelValue,
+    Value,
+    agree_on_boolean_versus_integer,
+)
 from .evaluate.work_budget import DeadlineReached
 from .formulas import SearchFormulas
 from .model import Fairness, NamedFormula
 from .notation import TLA_NOTATION
-from .side_effects import find_helper_call, needs_reevaluation
+from .side_effects import find_tlc_helper_call, must_reevaluate_on_duplicate_states
 from .temporal import TemporalDecomposer
 
 __all__ = ["TlaState", "TlaSystem", "as_tla_state"]
@@ -57,7 +63,7 @@ class TlaState:
         return (
             isinstance(other, TlaState)
             and self.values == other.values
-            and have_same_kinds(self.values, other.values)
+            and agree_on_boolean_versus_integer(self.values, other.values)
         )
 
     def __repr__(self) -> str:
@@ -78,7 +84,7 @@ class _StepArguments(tuple[Value, ...]):
 
 def _make_transition(labels: Sequence[ActionLabel], source: TlaState, step: Step) -> Transition:
     number, values, target = step
-    arguments = _StepArguments(NO_VALUE if type(v) is FailedArgument else v for v in values)
+    arguments = _StepArguments(NO_VALUE if type(v) is DeferredArgumentError else v for v in values)
     label = arguments.label = labels[number]
     return Transition(label.name, arguments, TlaState(target, source.level + 1))
 
@@ -124,7 +130,7 @@ class TlaSystem:
             step_claims += [NamedFormula(claim.name, *f, claim.at) for f in parts.steps]
             if safety_only:
                 parts.initial, parts.long_run = [], []
-        self.has_side_effects = needs_reevaluation(
+        self.has_side_effects = must_reevaluate_on_duplicate_states(
             machine, invariants, step_claims, ordered=ordered
         )
         self.formulas = SearchFormulas(
@@ -154,7 +160,7 @@ class TlaSystem:
         return self.reevaluates or self.formulas.view is not None
 
     @property
-    def walks_check_liveness(self) -> bool:
+    def can_check_liveness_in_walks(self) -> bool:
         """Whether there are liveness properties, and the steps of a state depend on it alone."""
         if not self.liveness or self.reevaluates or self.machine.x.impure:
             return False
@@ -168,9 +174,12 @@ class TlaSystem:
             return False
         impure = machine.x.impure  # of the search, which these formulas are no part of
         with machine.translating_errors():
-            atoms = [machine.compile_function(f, steps=steps) for f, steps in self.reader.atoms]
+            atoms = [
+                machine.compile_formula_to_function(f, steps=steps)
+                for f, steps in self.reader.atoms
+            ]
         machine.x.impure = impure
-        return find_helper_call(machine, ["get_counter"], *atoms) is not None
+        return find_tlc_helper_call(machine, ["get_counter"], *atoms) is not None
 
     @cached_property
     def fairness(self) -> tuple[list[Fairness], list[Ltl]]:
@@ -227,25 +236,27 @@ class TlaSystem:
                 visit(result)
             except Exception as error:  # the search's own, which must not be blamed on the function
                 raised.append(error)
-                raise _VisitorRaised from None
+                raise _ExceptionFromVisitor from None
             REGISTERS["level"] = level
 
         try:
             self.evaluate(function, level, *arguments, add)
-        except _VisitorRaised:
+        except _ExceptionFromVisitor:
             raise raised[0] from raised[0].__cause__
 
-    def follow_tlc_order(
+    def switch_to_tlc_order(
         self, *, duplicates: bool
     ) -> Callable[[TlaState, Callable[[Transition], None]], None]:
         """Generate the initial states in TLC's order from now on. Return a function that does so
         for the steps out of a state, and calls a visitor before it computes the next."""
-        self._starts, ordered, labels = self.machine.compile_in_tlc_order(duplicates=duplicates)
+        self._starts, ordered, labels = self.machine.compile_init_and_next_in_tlc_order(
+            duplicates=duplicates
+        )
         self._initial = None
         self._remembers_steps |= self.liveness_reads_counters  # native code cannot build that graph
 
         def for_each_step(source: TlaState, visit: Callable[[Transition], None]) -> None:
-            self._require_finite(source)
+            self._reject_infinite_sets_in_state(source)
             steps: list[Transition] = []
             if self._remembers_steps:
                 self._steps[source, source.level] = steps
@@ -274,7 +285,7 @@ class TlaSystem:
         return self._steps[place]
 
     def _labelled_steps(self, source: TlaState) -> list[Transition]:
-        self._require_finite(source)
+        self._reject_infinite_sets_in_state(source)
         steps = self.machine.steps_with_arguments(source.values)
         return [_make_transition(self.machine.labels, source, step) for step in steps]
 
@@ -286,12 +297,12 @@ class TlaSystem:
         return self.evaluate(self._unlabelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of triples
 
     def _unlabelled_steps(self, source: TlaState) -> list[tuple[str, Any, State]]:
-        self._require_finite(source)
+        self._reject_infinite_sets_in_state(source)
         actions, level = self.actions, source.level + 1
         steps = self._fast_successors(source.values)
         return [(actions[number], (), TlaState(target, level)) for number, target in steps]
 
-    def _require_finite(self, state: TlaState) -> None:
+    def _reject_infinite_sets_in_state(self, state: TlaState) -> None:
         """Reject an infinite set in a state that is stored, which TLC cannot fingerprint."""
         if not (LazySet.infinite_was_hashed and self._stores_states):
             return
@@ -457,5 +468,5 @@ class TlaSystem:
         return shown
 
 
-class _VisitorRaised(BaseException):
+class _ExceptionFromVisitor(BaseException):
     """Unwinds the evaluation of Init or Next, past every handler of evaluation errors."""

@@ -103,17 +103,17 @@ class TemporalDecomposer:
         level = self.levels.level_of(e, scope)
         if level & TEMPORAL:
             return False
-        if level & NEXT and not self.allows_stuttering(e, scope):
+        if level & NEXT and not self.is_box_action_form(e, scope):
             raise bare_action_error("PROPERTY", e)
         (found.steps if level & NEXT else found.invariants).append((e, scope))
         return True
 
-    def allows_stuttering(self, e: s.Expr, scope: Scope) -> bool:
+    def is_box_action_form(self, e: s.Expr, scope: Scope) -> bool:
         """Whether an action has the form ``[A]_v``. SANY misses others in a LET or an argument."""
         if isinstance(e, s.SubscriptedAction):
             return not e.angle
         opened = self.unfold_definition(e, scope)
-        return opened is not None and self.allows_stuttering(*opened)
+        return opened is not None and self.is_box_action_form(*opened)
 
     def unfold_definition(self, e: s.Expr, scope: Scope) -> Formula | None:
         """Return the formula that a name or a LET stands for; None for anything else."""
@@ -232,7 +232,7 @@ class TemporalDecomposer:
         """Return the value of a formula if its constant parts decide it outside [] and <>."""
         match formula:
             case Atom(number, _, true):
-                known = self.machine.x.known_value(*self.atoms[number][0])
+                known = self.machine.x.try_evaluate_constant(*self.atoms[number][0])
                 return None if known is None else known[0] is true
             case Conjunction(parts) | Disjunction(parts):
                 decisive = isinstance(formula, Disjunction)

@@ -20,7 +20,12 @@ from . import syntax as s
 from .comments import blank_comments
 from .modules import STANDARD, RootModule, read_file
 
-__all__ = ["WORDS", "ModuleWords", "read_module_words", "words_in_tlc_order"]
+__all__ = [
+    "WORDS",
+    "ModuleIdentifiersAndStrings",
+    "read_identifiers_and_strings",
+    "words_in_tlc_order",
+]
 
 WORDS = STANDARD / "words.json"
 TOKEN = re.compile(r'"((?:[^"\\\n]|\\.)*)"|(={4,})|\\[a-zA-Z]+|(?:[WS]F_|(?<=[\]>])_)?(\w+)')
@@ -39,7 +44,7 @@ IMPLICIT = "_TLCTrace"
 """With its default options, TLC lets the root module extend this one."""
 
 
-class ModuleWords(NamedTuple):
+class ModuleIdentifiersAndStrings(NamedTuple):
     """The modules that a module names, its other words, and its string literals."""
 
     extends: list[str]
@@ -48,7 +53,7 @@ class ModuleWords(NamedTuple):
     strings: list[str]
 
 
-def read_module_words(text: str, name: str) -> ModuleWords:
+def read_identifiers_and_strings(text: str, name: str) -> ModuleIdentifiersAndStrings:
     """Return the words of the module with this name in the text of a file."""
     text = blank_comments(text)
     header = re.search(rf"-{{4,}}\s*MODULE\s+{re.escape(name)}\b", text)
@@ -67,7 +72,7 @@ def read_module_words(text: str, name: str) -> ModuleWords:
     extended = " ".join(re.findall(r"\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)", text[start:end]))
     instances = re.findall(r"\bINSTANCE\s+(\w+)", text[start:end])
     lists = re.findall(r"\w+", extended), instances, names, strings
-    return ModuleWords(*([*dict.fromkeys(each)] for each in lists))
+    return ModuleIdentifiersAndStrings(*([*dict.fromkeys(each)] for each in lists))
 
 
 def words_in_tlc_order(root: RootModule, configured: Iterable[str]) -> Iterator[str]:
@@ -79,10 +84,12 @@ def words_in_tlc_order(root: RootModule, configured: Iterable[str]) -> Iterator[
     built_in = json.loads(WORDS.read_text(encoding="utf-8"))
 
     @cache
-    def words_of(name: str) -> ModuleWords:
+    def words_of(name: str) -> ModuleIdentifiersAndStrings:
         if name not in parsed:
-            return ModuleWords(*(x.split("|") if x else [] for x in built_in.get(name, [""] * 4)))
-        found = read_module_words(read_file(Path(parsed[name].at.file)), name)
+            return ModuleIdentifiersAndStrings(
+                *(x.split("|") if x else [] for x in built_in.get(name, [""] * 4))
+            )
+        found = read_identifiers_and_strings(read_file(Path(parsed[name].at.file)), name)
         found.extends.extend([IMPLICIT] * (name == root.module.name))
         return found
 
@@ -93,7 +100,9 @@ def words_in_tlc_order(root: RootModule, configured: Iterable[str]) -> Iterator[
         yield from words_of(name).strings
 
 
-def _modules_in_parsing_order(root: str, words_of: Callable[[str], ModuleWords]) -> Iterator[str]:
+def _modules_in_parsing_order(
+    root: str, words_of: Callable[[str], ModuleIdentifiersAndStrings]
+) -> Iterator[str]:
     """SANY follows the first open EXTENDS in a depth-first search, else the first INSTANCE."""
     followed: set[tuple[str, str]] = set()
 
@@ -116,7 +125,7 @@ def _modules_in_parsing_order(root: str, words_of: Callable[[str], ModuleWords])
 
 
 def _modules_in_analysis_order(
-    name: str, words_of: Callable[[str], ModuleWords], seen: set[str]
+    name: str, words_of: Callable[[str], ModuleIdentifiersAndStrings], seen: set[str]
 ) -> Iterator[str]:
     if name not in seen:
         seen.add(name)

@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Any
 
 from ...spec.lang.errors import Span
 from . import syntax as s
-from .comments import comment_above, comment_text
+from .comments import comment_above, strip_comment_marks
 from .errors import TlaError, unsupported_construct
-from .precedence import binds_tighter, grouping_error, is_associative_chain
+from .precedence import ambiguous_precedence_error, binds_tighter, is_associative_chain
 from .spellings import OPERATORS
 
 if TYPE_CHECKING:
@@ -51,7 +51,7 @@ class SyntaxTreeBuilder:
         self.ascii = source.isascii()
         self.lines = [] if self.ascii else source.split(b"\n")
         self.rows = source.decode().split("\n")
-        self.moved_prefixes: set[int] = set()  # the nodes of :meth:`misplaced_prefix`
+        self.moved_prefixes: set[int] = set()  # the nodes of :meth:`find_misparsed_prefix_operator`
 
     # ---------------------------------------------------------------------------- places
     def span_of(self, node: Node) -> Span:
@@ -88,7 +88,7 @@ class SyntaxTreeBuilder:
         recent: list[str] = []
         for child in node.children:
             if child.type in COMMENTS:
-                words = comment_text(self.source_text(child))
+                words = strip_comment_marks(self.source_text(child))
                 below = child.start_point[1] > 0 and child.start_point[0] == last + 1
                 if words and below and parts["definitions"] and recent:
                     said = parts["definitions"][-1]
@@ -148,14 +148,14 @@ class SyntaxTreeBuilder:
             case _:
                 pass
         if node.type in ("use_or_hide", "theorem") and "HIDE" in self.source_text(node):
-            self.check_hidden_facts(node)
+            self.reject_hide_of_expression(node)
         return []
 
-    def check_hidden_facts(self, node: Node) -> None:
+    def reject_hide_of_expression(self, node: Node) -> None:
         """Reject a HIDE of an expression, in a proof or by itself. **Errors** TlaError."""
         if node.type != "use_or_hide":
             for child in node.children:
-                self.check_hidden_facts(child)
+                self.reject_hide_of_expression(child)
         elif self.source_text(node).startswith("HIDE"):
             lists = (
                 x for body in node.children for x in body.children if x.type == "use_body_expr"
@@ -171,7 +171,7 @@ class SyntaxTreeBuilder:
             if child.type == "identifier":
                 found.append(s.Parameter(self.source_text(child), at=self.span_of(child)))
             elif child.type in COMMENTS and found:
-                words = comment_text(self.source_text(child))
+                words = strip_comment_marks(self.source_text(child))
                 if words:
                     parts["remarks"].append((found[-1].name, words))
         parts["variables"] += found
@@ -230,7 +230,9 @@ class SyntaxTreeBuilder:
         made = (
             self.parse_instance(body) if body.type == "instance" else self.convert_expression(body)
         )
-        said = [comment_text(self.source_text(c)) for c in node.children if c.type in COMMENTS]
+        said = [
+            strip_comment_marks(self.source_text(c)) for c in node.children if c.type in COMMENTS
+        ]
         comment = "\n".join(filter(None, said))
         return s.Definition(self.operator_name(name), parameters, made, comment=comment, at=at)
 
@@ -272,7 +274,7 @@ class SyntaxTreeBuilder:
         return tuple(self.parse_bound(c) for c in nodes if c.type == "quantifier_bound")
 
     def convert_expression(self, node: Node) -> s.Expr:
-        if prefix := self.misplaced_prefix(node):
+        if prefix := self.find_misparsed_prefix_operator(node):
             self.moved_prefixes.add(prefix.id)
             name = self.operator_name(prefix.children[0])
             return s.Apply(name, (self.convert_expression(node),), at=self.span_of(node))
@@ -285,7 +287,7 @@ class SyntaxTreeBuilder:
             self.span_of(node),
         )
 
-    def misplaced_prefix(self, node: Node) -> Node | None:
+    def find_misparsed_prefix_operator(self, node: Node) -> Node | None:
         r"""Return the prefix operation at the start of ``node`` if it extends over all of ``node``.
 
         The grammar reads ``~(a) \in S`` as if ``~(a)`` were a call. It means ``~((a) \in S)``.
@@ -294,29 +296,29 @@ class SyntaxTreeBuilder:
         while first.type in (*SELECTIONS, "bound_infix_op", "bound_postfix_op"):
             symbols.append(first.child_by_field_name("symbol"))
             first = first.children[0]
-        if not (symbols and (name := self.prefix_read_as_call(first))):
+        if not (symbols and (name := self.prefix_operator_parsed_as_call(first))):
             return None
         looser = [x for x in symbols if x and not binds_tighter(OPERATORS[x.type], name)]
         if looser and not binds_tighter(name, outer := OPERATORS[looser[-1].type]):
-            raise grouping_error(name, outer, self.span_of(first.children[0]))
+            raise ambiguous_precedence_error(name, outer, self.span_of(first.children[0]))
         return None if looser else first
 
-    def prefix_read_as_call(self, node: Node) -> str | None:
+    def prefix_operator_parsed_as_call(self, node: Node) -> str | None:
         """Return the operator of a node such as ``~(a)``. Only ``-.(a)`` is a call in SANY too."""
         if node.type != "bound_nonfix_op" or node.children[0].type != "prefix_op_symbol":
             return None
         name = self.operator_name(node.children[0])
         return None if name == "-." or node.id in self.moved_prefixes else name
 
-    def leading_prefix(self, node: Node) -> str | None:
+    def leading_prefix_operator(self, node: Node) -> str | None:
         """Return the prefix operator of an operand such as ``~a``, ``~(a)`` or ``~(f)[i]``."""
         while node.type in (*SELECTIONS, "bound_postfix_op"):
             node = node.children[0]
         if node.type == "bound_prefix_op":
             return OPERATORS[node.children[0].type]
-        return self.prefix_read_as_call(node)
+        return self.prefix_operator_parsed_as_call(node)
 
-    def check_no_binder(self, *items: Node, may_be_all: bool = False) -> None:
+    def reject_ambiguous_binder_syntax(self, *items: Node, may_be_all: bool = False) -> None:
         r"""Reject a leading ``x, y \in S``, which SANY takes for a binder after ``{`` or ``[``."""
         item = part = next((x for x in items if x.type not in NAMES), None)
         while part is not None and part.type == "bound_infix_op":
@@ -381,14 +383,16 @@ class SyntaxTreeBuilder:
         prefix, op = node.child_by_field_name("prefix"), node.child_by_field_name("op")
         assert prefix is not None
         assert op is not None
-        path, steps = self.parse_prefix(prefix)
+        path, steps = self.parse_prefix_path(prefix)
         if steps:
             return self.reject_subexpression(node)
         made = self.convert_expression(op)
         assert isinstance(made, s.Apply)
         return replace(made, path=tuple(path), at=self.span_of(node))
 
-    def parse_prefix(self, prefix: Node) -> tuple[list[tuple[str, tuple[s.Expr, ...]]], list[str]]:
+    def parse_prefix_path(
+        self, prefix: Node
+    ) -> tuple[list[tuple[str, tuple[s.Expr, ...]]], list[str]]:
         """Split what precedes the last ``!`` into instance names and subexpression selectors."""
         path, steps = [], []
         for part in self.named_children(prefix):
@@ -406,7 +410,7 @@ class SyntaxTreeBuilder:
     def parse_subexpression(self, node: Node) -> s.Expr:
         """Convert a subexpression reference, such as ``Inv!2`` or ``Init!:``."""
         prefix, last = self.named_children(node)
-        path, steps = self.parse_prefix(prefix)
+        path, steps = self.parse_prefix_path(prefix)
         steps.append(self.source_text(last))
         steps = [] if steps == [":"] else ["1" if x == "<<" else x for x in steps]
         if any(not x.isdigit() and x != ">>" for x in steps):
@@ -449,8 +453,8 @@ class SyntaxTreeBuilder:
         last = left
         while last is not None and last.type in ("bound_infix_op", "bound_prefix_op"):
             last = last.children[-1]
-            if (prefix := self.leading_prefix(last)) and not binds_tighter(prefix, name):
-                raise grouping_error(prefix, name, self.span_of(last))
+            if (prefix := self.leading_prefix_operator(last)) and not binds_tighter(prefix, name):
+                raise ambiguous_precedence_error(prefix, name, self.span_of(last))
         for side, closed in ((left, "bound_postfix_op"), (right, "bound_prefix_op")):
             if side is None or side.type not in OPERATIONS or side.type == closed:
                 continue
@@ -460,7 +464,7 @@ class SyntaxTreeBuilder:
             if not binds_tighter(inner, name) and not (
                 side is left and is_associative_chain(inner, name)
             ):
-                raise grouping_error(inner, name, self.span_of(symbol))
+                raise ambiguous_precedence_error(inner, name, self.span_of(symbol))
 
     def parse_junction_list(self, node: Node) -> s.Expr:
         name = "/\\" if node.type == "conj_list" else "\\/"
@@ -505,7 +509,7 @@ class SyntaxTreeBuilder:
 
     def parse_set_literal(self, node: Node) -> s.Expr:
         items = self.named_children(node)
-        self.check_no_binder(*items, may_be_all=True)
+        self.reject_ambiguous_binder_syntax(*items, may_be_all=True)
         return s.SetLiteral(tuple(map(self.convert_expression, items)), at=self.span_of(node))
 
     def parse_tuple_literal(self, node: Node) -> s.Expr:
@@ -520,7 +524,7 @@ class SyntaxTreeBuilder:
         )
 
     def parse_set_map(self, node: Node) -> s.Expr:
-        self.check_no_binder(*node.children_by_field_name("map"))
+        self.reject_ambiguous_binder_syntax(*node.children_by_field_name("map"))
         bounds = self.parse_bounds(node.children_by_field_name("generator"))
         return s.SetMap(self.parse_child(node, "map"), bounds, at=self.span_of(node))
 
@@ -534,7 +538,7 @@ class SyntaxTreeBuilder:
 
     def parse_function_set(self, node: Node) -> s.Expr:
         domain, _, values = self.named_children(node)
-        self.check_no_binder(domain)
+        self.reject_ambiguous_binder_syntax(domain)
         return s.FunctionSet(
             self.convert_expression(domain), self.convert_expression(values), at=self.span_of(node)
         )
@@ -597,7 +601,7 @@ class SyntaxTreeBuilder:
         action, subscript = map(self.convert_expression, parts)
         angle = node.type == "step_expr_no_stutter"
         if not angle:
-            self.check_no_binder(parts[0])
+            self.reject_ambiguous_binder_syntax(parts[0])
         if parts[1].type == "bound_op":
             what = "a subscript with arguments needs parentheses"
             raise TlaError(what, "write `_(f(x))`", self.span_of(parts[1]), "TLA101")

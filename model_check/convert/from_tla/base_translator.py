@@ -204,7 +204,7 @@ class BaseTranslator(ValueBuilder, ABC):
 
     def constant_value(self, e: s.Expr, scope: Scope) -> Value:
         """Return the value of a constant expression, or None for any other expression."""
-        return (self.machine.x.known_value(e, scope) or (None,))[0]
+        return (self.machine.x.try_evaluate_constant(e, scope) or (None,))[0]
 
     def expand_aliases(self, e: s.Expr, scope: Scope) -> Formula:
         """Expand names without arguments to the expression that they stand for."""

@@ -45,7 +45,7 @@ def boundary_values_of(model: Model, name: str, largest: int) -> list[int]:
         for test in tests:
             with suppress(TlaError, BudgetExceeded), limit_work(1):
                 found += _numbers_where_result_changes(
-                    machine.compile_function((test, model.root.scope)), largest
+                    machine.compile_formula_to_function((test, model.root.scope)), largest
                 )
     return list(dict.fromkeys(found))
 
@@ -59,7 +59,7 @@ def values_that_negate(
     with _as_variable(model, name) as machine:
         for condition, known in conditions:
             with suppress(TlaError, BudgetExceeded), limit_work(1):
-                values = _values(machine.compile_function(condition), largest)
+                values = _values(machine.compile_formula_to_function(condition), largest)
                 found += islice((x for x, value in values if value != known), MOST_THRESHOLDS)
     return list(dict.fromkeys(found))
 

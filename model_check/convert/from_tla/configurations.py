@@ -10,7 +10,7 @@ import random
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import combinations, count, islice
 
-from ...tla.evaluate.order_dependence import model_values
+from ...tla.evaluate.order_dependence import model_values_in
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from .types import Sort
 
@@ -50,7 +50,7 @@ class ConfigurationGenerator:
             key=lambda name: not self._is_whole_sort(name),
         )
         self._pinned = {
-            x for name in configured.keys() - general for x in model_values(configured[name])
+            x for name in configured.keys() - general for x in model_values_in(configured[name])
         }
 
     def single_changes(self) -> Iterator[Constants]:
@@ -95,7 +95,7 @@ class ConfigurationGenerator:
     # ------------------------------------------------------------------------------- types
     def _sort_of(self, name: str) -> frozenset[Value]:
         """Return the sort of the model values in a constant; empty unless they have one."""
-        parts = set(model_values(self._configured[name]))
+        parts = set(model_values_in(self._configured[name]))
         return next((x for x in self._sorts if parts and parts <= x), frozenset())
 
     def _is_whole_sort(self, name: str) -> bool:
@@ -115,7 +115,7 @@ class ConfigurationGenerator:
     def _keeps_its_type(self, name: str, values: Mapping[str, Value]) -> bool:
         if not self._sort_of(name) or self._is_whole_sort(name):
             return True
-        return set(model_values(values[name])) <= set(self._current_sort(name, values))
+        return set(model_values_in(values[name])) <= set(self._current_sort(name, values))
 
     def _is_majority_family(self, name: str) -> bool:
         sort = sort_values(self._sort_of(name))
@@ -156,10 +156,10 @@ class ConfigurationGenerator:
 
     def _resized_sorts(self, members: list[Value]) -> list[frozenset[Value]]:
         """List larger and smaller sorts. Each keeps the elements that a fixed constant has."""
-        used = {x.name for value in self._configured.values() for x in model_values(value)}
+        used = {x.name for value in self._configured.values() for x in model_values_in(value)}
         prefix = "extra" if members[0].type is None else f"{members[0].type}_extra"
         prefix += "" if not self._has_earlier_sort(members) else f"_{members[0].name}_"
-        fresh = (ModelValue.named(x) for i in count(1) if (x := f"{prefix}{i}") not in used)
+        fresh = (ModelValue.get_or_create(x) for i in count(1) if (x := f"{prefix}{i}") not in used)
         size, pinned = len(members), self._pinned.intersection(members)
         largest = max(LARGEST_SORT, size + 1)
         pool = [*members, *islice(fresh, largest - size)]

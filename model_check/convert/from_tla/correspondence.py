@@ -14,7 +14,7 @@ from ....spec import lang
 from ....spec.lang.quorum import explicit
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
-from ...tla.evaluate.order_dependence import model_values
+from ...tla.evaluate.order_dependence import model_values_in
 from ...tla.evaluate.sets import LazySet, Subsets
 from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import Function, Value, apply, domain, function, show
@@ -85,12 +85,12 @@ class ImportedInstance:
 
     def keeps_types(self, configured: Value, value: Value) -> bool:
         """Whether a constant whose ``configured`` value is part of a sort still is."""
-        sorts = {self._t.types.sort_of(x) for x in model_values(configured)}
+        sorts = {self._t.types.sort_of(x) for x in model_values_in(configured)}
         return all(
             x in self._members[s]
             for s in sorts
             if s and len(sorts) == 1
-            for x in model_values(value)
+            for x in model_values_in(value)
         )
 
     @property

@@ -15,7 +15,7 @@ from ...explore.search import Limits
 from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
-from ...tla.evaluate.order_dependence import model_values
+from ...tla.evaluate.order_dependence import model_values_in
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from ...tla.model import Formula, Model
 from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Scope
@@ -142,7 +142,7 @@ class _ModuleTranslator:
             x.type
             for c in (*root.constants.values(), *root.replaced.values())
             if isinstance(c, Constant) and c.bound
-            for x in model_values(c.value)
+            for x in model_values_in(c.value)
         )
         self.sort_sources: dict[Sort, Formula] = {}
         sets = [name for name, value in values.items() if isinstance(value, frozenset)]

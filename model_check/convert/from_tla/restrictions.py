@@ -162,7 +162,7 @@ class Restrictions:
             body := old.definition.body, s.Choose
         ):
             return False
-        known = self.machine.x.known_value(s.Apply(name), self.root.scope)
+        known = self.machine.x.try_evaluate_constant(s.Apply(name), self.root.scope)
         return body.bound.domain is None and bool(known and isinstance(known[0], ModelValue))
 
 

@@ -44,7 +44,7 @@ from ..scope import Scope
 from ..signature_inference import RESULT, record_possible_sort
 from .collections import bind_loop_target
 from .lists import pair_order_error
-from .mutating_loops import refuse_changed_containers, translate_loop_iterable
+from .mutating_loops import refuse_changed_containers, translate_iterable
 from .pair_quantifiers import is_symmetric_search, iterate_over_pairs
 
 __all__ = ["merge_branch_scopes"]
@@ -147,7 +147,7 @@ def _translate_for_without_else(
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
     before: list[n.Stmt] = []
     pairs = iterate_over_pairs(m, node.iter, scope)
-    found, containers = (pairs, []) if pairs else translate_loop_iterable(m, node, scope, before)
+    found, containers = (pairs, []) if pairs else translate_iterable(m, node, scope, before)
     m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
     gaps = m.skipped_statements
     kept = _defined_locals(m, scope)

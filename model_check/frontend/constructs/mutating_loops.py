@@ -22,10 +22,10 @@ from ..scope import Scope
 from .collections import translate_iteration
 from .lists import iterate_by_index
 
-__all__ = ["refuse_changed_containers", "translate_loop_iterable"]
+__all__ = ["refuse_changed_containers", "translate_iterable"]
 
 
-def translate_loop_iterable(
+def translate_iterable(
     m: MethodContext, node: ast.For, scope: Scope, before: list[n.Stmt]
 ) -> tuple[TranslatedIterable, list[n.Expr]]:
     """Translate the iterable of a loop, and add the statements that must precede it. Also return

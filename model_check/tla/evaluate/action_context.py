@@ -35,7 +35,7 @@ class ActionContext:
     at: Span = s.NOWHERE
     unfolding: tuple[int, ...] = ()
 
-    def inside_action(self) -> ActionContext:
+    def after_action_is_chosen(self) -> ActionContext:
         """Return the context after the formula has stopped choosing between actions."""
         return replace(self, head=False) if self.head else self
 

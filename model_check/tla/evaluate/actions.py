@@ -28,17 +28,17 @@ from ..names import (
     Variable,
 )
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
-from .ast_builder import is_trivial
+from .ast_builder import is_cheap_and_total
 from .binders import compile_quantifier_bounds
 from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
-from .guards import compile_every_branch
+from .guards import compile_guard_without_short_circuit
 from .levels import NEXT, NOW, PRIMED, bound_names, count_uses, is_strict_in
 from .recursive_actions import (
-    RecursiveActions,
+    RecursiveActionCompiler,
+    inline_function_application,
     rewrite_forall_as_recursion,
-    unfold_function,
 )
 from .strict import expect_set
 from .tlc_order import in_tlc_order
@@ -66,10 +66,10 @@ class ActionCompiler:
         self.code = expressions.code
         self.variables = expressions.root.variables
         self.mode = CompileMode()
-        self.recursions = RecursiveActions(self)
+        self.recursions = RecursiveActionCompiler(self)
         tests = EnabledCompiler(self)
         expressions.enabled = tests.compile_enabled
-        expressions.composed = tests.compile_step_test
+        expressions.composed = tests.compile_composition_as_predicate
         expressions.globals["unassigned"] = raise_unassigned_variable
 
     # --------------------------------------------------------------------------- functions
@@ -171,24 +171,24 @@ class ActionCompiler:
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         """Generate code for the steps that an action allows, each followed by ``then``."""
-        if self.mode.delimited and not self.chooses_between_actions(e, scope):
+        if self.mode.delimited and not self.is_split_into_subactions(e, scope):
             self.mode.delimited = False
             body = self.compile_action(e, scope, frame, place, then)
             self.mode.delimited = True
             return [self.code.if_statement(self.code.constant("action"), body)]
-        before = self.code.move_to(e.at)
+        before = self.code.set_source_location(e.at)
         try:
             if self.mode.duplicates:
                 branches = not self.assigns_all_variables(frame)
             else:
-                branches = bool(self.x.levels.level_of(e, scope) & self.assigning_level)
+                branches = bool(self.x.levels.level_of(e, scope) & self.level_of_assignments)
             if branches:
-                return self.compile_effect(e, scope, frame, place, then)
+                return self.compile_action_by_node_type(e, scope, frame, place, then)
             return self.compile_guard(e, scope, frame, place, then)
         finally:
             self.code.where = before
 
-    def chooses_between_actions(self, e: s.Expr, scope: Scope) -> bool:
+    def is_split_into_subactions(self, e: s.Expr, scope: Scope) -> bool:
         """Whether TLC splits a formula further, when it divides Next into actions."""
         match e:
             case s.Apply("\\/") | s.Let():
@@ -202,7 +202,7 @@ class ActionCompiler:
         return not any(self.x.levels.level_of(x, scope) & (NOW | NEXT) for x in given)
 
     @property
-    def assigning_level(self) -> int:
+    def level_of_assignments(self) -> int:
         """The level of the formulas that may assign a variable."""
         return NOW if self.mode.initial else NEXT
 
@@ -220,7 +220,7 @@ class ActionCompiler:
 
         if self.x.levels.level_of(
             e, scope
-        ) & self.assigning_level and not self.assigns_all_variables(frame):
+        ) & self.level_of_assignments and not self.assigns_all_variables(frame):
             with suppress(TlaError):
                 place = ActionContext("", head=False)
                 self.compile_action(e, scope, frame, place, Continuation(count_assigned, True))
@@ -241,7 +241,7 @@ class ActionCompiler:
         if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:
             return self.compile_conjunction(e.args, scope, frame, place, then)
         may_branch = not (self.assigns_all_variables(frame) or self.mode.partial)
-        every = compile_every_branch(self.x, e, scope, frame) if may_branch else None
+        every = compile_guard_without_short_circuit(self.x, e, scope, frame) if may_branch else None
         if every is not None and self.mode.enabled:  # it goes on only if the rest has no step
             rest = [*then.make(frame, place), self.code.if_statement(every, [])]
             return [self.code.if_statement(self.x.compile_boolean(e, scope, frame), rest)]
@@ -250,7 +250,7 @@ class ActionCompiler:
             return then.make(frame, place)
         return [self.code.if_statement(code, then.make(frame, place))]
 
-    def compile_effect(
+    def compile_action_by_node_type(
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         match e:
@@ -267,12 +267,14 @@ class ActionCompiler:
                 return self.compile_exists(e, scope, frame, place, then)
             case s.Quantified("\\A"):
                 return self.compile_forall(e, scope, frame, place, then)
-            case s.FunctionApplication() if applied := unfold_function(self.x.levels, e, scope):
-                return self.compile_action(*applied, frame, place.inside_action(), then)
+            case s.FunctionApplication() if applied := inline_function_application(
+                self.x.levels, e, scope
+            ):
+                return self.compile_action(*applied, frame, place.after_action_is_chosen(), then)
             case s.If(test, yes, no):
-                return self.compile_branches([(test, yes)], no, scope, frame, place, then)
+                return self.compile_if_or_case([(test, yes)], no, scope, frame, place, then)
             case s.Case(arms, other):
-                return self.compile_branches(list(arms), other, scope, frame, place, then)
+                return self.compile_if_or_case(list(arms), other, scope, frame, place, then)
             case s.Let():
                 inside, values = self.x.compile_let_bindings(e, scope, frame)
                 return [
@@ -303,7 +305,7 @@ class ActionCompiler:
                 return self.compile_unchanged(of, scope, frame, place, then)
             case "=>", (left, right):
                 true = s.Apply("TRUE", at=e.at)
-                return self.compile_branches([(left, right)], true, scope, frame, place, then)
+                return self.compile_if_or_case([(left, right)], true, scope, frame, place, then)
             case "\\cdot", (first, second):
                 return self.compile_composition(first, second, scope, frame, place, then)
             case _:
@@ -318,7 +320,7 @@ class ActionCompiler:
         place: ActionContext,
         then: Continuation,
     ) -> list[ast.stmt]:
-        place = place.inside_action()
+        place = place.after_action_is_chosen()
 
         def remaining_conjuncts(i: int) -> Continuation:
             if i == len(parts):
@@ -340,9 +342,9 @@ class ActionCompiler:
         def compile_disjuncts(after: Continuation) -> list[ast.stmt]:
             return [c for p in parts for c in self.compile_action(p, scope, frame, place, after)]
 
-        return self.share_continuation(compile_disjuncts, frame, place, then)
+        return self.compile_branches_sharing_continuation(compile_disjuncts, frame, place, then)
 
-    def compile_branches(
+    def compile_if_or_case(
         self,
         arms: list[tuple[s.Expr, s.Expr]],
         other: s.Expr | None,
@@ -352,11 +354,13 @@ class ActionCompiler:
         then: Continuation,
     ) -> list[ast.stmt]:
         """Compile ``IF`` and ``CASE``, which take the first arm whose test is true."""
-        place = place.inside_action()
+        place = place.after_action_is_chosen()
 
         def compile_arms(after: Continuation) -> list[ast.stmt]:
             if other is None:
-                found = [self.code.expression_statement(self.code.call("raise_no_case"))]
+                found = [
+                    self.code.expression_statement(self.code.call("raise_no_matching_case_arm"))
+                ]
             else:
                 found = self.compile_action(other, scope, frame, place, after)
             for test, action in reversed(arms):
@@ -368,9 +372,9 @@ class ActionCompiler:
                 ]
             return found
 
-        return self.share_continuation(compile_arms, frame, place, then)
+        return self.compile_branches_sharing_continuation(compile_arms, frame, place, then)
 
-    def share_continuation(
+    def compile_branches_sharing_continuation(
         self,
         make: Callable[[Continuation], list[ast.stmt]],
         frame: Frame,
@@ -467,12 +471,12 @@ class ActionCompiler:
         name = code.fresh_name(variable.name)
         inner = self.with_state_being_assigned(frame, parts.with_variable(variable.index, name))
         value = self.x.compile_expression(right, scope, frame)
-        place = place.inside_action()
+        place = place.after_action_is_chosen()
         if e.name == "=":
             return [code.assign(name, value), *then.make(inner, place)]
         if e.name == "\\subseteq":
             value = code.call("Subsets", value)
-        value = code.call("charge_iteration", value)
+        value = code.call("charge_loop_work", value)
         return self.nest_loops([(code.store(name), value)], place, lambda p: then.make(inner, p))
 
     def nest_loops(
@@ -558,7 +562,7 @@ class ActionCompiler:
                 ):
                     return self.recursions.compile_call(meaning, e, scope, frame, place, then)
                 if definition.name == ":=":  # Apalache's assignment is part of the calling action
-                    place = place.inside_action()
+                    place = place.after_action_is_chosen()
                 found, chosen, values = self.bind_arguments(definition, e, scope, frame, place)
                 if place.head:
                     place = ActionContext(definition.name, chosen, True, place.loops, definition.at)
@@ -597,14 +601,14 @@ class ActionCompiler:
             if isinstance(value, ast.Name) and not level & NOW:
                 found[name] = Substitution(arg, scope)
                 names.append((name, value.id))
-            elif (is_trivial(value) and not shown) or (
+            elif (is_cheap_and_total(value) and not shown) or (
                 not shown and count_uses(definition.body, name) <= 1
             ):
                 found[name] = Substitution(arg, scope)
             else:
                 code = self.code.fresh_name(name)
-                if not is_trivial(value) and not is_strict_in(definition.body, name):
-                    value = self.code.call("defer_error", self.code.lambda_([], value))
+                if not is_cheap_and_total(value) and not is_strict_in(definition.body, name):
+                    value = self.code.call("evaluate_deferring_error", self.code.lambda_([], value))
                 values.append(self.code.assign(code, value))
                 found[name] = CachedExpression(code, arg, scope, frame.now)
                 names.append((name, code))
@@ -637,7 +641,7 @@ class ActionCompiler:
     ) -> list[ast.stmt]:
         r"""Compile ``\A``, which can assign variables as one conjunct per element."""
         bound = e.bounds[0]
-        known = None if bound.domain is None else self.x.known_value(bound.domain, scope)
+        known = None if bound.domain is None else self.x.try_evaluate_constant(bound.domain, scope)
         if self.assigns_all_variables(frame) or any(b.tuple or b.domain is None for b in e.bounds):
             return self.compile_guard(e, scope, frame, place, then)
         if known is None or len(bound_names(e)) > 1:
@@ -648,7 +652,7 @@ class ActionCompiler:
             ):
                 return self.compile_guard(e, scope, frame, place, then)
             return self.compile_action(
-                rewrite_forall_as_recursion(e), scope, frame, place.inside_action(), then
+                rewrite_forall_as_recursion(e), scope, frame, place.after_action_is_chosen(), then
             )
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}
@@ -687,5 +691,5 @@ class ActionCompiler:
 
         start = Frame(frame.now, PartialState(len(self.variables), ahead=None))
         return self.compile_action(
-            first, scope, start, place.inside_action(), Continuation(after_first)
+            first, scope, start, place.after_action_is_chosen(), Continuation(after_first)
         )

@@ -12,7 +12,7 @@ from typing import Any, TypedDict
 
 from ....spec.lang.errors import Span
 
-__all__ = ["FILENAME", "AstBuilder", "is_trivial", "span_from_traceback"]
+__all__ = ["FILENAME", "AstBuilder", "is_cheap_and_total", "span_from_traceback"]
 
 FILENAME = "<tla>"
 FILE = 1_000_000
@@ -42,12 +42,12 @@ class AstBuilder:
         self.made = 0
         self.states: set[str] = set()
 
-    def span_of_line(self, line: int) -> Span:
+    def tla_span_of_generated_line(self, line: int) -> Span:
         """Return the TLA+ line from which a line of generated code was compiled."""
         file, row = divmod(line, FILE)
         return Span(self.files[file], row, 0, row, 0)
 
-    def move_to(self, at: Span) -> AstLocation:
+    def set_source_location(self, at: Span) -> AstLocation:
         """Set the current location, and return the previous one so that it can be restored."""
         before = self.where
         if at.file.startswith("<"):
@@ -176,7 +176,7 @@ def span_from_traceback(trace: TracebackType | None, files: Sequence[str]) -> Sp
     return found
 
 
-def is_trivial(code: ast.expr) -> bool:
+def is_cheap_and_total(code: ast.expr) -> bool:
     """Whether code always has a value and costs nothing to evaluate."""
     match code:
         case ast.Constant() | ast.Name() | ast.Lambda():
@@ -184,6 +184,6 @@ def is_trivial(code: ast.expr) -> bool:
         case ast.Subscript(ast.Name(), ast.Constant()):
             return True
         case ast.Tuple(items):
-            return all(map(is_trivial, items))
+            return all(map(is_cheap_and_total, items))
         case _:
             return False

@@ -17,8 +17,8 @@ from .values import function
 
 __all__ = [
     "BINDERS",
-    "compile_domain_and_rule",
-    "compile_ordered_generators",
+    "compile_clauses_in_tlc_order",
+    "compile_function_domain_and_body",
     "compile_quantifier_bounds",
 ]
 
@@ -42,30 +42,32 @@ def compile_quantifier_bounds(
         names.update({name: LocalBinding(code) for name, code in codes.items()})
         if bound.tuple:
             tuples = x.code.call("expect_tuples", over)
-            found.append((tuple_target(x, list(codes.values())), tuples))
+            found.append((tuple_unpacking_target(x, list(codes.values())), tuples))
         else:
             found += [(x.code.store(code), over) for code in codes.values()]
     return found, scope.child_scope(names)
 
 
-def tuple_target(x: Compiler, codes: Sequence[str]) -> ast.expr:
+def tuple_unpacking_target(x: Compiler, codes: Sequence[str]) -> ast.expr:
     return ast.Tuple([x.code.store(c) for c in codes], ast.Store(), **x.code.where)
 
 
 def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
     """Compile a set for iteration. A small constant set is sorted, so that every run iterates in
     the same order. An integer range is not built as a set."""
-    known = x.known_value(e, scope)
+    known = x.try_evaluate_constant(e, scope)
     if known is not None and isinstance(known[0], frozenset) and len(known[0]) <= MANY:
-        return x.code.call("iterate_constant_set", x.code.name(x.sorted_set_name(known[0])))
-    if known is None and isinstance(e, s.Apply) and x.levels.is_interval(e, scope):
+        return x.code.call(
+            "charge_constant_loop", x.code.name(x.store_sorted_set_as_global(known[0]))
+        )
+    if known is None and isinstance(e, s.Apply) and x.levels.is_built_in_range_operator(e, scope):
         low, high = (x.compile_number(a, scope, frame) for a in e.args)
         after = x.code.binary(high, ast.Add(), x.code.constant(1))
-        return x.code.call("charge_iteration", x.code.call("range", low, after))
-    return x.code.call("charge_iteration", x.compile_expression(e, scope, frame))
+        return x.code.call("charge_loop_work", x.code.call("range", low, after))
+    return x.code.call("charge_loop_work", x.compile_expression(e, scope, frame))
 
 
-def compile_generators(
+def compile_comprehension_clauses(
     x: Compiler, bounds: Sequence[s.QuantifierBound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[ast.comprehension], Scope]:
     found, inside = compile_quantifier_bounds(x, bounds, scope, frame, e)
@@ -75,20 +77,20 @@ def compile_generators(
 def compile_quantifier(x: Compiler, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
     if e.kind in ("\\AA", "\\EE"):
         raise x.temporal_formula_error(e)
-    over, inside = compile_ordered_generators(x, e, scope, frame)
+    over, inside = compile_clauses_in_tlc_order(x, e, scope, frame)
     body = x.compile_boolean(e.body, inside, frame)
     return x.code.call("all" if e.kind == "\\A" else "any", x.code.generator(body, over))
 
 
-def compile_ordered_generators(
+def compile_clauses_in_tlc_order(
     x: Compiler, e: s.Quantified, scope: Scope, frame: Frame
 ) -> tuple[list[ast.comprehension], Scope]:
     """Compile the loops of a quantifier in TLC's order, in which the first name varies fastest.
     The order decides whether an element without a value is met before one that ends the loop."""
-    over, inside = compile_generators(x, e.bounds, scope, frame, e)
+    over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
     for loop in over:
         match loop.iter:
-            case ast.Call(ast.Name("iterate_constant_set")):
+            case ast.Call(ast.Name("charge_constant_loop")):
                 pass
             case _:
                 loop.iter = x.code.call("in_tlc_order", loop.iter)
@@ -105,7 +107,9 @@ def compile_choose(
         inside = scope.child_scope({n: LocalBinding(name) for n in e.bound.names})
         value = x.code.call("unbounded_choose", where)
         body = x.code.call(
-            "check_chosen_value", x.compile_boolean(e.body, inside, frame), x.code.name(name)
+            "require_choose_predicate_holds",
+            x.compile_boolean(e.body, inside, frame),
+            x.code.name(name),
         )
         return x.code.call(x.code.lambda_([name], body), value)
     over = x.compile_expression(e.bound.domain, scope, frame)
@@ -125,18 +129,18 @@ def compile_predicate_lambda(
     codes = {name: x.code.fresh_name(name) for name in bound.names}
     inside = scope.child_scope({name: LocalBinding(code) for name, code in codes.items()})
     test = x.code.lambda_(list(codes.values()), x.compile_expression(body, inside, frame))
-    return x.code.call("unpack_argument", test) if bound.tuple else test
+    return x.code.call("with_tuple_argument", test) if bound.tuple else test
 
 
 def compile_set_filter(x: Compiler, e: s.SetFilter, scope: Scope, frame: Frame) -> ast.expr:
     assert e.bound.domain is not None
-    known = x.known_value(e.bound.domain, scope)
+    known = x.try_evaluate_constant(e.bound.domain, scope)
     if known is not None and isinstance(known[0], LazySet) and not known[0].finite:
         over = x.compile_expression(e.bound.domain, scope, frame)
         return x.code.call(
             "Filtered", over, compile_predicate_lambda(x, e.bound, e.body, scope, frame)
         )
-    (target,), inside = compile_generators(x, (e.bound,), scope, frame, e)
+    (target,), inside = compile_comprehension_clauses(x, (e.bound,), scope, frame, e)
     target.ifs = [x.compile_boolean(e.body, inside, frame)]
     return x.code.call(
         "set_of", x.code.comprehension(target_as_load_expression(x, target.target), [target])
@@ -144,7 +148,7 @@ def compile_set_filter(x: Compiler, e: s.SetFilter, scope: Scope, frame: Frame) 
 
 
 def compile_set_map(x: Compiler, e: s.SetMap, scope: Scope, frame: Frame) -> ast.expr:
-    over, inside = compile_generators(x, e.bounds, scope, frame, e)
+    over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
     body = x.compile_expression(e.body, inside, frame)
     return x.code.call("set_of", x.code.comprehension(body, over))
 
@@ -155,11 +159,15 @@ def compile_function_literal(
     r"""Compile ``[x \in S |-> e]``. It is a tuple if S is 1..n, which is usually known
     statically."""
     code = x.code
-    known = constant_domain(x, e, scope)
-    domains = [found[0] for b in e.bounds if b.domain and (found := x.known_value(b.domain, scope))]
+    known = function_domain_if_constant(x, e, scope)
+    domains = [
+        found[0]
+        for b in e.bounds
+        if b.domain and (found := x.try_evaluate_constant(b.domain, scope))
+    ]
     if any(isinstance(domain, LazySet) and not domain.finite for domain in domains):
-        return code.call("LazyFunction", *compile_domain_and_rule(x, e, scope, frame))
-    over, inside = compile_generators(x, e.bounds, scope, frame, e)
+        return code.call("LazyFunction", *compile_function_domain_and_body(x, e, scope, frame))
+    over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
     body = x.compile_expression(e.body, inside, frame)
     keys = [target_as_load_expression(x, g.target) for g in over]
     key = keys[0] if len(keys) == 1 else code.tuple(keys)
@@ -172,11 +180,11 @@ def compile_function_literal(
     return code.call("function", code.dict_comprehension(key, body, over))
 
 
-def constant_domain(x: Compiler, e: s.FunctionLiteral, scope: Scope) -> Any:
+def function_domain_if_constant(x: Compiler, e: s.FunctionLiteral, scope: Scope) -> Any:
     """Return a function's domain if it is a single constant set, else None."""
     if len(e.bounds) != 1 or len(e.bounds[0].names) != 1 or e.bounds[0].domain is None:
         return None
-    known = x.known_value(e.bounds[0].domain, scope)
+    known = x.try_evaluate_constant(e.bounds[0].domain, scope)
     return None if known is None else known[0]
 
 
@@ -186,7 +194,7 @@ def target_as_load_expression(x: Compiler, target: Any) -> ast.expr:
     return x.code.name(target.id)
 
 
-def compile_domain_and_rule(
+def compile_function_domain_and_body(
     x: Compiler, e: s.FunctionLiteral, scope: Scope, frame: Frame
 ) -> tuple[ast.expr, ast.expr]:
     """Compile a function's domain, and the Python function that computes one entry."""
@@ -206,7 +214,9 @@ def compile_domain_and_rule(
         if bound.tuple and len(e.bounds) > 1:
             whole = code.fresh_name("parts")
             body, own = (
-                code.call(code.call("unpack_argument", code.lambda_(own, body)), code.name(whole)),
+                code.call(
+                    code.call("with_tuple_argument", code.lambda_(own, body)), code.name(whole)
+                ),
                 [whole],
             )
         parameters += own
@@ -214,7 +224,7 @@ def compile_domain_and_rule(
     sets = [b.domain for b in e.bounds if b.domain for _ in (b.names[:1] if b.tuple else b.names)]
     parts = [x.compile_expression(of, scope, frame) for of in sets]
     return parts[0] if len(parts) == 1 else code.call("Products", *parts), code.call(
-        "unpack_argument", rule
+        "with_tuple_argument", rule
     )
 
 
@@ -271,7 +281,7 @@ def compile_except(x: Compiler, e: s.Except, scope: Scope, frame: Frame) -> ast.
         old = x.code.fresh_name("old")
         inside = scope.child_scope({s.AT: LocalBinding(old)})
         new = x.code.lambda_([old], x.compile_expression(update.value, inside, frame))
-        found = x.code.call("update_path", found, x.code.tuple(path), new)
+        found = x.code.call("apply_except_at_path", found, x.code.tuple(path), new)
     return found
 
 
@@ -284,7 +294,7 @@ def compile_if(x: Compiler, e: s.If, scope: Scope, frame: Frame) -> ast.expr:
 
 def compile_case(x: Compiler, e: s.Case, scope: Scope, frame: Frame) -> ast.expr:
     found = (
-        x.code.call("raise_no_case")
+        x.code.call("raise_no_matching_case_arm")
         if e.other is None
         else x.compile_expression(e.other, scope, frame)
     )

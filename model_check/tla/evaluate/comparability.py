@@ -17,7 +17,7 @@ from typing import Any
 
 from ..errors import EvaluationError
 from .values import (
-    FailedArgument,
+    DeferredArgumentError,
     Function,
     LazyFunction,
     ModelValue,
@@ -30,10 +30,10 @@ from .values import (
 from .work_budget import charge_work
 
 __all__ = [
-    "KindError",
-    "are_elements",
+    "IncomparableValuesError",
+    "are_all_in_their_sets",
     "equal",
-    "has_kind",
+    "has_kind_of_set_elements",
     "has_mixed_kinds",
     "is_element",
     "kind_of",
@@ -51,7 +51,7 @@ Clash = tuple[Value, Value] | None
 Summary = frozenset[tuple[tuple[object, ...], object]]
 
 
-class KindError(EvaluationError):
+class IncomparableValuesError(EvaluationError):
     """TLA+ does not answer a question about values of different kinds."""
 
     def __init__(self, question: str) -> None:
@@ -70,46 +70,48 @@ def kind_of(value: Value) -> object:
         return value.type
     if kind is tuple or kind is Function or kind is LazyFunction:
         return dict
-    if kind is FailedArgument:
+    if kind is DeferredArgumentError:
         raise value.error
     return frozenset if hasattr(kind, "finite") else None
 
 
-def has_kind(x: Value, kind: type, s: object) -> bool:
-    """Whether a value has the kind of the elements of ``s``. **Errors** KindError for another."""
+def has_kind_of_set_elements(x: Value, kind: type, s: object) -> bool:
+    """Whether a value has the kind of the elements of ``s``. **Errors** IncomparableValuesError for
+    another."""
     own = kind_of(x)
     if own is not None and own is not kind:
-        raise KindError(f"{show(x)} is in {show(s)}")
+        raise IncomparableValuesError(f"{show(x)} is in {show(s)}")
     return own is kind
 
 
 def equal(a: Value, b: Value) -> bool:
-    """Evaluate ``a = b``. **Errors** KindError."""
+    """Evaluate ``a = b``. **Errors** IncomparableValuesError."""
     if a.__class__ is b.__class__ and a.__class__ in SCALARS:
         return bool(a == b)
     if values_equal(a, b):
         return True
-    _raise_if_clash(_find_clash(a, b))
+    _raise_if_incomparable(_find_incomparable_parts(a, b))
     return False
 
 
 def is_element(x: Value, s: Any) -> bool:
-    r"""Evaluate ``x \in s``. **Errors** KindError."""
+    r"""Evaluate ``x \in s``. **Errors** IncomparableValuesError."""
     if contains(s, x):
         return True
     if s.__class__ is frozenset:
-        _raise_if_clash(_find_clashing_element(x, s))
+        _raise_if_incomparable(_find_incomparable_element(x, s))
     return False
 
 
-def are_elements(pairs: Iterable[tuple[Value, Any]]) -> bool:
-    """Whether each value is in its set. One that certainly is not decides. **Errors** KindError."""
+def are_all_in_their_sets(pairs: Iterable[tuple[Value, Any]]) -> bool:
+    """Whether each value is in its set. One that certainly is not decides.
+    **Errors** IncomparableValuesError."""
     undecided = None
     for x, s in pairs:
         try:
             if not is_element(x, s):
                 return False
-        except KindError as error:
+        except IncomparableValuesError as error:
             undecided = undecided or error
     if undecided is not None:
         raise undecided
@@ -123,27 +125,27 @@ def has_mixed_kinds(s: Collection[Value]) -> bool:
 
 
 def require_one_kind(s: Collection[Value]) -> None:
-    """Check the elements of a new set. **Errors** KindError."""
+    """Check the elements of a new set. **Errors** IncomparableValuesError."""
     if has_mixed_kinds(s):
         examples = {kind_of(x): x for x in s if kind_of(x) is not None}
         first, second, *_ = sorted(examples.values(), key=show)
-        _raise_if_clash((first, second))
+        _raise_if_incomparable((first, second))
 
 
 def require_distinguishable_elements(s: frozenset[Value]) -> None:
-    """Check that all elements are certainly different. **Errors** KindError."""
+    """Check that all elements are certainly different. **Errors** IncomparableValuesError."""
     if len(s) > 1 and _has_two_kinds_at_a_path(_kinds_in_set(s, id(s))):
         charge_work(len(s) ** 2 // 2)
         for a, b in combinations(s, 2):
-            _raise_if_clash(_find_clash(a, b))
+            _raise_if_incomparable(_find_incomparable_parts(a, b))
 
 
-def _raise_if_clash(clash: Clash) -> None:
+def _raise_if_incomparable(clash: Clash) -> None:
     if clash is not None:
-        raise KindError(f"{show(clash[0])} is {show(clash[1])}")
+        raise IncomparableValuesError(f"{show(clash[0])} is {show(clash[1])}")
 
 
-def _find_clash(a: Value, b: Value) -> Clash:
+def _find_incomparable_parts(a: Value, b: Value) -> Clash:
     """Given two unequal values, return parts of them that clash, unless some certainly differ."""
     own = a.__class__
     if own is b.__class__ and (own in SCALARS or (own is Function and _differ_in_a_field(a, b))):
@@ -160,14 +162,18 @@ def _find_clash(a: Value, b: Value) -> Clash:
         return None
     if kind is frozenset:
         sides = ((x, s) for own, s in ((a, b), (b, a)) for x in own if not contains(s, x))
-        return _first_clash_if_all_clash(_find_clashing_element(x, frozenset(s)) for x, s in sides)
+        return _first_clash_if_all_clash(
+            _find_incomparable_element(x, frozenset(s)) for x, s in sides
+        )
     if a.__class__ is b.__class__ is tuple:
         pairs = zip(a, b, strict=True)
     elif values_equal(domain(a), domain(b)):
         pairs = zip(a.values(), map(b.get, a), strict=True)
     else:
-        return _find_clash(domain(a), domain(b))
-    return _first_clash_if_all_clash(_find_clash(x, y) for x, y in pairs if not values_equal(x, y))
+        return _find_incomparable_parts(domain(a), domain(b))
+    return _first_clash_if_all_clash(
+        _find_incomparable_parts(x, y) for x, y in pairs if not values_equal(x, y)
+    )
 
 
 def _differ_in_a_field(a: Function, b: Function) -> bool:
@@ -189,14 +195,14 @@ def _first_clash_if_all_clash(clashes: Iterable[Clash]) -> Clash:
     return first
 
 
-def _find_clashing_element(x: Value, s: frozenset[Value]) -> Clash:
+def _find_incomparable_element(x: Value, s: frozenset[Value]) -> Clash:
     if kind_of(x) is None:
         return None
     if len(s) > FEW_ELEMENTS:
         together = _kinds_in_set(s, id(s)).union(_kinds_by_path(x, ()))
         if not _has_two_kinds_at_a_path(together):
             return None
-    return next(filter(None, (_find_clash(x, y) for y in s)), None)
+    return next(filter(None, (_find_incomparable_parts(x, y) for y in s)), None)
 
 
 @lru_cache(1 << 8)

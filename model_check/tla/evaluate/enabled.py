@@ -12,7 +12,7 @@ from .. import syntax as s
 from ..errors import TlaError
 from ..names import DefinedOperator, Meaning, Scope, Substitution, Variable
 from .action_context import ActionContext, CompileMode, Continuation
-from .enabled_in_instances import find_ambiguity, require_agreement
+from .enabled_in_instances import ambiguous_enabled_error, common_value_of_enabled_readings
 from .frames import Frame, PartialState, WholeState
 from .recursive_actions import ActionCompilerInterface
 
@@ -53,29 +53,33 @@ class EnabledCompiler:
 
     def compile_enabled(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         """Compile ``ENABLED e`` to a function that tests whether a step exists."""
-        home, seen, error = scope.module_scope, self.scope_with_own_variables(scope), None
+        home, seen, error = (
+            scope.module_scope,
+            self.instance_scope_with_fresh_variables(scope),
+            None,
+        )
         if home is not self.x.root.scope:
             names = sorted(home.variables)
             targets = {n: self.actions.as_variable(s.Apply(n), home, primed=False) for n in names}
-            error = find_ambiguity(self.x.levels, e, scope, targets)
+            error = ambiguous_enabled_error(self.x.levels, e, scope, targets)
         if error is None:
-            return self.compile_enabled_in(e, scope, frame, seen)
+            return self.compile_enabled_in_scope(e, scope, frame, seen)
         if home.module is None:
             raise error
         # Evaluate it as TLA+ defines it, and in each way in which TLC may read the arguments.
-        readings = [self.compile_enabled_in(e, scope, frame, seen)]
-        own = self.elaborate_with_own_variables(home, home.module, also_renamed=True)
+        readings = [self.compile_enabled_in_scope(e, scope, frame, seen)]
+        own = self.elaborate_with_fresh_variables(home, home.module, also_renamed=True)
         assert own is not None
         apart = copy_scope_with_new_parent(scope, {home: own[0]}, arguments=False), own[1]
         try:
             others = [apart] if seen is None else [apart, None]
-            readings += [self.compile_enabled_in(e, scope, frame, x) for x in others]
+            readings += [self.compile_enabled_in_scope(e, scope, frame, x) for x in others]
         except TlaError:
             raise error from None
-        check = self.x.store_global(partial(require_agreement, error), "agreement")
+        check = self.x.store_global(partial(common_value_of_enabled_readings, error), "agreement")
         return self.code.call(check, *readings)
 
-    def compile_enabled_in(
+    def compile_enabled_in_scope(
         self, e: s.Expr, scope: Scope, frame: Frame, seen: OwnVariables | None
     ) -> ast.expr:
         """Compile ``ENABLED e``, in the scope ``seen`` if there is one."""
@@ -94,7 +98,7 @@ class EnabledCompiler:
         finally:
             self.actions.variables = variables
 
-    def compile_step_test(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+    def compile_composition_as_predicate(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         r"""Compile ``A \cdot B`` to a test of a step whose two states are known."""
         if frame.then is None:
             advice = "use `\\cdot` in actions and in properties `[][...]_vars`"
@@ -131,7 +135,7 @@ class EnabledCompiler:
         self.x.globals.setdefault(made, None)
         return code.call(made, *[code.name(n) for n in names])
 
-    def scope_with_own_variables(self, scope: Scope) -> OwnVariables | None:
+    def instance_scope_with_fresh_variables(self, scope: Scope) -> OwnVariables | None:
         """Return the scope of an instance in which fresh variables replace the substituted
         expressions, or None if there are none.
 
@@ -145,11 +149,11 @@ class EnabledCompiler:
         if at is None or at.module is None:
             return None
         if id(at) not in self.seen:
-            self.seen[id(at)] = self.elaborate_with_own_variables(at, at.module)
+            self.seen[id(at)] = self.elaborate_with_fresh_variables(at, at.module)
         made = self.seen[id(at)]
         return None if made is None else (copy_scope_with_new_parent(scope, {at: made[0]}), made[1])
 
-    def elaborate_with_own_variables(
+    def elaborate_with_fresh_variables(
         self, scope: Scope, module: s.Module, *, also_renamed: bool = False
     ) -> OwnVariables | None:
         given: dict[str, Meaning] = {name: scope.names[name] for name in scope.declared}

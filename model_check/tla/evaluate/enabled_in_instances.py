@@ -24,10 +24,14 @@ from ..names import (
 )
 from .levels import NEXT, PRIMED, LevelAnalysis, children
 
-__all__ = ["depends_on_instantiation", "find_ambiguity", "require_agreement"]
+__all__ = [
+    "ambiguous_enabled_error",
+    "common_value_of_enabled_readings",
+    "depends_on_instantiation",
+]
 
 
-def find_ambiguity(
+def ambiguous_enabled_error(
     levels: LevelAnalysis, e: s.Expr, scope: Scope, targets: Mapping[str, Variable | None]
 ) -> TlaError | None:
     """Return an error if ``ENABLED e`` primes a substituted variable through a parameter or a LET.
@@ -35,16 +39,18 @@ def find_ambiguity(
     ``targets`` has what each variable of the module stands for; None for an expression.
     """
     home = scope.module_scope
-    separate = separate_variables(home, targets)
+    separate = independently_assignable_variables(home, targets)
     renamed = {t: name for name, t in targets.items() if t is not None and t.name != name}
     if renamed:  # that matters only if `e` also primes the module's own variable
         arguments = {
-            n: FormalParameter(-1) for n, m in names_in(e, scope) if is_argument(n, m, home)
+            n: FormalParameter(-1)
+            for n, m in used_names_with_meanings(e, scope)
+            if is_parameter_or_let_binding(n, m, home)
         }
         if levels.level_of(e, scope.child_scope(arguments)) & NEXT:
             separate.update(renamed.items())
     for name, meaning in primed_arguments(levels, e, scope) if separate else ():
-        reached = dependencies(meaning)
+        reached = transitively_referenced_meanings(meaning)
         for variable in (v for target, v in separate.items() if target in reached):
             return TlaError(
                 f"TLC may keep {variable}' apart from the one in {name} under ENABLED, as the "
@@ -57,7 +63,9 @@ def find_ambiguity(
     return None
 
 
-def separate_variables(home: Scope, targets: Mapping[str, Variable | None]) -> dict[Meaning, str]:
+def independently_assignable_variables(
+    home: Scope, targets: Mapping[str, Variable | None]
+) -> dict[Meaning, str]:
     """Return the variables of an instance that ENABLED may assign apart from their ``targets``."""
     known = [target for target in targets.values() if target is not None]
     has_aliases = len(set(known)) < len(known)
@@ -70,20 +78,21 @@ def depends_on_instantiation(
     levels: LevelAnalysis, e: s.Expr, scope: Scope, targets: Mapping[str, Variable | None]
 ) -> bool:
     """Whether ``ENABLED e`` may change its value if the ``targets`` are substituted into ``e``."""
-    separate = separate_variables(scope.module_scope, targets)
-    return find_ambiguity(levels, e, scope, targets) is not None or any(
-        separate.keys() & dependencies(meaning) for _, meaning in names_in(e, scope)
+    separate = independently_assignable_variables(scope.module_scope, targets)
+    return ambiguous_enabled_error(levels, e, scope, targets) is not None or any(
+        separate.keys() & transitively_referenced_meanings(meaning)
+        for _, meaning in used_names_with_meanings(e, scope)
     )
 
 
-def require_agreement(error: TlaError, *readings: bool) -> bool:
+def common_value_of_enabled_readings(error: TlaError, *readings: bool) -> bool:
     """Return the value of an ambiguous ENABLED if all of its readings give the same."""
     if len(set(readings)) > 1:
         raise error
     return readings[0]
 
 
-def is_argument(name: str, meaning: Meaning, home: Scope) -> bool:
+def is_parameter_or_let_binding(name: str, meaning: Meaning, home: Scope) -> bool:
     return isinstance(meaning, Substitution | CachedExpression) and name not in home.declared
 
 
@@ -101,9 +110,9 @@ def primed_arguments(
         as_parameter = scope.child_scope({name: FormalParameter(0)})
         return is_primed or bool(levels.level_of(e, as_parameter) & PRIMED)
 
-    for name, meaning in names_in(e, scope):
-        if is_argument(name, meaning, scope.module_scope):
-            if levels.meaning_level(meaning) & NEXT or primes(name):
+    for name, meaning in used_names_with_meanings(e, scope):
+        if is_parameter_or_let_binding(name, meaning, scope.module_scope):
+            if levels.level_of_resolved_name(meaning) & NEXT or primes(name):
                 yield name, meaning
         elif isinstance(meaning, DefinedOperator) and meaning not in enclosing:
             # An operator of a LET may use a parameter of the definition around it.
@@ -116,7 +125,7 @@ def primed_arguments(
                 )
 
 
-def names_in(e: s.Expr, scope: Scope) -> Iterator[tuple[str, Meaning]]:
+def used_names_with_meanings(e: s.Expr, scope: Scope) -> Iterator[tuple[str, Meaning]]:
     """Yield the names of ``scope`` that an expression uses, with their meanings."""
     parts = [part for part, _ in children(e)]
     if isinstance(e, s.Subexpression):
@@ -127,23 +136,23 @@ def names_in(e: s.Expr, scope: Scope) -> Iterator[tuple[str, Meaning]]:
         if (meaning := scope.find(name)) is not None:
             yield name, meaning
     for part in parts:
-        yield from names_in(part, scope)
+        yield from used_names_with_meanings(part, scope)
 
 
-def dependencies(start: Meaning) -> set[Meaning]:
+def transitively_referenced_meanings(start: Meaning) -> set[Meaning]:
     """Return all the meanings that a meaning refers to, directly or not."""
     found, pending = {start}, [start]
     while pending:
         used: list[Meaning] = []
         match pending.pop():
             case Substitution(e, scope) | CachedExpression(_, e, scope):
-                used = [meaning for _, meaning in names_in(e, scope)]
+                used = [meaning for _, meaning in used_names_with_meanings(e, scope)]
             case DefinedOperator(s.Definition(_, _, body), scope):
                 if isinstance(body, s.Instance):  # it may substitute any variable implicitly
                     home = scope.module_scope
                     used = [home.names[name] for name in home.variables]
                 else:
-                    used = [meaning for _, meaning in names_in(body, scope)]
+                    used = [meaning for _, meaning in used_names_with_meanings(body, scope)]
             case _:
                 pass
         pending += set(used) - found

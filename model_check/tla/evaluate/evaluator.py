@@ -54,7 +54,7 @@ class Evaluator:
             self._starts = self.steps_of.compile_init(*self.conjunction(self.model.initial))
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
-    def compile_in_tlc_order(
+    def compile_init_and_next_in_tlc_order(
         self, *, duplicates: bool
     ) -> tuple[Callable[..., None], Callable[..., None], list[ActionLabel]]:
         """Return functions that give a visitor each initial state, and each :data:`Step` out of a
@@ -84,7 +84,7 @@ class Evaluator:
         name, labels = self._successors
         return self.x.globals[name], labels
 
-    def compile_delimited_successors(self) -> Callable[[State], list[tuple[int, State]]]:
+    def compile_successors_with_action_markers(self) -> Callable[[State], list[tuple[int, State]]]:
         """Like the function of :meth:`successors`; its code shows where each action begins."""
         assert self.model.next is not None
         name, _ = self.steps_of.compile_successors(*self.model.next, delimited=True)
@@ -104,9 +104,9 @@ class Evaluator:
     def compile_predicate(self, formulas: Sequence[Formula], *, steps: bool = False) -> Any:
         """Compile a conjunction to a function of a state, or of a state and the next."""
         e, scope = self.conjunction(formulas)
-        return self.compile_function((s.Apply("/\\", (e,), at=e.at), scope), steps=steps)
+        return self.compile_formula_to_function((s.Apply("/\\", (e,), at=e.at), scope), steps=steps)
 
-    def compile_function(self, formula: Formula, *, steps: bool = False) -> Any:
+    def compile_formula_to_function(self, formula: Formula, *, steps: bool = False) -> Any:
         """Compile a formula to a function of a state, or with ``steps`` of a state and the next."""
         code = self.x.code
         now, then = code.fresh_state_name("now"), code.fresh_state_name("then")
@@ -123,7 +123,7 @@ class Evaluator:
     def compile_alias(self) -> Any:
         """Compile ALIAS to a function of a state and the next; None if there is none."""
         alias = self.model.alias
-        return alias and self.compile_function((alias.formula, alias.scope), steps=True)
+        return alias and self.compile_formula_to_function((alias.formula, alias.scope), steps=True)
 
     def compile_conjunction(self, claims: Sequence[NamedFormula], *, steps: bool = False) -> Any:
         """Compile the conjunction of named formulas to one function; None if there are none."""

@@ -28,8 +28,8 @@ from ..names import (
     Substitution,
     Variable,
 )
-from .ast_builder import FILENAME, AstBuilder, is_trivial
-from .binders import BINDERS, compile_domain_and_rule
+from .ast_builder import FILENAME, AstBuilder, is_cheap_and_total
+from .binders import BINDERS, compile_function_domain_and_body
 from .built_in_modules import MODULES
 from .frames import CLOSED, Frame, WholeState
 from .levels import (
@@ -47,17 +47,17 @@ from .levels import (
 )
 from .memoisation import (
     charge_work_per_call,
-    is_expensive,
+    iterates_or_builds_lazy_set,
     lazy_constant,
     memoise_by_arguments,
     memoise_by_state,
 )
 from .operators import ANY, BUILT_IN, HELPERS
 from .order_dependence import IN_ORDER, OrderDependence
-from .tlc_operators import compile_tlc_operator, wrap_arguments
+from .tlc_operators import compile_tlc_operator, wrap_lazy_built_in_arguments
 from .tlc_order import in_tlc_order
-from .values import FailedArgument, Value
-from .work_budget import BudgetExceeded, speculative
+from .values import DeferredArgumentError, Value
+from .work_budget import BudgetExceeded, abort_if_slow
 
 __all__ = ["ExpressionCompiler"]
 
@@ -86,7 +86,7 @@ class ExpressionCompiler:
         self.levels = levels or LevelAnalysis(root)
         self.code = AstBuilder()
         self.globals: dict[str, Any] = dict(HELPERS)
-        self.globals["unset"] = FailedArgument(
+        self.globals["unset"] = DeferredArgumentError(
             EvaluationError(
                 "a variable is used before it has a value", "give it one in an earlier conjunct"
             )
@@ -113,7 +113,7 @@ class ExpressionCompiler:
     # ------------------------------------------------------------------------ expressions
     def compile_expression(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         """Compile an expression to a Python syntax tree."""
-        before = self.code.move_to(e.at)
+        before = self.code.set_source_location(e.at)
         try:
             return self.fold_constant(e, scope) or self.compile_by_node_type(e, scope, frame)
         finally:
@@ -181,7 +181,7 @@ class ExpressionCompiler:
             except (ArithmeticError, LookupError, TypeError, NameError, RecursionError):
                 pass
         found = self.constants[key]
-        return None if found is None else self.load_constant(found)
+        return None if found is None else self.compile_constant_use(found)
 
     def define_constant(self, code: ast.expr, name: str) -> str:
         """Evaluate a constant and return its global name. If that takes long, return the name of a
@@ -189,8 +189,8 @@ class ExpressionCompiler:
         if isinstance(code, ast.Name) and code.id in self.globals and code.id not in self.sources:
             return code.id
         try:
-            with speculative():
-                return self.store_global(self.run_code(code), name)
+            with abort_if_slow():
+                return self.store_global(self.eval_python_ast(code), name)
         except BudgetExceeded:
             made = self.code.fresh_name(name)
             self.define_function(
@@ -199,13 +199,13 @@ class ExpressionCompiler:
             self.globals[made] = lazy_constant(self.globals[made])
             return made
 
-    def load_constant(self, name: str) -> ast.expr:
+    def compile_constant_use(self, name: str) -> ast.expr:
         if name in self.sources:
             return self.code.call(name)
         value = self.globals[name]
         return self.code.constant(value) if type(value) in PLAIN else self.code.name(name)
 
-    def known_value(self, e: s.Expr, scope: Scope) -> tuple[Value] | None:
+    def try_evaluate_constant(self, e: s.Expr, scope: Scope) -> tuple[Value] | None:
         """Return a constant expression's value in a one-element tuple, or None."""
         if isinstance(e, s.Number | s.String):
             return (e.value,)
@@ -216,11 +216,11 @@ class ExpressionCompiler:
 
     def evaluate_constant(self, e: s.Expr, scope: Scope) -> Value:
         """Evaluate a constant expression. **Errors** EvaluationError and Python's own errors."""
-        known = self.known_value(e, scope)
+        known = self.try_evaluate_constant(e, scope)
         return (
             known[0]
             if known is not None
-            else self.run_code(self.compile_by_node_type(e, scope, CLOSED))
+            else self.eval_python_ast(self.compile_by_node_type(e, scope, CLOSED))
         )
 
     def store_global(self, value: Value, name: str) -> str:
@@ -228,7 +228,7 @@ class ExpressionCompiler:
         self.globals[code] = value
         return code
 
-    def sorted_set_name(self, values: frozenset[Value]) -> str:
+    def store_sorted_set_as_global(self, values: frozenset[Value]) -> str:
         """Return the name of a global that holds the elements of a constant set in order."""
         # Keyed by identity, because Python considers {0, 1} equal to BOOLEAN.
         name = f"each_of_{id(values)}"
@@ -236,24 +236,24 @@ class ExpressionCompiler:
             self.sorted[name], self.globals[name] = values, tuple(in_tlc_order(values))
         return name
 
-    def run_code(self, code: ast.expr) -> Value:
+    def eval_python_ast(self, code: ast.expr) -> Value:
         if isinstance(code, ast.Constant):
             return code.value
         if isinstance(code, ast.Name) and code.id in self.globals:
             return self.globals[code.id]
-        return eval(compile_tree(ast.Expression(code), "eval"), self.globals)
+        return eval(compile_ast_to_bytecode(ast.Expression(code), "eval"), self.globals)
 
     def define_function(self, function: ast.stmt) -> None:
         """Add a function to the generated program."""
         assert isinstance(function, ast.FunctionDef)
         self.sources[function.name] = function
-        exec(compile_tree(ast.Module([function], []), "exec"), self.globals)
+        exec(compile_ast_to_bytecode(ast.Module([function], []), "exec"), self.globals)
 
     # --------------------------------------------------------------------------- operators
     def compile_application(self, e: s.Apply, scope: Scope, frame: Frame) -> ast.expr:
         meaning, _ = self.levels.resolve_name(e, scope)
         if meaning is not None:
-            return self.compile_meaning(meaning, [(a, scope) for a in e.args], e, frame)
+            return self.compile_resolved_name(meaning, [(a, scope) for a in e.args], e, frame)
         match e.name, e.args:
             case "TRUE" | "FALSE", ():
                 return self.code.constant(e.name == "TRUE")
@@ -297,7 +297,7 @@ class ExpressionCompiler:
             advice = f"add {home} to EXTENDS" + (f", or {advice}" if close else "")
         return TlaError(f"{e.name} is not defined here", advice, e.at, "TLA105")
 
-    def compile_meaning(
+    def compile_resolved_name(
         self, meaning: Meaning, args: Sequence[Given], e: s.Expr, frame: Frame
     ) -> ast.expr:
         """Compile what a name denotes, applied to arguments."""
@@ -338,7 +338,7 @@ class ExpressionCompiler:
                 ):
                     line = code.constant(code.where["lineno"])
                     given[IN_ORDER[name]] = code.call("watched", line, given[IN_ORDER[name]])
-                return code.call(self.values[key], *wrap_arguments(self, name, given))
+                return code.call(self.values[key], *wrap_lazy_built_in_arguments(self, name, given))
             case Substitution(expression, scope):
                 return self.compile_operator_call(expression, scope, args, frame)
             case DefinedOperator():
@@ -390,7 +390,7 @@ class ExpressionCompiler:
         assert isinstance(e, s.Apply)
         meaning, _ = self.levels.resolve_name(e, scope)
         if meaning is not None:
-            return self.compile_meaning(meaning, args, e, frame)
+            return self.compile_resolved_name(meaning, args, e, frame)
         names = {f"{i}": Substitution(*a) for i, a in enumerate(args)}
         applied = s.Apply(e.name, tuple(s.Apply(n, at=e.at) for n in names), at=e.at)
         return self.compile_expression(applied, scope.child_scope(names), frame)
@@ -464,7 +464,7 @@ class ExpressionCompiler:
         by_name = self.levels.is_called_by_name(defined, args, e.at)
         if by_name or (level & NEXT and frame.then is None):
             if not args:
-                return self.compile_body(defined, frame)
+                return self.compile_nullary_definition_body(defined, frame)
             names = [p.name for p in definition.parameters]
             given = {n: Substitution(*a) for n, a in zip(names, args, strict=True)}
             return self.compile_expression(body, defined.scope.child_scope(given), frame)
@@ -482,22 +482,24 @@ class ExpressionCompiler:
             impure, body = self.impure, defined.definition.body
             self.unfinished[key] = None
             try:
-                code = self.compile_body(defined, CLOSED)
+                code = self.compile_nullary_definition_body(defined, CLOSED)
             finally:
                 reference = self.unfinished.pop(key)
             assert not isinstance(body, s.Instance)
             if self.levels.level_of(body, defined.scope) & DRAWN:
-                with speculative(False):
+                with abort_if_slow(False):
                     code, self.impure = (
-                        self.code.name(self.store_global(self.run_code(code), "drawn")),
+                        self.code.name(self.store_global(self.eval_python_ast(code), "drawn")),
                         impure,
                     )
             name = self.values[key] = self.define_constant(code, defined.definition.name)
             if reference is not None:
-                self.globals[reference] = lambda: self.run_code(self.load_constant(name))
-        return self.load_constant(self.values[key])
+                self.globals[reference] = lambda: self.eval_python_ast(
+                    self.compile_constant_use(name)
+                )
+        return self.compile_constant_use(self.values[key])
 
-    def compile_body(self, defined: DefinedOperator, frame: Frame) -> ast.expr:
+    def compile_nullary_definition_body(self, defined: DefinedOperator, frame: Frame) -> ast.expr:
         """Compile the body of a definition without parameters, possibly a recursive function."""
         definition = defined.definition
         assert not isinstance(definition.body, s.Instance)
@@ -507,7 +509,7 @@ class ExpressionCompiler:
         itself = code.fresh_name(definition.name)
         scope = defined.scope.child_scope({definition.name: LocalBinding(itself)})
         assert isinstance(definition.body, s.FunctionLiteral)
-        domain, rule = compile_domain_and_rule(self, definition.body, scope, frame)
+        domain, rule = compile_function_domain_and_body(self, definition.body, scope, frame)
         return code.call("recursive_function", domain, code.lambda_([itself], rule))
 
     def compile_call(
@@ -524,12 +526,12 @@ class ExpressionCompiler:
             )
             try:
                 older = set(self.functions) if here else None
-                self.generate_function(defined, level, made, frame if here else None)
+                self.generate_function_for_definition(defined, level, made, frame if here else None)
                 if older and made.captured and made.has_indirect_calls:
                     # The functions that call back must also pass the captured names on.
                     for inner in [k for k in self.functions if len(k) > 1 and k not in older]:
                         del self.functions[inner]
-                    self.generate_function(defined, level, made, frame)
+                    self.generate_function_for_definition(defined, level, made, frame)
             except Exception:  # also Python's own, from a constant without a value
                 del self.functions[key]
                 raise
@@ -561,17 +563,17 @@ class ExpressionCompiler:
             return self.compile_as_function(*arg, parameter.arity, frame)
         value = self.compile_argument(arg, frame)
         assert not isinstance(definition.body, s.Instance)
-        if is_trivial(value) or is_strict_in(definition.body, parameter.name):
+        if is_cheap_and_total(value) or is_strict_in(definition.body, parameter.name):
             return value
-        return self.code.call("defer_error", self.code.lambda_([], value))
+        return self.code.call("evaluate_deferring_error", self.code.lambda_([], value))
 
-    def generate_function(
+    def generate_function_for_definition(
         self, defined: DefinedOperator, level: int, made: _GeneratedFunction, here: Frame | None
     ) -> None:
         """Generate a definition's function. Names captured from the enclosing code become
         additional parameters (lambda lifting)."""
         definition, code = defined.definition, self.code
-        before = code.move_to(definition.at)
+        before = code.set_source_location(definition.at)
         names, frame = [], here
         if frame is None:
             now, then = (
@@ -591,7 +593,7 @@ class ExpressionCompiler:
                 definition.body, defined.scope.child_scope(locals_), frame
             )
         else:
-            body = self.compile_body(defined, frame)
+            body = self.compile_nullary_definition_body(defined, frame)
         if made.captured is None:
             made.captured = self.captured_python_names(body, names) if here is not None else []
             made.has_indirect_calls = bool(made.calls) and not {*made.calls} <= {*ast.walk(body)}
@@ -613,7 +615,7 @@ class ExpressionCompiler:
         code.where = before
 
     def is_worth_memoising(self, body: s.Expr) -> bool:
-        return is_expensive(body)
+        return iterates_or_builds_lazy_set(body)
 
     def captured_python_names(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
         """List the names that a piece of code captures from the enclosing code."""
@@ -662,7 +664,7 @@ class ExpressionCompiler:
                 elif level and used > 1:
                     name = self.code.fresh_name(definition.name)
                     value = self.compile_expression(body, scope, frame)
-                    needed = is_trivial(value) or is_strict_in(e.body, definition.name)
+                    needed = is_cheap_and_total(value) or is_strict_in(e.body, definition.name)
                     if not needed:
                         value = self.code.call("Thunk", self.code.lambda_([], value))
                     values.append((name, value))
@@ -678,7 +680,7 @@ def raise_circular_constant() -> Value:
     raise EvaluationError("this constant needs its own value", "give the recursion an end")
 
 
-def compile_tree(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
+def compile_ast_to_bytecode(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
     """Compile a Python syntax tree. Syntax warnings are suppressed, because the same problems raise
     errors on evaluation."""
     with warnings.catch_warnings():

@@ -15,15 +15,15 @@ from contextlib import suppress
 from .. import syntax as s
 from ..errors import EvaluationError
 from ..names import CachedExpression, DefinedOperator, Meaning, Scope, Substitution
-from .binders import compile_ordered_generators
+from .binders import compile_clauses_in_tlc_order
 from .expressions import ExpressionCompiler
 from .frames import Frame
 from .levels import DRAWN
 
-__all__ = ["compile_every_branch"]
+__all__ = ["compile_guard_without_short_circuit"]
 
 
-def compile_every_branch(
+def compile_guard_without_short_circuit(
     x: ExpressionCompiler, e: s.Expr, scope: Scope, frame: Frame
 ) -> ast.expr | None:
     """Compile a formula that assigns no variable; None if it has no choice."""
@@ -36,12 +36,12 @@ class _GuardCompiler:
         self.unfolding: list[DefinedOperator] = []
 
     def compile(self, e: s.Expr, scope: Scope) -> ast.expr | None:
-        x, before = self.x, self.code.move_to(e.at)
+        x, before = self.x, self.code.set_source_location(e.at)
         try:
             found = self.compile_by_node_type(e, scope)
             if found is not None and not x.levels.level_of(e, scope):
                 with suppress(EvaluationError, ArithmeticError, LookupError, TypeError, NameError):
-                    return x.load_constant(x.define_constant(found, "k"))
+                    return x.compile_constant_use(x.define_constant(found, "k"))
             return found
         finally:
             self.code.where = before
@@ -94,13 +94,13 @@ class _GuardCompiler:
         )
         if not arms:
             return None
-        found = self.code.call("raise_no_case") if e.other is None else arms.pop()
+        found = self.code.call("raise_no_matching_case_arm") if e.other is None else arms.pop()
         for (test, _), arm in zip(reversed(e.arms), reversed(arms), strict=True):
             found = self.code.conditional(self.compile_short_circuiting(test, scope), arm, found)
         return found
 
     def compile_quantifier(self, e: s.Quantified, scope: Scope) -> ast.expr | None:
-        over, inside = compile_ordered_generators(self.x, e, scope, self.frame)
+        over, inside = compile_clauses_in_tlc_order(self.x, e, scope, self.frame)
         body = self.compile(e.body, inside)
         if e.kind == "\\A":
             return body and self.code.call("all", self.code.generator(body, over))
@@ -109,7 +109,7 @@ class _GuardCompiler:
 
     def compile_name(self, meaning: Meaning, e: s.Apply, scope: Scope) -> ast.expr | None:
         given = [Substitution(arg, scope) for arg in e.args]
-        if any(self.x.levels.meaning_level(arg) & DRAWN for arg in given):
+        if any(self.x.levels.level_of_resolved_name(arg) & DRAWN for arg in given):
             return None  # an argument must be drawn only once
         match meaning:
             case Substitution(s.Lambda(names, body), inside):

@@ -41,7 +41,7 @@ __all__ = [
     "count_uses",
     "has_forward_reference",
     "is_strict_in",
-    "select_part",
+    "select_subexpression",
 ]  # fmt: skip
 
 NOW, NEXT, TEMPORAL, PARAMETER, PRIMED, LOCAL, ENABLES, DRAWN = 1, 2, 4, 8, 16, 32, 64, 128
@@ -162,7 +162,7 @@ class LevelAnalysis:
                 case _:
                     pass
             return level | TEMPORAL if e.name in TEMPORAL_OPERATORS else level
-        own = self.meaning_level(meaning)
+        own = self.level_of_resolved_name(meaning)
         if isinstance(meaning, BuiltInOperator) and meaning.name == "TLCEvalDefinition":
             own |= NOW
         if not e.args:  # then any parameters are those of the enclosing definition
@@ -179,14 +179,14 @@ class LevelAnalysis:
                 level &= ~NEXT
         if own & PRIMED or (
             isinstance(meaning, DefinedOperator)
-            and self.has_priming_argument(meaning, e.args, scope)
+            and self.has_operator_argument_that_primes(meaning, e.args, scope)
         ):
             level |= primed_level(level)
         # Unless the operator uses a parameter of an enclosing definition, PRIMED refers to its own
         # parameters.
         return (own if own & PARAMETER else own & ~PRIMED) | level
 
-    def has_priming_argument(
+    def has_operator_argument_that_primes(
         self, defined: DefinedOperator, args: tuple[s.Expr, ...], scope: Scope
     ) -> bool:
         """Whether a definition is given an operator that primes its arguments."""
@@ -221,11 +221,11 @@ class LevelAnalysis:
             raise unsupported_construct(what, "pass only values, bound by `\\E v \\in {e}`", at)
         return False
 
-    def is_interval(self, e: s.Apply, scope: Scope) -> bool:
+    def is_built_in_range_operator(self, e: s.Apply, scope: Scope) -> bool:
         """Whether this is ``a..b`` of Naturals. A module may define its own ``..`` instead."""
         return e.name == ".." and self.resolve_name(e, scope)[0] is None
 
-    def meaning_level(self, meaning: Meaning) -> int:
+    def level_of_resolved_name(self, meaning: Meaning) -> int:
         """Return the level of a name without its arguments. PRIMED means that it primes a
         parameter, and PARAMETER that it uses a parameter of an enclosing definition."""
         match meaning:
@@ -364,10 +364,10 @@ class LevelAnalysis:
         if names:
             given = dict(zip(names, e.whole.args, strict=True))
             inside = inside.child_scope({n: Substitution(a, scope) for n, a in given.items()})
-        return select_part(e, body), inside
+        return select_subexpression(e, body), inside
 
 
-def select_part(e: s.Subexpression, body: s.Expr, *, is_used: bool = True) -> s.Expr:
+def select_subexpression(e: s.Subexpression, body: s.Expr, *, is_used: bool = True) -> s.Expr:
     """Return the part of ``body`` that a reference selects. One that is not used may also point
     into a construct whose parts cannot be selected here."""
     for step in e.steps:

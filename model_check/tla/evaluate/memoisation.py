@@ -8,12 +8,12 @@ from functools import cache
 from .. import syntax as s
 from ..errors import EvaluationError
 from .levels import bound_names, children
-from .values import Value, have_same_kinds
+from .values import Value, agree_on_boolean_versus_integer
 from .work_budget import charge_work, check_budget_before_long_work
 
 __all__ = [
     "charge_work_per_call",
-    "is_expensive",
+    "iterates_or_builds_lazy_set",
     "lazy_constant",
     "memoise_by_arguments",
     "memoise_by_state",
@@ -51,7 +51,7 @@ def memoise_by_arguments(function: Callable[..., Value]) -> Callable[..., Value]
     def memoised(*args: Value) -> Value:
         try:
             asked, value = known[args]
-            if have_same_kinds(asked, args):
+            if agree_on_boolean_versus_integer(asked, args):
                 return value
         except KeyError:
             pass
@@ -86,10 +86,10 @@ def lazy_constant(function: Callable[[], Value]) -> Callable[[], Value]:
     return value
 
 
-def is_expensive(e: s.Expr) -> bool:
+def iterates_or_builds_lazy_set(e: s.Expr) -> bool:
     """Whether an expression iterates over a set or constructs a lazy set."""
     described = isinstance(e, s.FunctionSet | s.RecordSet)
     powerset = isinstance(e, s.Apply) and e.name == "SUBSET"
     if described or powerset or bound_names(e):
         return True
-    return any(is_expensive(child) for child, _ in children(e))
+    return any(iterates_or_builds_lazy_set(child) for child, _ in children(e))

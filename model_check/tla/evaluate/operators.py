@@ -17,18 +17,18 @@ from .compiler_interface import Compiler
 from .frames import Frame, unassigned_read_message
 from .registers import (
     REGISTERS,
+    get_and_set_register,
     get_register,
     get_trace,
     register_or_default,
     set_register,
-    update_register,
 )
 from .sets import Filtered, Functions, LazySet, Products, Records, Subsets, interval
 from .standard_modules import choose, expect_sequence
 from .string_conversion import evaluate_for_display
 from .tlc_order import in_tlc_order
 from .values import (
-    FailedArgument,
+    DeferredArgumentError,
     Function,
     LazyFunction,
     ModelValue,
@@ -74,8 +74,8 @@ def put(f: Value, key: Value, value: Value) -> Value:
 
 
 def ignore_update_outside_domain(f: Value, key: Value) -> Value:
-    """Return a function for whose domain a key was not found. **Errors** KindError for a key of
-    another kind, as in TLC; EvaluationError for any such key of a tuple or a record.
+    """Return a function for whose domain a key was not found. **Errors** IncomparableValuesError
+    for a key of another kind, as in TLC; EvaluationError for any such key of a tuple or a record.
 
     TLC rejects ``[<<>> EXCEPT !.a = 1]``, but not the same of ``[x \\in {} |-> 0]``. Equal values
     are not told apart here, so both are errors.
@@ -93,13 +93,13 @@ def ignore_update_outside_domain(f: Value, key: Value) -> Value:
     return f
 
 
-def update_path(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]) -> Value:
+def apply_except_at_path(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]) -> Value:
     """Compute an EXCEPT with a path of keys, where ``new`` maps the old value to the new one."""
     key, *rest = path
     if not contains(domain(f), key):
         return ignore_update_outside_domain(f, key)
     old = apply(f, key)
-    return put(f, key, update_path(old, tuple(rest), new) if rest else new(old))
+    return put(f, key, apply_except_at_path(old, tuple(rest), new) if rest else new(old))
 
 
 def recursive_function(
@@ -111,7 +111,7 @@ def recursive_function(
     return made
 
 
-def unpack_argument(f: Callable[..., Value]) -> Callable[[Value], Value]:
+def with_tuple_argument(f: Callable[..., Value]) -> Callable[[Value], Value]:
     return lambda parts: f(*expect_sequence(parts))
 
 
@@ -136,20 +136,20 @@ class Thunk:
         return self._value
 
 
-def defer_error(make: Callable[[], Value]) -> Value:
+def evaluate_deferring_error(make: Callable[[], Value]) -> Value:
     """Evaluate an argument, and defer any error until the value is used."""
     try:
         return make()
     except (EvaluationError, ArithmeticError, LookupError, TypeError, AttributeError) as error:
-        return FailedArgument(error)
+        return DeferredArgumentError(error)
 
 
 def unbounded_choose(where: str) -> Value:
     """Evaluate an unbounded CHOOSE: a new model value, which is in none of the module's sets."""
-    return ModelValue.named(f"CHOOSE@{where}")
+    return ModelValue.get_or_create(f"CHOOSE@{where}")
 
 
-def check_chosen_value(fits: bool, value: Value) -> Value:
+def require_choose_predicate_holds(fits: bool, value: Value) -> Value:
     """Return the value of an unbounded CHOOSE, provided that it satisfies the predicate."""
     if not fits:
         raise EvaluationError(
@@ -159,26 +159,26 @@ def check_chosen_value(fits: bool, value: Value) -> Value:
     return value
 
 
-def raise_no_case() -> Value:
+def raise_no_matching_case_arm() -> Value:
     raise EvaluationError("no arm of the CASE is true", "add `[] OTHER -> ...`")
 
 
 def union(s: Any) -> Any:
     """Compute ``UNION s``."""
     if all(not isinstance(x, LazySet) or x.finite for x in strict.expect_set(s)):
-        return strict.set_of([x for part in s for x in strict.charge_iteration(part)])
+        return strict.set_of([x for part in s for x in strict.charge_loop_work(part)])
     return reduce(or_, s)
 
 
 def between(low: int, x: Value, high: int) -> bool:
-    if isinstance(x, FailedArgument):
+    if isinstance(x, DeferredArgumentError):
         raise x.error
     if x.__class__ is int:
         return bool(low <= x <= high)
     return is_element(x, interval(low, high))
 
 
-def iterate_constant_set(items: tuple[Value, ...]) -> tuple[Value, ...]:
+def charge_constant_loop(items: tuple[Value, ...]) -> tuple[Value, ...]:
     """Charge the work of iterating over a constant set, and return its elements."""
     charge_work(len(items))
     return items
@@ -219,11 +219,11 @@ HELPERS: dict[str, Any] = {
     "Records": Records,
     "Subsets": Subsets,
     "all": all,
-    "update_path": update_path,
+    "apply_except_at_path": apply_except_at_path,
     "any": any,
     "unbounded_choose": unbounded_choose,
     "apply": apply,
-    "defer_error": defer_error,
+    "evaluate_deferring_error": evaluate_deferring_error,
     "equivalent": equivalent,
     "choose": choose,
     "domain": domain,
@@ -231,19 +231,19 @@ HELPERS: dict[str, Any] = {
     "evaluate_for_display": evaluate_for_display,
     "in_tlc_order": in_tlc_order,
     "interval": interval,
-    "raise_no_case": raise_no_case,
+    "raise_no_matching_case_arm": raise_no_matching_case_arm,
     "power": power,
     "put": put,
     "range": range,
     "recursive_function": recursive_function,
     "remainder": remainder,
-    "unpack_argument": unpack_argument,
+    "with_tuple_argument": with_tuple_argument,
     "tuple": tuple,
     "union": union,
-    "check_chosen_value": check_chosen_value,
+    "require_choose_predicate_holds": require_choose_predicate_holds,
     "between": between,
     "expect_tuples": expect_tuples,
-    "iterate_constant_set": iterate_constant_set,
+    "charge_constant_loop": charge_constant_loop,
     "raise_unassigned_read": raise_unassigned_read,
     "enter_recursive_action": lambda: charge_work(1),
     "level": lambda: REGISTERS["level"],
@@ -254,7 +254,7 @@ HELPERS: dict[str, Any] = {
     "register_or_default": register_or_default,
     "request_exit": set_register,
     "set_register": set_register,
-    "update_register": update_register,
+    "get_and_set_register": get_and_set_register,
     **{name: getattr(strict, name) for name in strict.__all__},
 }
 """The globals of generated code, which calls these by name."""
@@ -294,13 +294,13 @@ def compile_membership(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> a
     item, over = e.args
     if (
         isinstance(over, s.Apply)
-        and x.levels.is_interval(over, scope)
+        and x.levels.is_built_in_range_operator(over, scope)
         and not x.fold_constant(over, scope)
     ):
         low, high = (x.compile_number(a, scope, frame) for a in over.args)
         value = x.compile_expression(item, scope, frame)
         return code.call("between", low, value, high)
-    if (test := rewrite_membership(x, over, scope)) is not None:
+    if (test := rewrite_large_set_membership(x, over, scope)) is not None:
         name = code.fresh_name("element")
         body = x.compile_boolean(
             test[0], test[1].child_scope({ELEMENT.name: LocalBinding(name)}), frame
@@ -311,7 +311,9 @@ def compile_membership(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> a
     )
 
 
-def rewrite_membership(x: Compiler, e: s.Expr, scope: Scope) -> tuple[s.Expr, Scope] | None:
+def rewrite_large_set_membership(
+    x: Compiler, e: s.Expr, scope: Scope
+) -> tuple[s.Expr, Scope] | None:
     r"""Rewrite the membership of ELEMENT in sets such as ``{f \in [S -> T] : P}`` and ``UNION {[S
     -> T] : ...}``. These serve as types, and are far too large to enumerate."""
     match e:
@@ -320,7 +322,9 @@ def rewrite_membership(x: Compiler, e: s.Expr, scope: Scope) -> tuple[s.Expr, Sc
         ):
             body = found.definition.body
             return (
-                None if isinstance(body, s.Instance) else rewrite_membership(x, body, found.scope)
+                None
+                if isinstance(body, s.Instance)
+                else rewrite_large_set_membership(x, body, found.scope)
             )
         case s.SetFilter(s.QuantifierBound((name,), domain, False), test) if (
             domain and is_large_set_expression(domain)

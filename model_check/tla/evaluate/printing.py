@@ -20,23 +20,23 @@ from .registers import CounterUnavailable
 from .string_conversion import evaluate_for_display, to_string
 from .values import Value, show
 
-__all__ = ["printing"]
+__all__ = ["enable_print_operators"]
 
 PRINTS = 512
 """The level flag of an expression that may print."""
 
 
-class _PrintingLevels(LevelAnalysis):
+class _PrintTrackingLevelAnalysis(LevelAnalysis):
     def __init__(self, silent: LevelAnalysis) -> None:
         super().__init__(silent.root)
         self.silent = silent
 
-    def meaning_level(self, meaning: Meaning) -> int:
+    def level_of_resolved_name(self, meaning: Meaning) -> int:
         match meaning:
             case BuiltInOperator("Print" | "PrintT"):
                 return LOCAL | PRINTS
             case _:
-                return super().meaning_level(meaning)
+                return super().level_of_resolved_name(meaning)
 
     def definition_level(self, defined: DefinedOperator) -> int:
         level = super().definition_level(defined)
@@ -49,10 +49,10 @@ class _PrintingLevels(LevelAnalysis):
 
 
 @contextmanager
-def printing(x: ExpressionCompiler, e: s.Expr, scope: Scope) -> Iterator[bool]:
+def enable_print_operators(x: ExpressionCompiler, e: s.Expr, scope: Scope) -> Iterator[bool]:
     """Let a formula that is compiled and evaluated in this context print on standard error. Yields
     whether it may print."""
-    levels = _PrintingLevels(x.levels)
+    levels = _PrintTrackingLevelAnalysis(x.levels)
     if not x.root.facts.used & {"Print", "PrintT"} or not levels.level_of(e, scope) & PRINTS:
         yield False
         return

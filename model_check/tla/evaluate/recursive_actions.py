@@ -23,9 +23,9 @@ from .levels import LevelAnalysis, count_uses
 
 __all__ = [
     "ActionCompilerInterface",
-    "RecursiveActions",
+    "RecursiveActionCompiler",
+    "inline_function_application",
     "rewrite_forall_as_recursion",
-    "unfold_function",
 ]
 
 MOST_NESTED = 16
@@ -39,7 +39,7 @@ class ActionCompilerInterface(Protocol):
     variables: list[Variable]
 
     @property
-    def assigning_level(self) -> int: ...
+    def level_of_assignments(self) -> int: ...
     def compile_action(
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]: ...
@@ -64,7 +64,7 @@ class _RecursiveActionFunction:
     exits: list[tuple[int, ...]] = field(default_factory=list)
 
 
-class RecursiveActions:
+class RecursiveActionCompiler:
     """The recursive actions whose bodies are being compiled."""
 
     def __init__(self, actions: ActionCompilerInterface) -> None:
@@ -99,8 +99,9 @@ class RecursiveActions:
                 by_name[parameter.name] = self.resolve_argument(arg, scope)
             else:
                 values.append(value)
-        may_assign = level & actions.assigning_level or any(
-            self.x.levels.meaning_level(arg) & actions.assigning_level for arg in by_name.values()
+        may_assign = level & actions.level_of_assignments or any(
+            self.x.levels.level_of_resolved_name(arg) & actions.level_of_assignments
+            for arg in by_name.values()
         )
         if actions.assigns_all_variables(frame) or not (may_assign or actions.mode.duplicates):
             return actions.compile_guard(e, scope, frame, place, then)
@@ -137,7 +138,7 @@ class RecursiveActions:
             value = self.x.compile_expression(arg, scope, frame)
         except TlaError:  # it reads a variable that the call may assign first
             return None
-        return self.code.call("defer_error", self.code.lambda_([], value))
+        return self.code.call("evaluate_deferring_error", self.code.lambda_([], value))
 
     def resolve_argument(self, arg: s.Expr, scope: Scope) -> Substitution:
         """Follow a parameter that is passed on to the argument that it stands for."""
@@ -209,7 +210,7 @@ def bind_with_singleton_exists(name: str, value: s.Expr, body: s.Expr) -> s.Expr
     return s.Quantified("\\E", (bound,), body, at=body.at)
 
 
-def unfold_function(
+def inline_function_application(
     levels: LevelAnalysis, e: s.FunctionApplication, scope: Scope
 ) -> tuple[s.Expr, Scope] | None:
     r"""Rewrite ``F[a]``, where ``F[i \in S] == A`` is not recursive, to the action A."""

@@ -22,14 +22,14 @@ __all__ = [
     "POSSIBLE",
     "REGISTERS",
     "CounterUnavailable",
-    "count_possible_evaluation",
+    "count_evaluation_of_possible_formula",
+    "get_and_set_register",
     "get_register",
     "get_trace",
     "is_user_register",
     "register_or_default",
     "set_register",
     "unsupported_error",
-    "update_register",
 ]
 
 AT_FIRST: dict[Value, Value] = {
@@ -133,7 +133,7 @@ def register_or_default(key: Value, default: Value) -> Value:
     return REGISTERS.get(key, default) if is_user_register(key) else default
 
 
-def update_register(
+def get_and_set_register(
     key: Value, combine: Callable[[Value, Value], Value], value: Value, default: Value
 ) -> Value:
     """Evaluate ``TLCGetAndSet``, which returns the old value."""
@@ -142,7 +142,7 @@ def update_register(
     return old
 
 
-def count_possible_evaluation(name: str, is_true: bool) -> None:
+def count_evaluation_of_possible_formula(name: str, is_true: bool) -> None:
     """Count one evaluation of a formula of ``_POSSIBLE``."""
     counts = Function(REGISTERS.get(POSSIBLE, ()))
     counts[name] = counts.get(name, 0) + is_true

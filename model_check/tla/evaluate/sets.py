@@ -13,17 +13,17 @@ from typing import Any, ClassVar
 
 from ..errors import EvaluationError
 from .comparability import (
-    KindError,
-    are_elements,
+    IncomparableValuesError,
+    are_all_in_their_sets,
     equal,
-    has_kind,
+    has_kind_of_set_elements,
     has_mixed_kinds,
     is_element,
     require_one_kind,
 )
 from .tlc_order import in_tlc_order
 from .values import (
-    FailedArgument,
+    DeferredArgumentError,
     Function,
     LazyFunction,
     Value,
@@ -125,7 +125,7 @@ class LazySet:
             return is_finite(other if self.finite else self)
         if _is_certainly_equal(self, other):
             return True
-        mine, theirs = _normal_form(self), _normal_form(other)
+        mine, theirs = _set_equality_key(self), _set_equality_key(other)
         if mine is None or theirs is None:
             raise _undecidable_error(f"{self!r} = {other!r}")
         return mine == theirs
@@ -159,7 +159,7 @@ class LazySet:
 
     def __le__(self, other: Any) -> bool:
         if self.finite:
-            return are_elements((x, other) for x in self)
+            return are_all_in_their_sets((x, other) for x in self)
         if _is_enumerable(other):
             return is_finite(self)
         if isinstance(self, Integers) and isinstance(other, Integers):
@@ -172,7 +172,7 @@ class LazySet:
         return all(x in self for x in other)
 
 
-class NonSet(LazySet):
+class NonSetOperand(LazySet):
     """Stands for the 3 in ``SUBSET 3`` or ``[a : 3]``. As in TLC, only its use is an error."""
 
     __slots__ = ("value",)
@@ -189,12 +189,12 @@ class NonSet(LazySet):
 
 
 def _wrap_if_not_set(s: Value) -> Any:
-    return s if isinstance(s, (frozenset, LazySet)) else NonSet(s)
+    return s if isinstance(s, (frozenset, LazySet)) else NonSetOperand(s)
 
 
 def _require_sets(s: Any) -> None:
     """Check that a set is built from sets. **Errors** EvaluationError."""
-    if isinstance(s, NonSet):
+    if isinstance(s, NonSetOperand):
         raise type_error(s.value, "set")
     for component in _constituent_sets(s).values():
         _require_sets(component)
@@ -262,13 +262,13 @@ def _is_certainly_infinite(s: Any) -> bool:
     )
 
 
-def _normal_form(s: Any) -> object:
+def _set_equality_key(s: Any) -> object:
     """Return a value that is equal exactly for equal sets, or None if there is none."""
     if _is_enumerable(s):
         return force_set(s)
     if isinstance(s, Filtered | Union) or not _is_certainly_infinite(s):
         return None
-    forms = {name: _normal_form(x) for name, x in _constituent_sets(s).items()}
+    forms = {name: _set_equality_key(x) for name, x in _constituent_sets(s).items()}
     if any(form is None for form in forms.values()):
         return None
     return (type(s), forms) if forms else repr(s)
@@ -317,7 +317,7 @@ class Integers(LazySet):
         self.low = low
 
     def __contains__(self, x: Value) -> bool:
-        return has_kind(x, int, self) and bool(x >= self.low)
+        return has_kind_of_set_elements(x, int, self) and bool(x >= self.low)
 
     def __repr__(self) -> str:
         return self.name
@@ -328,7 +328,7 @@ class Strings(LazySet):
     __slots__ = ()
 
     def __contains__(self, x: object) -> bool:
-        return has_kind(x, str, self)
+        return has_kind_of_set_elements(x, str, self)
 
     def __repr__(self) -> str:
         return "STRING"
@@ -384,7 +384,7 @@ class Interval(GeneratedSet):
         self.numbers = numbers
 
     def __contains__(self, x: object) -> bool:
-        return has_kind(x, int, self) and x in self.numbers
+        return has_kind_of_set_elements(x, int, self) and x in self.numbers
 
     def __eq__(self, other: object) -> bool:
         if isinstance(other, Interval):
@@ -414,8 +414,14 @@ class Subsets(GeneratedSet):
 
     def __contains__(self, x: object) -> bool:
         if not isinstance(x, frozenset | LazySet):
-            raise KindError(f"{show(x)} is in {self!r}")  # as in TLC, even for a model value
-        return x <= self.of if isinstance(x, LazySet) else are_elements((v, self.of) for v in x)
+            raise IncomparableValuesError(
+                f"{show(x)} is in {self!r}"
+            )  # as in TLC, even for a model value
+        return (
+            x <= self.of
+            if isinstance(x, LazySet)
+            else are_all_in_their_sets((v, self.of) for v in x)
+        )
 
     def generate(self) -> Iterator[Value]:
         items = tuple(in_tlc_order(self.of))
@@ -442,14 +448,18 @@ class Functions(GeneratedSet):
     def __init__(self, domain: Any, range_: Any) -> None:
         self.domain = _wrap_if_not_set(domain)
         self.range = _wrap_if_not_set(range_)
-        if isinstance(domain, frozenset) and not domain and not isinstance(range_, FailedArgument):
+        if (
+            isinstance(domain, frozenset)
+            and not domain
+            and not isinstance(range_, DeferredArgumentError)
+        ):
             self.range = domain  # the only function is the empty one
         self.finite = _is_enumerable(self.domain) and _is_enumerable(self.range)
 
     def __contains__(self, x: Value) -> bool:
-        if not has_kind(x, dict, self) or not equal(keys := domain(x), self.domain):
+        if not has_kind_of_set_elements(x, dict, self) or not equal(keys := domain(x), self.domain):
             return False
-        return are_elements((apply(x, key), self.range) for key in keys)
+        return are_all_in_their_sets((apply(x, key), self.range) for key in keys)
 
     def generate(self) -> Iterator[Value]:
         keys, values = tuple(in_tlc_order(self.domain)), in_tlc_order(self.range)
@@ -473,9 +483,11 @@ class Records(GeneratedSet):
         self.finite = all(map(_is_enumerable, self.fields.values()))
 
     def __contains__(self, x: Value) -> bool:
-        if not has_kind(x, dict, self) or not equal(domain(x), frozenset(self.fields)):
+        if not has_kind_of_set_elements(x, dict, self) or not equal(
+            domain(x), frozenset(self.fields)
+        ):
             return False
-        return are_elements((apply(x, name), of) for name, of in self.fields.items())
+        return are_all_in_their_sets((apply(x, name), of) for name, of in self.fields.items())
 
     def generate(self) -> Iterator[Value]:
         names = in_tlc_order(frozenset(self.fields))
@@ -501,9 +513,9 @@ class Products(GeneratedSet):
         self.finite = all(map(_is_enumerable, self.parts))
 
     def __contains__(self, x: Value) -> bool:
-        if not has_kind(x, dict, self) or not equal(domain(x), domain(self.parts)):
+        if not has_kind_of_set_elements(x, dict, self) or not equal(domain(x), domain(self.parts)):
             return False
-        return are_elements((apply(x, i), of) for i, of in enumerate(self.parts, 1))
+        return are_all_in_their_sets((apply(x, i), of) for i, of in enumerate(self.parts, 1))
 
     def generate(self) -> Iterator[Value]:
         return itertools.product(*map(in_tlc_order, self.parts))
@@ -528,8 +540,8 @@ class Sequences(LazySet):
         if isinstance(x, LazyFunction):
             x = x.force()
         if isinstance(x, tuple):
-            return are_elements((v, self.of) for v in x)
-        return has_kind(x, dict, self) and equal(domain(x), interval(1, len(x)))
+            return are_all_in_their_sets((v, self.of) for v in x)
+        return has_kind_of_set_elements(x, dict, self) and equal(domain(x), interval(1, len(x)))
 
     def __repr__(self) -> str:
         return f"Seq({show(self.of)})"
@@ -548,7 +560,7 @@ class Union(LazySet):
         try:
             if is_element(x, self.left):
                 return True
-        except KindError:
+        except IncomparableValuesError:
             if not is_element(x, self.right):
                 raise
         return is_element(x, self.right)

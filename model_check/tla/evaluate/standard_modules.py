@@ -17,12 +17,12 @@ from typing import Any
 from ..errors import EvaluationError
 from .comparability import is_element, require_distinguishable_elements
 from .registers import (
+    get_and_set_register,
     get_register,
     get_trace,
     register_or_default,
     set_register,
     unsupported_error,
-    update_register,
 )
 from .sets import (
     BOOLEAN,
@@ -37,11 +37,11 @@ from .sets import (
     Subsets,
     is_finite,
 )
-from .strict import charge_iteration, cup, equal, expect_boolean, expect_number, expect_set, set_of
+from .strict import charge_loop_work, cup, equal, expect_boolean, expect_number, expect_set, set_of
 from .string_conversion import to_string
 from .tlc_order import in_tlc_order
 from .values import (
-    FailedArgument,
+    DeferredArgumentError,
     Function,
     LazyFunction,
     ModelValue,
@@ -166,8 +166,8 @@ def tlc_assert(test: bool, message: Value) -> bool:
     return True
 
 
-def assert_error(_: Value, x: Value) -> bool:
-    if isinstance(x, FailedArgument):
+def tlc_assert_error_operator(_: Value, x: Value) -> bool:
+    if isinstance(x, DeferredArgumentError):
         raise evaluation_error(
             "AssertError compares with the text of TLC's error message, which is not known",
             "check this formula with TLC, or leave it out",
@@ -175,11 +175,11 @@ def assert_error(_: Value, x: Value) -> bool:
     return False
 
 
-def refuse_fingerprint(_: Value) -> int:
+def reject_tlcfp_operator(_: Value) -> int:
     raise unsupported_error("TLCFP, a fingerprint of TLC's,", "use the value itself")
 
 
-def pick_successor(automatic: Value) -> bool:
+def tlc_pick_successor_operator(automatic: Value) -> bool:
     if not expect_boolean(automatic):
         what = "PickSuccessor with a question to the user"
         raise unsupported_error(what, "choose the steps with `ballotproof explore`")
@@ -256,7 +256,7 @@ def make_bag(counts: dict[Value, int]) -> Value:
 
 
 def is_bag(b: Value) -> bool:
-    if not isinstance(b, tuple | Function | LazyFunction | FailedArgument):
+    if not isinstance(b, tuple | Function | LazyFunction | DeferredArgumentError):
         return False
     return all(n.__class__ is int and n > 0 for _, n in function_entries(b))
 
@@ -265,7 +265,7 @@ def bag_entries(b: Value) -> list[tuple[Value, int]]:
     return [(x, expect_number(n)) for x, n in function_entries(b)]
 
 
-def copies_in(b: Value, x: Value) -> int:
+def count_copies_in_bag(b: Value, x: Value) -> int:
     return expect_number(apply(b, x)) if is_element(x, domain(b)) else 0
 
 
@@ -279,12 +279,12 @@ def bag_sum(a: Value, b: Value) -> Value:
 
 def bag_difference(a: Value, b: Value) -> Value:
     domain(b)  # raises unless it is a function, even if ``a`` is empty
-    return make_bag({x: n - copies_in(b, x) for x, n in bag_entries(a)})
+    return make_bag({x: n - count_copies_in_bag(b, x) for x, n in bag_entries(a)})
 
 
 def is_sub_bag(a: Value, b: Value) -> bool:
     domain(b)
-    return all(n <= copies_in(b, x) for x, n in bag_entries(a))
+    return all(n <= count_copies_in_bag(b, x) for x, n in bag_entries(a))
 
 
 def sub_bags(b: Value) -> Any:
@@ -313,9 +313,9 @@ BAGS: dict[str, Operator] = {
     "IsABag": is_bag,
     "BagToSet": domain,
     "SetToBag": lambda s: function(dict.fromkeys(expect_set(s), 1)),
-    "BagIn": lambda x, b: copies_in(b, x) > 0,
+    "BagIn": lambda x, b: count_copies_in_bag(b, x) > 0,
     "EmptyBag": lambda: (),
-    "CopiesIn": lambda x, b: copies_in(b, x),
+    "CopiesIn": lambda x, b: count_copies_in_bag(b, x),
     "\\oplus": bag_sum,
     "\\ominus": bag_difference,
     "BagUnion": bag_union,
@@ -331,7 +331,7 @@ BAGS: dict[str, Operator] = {
 # ------------------------------------------------------------------------------------ choice
 def choose(s: Any, test: Callable[[Value], bool]) -> Value:
     r"""Evaluate ``CHOOSE x \in s : test(x)``: the first fitting element in TLC's order."""
-    if len(charge_iteration(s)) == 1:
+    if len(charge_loop_work(s)) == 1:
         found = next(iter(s))
         if test(found):
             return found
@@ -355,19 +355,19 @@ MODULES: dict[str, dict[str, Operator]] = {
     "Bags": BAGS,
     "TLCExt": {
         "AssertEq": equal,
-        "AssertError": assert_error,
-        "TLCModelValue": ModelValue.named,
+        "AssertError": tlc_assert_error_operator,
+        "TLCModelValue": ModelValue.get_or_create,
         "TLCCache": lambda x, _: x,
         "Trace": get_trace,
         "CounterExample": lambda: Function(action=frozenset(), state=frozenset()),
         "ToTrace": lambda graph: function(dict(expect_set(apply(graph, "state")))),
         "TLCGetOrDefault": register_or_default,
-        "TLCGetAndSet": update_register,
+        "TLCGetAndSet": get_and_set_register,
         "TLCDefer": lambda _: True,
         "TLCNoOp": lambda x: x,
         "TLCEvalDefinition": lambda name: name,  # compiled by tlc_operators
-        "TLCFP": refuse_fingerprint,
-        "PickSuccessor": pick_successor,
+        "TLCFP": reject_tlcfp_operator,
+        "PickSuccessor": tlc_pick_successor_operator,
     },
     "TLAPS": {},
     "Toolbox": {},

@@ -9,14 +9,14 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from ..errors import EvaluationError
-from .comparability import are_elements, equal, is_element, require_one_kind
+from .comparability import are_all_in_their_sets, equal, is_element, require_one_kind
 from .sets import Filtered, LazySet
 from .values import Value, contains, show, type_error
 from .work_budget import charge_work, check_budget_before_long_work
 
 __all__ = [
     "cap",
-    "charge_iteration",
+    "charge_loop_work",
     "cup",
     "eager_exists",
     "eager_or",
@@ -60,7 +60,7 @@ def expect_set(value: Value) -> Any:
     raise type_error(value, "set")
 
 
-def charge_iteration(s: Value) -> Any:
+def charge_loop_work(s: Value) -> Any:
     """Charge the work of iterating over a set, and return it. A lazy set charges for itself."""
     if isinstance(s, (frozenset, range)):
         charge_work(len(s) + 1)
@@ -86,11 +86,11 @@ def set_of(items: Collection[Value]) -> frozenset[Value]:
     require_one_kind(items)
     made = frozenset(items)
     if len(made) < len(items):
-        check_distinct(made, items)
+        require_no_true_one_collision(made, items)
     return made
 
 
-def check_distinct(s: frozenset[Value], items: Collection[Value]) -> None:
+def require_no_true_one_collision(s: frozenset[Value], items: Collection[Value]) -> None:
     """Check that a set has not merged two items that differ only as TRUE does from 1.
 
     **Errors** EvaluationError, or BudgetExceeded in a speculative evaluation.
@@ -106,7 +106,7 @@ def cup(a: Value, b: Value) -> Any:
     if isinstance(made, frozenset):
         require_one_kind(made)
         if len(made) < len(a) + len(b):
-            check_distinct(made, b if isinstance(b, frozenset) else [*a, *b])
+            require_no_true_one_collision(made, b if isinstance(b, frozenset) else [*a, *b])
     return made
 
 
@@ -132,7 +132,7 @@ def subset(a: Value, b: Value) -> bool:
     expect_set(b)
     if isinstance(expect_set(a), LazySet):
         return bool(a <= b)
-    return are_elements((x, b) for x in charge_iteration(a))
+    return are_all_in_their_sets((x, b) for x in charge_loop_work(a))
 
 
 def member(x: Value, s: Value) -> bool:

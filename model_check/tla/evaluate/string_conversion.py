@@ -19,7 +19,7 @@ from ..errors import EvaluationError
 from .tlc_order import in_tlc_order
 from .values import Function, LazyFunction, Value, show
 
-__all__ = ["Layout", "ValueOrigin", "evaluate_for_display", "to_string"]
+__all__ = ["Layout", "ValueSyntaxForm", "evaluate_for_display", "to_string"]
 
 T = TypeVar("T")
 IS_DISPLAYED = ContextVar("is_displayed", default=False)
@@ -27,7 +27,7 @@ FIELD = re.compile(r"(?![WS]F_.)\w*[^\W\d_]\w*")
 ESCAPES = str.maketrans({"\t": "\\t", "\n": "\\n", "\f": "\\f", "\r": "\\r"})
 
 
-class ValueOrigin(Enum):
+class ValueSyntaxForm(Enum):
     """What made a value: ``a..b``, braces, a variable or a constant, or anything else."""
 
     INTERVAL = auto()
@@ -36,7 +36,7 @@ class ValueOrigin(Enum):
     UNKNOWN = auto()
 
 
-Layout = ValueOrigin | dict[Value, "Layout"]
+Layout = ValueSyntaxForm | dict[Value, "Layout"]
 """For a record or a tuple that is written out, the layout of each part in the written order."""
 
 
@@ -49,12 +49,12 @@ def evaluate_for_display(evaluate: Callable[[], T]) -> T:
         IS_DISPLAYED.reset(before)
 
 
-def to_string(value: Value, layout: Layout = ValueOrigin.UNKNOWN) -> str:
+def to_string(value: Value, layout: Layout = ValueSyntaxForm.UNKNOWN) -> str:
     """Evaluate ``ToString(value)``. **Errors** EvaluationError.
 
     >>> to_string(
     ...     (frozenset({0, 1}), frozenset({0, 1})),
-    ...     {1: ValueOrigin.INTERVAL, 2: ValueOrigin.BRACES},
+    ...     {1: ValueSyntaxForm.INTERVAL, 2: ValueSyntaxForm.BRACES},
     ... )
     '<<0..1, {0, 1}>>'
     """
@@ -62,7 +62,9 @@ def to_string(value: Value, layout: Layout = ValueOrigin.UNKNOWN) -> str:
     def format_part(key: Value, part: Value) -> str:
         if isinstance(layout, dict):
             return to_string(part, layout[key])
-        return to_string(part, layout if layout is ValueOrigin.STORED else ValueOrigin.UNKNOWN)
+        return to_string(
+            part, layout if layout is ValueSyntaxForm.STORED else ValueSyntaxForm.UNKNOWN
+        )
 
     match value:
         case LazyFunction():
@@ -70,25 +72,25 @@ def to_string(value: Value, layout: Layout = ValueOrigin.UNKNOWN) -> str:
         case tuple():
             return "<<" + ", ".join(format_part(*item) for item in enumerate(value, 1)) + ">>"
         case Function() if all(isinstance(k, str) and FIELD.fullmatch(k) for k in value):
-            if len(value) > 1 and layout is ValueOrigin.UNKNOWN:
-                _refuse_unless_displayed(value, "may sort its fields or not")
+            if len(value) > 1 and layout is ValueSyntaxForm.UNKNOWN:
+                _reject_uncertain_string_form(value, "may sort its fields or not")
             names = layout if isinstance(layout, dict) else in_tlc_order(value)
             return "[" + ", ".join(f"{k} |-> {format_part(k, value[k])}" for k in names) + "]"
         case Function():
-            if len(value) > 1 and layout is ValueOrigin.UNKNOWN:
-                _refuse_unless_displayed(value, "may sort its domain or not")
+            if len(value) > 1 and layout is ValueSyntaxForm.UNKNOWN:
+                _reject_uncertain_string_form(value, "may sort its domain or not")
             entries = (
                 f"{format_part(k, k)} :> {format_part(k, value[k])}" for k in in_tlc_order(value)
             )
             return "(" + " @@ ".join(entries) + ")"
-        case frozenset() if value and layout is ValueOrigin.INTERVAL:
+        case frozenset() if value and layout is ValueSyntaxForm.INTERVAL:
             return f"{min(value)}..{max(value)}"
         case frozenset():
-            if layout is not ValueOrigin.BRACES and _is_interval(value):
-                _refuse_unless_displayed(value, f"may write {min(value)}..{max(value)}")
+            if layout is not ValueSyntaxForm.BRACES and _is_interval(value):
+                _reject_uncertain_string_form(value, f"may write {min(value)}..{max(value)}")
             return "{" + ", ".join(format_part(x, x) for x in in_tlc_order(value)) + "}"
         case _ if hasattr(value, "finite") and repr(value) not in ("Nat", "Int", "STRING"):
-            _refuse_unless_displayed(value, "may list its elements or not")
+            _reject_uncertain_string_form(value, "may list its elements or not")
         case _:
             pass
     return show(value).translate(ESCAPES)
@@ -98,7 +100,7 @@ def _is_interval(s: frozenset[Value]) -> bool:
     return set(map(type, s)) == {int} and max(s) - min(s) == len(s) - 1
 
 
-def _refuse_unless_displayed(value: Value, choice: str) -> None:
+def _reject_uncertain_string_form(value: Value, choice: str) -> None:
     if not IS_DISPLAYED.get():
         raise EvaluationError(
             f"the text of ToString({show(value)}) is not certain: TLC {choice}",

@@ -99,13 +99,13 @@ class OrbitCanonicaliser:
 
     def representative(self, state: Value) -> Value:
         """Return a state of the same orbit, usually the same one for the whole orbit."""
-        mark = self.signatures(state)[1].get
+        mark = self.hash_with_element_signatures(state)[1].get
         order = [m for s in self.sets for m in sorted(s, key=lambda m: mark(m, 0))]
         return self.permute(tuple(order), state)
 
     def possible_representatives(self, state: Value) -> Iterator[Value]:
         """Yield every state that :meth:`representative` may return for this orbit."""
-        marks = self.signatures(state)[1]
+        marks = self.hash_with_element_signatures(state)[1]
 
         def signature(m: ModelValue) -> int:
             return marks.get(m, 0)
@@ -127,7 +127,7 @@ class OrbitCanonicaliser:
             self.permuters[order] = permute
         return permute(state)
 
-    def signatures(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
+    def hash_with_element_signatures(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
         """Return a hash of a value that ignores which element is which, and each element's
         signature."""
         kind = value.__class__
@@ -138,18 +138,18 @@ class OrbitCanonicaliser:
             return (hash(value), {}) if at is None else (at + 1, {value: 1})
         found = self.known.get(value)
         if found is None:
-            found = self.known[value] = self.compound_signatures(value)
+            found = self.known[value] = self.hash_compound_with_signatures(value)
         return found
 
-    def compound_signatures(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
+    def hash_compound_with_signatures(self, value: Value) -> tuple[int, dict[ModelValue, int]]:
         if isinstance(value, LazyFunction | LazySet):
-            return self.signatures(value.force())
+            return self.hash_with_element_signatures(value.force())
         if isinstance(value, tuple):
-            parts = [(i, *self.signatures(x)) for i, x in enumerate(value)]
+            parts = [(i, *self.hash_with_element_signatures(x)) for i, x in enumerate(value)]
         elif isinstance(value, Function):
-            parts = [(2, *self.signatures((k, v))) for k, v in value.items()]
+            parts = [(2, *self.hash_with_element_signatures((k, v))) for k, v in value.items()]
         else:
-            parts = [(3, *self.signatures(x)) for x in value]
+            parts = [(3, *self.hash_with_element_signatures(x)) for x in value]
         shape, marks = len(parts), dict[ModelValue, int]()
         for place, looks, inner in parts:  # sums: a set has no order
             shape += hash((place, looks))

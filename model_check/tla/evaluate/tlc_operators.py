@@ -15,9 +15,9 @@ from ..names import Constant, Scope, Variable
 from .compiler_interface import Compiler
 from .frames import Frame, PartialState, WholeState
 from .registers import COUNTERS, REGISTERS, is_user_register, unsupported_error
-from .string_conversion import Layout, ValueOrigin, to_string
+from .string_conversion import Layout, ValueSyntaxForm, to_string
 
-__all__ = ["compile_tlc_operator", "wrap_arguments"]
+__all__ = ["compile_tlc_operator", "wrap_lazy_built_in_arguments"]
 
 DISPLAYED = {"Print": 0, "PrintT": 0, "Assert": 1}
 """Operators that only show one of their arguments, with its position."""
@@ -28,14 +28,20 @@ def compile_tlc_operator(
 ) -> ast.expr | None:
     """Compile a call; None if the operator is an ordinary function of its arguments."""
     code = x.code
-    known = x.known_value(*args[0]) if name in ("TLCGet", "TLCSet", "TLCEvalDefinition") else None
+    known = (
+        x.try_evaluate_constant(*args[0])
+        if name in ("TLCGet", "TLCSet", "TLCEvalDefinition")
+        else None
+    )
     match name, known:
         case "ToString", _ if isinstance(frame.now, WholeState | None):
             layout = infer_tlc_value_layout(x, *args[0])
             helper = x.store_global(partial(to_string, layout=layout), "op")
             return code.call(helper, x.compile_argument(args[0], frame))
         case "Print" | "PrintT", _ if x.print_value is not None:
-            given = wrap_arguments(x, name, [x.compile_argument(a, frame) for a in args])
+            given = wrap_lazy_built_in_arguments(
+                x, name, [x.compile_argument(a, frame) for a in args]
+            )
             return code.call(x.store_global(x.print_value, "op"), *given)
         case "TLCGet", ("level",):
             return compile_tlcget_level(x, e, frame)
@@ -58,7 +64,7 @@ def compile_tlc_operator(
         case "TLCGetOrDefault", _:
             helper = "register_or_default"
         case "TLCGetAndSet", _:
-            helper = "update_register"
+            helper = "get_and_set_register"
         case "Trace", _:
             if frame.now is None or frame.now.ahead != 0:
                 advice = "use it without a prime, in an invariant, a constraint or an action"
@@ -77,11 +83,11 @@ def compile_tlc_operator(
     return code.call(helper, *[x.compile_argument(a, frame) for a in args])
 
 
-def wrap_arguments(x: Compiler, name: str, given: list[ast.expr]) -> list[ast.expr]:
+def wrap_lazy_built_in_arguments(x: Compiler, name: str, given: list[ast.expr]) -> list[ast.expr]:
     """Return the arguments of a built-in operator, of which some are evaluated in a special way."""
     code = x.code
     if name == "AssertError":
-        return [code.call("defer_error", code.lambda_([], a)) for a in given]
+        return [code.call("evaluate_deferring_error", code.lambda_([], a)) for a in given]
     if name in DISPLAYED and "ToString" in x.root.facts.used:
         given[DISPLAYED[name]] = code.call(
             "evaluate_for_display", code.lambda_([], given[DISPLAYED[name]])
@@ -93,21 +99,21 @@ def infer_tlc_value_layout(x: Compiler, e: s.Expr, scope: Scope) -> Layout:
     """Return what the form of an expression says about how TLC stores its value."""
     match e:
         case s.SetLiteral() | s.SetMap() | s.SetFilter():
-            return ValueOrigin.BRACES
+            return ValueSyntaxForm.BRACES
         case s.TupleLiteral(items):
             return {i: infer_tlc_value_layout(x, item, scope) for i, item in enumerate(items, 1)}
         case s.RecordLiteral(fields):
             return {name: infer_tlc_value_layout(x, value, scope) for name, value in fields}
         case s.FunctionApplication(whole) | s.FieldAccess(whole):
-            is_stored = infer_tlc_value_layout(x, whole, scope) is ValueOrigin.STORED
+            is_stored = infer_tlc_value_layout(x, whole, scope) is ValueSyntaxForm.STORED
         case s.Apply(name, args):
             meaning = x.levels.resolve_name(e, scope)[0]
             if meaning is None and name == "..":
-                return ValueOrigin.INTERVAL
+                return ValueSyntaxForm.INTERVAL
             is_stored = not args and isinstance(meaning, Variable | Constant)
         case _:
             is_stored = False
-    return ValueOrigin.STORED if is_stored else ValueOrigin.UNKNOWN
+    return ValueSyntaxForm.STORED if is_stored else ValueSyntaxForm.UNKNOWN
 
 
 def compile_tlcget_level(x: Compiler, e: s.Expr, frame: Frame) -> ast.expr:

@@ -24,16 +24,16 @@ from ..errors import EvaluationError
 from .work_budget import charge_work
 
 __all__ = [
-    "FailedArgument",
+    "DeferredArgumentError",
     "Function",
     "LazyFunction",
     "ModelValue",
     "Value",
+    "agree_on_boolean_versus_integer",
     "apply",
     "contains",
     "domain",
     "function",
-    "have_same_kinds",
     "show",
     "sort_values",
     "type_error",
@@ -61,7 +61,7 @@ class ModelValue:
         self.type = name[0] if len(name) > 2 and name[1] == "_" else None
 
     @classmethod
-    def named(cls, name: str) -> ModelValue:
+    def get_or_create(cls, name: str) -> ModelValue:
         if name not in cls.numbered:
             cls.numbered.add(name)
             cls.made.setdefault(name, ModelValue(name, 0)).number = next(cls.numbers)
@@ -76,7 +76,7 @@ class ModelValue:
         return self.name
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return (ModelValue.named, (self.name,))
+        return (ModelValue.get_or_create, (self.name,))
 
 
 class Function(dict[Value, Value]):
@@ -132,7 +132,7 @@ class LazyFunction:
         return show(self.force())
 
 
-class FailedArgument:
+class DeferredArgumentError:
     """An argument whose evaluation failed. Passing it is fine; using it raises the error."""
 
     def __init__(self, error: Exception) -> None:
@@ -148,17 +148,17 @@ class FailedArgument:
     __add__ = __radd__ = __sub__ = __rsub__ = __or__ = __ror__ = __and__ = __bool__ = _raise_error
 
 
-def have_same_kinds(a: Value, b: Value) -> bool:
+def agree_on_boolean_versus_integer(a: Value, b: Value) -> bool:
     """Given two values that Python considers equal, check that neither has TRUE for a 1."""
     if a is b or isinstance(a, (int, str)):
         return a.__class__ is b.__class__
     if a.__class__ is not b.__class__ or hasattr(a, "force"):
         a, b = (x.force() if getattr(x, "finite", hasattr(x, "force")) else x for x in (a, b))
     if isinstance(a, tuple):
-        return all(map(have_same_kinds, a, b))
+        return all(map(agree_on_boolean_versus_integer, a, b))
     if isinstance(a, dict):
         for key, x in a.items():
-            if not (x is b[key] or have_same_kinds(x, b[key])):
+            if not (x is b[key] or agree_on_boolean_versus_integer(x, b[key])):
                 return False
             if not (key.__class__ is str or key.__class__ is ModelValue or contains(b, key)):
                 return False
@@ -167,10 +167,10 @@ def have_same_kinds(a: Value, b: Value) -> bool:
 
 
 def values_equal(a: Value, b: Value) -> bool:
-    return bool(a == b) and have_same_kinds(a, b)
+    return bool(a == b) and agree_on_boolean_versus_integer(a, b)
 
 
-class _ExactKey:
+class _TypeStrictKey:
     """A wrapper that looks a value up in a set or a dict without confusing TRUE with 1."""
 
     __slots__ = ("value",)
@@ -192,7 +192,7 @@ def contains(s: Any, x: Value) -> bool:
     kind = x.__class__
     if kind is str or kind is ModelValue or (kind is int and x > 1):
         return True
-    return not isinstance(s, (frozenset, dict, set)) or _ExactKey(x) in s
+    return not isinstance(s, (frozenset, dict, set)) or _TypeStrictKey(x) in s
 
 
 def function(entries: dict[Value, Value]) -> Value:
@@ -232,7 +232,7 @@ def apply(f: Value, argument: Value) -> Value:
 
 
 def type_error(value: Value, wanted: str) -> Exception:
-    if isinstance(value, FailedArgument):
+    if isinstance(value, DeferredArgumentError):
         return value.error
     return EvaluationError(
         f"{show(value)} is not a {wanted}",

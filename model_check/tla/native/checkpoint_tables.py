@@ -44,7 +44,7 @@ class CheckpointTables:
         self._model = _hash_model_identity(kernel, claims)
         self._constants: list[int] = []
 
-    def note_constants(self) -> None:
+    def remember_term_constants(self) -> None:
         """Remember the constants of the terms as they are first laid out. They differ in another
         run if one is drawn at random, or read from a file that has changed."""
         self._constants = sorted(self._kernel.program.constants)
@@ -55,7 +55,7 @@ class CheckpointTables:
         """Append the new values to the checkpoint, and return the fields for its header."""
         kernel = self._kernel
         heap = kernel.heap
-        kernel.note_order_dependence()
+        kernel.publish_order_dependent_lines()
         values = heap.halves[at.FIRST_VALUE : heap.words[at.HEAP_USED]].cast("B")
         models = sorted(heap.models.items(), key=lambda pair: pair[1].number)
         generator = {
@@ -104,13 +104,13 @@ class CheckpointTables:
         """A model value holds its rank among all that this process knows, which CHOOSE follows."""
         heap = self._kernel.heap
         for number, name in saved:
-            value = heap.models[number] = ModelValue.named(name)
+            value = heap.models[number] = ModelValue.get_or_create(name)
             heap.halves[number + 2] = 2 * value.number + 1
         ranks = [heap.models[number].number for number, _ in saved]
         if ranks != sorted(ranks):
             raise self.checkpoint_mismatch_error("it had its model values in another order")
 
-    def check_constants(self, header: Header) -> None:
+    def require_unchanged_constants(self, header: Header) -> None:
         if header.generator["constants"] != self._constants:
             raise self.checkpoint_mismatch_error(
                 "a constant has another value, as when it is drawn at random or read from a file"

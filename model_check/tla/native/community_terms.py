@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from ..evaluate.built_in_modules import MODULES
 from .kernel import layout as at
-from .terms import Procedure, Term, TermFactory
+from .terms import RecursiveOperator, Term, TermFactory
 
 __all__ = ["COMMUNITY", "Operator"]
 
@@ -30,7 +30,7 @@ def fold(t: TermFactory, op: Operator, base: Term, over: Term) -> Term:
         more = t.let(t("apply", q, i), lambda x: op(x, so_far))
     finally:
         t.depth = first
-    procedure = Procedure(first, more.slots & ((1 << first) - 1), t.bad)
+    procedure = RecursiveOperator(first, more.slots & ((1 << first) - 1), t.bad)
     rest = t("call", q, plus(t, i, 1), more, data=(procedure,))
     procedure.body = t("if", t("less", length(t, q), i), so_far, rest)
     return t("call", over, t.constant(1), base, data=(procedure,))
@@ -101,7 +101,7 @@ def make_bag_from_counts(t: TermFactory, over: Term, count: Operator) -> Term:
     return t.loop("function", some, count)
 
 
-def add_copies(t: TermFactory, bag: Term, x: Term, more: int) -> Term:
+def add_copies_to_bag(t: TermFactory, bag: Term, x: Term, more: int) -> Term:
     count = plus(t, copies_in_bag(t, x, bag, checked=False), more)
     one = t("function", t("set", x), count, data=(t.depth,))
     return t("merge", one, bag)
@@ -111,7 +111,7 @@ def bag_remove(t: TermFactory, bag: Term, x: Term) -> Term:
     others = t("minus", t("domain", bag), t("set", x))
     rest = t.loop("function", others, lambda y: t.application(bag, y))
     is_last = t("equal", t.application(bag, x), t.constant(1))
-    removed = t("if", is_last, rest, add_copies(t, bag, x, -1))
+    removed = t("if", is_last, rest, add_copies_to_bag(t, bag, x, -1))
     return t("if", t("in_domain", bag, x, data=(1,)), removed, bag)
 
 
@@ -140,7 +140,7 @@ BY_NAME: dict[str, dict[str, Operator]] = {
     },
     "BagsExt": {
         "FoldBag": fold_bag,
-        "BagAdd": lambda t, bag, x: add_copies(t, bag, x, 1),
+        "BagAdd": lambda t, bag, x: add_copies_to_bag(t, bag, x, 1),
         "BagRemove": bag_remove,
     },
     "FiniteSetsExt": {

@@ -74,12 +74,12 @@ class CrossCheck:
             for i, (state, trail, compare) in enumerate(comparisons):
                 if i > 1 and self._spent > 2 * self._ration:
                     break
-                with self.running_evaluator(state, 1 if i else FIRST_RATIONS, trail):
+                with self.guard_evaluator_run(state, 1 if i else FIRST_RATIONS, trail):
                     compare()
                 self._spent *= i > 0  # the first state has paid for the constants
 
     @contextmanager
-    def running_evaluator(
+    def guard_evaluator_run(
         self, state: State, rations: int = 1, trail: Trail | None = None
     ) -> Iterator[None]:
         """Run the evaluator where the kernel has met no error. The kernel may skip a part without a
@@ -142,8 +142,8 @@ class CrossCheck:
         steps. If it was ``expanded``, it must be no deadlock."""
         kernel, values = self.kernel, state.values
         kernel.set_tlcget_levels(state.level, state.level + 1)
-        self.require_true(kernel.invariants, values)
-        self.require_true(self.machine.model.constraints, values)
+        self.require_formulas_true_in_evaluator(kernel.invariants, values)
+        self.require_formulas_true_in_evaluator(self.machine.model.constraints, values)
         numbers = kernel.program.action_numbers
         steps = [(numbers[label], x) for label, x in self.machine.successors()[0](values)]
         native = native_steps()
@@ -155,7 +155,9 @@ class CrossCheck:
             )
         return [(a, kernel.encode(x)) for a, x in steps] if native is None else native
 
-    def require_true(self, claims: Sequence[NamedFormula], *states: State) -> None:
+    def require_formulas_true_in_evaluator(
+        self, claims: Sequence[NamedFormula], *states: State
+    ) -> None:
         """Evaluate formulas that native code has taken to be true of a state, or of a step."""
         steps = len(states) > 1
         claims = [c for c in claims if c.name not in self.left_out]
@@ -175,7 +177,7 @@ class CrossCheck:
             what = f"only the evaluator finds {claims[0].name} false{to}"
             raise self.disagreement_error(what, states[0], claims[0].at)
         for claim in () if true else claims:
-            self.require_true([claim], *states)
+            self.require_formulas_true_in_evaluator([claim], *states)
 
     def _require_same_steps(self, state: State, steps: Steps, native: Steps) -> None:
         for who, ours, theirs in (("the evaluator", steps, native), ("native code", native, steps)):
@@ -198,15 +200,17 @@ class CrossCheck:
             target = self.kernel.decode(row)
             REGISTERS["level"] = state.level
             if not values_equal(state.values, target):
-                self.require_true(self.kernel.step_claims, state.values, target)
+                self.require_formulas_true_in_evaluator(
+                    self.kernel.step_claims, state.values, target
+                )
             allowed = formulas.allowed is None or formulas.allowed(state.values, target) is True
             REGISTERS["level"] = state.level + 1
             if allowed and (formulas.within is None or formulas.within(target) is True):
                 yield row
             elif self.checks_every_target or not allowed:
-                self.require_true(self.kernel.invariants, target)
+                self.require_formulas_true_in_evaluator(self.kernel.invariants, target)
 
-    def compare_on_perturbed(self, states: Sequence[State]) -> None:
+    def compare_on_perturbed_states(self, states: Sequence[State]) -> None:
         """Compare the properties where they are false, for as long as the work budget lasts."""
         kernel, self._spent = self.kernel, 0.0
         if kernel.holds is None and kernel.steps_hold is None:
@@ -217,12 +221,12 @@ class CrossCheck:
             if self._spent > self._ration:
                 break
             with suppress(NotCompilable):
-                self._require_native_rejection(kernel.invariants, layout.HOLDS, changed)
-                self._require_native_rejection(
+                self._require_false_in_native_code(kernel.invariants, layout.HOLDS, changed)
+                self._require_false_in_native_code(
                     kernel.step_claims, layout.STEP_HOLDS, state, changed
                 )
 
-    def _require_native_rejection(
+    def _require_false_in_native_code(
         self, claims: Sequence[NamedFormula], register: int, *states: State
     ) -> None:
         """Native code must not find a formula true that the evaluator finds false, nor the
@@ -231,7 +235,7 @@ class CrossCheck:
         values = [(claim, self._try_to_evaluate(claim, states)) for claim in claims]
         for claim in [claim for claim, value in values if value is False]:
             own = kernel.term_of_formula(self.machine.compile_conjunction([claim], steps=steps))
-            nodes = [kernel.program.boolean_operand(own)]
+            nodes = [kernel.program.compile_boolean_operand(own)]
             nodes += [kernel.words[register]] * all(value is not None for _, value in values)
             rows = kernel.encode(states[0]), kernel.encode(states[-1])
             if any(kernel.is_true(node, *rows) for node in nodes):
@@ -265,13 +269,13 @@ class CrossCheck:
         """Compare what the kernel has noted for a formula in some nodes of the liveness graph."""
         with suppress(BudgetExceeded):
             for number, state in nodes:
-                with self.running_evaluator(state):
+                with self.guard_evaluator_run(state):
                     if not agrees(number, state):
                         raise self.disagreement_error(
                             f"they give {what} different values", state, at
                         )
 
-    def compare_drawn_step(
+    def compare_random_walk_step(
         self, state: TlaState, steps: NativeSteps, drawn: tuple[int, Row] | None
     ) -> None:
         """Compare what a random walk has done in a state with these steps: it has taken the step
@@ -284,7 +288,9 @@ class CrossCheck:
             target = self.format_state(self.kernel.decode(drawn[1]))
             what = f"only native code draws a step of {self.kernel.actions[drawn[0]]} to {target}"
         else:
-            self.require_true(self.kernel.invariants, self.kernel.decode(drawn[1]))
+            self.require_formulas_true_in_evaluator(
+                self.kernel.invariants, self.kernel.decode(drawn[1])
+            )
         if what:
             raise self.disagreement_error(what, state.values, self.span_of_next_action)
 
@@ -329,13 +335,13 @@ class SearchCrossCheck(CrossCheck):
                 *outside,
                 *self.probe.sample_rows_outside_constraints(len(sample.inside) // 4 + 1),
             ):
-                with self.running_evaluator(state := self.kernel.decode(row)):
+                with self.guard_evaluator_run(state := self.kernel.decode(row)):
                     self._compare_state_outside_constraints(state)
         if initial is not None:
-            with suppress(BudgetExceeded), self.running_evaluator((), 0):
+            with suppress(BudgetExceeded), self.guard_evaluator_run((), 0):
                 self._compare_initial_states(len(sample.inside), initial)
         self._look_up_expected_states()
-        self.compare_on_perturbed([stored.state(number).values for number in self.checked])
+        self.compare_on_perturbed_states([stored.state(number).values for number in self.checked])
 
     def _compare_stored_state(self, number: int, *, expanded: bool) -> None:
         state = self.stored.state(number)
@@ -344,13 +350,13 @@ class SearchCrossCheck(CrossCheck):
             self._compare_packed_successors(self.probe, state.values, steps)
         elif expanded:
             for row in self.compare_steps(state, steps):
-                self._expect_stored(row, state.level + 1, number)
+                self._queue_state_for_store_lookup(row, state.level + 1, number)
         self.checked.append(number)
 
     def _compare_state_outside_constraints(self, state: State) -> None:
         if self.machine.x.asks_level:
             return  # a packed state does not say at which level it was found
-        self.require_true(self.kernel.invariants, state)
+        self.require_formulas_true_in_evaluator(self.kernel.invariants, state)
         if self.formulas.within(state) is True:
             claim = self.machine.model.constraints[0]
             raise self.disagreement_error(
@@ -393,13 +399,13 @@ class SearchCrossCheck(CrossCheck):
             states = states[:: -1 - len(states) // max(most, 1)]
         for state in states:
             if formulas.within is None or formulas.within(state) is True:
-                self._expect_stored(self.kernel.encode(state), 1, None)
+                self._queue_state_for_store_lookup(self.kernel.encode(state), 1, None)
             else:
-                self.require_true(self.kernel.invariants, state)
+                self.require_formulas_true_in_evaluator(self.kernel.invariants, state)
 
     # ---------------------------------------------------------------------------- the store
-    def _expect_stored(self, row: Row, level: int, source: int | None) -> None:
-        if (stored := self.kernel.stored_row(row)) is not None:
+    def _queue_state_for_store_lookup(self, row: Row, level: int, source: int | None) -> None:
+        if (stored := self.kernel.encode_row_for_store(row)) is not None:
             self._lookups.append(
                 _ExpectedState(stored, TlaState(self.kernel.decode(row), level), source)
             )
@@ -408,13 +414,13 @@ class SearchCrossCheck(CrossCheck):
         """Look the expected states up together, which reads the disk only once."""
         numbers = self.stored.shard.find_state_numbers([lookup.row for lookup in self._lookups])
         for lookup, number in zip(self._lookups, numbers, strict=True):
-            with suppress(BudgetExceeded), self.running_evaluator(lookup.state.values):
+            with suppress(BudgetExceeded), self.guard_evaluator_run(lookup.state.values):
                 if number < 0 or self.stored.is_outside_constraint(number):
                     self._report_missing_state(lookup)
                 else:
                     self._compare_looked_up_state(lookup, number)
 
-    def _source_values(self, lookup: _ExpectedState) -> State:
+    def _values_of_parent_state(self, lookup: _ExpectedState) -> State:
         return () if lookup.source is None else self.stored.state(lookup.source).values
 
     def _report_missing_state(self, lookup: _ExpectedState) -> None:
@@ -425,11 +431,11 @@ class SearchCrossCheck(CrossCheck):
         origin = model.initial[0][0].at if lookup.source is None else self.span_of_next_action
         what = f"native code has left out {self.format_state(lookup.state.values)}"
         at = claims[0].at if claims else origin
-        raise self.disagreement_error(what, self._source_values(lookup), at)
+        raise self.disagreement_error(what, self._values_of_parent_state(lookup), at)
 
     def _compare_looked_up_state(self, lookup: _ExpectedState, number: int) -> None:
         model, target, graph = self.machine.model, lookup.state.values, self.graph
-        if self.stored.has_row(number):
+        if self.stored.has_full_state(number):
             found = self.stored.state(number)
             if not self._have_same_key(lookup.state, found):
                 what = f"native code takes {self.format_state(found.values)} for the same state"
@@ -439,7 +445,7 @@ class SearchCrossCheck(CrossCheck):
             if number not in map(graph.target, graph.edges(lookup.source)):
                 what = f"the graph of native code lacks the step to {self.format_state(target)}"
                 raise self.disagreement_error(
-                    what, self._source_values(lookup), self.span_of_next_action
+                    what, self._values_of_parent_state(lookup), self.span_of_next_action
                 )
 
     def _have_same_key(self, state: TlaState, stored: TlaState) -> bool:

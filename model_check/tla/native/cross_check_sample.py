@@ -51,7 +51,7 @@ def choose_sample(
     def is_usable(number: int | None) -> bool:
         return (
             number is not None
-            and stored.has_row(number)
+            and stored.has_full_state(number)
             and not stored.is_outside_constraint(number)
         )
 

@@ -25,13 +25,13 @@ from ...native.search.disk_store import prepare_directories
 from ...native.search.memory_budget import total_memory_bytes
 from ..evaluate.evaluator import Evaluator
 from ..evaluate.work_budget import check_deadline
-from ..postconditions import PossibleWitnesses
+from ..postconditions import PossibleFormulaWitnessFinder
 from ..system import TlaSystem
 from .heap import NotCompilable
 from .kernel_calls import KernelRunner
 from .packing import PackingSearch
 
-__all__ = ["confirm_assumption_natively", "search_natively", "walk_natively"]
+__all__ = ["confirm_assumption_natively", "run_random_walks_natively", "search_natively"]
 
 T = TypeVar("T")
 MOST_BYTES = 1 << 38
@@ -53,7 +53,7 @@ def confirm_assumption_natively(
     return False
 
 
-def walk_natively(
+def run_random_walks_natively(
     system: TlaSystem,
     claims: PropertyChecker,
     walks: SimulationSettings,
@@ -61,7 +61,7 @@ def walk_natively(
     *,
     keep_going: bool,
     report: Report | None,
-    witnesses: PossibleWitnesses | None,
+    witnesses: PossibleFormulaWitnessFinder | None,
 ) -> Exploration:
     """Take random walks, and validate the result. **Errors** Unsupported, RuntimeErrorFound."""
     from .walks import NativeWalks  # noqa: PLC0415  # only for `simulate`
@@ -70,7 +70,7 @@ def walk_natively(
         return NativeWalks(system, claims, walks, limits, keep_going, report, room, witnesses)
 
     with _raising_unsupported_if_not_compilable():
-        return _create_within_address_space(create, NO_RESOURCES).run()
+        return _create_retrying_with_less_memory(create, NO_RESOURCES).run()
 
 
 def search_natively(
@@ -121,10 +121,10 @@ def _create_search(
             keeps_graph=keeps_graph,
         )
 
-    return _create_within_address_space(create, resources)
+    return _create_retrying_with_less_memory(create, resources)
 
 
-def _create_within_address_space(create: Callable[[int], T], resources: Resources) -> T:
+def _create_retrying_with_less_memory(create: Callable[[int], T], resources: Resources) -> T:
     """Call ``create`` with the memory budget, or with less if the system refuses that much."""
     room = memory_budget(resources)
     while True:

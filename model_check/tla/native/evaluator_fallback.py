@@ -20,9 +20,9 @@ from .model_kernel import ModelKernel, Row
 __all__ = [
     "EvaluatorFallback",
     "Trail",
-    "confirmed_path",
     "engine_disagreement_error",
     "extend_trail",
+    "replay_path_in_evaluator",
 ]
 
 Trail = Callable[[], list[TlaState]]
@@ -37,7 +37,7 @@ def engine_disagreement_error(about: str) -> InternalError:
     return InternalError(f"the engines disagree on {about}; `--engine interpret` uses only one")
 
 
-def confirmed_path(system: TlaSystem, states: Sequence[TlaState]) -> Path:
+def replay_path_in_evaluator(system: TlaSystem, states: Sequence[TlaState]) -> Path:
     """Return the path through some states. **Errors** InternalError if one step is none."""
     path = system.path_through([state.values for state in states])
     if any(step.action == MERGED_STEP for step in path.steps):
@@ -113,7 +113,7 @@ class EvaluatorFallback:
             self._report(broken, trail)
         return steps
 
-    def append_steps(self, state: TlaState, position: int, trail: Trail) -> None:
+    def expand_state_into_batch(self, state: TlaState, position: int, trail: Trail) -> None:
         """Do for one state what the kernel does for a batch: check it for a deadlock, check its
         steps, count them, and append those that are allowed to the first thread's batch."""
         kernel = self.kernel

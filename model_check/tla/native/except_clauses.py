@@ -17,12 +17,12 @@ Update = tuple[list[Term], Callable[[Term], Term]]
 
 
 def split_except(args: list[ast.expr], *, fused: bool) -> tuple[ast.expr, list[Clause]]:
-    """Return the function and the clause of a call of ``update_path``. If ``fused``, the calls that
-    it is applied to add their clauses."""
+    """Return the function and the clause of a call of ``apply_except_at_path``. If ``fused``, the
+    calls that it is applied to add their clauses."""
     of, path, new = args
     assert isinstance(path, ast.Tuple)
     match of:
-        case ast.Call(ast.Name("update_path"), inner) if fused:
+        case ast.Call(ast.Name("apply_except_at_path"), inner) if fused:
             function, earlier = split_except(inner, fused=True)
             return function, [*earlier, (path.elts, new)]
         case _:

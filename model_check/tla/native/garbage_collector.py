@@ -86,7 +86,7 @@ class GarbageCollector:
         lists = heap.allocate(at.LONGEST // 4 + at.SLACK)
         heap.release(words[at.FREE_LISTS])
         words[at.FREE_LISTS] = lists
-        native_function("drop_set_copies")(heap.m)
+        native_function("drop_decompressed_copies")(heap.m)
         native_function("sweep_heap")(heap.m, self._marks)
         native_function("sweep_value_table")(heap.m, self._marks)
 

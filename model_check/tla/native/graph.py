@@ -37,7 +37,7 @@ class StateGraph:
         """Finish the graph of a complete search."""
         self._add_edges_of_records(0, 0, self.shard.count)
         if self.shard.within_constraint_count < self.shard.count:
-            self.kernel.runner.call("drop_outside_edges", self.shard.parents.address)
+            self.kernel.runner.call("drop_edges_outside_constraints", self.shard.parents.address)
 
     def edges(self, node: int) -> range:
         """Return the numbers of the edges out of a node. The first is its stuttering step."""

@@ -40,13 +40,13 @@ class TermGrouper:
     def set_sample(self, sample: Sequence[int]) -> None:
         self.sample, self.varieties = sample, {}
 
-    def count_distinct_reads(self, leaves: int) -> float:
+    def fraction_of_distinct_reads(self, leaves: int) -> float:
         if leaves not in self.varieties:
             mask = self.parts.mask(leaves)
             self.varieties[leaves] = len({x & mask for x in self.sample}) / len(self.sample)
         return self.varieties[leaves]
 
-    def count_bits(self, leaves: int) -> int:
+    def count_bits_of_leaves(self, leaves: int) -> int:
         return self.parts.mask(leaves).bit_count()
 
     def split_into_groups(self, term: Term, *, acts: bool) -> dict[Term, int]:
@@ -60,7 +60,7 @@ class TermGrouper:
         for piece in self.split_recursively(term, acts):
             alike.setdefault(self.reads(piece), []).append(piece)
         joined: list[list[int]] = []
-        for leaves in sorted(alike, key=self.count_distinct_reads, reverse=True):
+        for leaves in sorted(alike, key=self.fraction_of_distinct_reads, reverse=True):
             recent = range(len(joined))[-MOST_HOSTS:]
             hosts = [(self.merge_cost(reduce(or_, joined[i]), leaves, acts), i) for i in recent]
             harm, best = min(hosts, default=(1, 0))
@@ -73,18 +73,18 @@ class TermGrouper:
 
     def merge_cost(self, host: int, guest: int, acts: bool) -> float:
         """Return how much a group's table grows if it reads more leaves; 1 if that is too much."""
-        if not acts and self.count_bits(host | guest) <= FEW_BITS:
+        if not acts and self.count_bits_of_leaves(host | guest) <= FEW_BITS:
             return 0.99 * bool(guest & ~host)
-        before = self.count_distinct_reads(host)
+        before = self.fraction_of_distinct_reads(host)
         if not guest & ~host:
             local = (
-                3 * self.count_bits(host) < 2 * self.count_bits(-1)
-                and self.count_bits(host) < 2 * FEW_BITS
+                3 * self.count_bits_of_leaves(host) < 2 * self.count_bits_of_leaves(-1)
+                and self.count_bits_of_leaves(host) < 2 * FEW_BITS
             )
             return before / 2 if local or before <= (9 + VARIED) / 10 else 1
-        if before > VARIED or self.count_distinct_reads(host | guest) > VARIED:
+        if before > VARIED or self.fraction_of_distinct_reads(host | guest) > VARIED:
             return 1
-        return 1 - before / self.count_distinct_reads(host | guest)
+        return 1 - before / self.fraction_of_distinct_reads(host | guest)
 
     def join_terms(self, pieces: list[Term], acts: bool) -> Term:
         t = self.t
@@ -97,7 +97,7 @@ class TermGrouper:
 
     def split_recursively(self, term: Term, acts: bool) -> list[Term]:
         leaves = self.reads(term)
-        if self.allowance < 0 or self.count_distinct_reads(leaves) <= VARIED:
+        if self.allowance < 0 or self.fraction_of_distinct_reads(leaves) <= VARIED:
             return [term]
         if len(cut := self.split_term(term, acts)) < 2:
             return [term]
@@ -119,10 +119,10 @@ class TermGrouper:
             return self.unroll_loop(term, acts)
         if op == "all_values" and (part := self.reads.part_at_path(args[0])) and part.children:
             keys = map(t.constant, map(self.parts.heap.decode, part.children))
-            return [self.loop_iteration(term, t.application(args[0], key)) for key in keys]
+            return [self.term_for_loop_iteration(term, t.application(args[0], key)) for key in keys]
         return [term]
 
-    def loop_iteration(self, loop: Term, element: Term) -> Term:
+    def term_for_loop_iteration(self, loop: Term, element: Term) -> Term:
         return self.t("let", element, loop.args[1], data=(loop.data[0], 0))
 
     def unroll_loop(self, loop: Term, acts: bool) -> list[Term]:
@@ -133,7 +133,9 @@ class TermGrouper:
         """
         t, over = self.t, loop.args[0]
         if isinstance(over.value, frozenset) and 0 < len(over.value) <= MOST_ELEMENTS:
-            return [self.loop_iteration(loop, t.constant(x)) for x in sort_values(over.value)]
+            return [
+                self.term_for_loop_iteration(loop, t.constant(x)) for x in sort_values(over.value)
+            ]
         part = self.reads.part_at_path(over)
         if not part or part.children or part.path in self.growing:
             return [loop]
@@ -141,7 +143,10 @@ class TermGrouper:
             return [loop]
         elements = [t.constant(self.parts.heap.decode(x)) for x in sorted(numbers)]
         usual = t.false if acts else t.true
-        found = [t("if", t("in", x, over), self.loop_iteration(loop, x), usual) for x in elements]
+        found = [
+            t("if", t("in", x, over), self.term_for_loop_iteration(loop, x), usual)
+            for x in elements
+        ]
         if all(self.reads(x) == self.reads(loop) for x in found):
             return [loop]
         self.assumed[part] = numbers
@@ -161,7 +166,7 @@ class TermGrouper:
                 return None
         return found
 
-    def parts_with_new_elements(self) -> set[Path]:
+    def paths_of_sets_that_grew(self) -> set[Path]:
         return {
             part.path
             for part, known in self.assumed.items()

@@ -93,7 +93,7 @@ class Heap:
     def release(self, address: int) -> None:
         self.held.pop(address, None)
 
-    def allow_borrowed_items(self) -> None:
+    def enable_item_sharing(self) -> None:
         """Let new functions borrow the values of others. A checkpoint cannot hold such a heap."""
         self.words[at.FEWEST_BORROWED] = FEWEST_BORROWED
 
@@ -161,7 +161,7 @@ class Heap:
         self.atoms[value] = found
         return found
 
-    def _owner_of_items(self, number: int) -> int:
+    def _block_holding_items(self, number: int) -> int:
         size = self.halves[number + 1]
         return number if size >= 0 else ~size
 
@@ -178,12 +178,12 @@ class Heap:
     def size(self, number: int) -> int:
         if self._is_compressed(number):
             return len(self._compressed_elements(number))
-        return self.halves[self._owner_of_items(number) + 1]
+        return self.halves[self._block_holding_items(number) + 1]
 
     def items(self, number: int) -> list[int]:
         if self._is_compressed(number):
             return self._compressed_elements(number)
-        start = self._owner_of_items(number) + 2
+        start = self._block_holding_items(number) + 2
         return self.halves[start : start + self.halves[start - 1]].tolist()
 
     def decode(self, number: int) -> Value:

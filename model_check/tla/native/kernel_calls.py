@@ -27,7 +27,7 @@ class KernelRunner:
 
     def __init__(self, x: ExpressionCompiler, room: int, look: Callable[[], None]) -> None:
         self.look, self.order = look, x.root.order
-        self.widen: Callable[[int], bool] = lambda _: False
+        self.add_bit_to_leaf: Callable[[int], bool] = lambda _: False
         self.error: BaseException | None = None
         self.callback = BINARY(self.handle_callback)
         self.heap = heap = Heap(room)
@@ -39,7 +39,7 @@ class KernelRunner:
         self.program = NodeProgram(heap, self.specialiser.t, self.specialiser.width)
 
     @property
-    def work_done(self) -> int:
+    def total_work_units(self) -> int:
         return sum(words[at.WORK] for words in self.threads)
 
     def call(self, name: str, *args: int) -> int:
@@ -70,7 +70,7 @@ class KernelRunner:
         return (
             self.call(
                 "evaluate_constant",
-                self.program.operand(self.specialiser.translate_function(assumption)),
+                self.program.compile_operand(self.specialiser.translate_function(assumption)),
             )
             == at.TRUE
         )
@@ -78,14 +78,14 @@ class KernelRunner:
     def handle_callback(self, what: int, of: int) -> int:
         """Serve a callback. An exception cannot cross native code, so it is deferred."""
         try:
-            return 0 if self.heap.words[at.FULL] else self.serve_request(what, of)
+            return 0 if self.heap.words[at.FULL] else self.dispatch_callback_request(what, of)
         except BaseException as error:
             self.error = self.error or error
             for words in self.threads:
                 words[at.FULL] = True
             return 0
 
-    def serve_request(self, what: int, of: int) -> int:
+    def dispatch_callback_request(self, what: int, of: int) -> int:
         """Answer a request of the kernel.
 
         A thread that allocates may hold a lock that the evaluator needs, so allocation must not
@@ -110,8 +110,8 @@ class KernelRunner:
             case at.POLL:
                 with self.evaluator:
                     self.look()
-                    if self.work_done > WORTH_OPTIMISING:
-                        self.program.optimise()
+                    if self.total_work_units > WORTH_OPTIMISING:
+                        self.program.switch_to_optimised_code()
             case _:
-                return self.widen(of)
+                return self.add_bit_to_leaf(of)
         return 1

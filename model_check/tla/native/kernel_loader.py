@@ -16,7 +16,12 @@ from typing import Any
 from ...native.machine import object_code
 from ...native.machine.cache import Cache, find_cache_folder, hash_key_parts
 
-__all__ = ["function_address", "load_packed_state_kernel", "native_function", "optimise"]
+__all__ = [
+    "function_address",
+    "load_packed_state_kernel",
+    "native_function",
+    "switch_to_optimised_kernel",
+]
 
 KERNEL = Path(__file__).with_name("kernel")
 FILES = [
@@ -35,23 +40,26 @@ OTHERS = [KERNEL / "layout.py", KERNEL / "words.py"]
 OTHERS += map(KERNEL.with_name, ("kernel_loader.py", "llvm_intrinsics.py", "to_llvm.py"))
 CALLED = {
     "intern_if_draft": 3, "rebuild_value_table": 2, "evaluate_constant": 2, "evaluate_on_step": 2,
-    "has_rival_under_view": 6, "has_observable_view_rival": 6,
+    "view_merged_distinct_states": 6, "view_merged_distinguishable_states": 6,
     "permute_rows": 4, "build_graph_of_walks": 6,
     "generate_steps": 3, "generate_initial_states": 2,
     "begin_batch": 1, "expand_batch": 5, "count_steps_of_rows": 5, "append_buffered_steps": 3,
-    "check_rows": 5,
-    "expand_stored_level": 5, "check_stored_rows": 5, "add_batch_edges": 5,
-    "add_edges": 5, "drop_outside_edges": 2, "mark_fair_action": 6, "mark_state_atom": 5,
+    "check_invariants_of_rows": 5,
+    "expand_stored_level": 5, "check_invariants_of_stored_rows": 5, "add_batch_edges": 5,
+    "add_edges": 5, "drop_edges_outside_constraints": 2, "mark_fair_action": 6,
+    "mark_state_atom": 5,
     "mark_step_atom": 5, "build_product": 3,
-    "digest_rows": 4, "advance_walks": 4, "count_walk_step": 3, "record_visit": 4,
+    "digest_rows": 4, "advance_walks": 4, "count_walk_step": 3, "record_visited_state": 4,
     "mark_values": 6, "sweep_heap": 2, "sweep_value_table": 2, "sweep_memo_table": 3,
-    "drop_set_copies": 1,
+    "drop_decompressed_copies": 1,
 }  # fmt: skip
 """The functions that Python calls or refers to, with their numbers of arguments."""
 CALLED_PACKED = {
-    "pack_rows": 5, "unpack_steps": 5, "unpack_row": 3, "parent_of": 2, "value_of_code": 3,
-    "mark_range_seen": 3, "clear_stamps": 1, "prefault_pages": 2, "split_table_task": 2,
-    "expand_level_task": 2, "record_flipped_bits": 6, "list_steps_without_taking": 3,
+    "pack_rows": 5, "unpack_states_into_step_buffer": 5, "unpack_row": 3, "parent_of": 2,
+    "value_of_code": 3,
+    "insert_state_range_into_seen_table": 3, "clear_action_stamps": 1, "prefault_pages": 2,
+    "rehash_thread_share_of_table": 2,
+    "expand_level_task": 2, "record_step_as_xor_delta": 6, "compute_steps_without_storing": 3,
     "count_unseen_targets": 1,
 }  # fmt: skip
 
@@ -88,7 +96,7 @@ def load_packed_state_kernel() -> Any:
     return compile_or_load_kernel(quick=False, packed=True)
 
 
-def optimise() -> None:
+def switch_to_optimised_kernel() -> None:
     """Hand out addresses of optimised code from now on. Earlier addresses stay valid."""
     if False not in _LOADED:
         _LOADED[False] = compile_or_load_kernel(quick=False)

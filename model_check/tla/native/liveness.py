@@ -78,11 +78,13 @@ class ProductSearch(ABC):
 
     def _compile_atom_uncached(self, number: int) -> Callable[..., Any]:
         formula, of_step = self.system.reader.atoms[number]
-        compiled: Callable[..., Any] = self.kernel.machine.compile_function(formula, steps=of_step)
+        compiled: Callable[..., Any] = self.kernel.machine.compile_formula_to_function(
+            formula, steps=of_step
+        )
         return compiled
 
     @cached_property
-    def _cycle_kernel(self) -> CompiledProgram:
+    def _compiled_cycle_finder(self) -> CompiledProgram:
         return compile_cycle_kernel()
 
     def _allocate_cycle_finder(
@@ -91,15 +93,15 @@ class ProductSearch(ABC):
         """Return the memories for a product. Those of the last one are used again if they suffice,
         because the system takes as long to provide fresh pages as the kernel takes to fill them."""
         if nodes > WORTH_OPTIMISING:
-            self._cycle_kernel.optimise()
+            self._compiled_cycle_finder.optimise()
         finder, self._finder = self._finder, None
         if finder is None or len(finder.order) < nodes or len(finder.edges) < 2 * arcs + 2:
             del finder
-            finder = FairCycleFinder(self._cycle_kernel, SPARE * nodes, SPARE * arcs, poll)
+            finder = FairCycleFinder(self._compiled_cycle_finder, SPARE * nodes, SPARE * arcs, poll)
         self._finder = finder
         return finder
 
-    def _reallocate(self, register: int, words: int) -> None:
+    def _reallocate_register_buffer(self, register: int, words: int) -> None:
         self.heap.release(self.words[register])
         self.words[register] = self.heap.allocate(words + 2)
 
@@ -108,8 +110,8 @@ class ProductSearch(ABC):
         kernel = self.kernel
         if kernel.formulas.view or kernel.machine.x.asks_level:
             return False
-        self._reallocate(at.ENABLED, self.words[at.LINKED])
-        self._reallocate(at.TAKEN, self.words[at.EDGES_USED])
+        self._reallocate_register_buffer(at.ENABLED, self.words[at.LINKED])
+        self._reallocate_register_buffer(at.TAKEN, self.words[at.EDGES_USED])
         anything, bit = self.heap.encode(ANYTHING), 1
         self._strong = 0
         for i, fair in enumerate(self.system.fairness[0]):
@@ -118,7 +120,7 @@ class ProductSearch(ABC):
             enabled = self._call_kernel_on_rows("mark_fair_action", node, bit, anything)
             if enabled < 0:
                 return False
-            self._validate_fairness(action, fair.action.at, bit if enabled else 0)
+            self._cross_check_fairness_marks(action, fair.action.at, bit if enabled else 0)
             if enabled:
                 self._strong |= bit * fair.strong
                 bit <<= 1
@@ -129,15 +131,15 @@ class ProductSearch(ABC):
     def _mark_atoms(self, atoms: dict[int, int]) -> None:
         """Note on which edges each atom is true. **Errors** NotCompilable."""
         kernel = self.kernel
-        self._reallocate(at.TRUTHS, self.words[at.EDGES_USED])
+        self._reallocate_register_buffer(at.TRUTHS, self.words[at.EDGES_USED])
         for number, bit in atoms.items():
             formula, of_step = self.system.reader.atoms[number]
             holds = self._compile_atom(number)
-            node = kernel.program.boolean_operand(kernel.term_of_formula(holds))
+            node = kernel.program.compile_boolean_operand(kernel.term_of_formula(holds))
             name = "mark_step_atom" if of_step else "mark_state_atom"
             if kernel.machine.x.asks_level or not self._call_kernel_on_rows(name, node, bit):
                 raise NotCompilable("this temporal formula")
-            self._validate_atom(holds, formula[0].at, bit, of_step=of_step)
+            self._cross_check_atom_marks(holds, formula[0].at, bit, of_step=of_step)
 
     def _find_fair_behaviour(
         self, formulas: frozenset[Ltl], initial: int, poll: Callable[[], None]
@@ -153,7 +155,10 @@ class ProductSearch(ABC):
         self._mark_atoms(automaton.atoms)
         arcs = min(nodes + self.words[at.EDGES_USED] * first_moves[-1], self.heap.room // 4 // 8)
         finder = self._allocate_cycle_finder(nodes, arcs, poll)
-        memory, labels = self._cycle_kernel.allocate, max(LEAST_LABELS, 1 << nodes.bit_length())
+        memory, labels = (
+            self._compiled_cycle_finder.allocate,
+            max(LEAST_LABELS, 1 << nodes.bit_length()),
+        )
         pair_nodes, node_pairs = memory(nodes, half=True), memory(nodes, half=True)
         label_index, finder.concerns = memory(2 * labels, half=True), memory(2 * (ROWS + labels))
         finder.concerns[0], finder.concerns[1] = self._strong, automaton.strong
@@ -196,7 +201,7 @@ class ProductSearch(ABC):
             target = self._state_of_node(ld32(self.words[at.EDGES], edge))
             yield target, bool(ld(self.words[register], edge) & bit)
 
-    def _validate_fairness(
+    def _cross_check_fairness_marks(
         self, action: Callable[[State], list[State]], span: Span, bit: int
     ) -> None:
         """**Errors** InternalError if the evaluator sees the action enabled or taken otherwise."""
@@ -210,7 +215,7 @@ class ProductSearch(ABC):
 
         self._cross_check_marks("a fair action", span, agrees, len(self.system.fairness[0]))
 
-    def _validate_atom(
+    def _cross_check_atom_marks(
         self, holds: Callable[..., Any], span: Span, bit: int, *, of_step: bool
     ) -> None:
         """**Errors** InternalError if the evaluator gives a part of a formula another value."""

@@ -44,7 +44,7 @@ NEAR = """%x1 = insertelement <8 x i64> poison, i64 %x, i32 0
         %apart = xor <8 x i64> %ps, %xs"""
 
 INSTRUCTIONS = dict([
-    _define_function("near_match_mask8", "p x most", f"""{NEAR}
+    _define_function("high_bits_match_mask8", "p x most", f"""{NEAR}
         %found = icmp ule <8 x i64> %apart, %mosts
         fence acquire
         {_return_lane_mask(8)}"""),
@@ -61,10 +61,10 @@ INSTRUCTIONS = dict([
         %done = extractvalue {i64, i1} %both, 1
         %r = zext i1 %done to i64
         ret i64 %r"""),
-    _define_function("invoke", "f a b", """
+    _define_function("call_function_pointer", "f a b", """
         %r = call i64 %f.at(i64 %a, i64 %b)
         ret i64 %r"""),
-    _define_function("invoke_node", "f m n a b c d", """
+    _define_function("call_node_function_pointer", "f m n a b c d", """
         %r = call i64 %f.at(i64 %m, i64 %n, i64 %a, i64 %b, i64 %c, i64 %d)
         ret i64 %r"""),
     _define_function("store_release", "p i x", """

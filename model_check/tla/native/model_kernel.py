@@ -22,7 +22,7 @@ from .kernel import layout as at
 from .kernel.words import ld
 from .kernel_calls import KernelRunner
 from .kernel_loader import function_address, native_function
-from .state_keys import canonical_key, view_components
+from .state_keys import least_permuted_key_term, view_components
 from .terms import Term
 from .thread_pool import ThreadPool
 
@@ -129,15 +129,19 @@ class ModelKernel:
     def _compile_terms_to_nodes(self) -> None:
         words, program, formulas = self.words, self.program, self.formulas
         words[at.NEXT] = program.compile_action(self.next_action_term)
-        words[at.HOLDS] = program.invariant_operand(self.term_of_formula(self.holds))
-        words[at.WITHIN] = program.boolean_operand(self.term_of_formula(formulas.within))
+        words[at.HOLDS] = program.compile_invariant_operand(self.term_of_formula(self.holds))
+        words[at.WITHIN] = program.compile_boolean_operand(self.term_of_formula(formulas.within))
         if formulas.allowed or self.steps_hold or words[at.STEP_HOLDS]:
-            words[at.ALLOWED] = program.boolean_operand(self.term_of_formula(formulas.allowed))
-            words[at.STEP_HOLDS] = program.boolean_operand(self.term_of_formula(self.steps_hold))
+            words[at.ALLOWED] = program.compile_boolean_operand(
+                self.term_of_formula(formulas.allowed)
+            )
+            words[at.STEP_HOLDS] = program.compile_boolean_operand(
+                self.term_of_formula(self.steps_hold)
+            )
 
     def unroll_loops_if_search_is_long(self) -> None:
         """Unroll further loops once the search has done enough work to pay for that."""
-        if self.runner.work_done > LONG_WORK and self.specialiser.unroll_more():
+        if self.runner.total_work_units > LONG_WORK and self.specialiser.raise_unrolling_limit():
             self._terms.clear()
             with suppress(NotCompilable):  # the terms so far will do
                 self._compile_terms_to_nodes()
@@ -149,12 +153,12 @@ class ModelKernel:
         t, now, formulas = self.specialiser.t, self.specialiser.now, self.formulas
         exchanges = self.heap.decode(self.words[at.PERMUTATIONS])
         values = dict(zip(now, self.decode(first), strict=True))
-        key = canonical_key(t, self._key_parts, exchanges, values, self.ranks_by_hash)
+        key = least_permuted_key_term(t, self._key_parts, exchanges, values, self.ranks_by_hash)
         if formulas.view and formulas.within:
             # A state outside stands for no other: its key is of a kind that no view has.
             alone = [t("construct", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
             key = t("if", self.term_of_formula(formulas.within), key, t("key", *alone))
-        self.words[at.KEYS] = self.program.operand(key)
+        self.words[at.KEYS] = self.program.compile_operand(key)
 
     def _allocate_thread_buffers(self, words: memoryview, room: int) -> None:
         """Give a thread its buffers. They take memory only as far as they are used."""
@@ -182,18 +186,18 @@ class ModelKernel:
             memmove(self.words[at.LEVELS] + i * at.COLUMN, column, len(column))
 
     # ----------------------------------------------------------------------------- SYMMETRY
-    def note_order_dependence(self) -> None:
+    def publish_order_dependent_lines(self) -> None:
         """Tell the system which lines have depended on the order of symmetric values so far."""
         watched = self.program.watched.items()
         self.formulas.order_dependent_lines |= {line for line, word in watched if ld(word, 0)}
 
     @property
-    def depends_on_order(self) -> bool:
+    def depends_on_step_order(self) -> bool:
         """Whether the result depends on the order of steps, which threads change: under a VIEW, or
         a SYMMETRY that may be unsound."""
         if not self.formulas.group:
             return self.formulas.view is not None
-        self.note_order_dependence()
+        self.publish_order_dependent_lines()
         return bool(
             self.formulas.view or self.formulas.lines_depending_on_order() or self._looks_asymmetric
         )
@@ -204,7 +208,7 @@ class ModelKernel:
 
     # -------------------------------------------------------------------- the batch interface
     def choose_thread_count(self, states: int) -> int:
-        if not self.pool.is_worth_using(states) or self.depends_on_order:
+        if not self.pool.is_worth_using(states) or self.depends_on_step_order:
             return 1
         return self.pool.choose_thread_count(states)
 
@@ -213,15 +217,17 @@ class ModelKernel:
 
     def expand(self, thread: int, rows: int, parents: int, first: int, end: int) -> Batch:
         m = self.heap.m + thread * at.THREAD
-        return self.collected_batch(
+        return self.successor_batch_of_thread(
             native_function("expand_batch")(m, rows, parents, first, end), thread
         )
 
     def check(self, thread: int, rows: int, count: int, verdicts: int) -> None:
         m = self.heap.m + thread * at.THREAD
-        native_function("check_rows")(m, rows, 8 * self.row_words, count, verdicts)
+        native_function("check_invariants_of_rows")(m, rows, 8 * self.row_words, count, verdicts)
 
-    def verdicts_of(self, rows: int, count: int, within: int, holds: int) -> bytes:
+    def constraint_and_invariant_verdicts(
+        self, rows: int, count: int, within: int, holds: int
+    ) -> bytes:
         """Return the verdicts of some rows, with these nodes as the constraint and invariant."""
         words, verdicts = self.words, array("B", bytes(count))
         before = words[at.WITHIN], words[at.HOLDS]
@@ -236,11 +242,13 @@ class ModelKernel:
     ) -> SuccessorGeneratorCallbacks:
         """Return the functions by which the store searches the levels from this one on."""
         self.words[at.NEXT_LEVEL] = level if self.machine.x.asks_level else 0
-        expand, check = map(function_address, ("expand_stored_level", "check_stored_rows"))
+        expand, check = map(
+            function_address, ("expand_stored_level", "check_invariants_of_stored_rows")
+        )
         inserted = function_address("add_batch_edges") if adds_edges else 0
         return SuccessorGeneratorCallbacks(self.heap.m, expand, inserted, check, self.action_count)
 
-    def collected_batch(self, end: int = 0, thread: int = 0) -> Batch:
+    def successor_batch_of_thread(self, end: int = 0, thread: int = 0) -> Batch:
         """Return the records that a thread has collected."""
         own = self.runner.threads[thread]
         return Batch(own[at.RECORDS], own[at.RECORDS_USED], own[at.TOTALS], end)
@@ -302,7 +310,7 @@ class ModelKernel:
             raise MemoryError
         return bool(self.runner.call("append_buffered_steps", 0, len(steps)))
 
-    def stored_row(self, row: Row) -> bytes | None:
+    def encode_row_for_store(self, row: Row) -> bytes | None:
         """Return a state as the store would have it; None if its key cannot be computed."""
         self.words[at.RECORDS_USED] = 0
         has_key = self.append_steps([(0, row)], 0)
@@ -313,7 +321,7 @@ class ModelKernel:
         """Return some buffered steps as a batch; None if the key of one cannot be computed."""
         self.runner.call("begin_batch")
         return (
-            self.collected_batch()
+            self.successor_batch_of_thread()
             if self.runner.call("append_buffered_steps", first, count)
             else None
         )

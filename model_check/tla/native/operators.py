@@ -9,12 +9,12 @@ from ..evaluate import operators, sets, standard_modules, strict, values
 from ..evaluate.built_in_modules import MODULES
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Value
-from ..evaluate.work_budget import BudgetExceeded, speculative
+from ..evaluate.work_budget import BudgetExceeded, abort_if_slow
 from .community_terms import COMMUNITY
 from .kernel import layout as at
 from .terms import Term, TermFactory
 
-__all__ = ["call_term", "expand_lazy_constant", "record", "set_of", "tuple_of"]
+__all__ = ["expand_lazy_constant", "record", "set_of", "build_call", "tuple_of"]
 
 
 def tuple_of(*items: Value) -> Value:
@@ -25,10 +25,10 @@ def set_of(*items: Value) -> Value:
     return strict.set_of(items)
 
 
-def call_term(t: TermFactory, function: Callable[..., Value], *args: Term) -> Term:
+def build_call(t: TermFactory, function: Callable[..., Value], *args: Term) -> Term:
     if all(arg.is_constant for arg in args):
         try:
-            with speculative():
+            with abort_if_slow():
                 return t.constant(function(*[arg.value for arg in args]))
         except BudgetExceeded:
             pass
@@ -90,7 +90,7 @@ def contains(t: TermFactory, s: Term, x: Term) -> Term:
         return t("between", s.args[0], x, s.args[1])
     if isinstance(s.value, frozenset) and len(s.value) > 16:
         for low in (0, 1):
-            if is_range(s.value, low):
+            if is_integer_range_from(s.value, low):
                 return t("between", t.constant(low), x, t.constant(low + len(s.value) - 1))
     if s.op == "domain":
         return t("in_domain", s.args[0], x, data=(1,))
@@ -99,7 +99,7 @@ def contains(t: TermFactory, s: Term, x: Term) -> Term:
     return t.let(x, lambda named: symbolic_membership_term(t, expand_lazy_constant(t, s), named))
 
 
-def is_range(s: Value, low: int) -> bool:
+def is_integer_range_from(s: Value, low: int) -> bool:
     return isinstance(s, frozenset) and all(type(x) is int and 0 <= x - low < len(s) for x in s)
 
 
@@ -128,7 +128,11 @@ def symbolic_membership_term(t: TermFactory, s: Term, x: Term) -> Term:
                 pairs = zip(map(t.constant, keys), of.args, strict=True)
                 parts = [contains(t, part, t.application(x, key)) for key, part in pairs]
             same = if_kind([at.TUPLE, at.FUNCTION], t("checked_equal", t("domain", x), domain), ())
-            if domain.is_constant and not domain.is_lazy_set and is_range(domain.value, 1):
+            if (
+                domain.is_constant
+                and not domain.is_lazy_set
+                and is_integer_range_from(domain.value, 1)
+            ):
                 size = t("equal", t("size", x, data=(at.TUPLE,)), t.constant(len(domain.value)))
                 same = t("if", has_kind(t, x, at.TUPLE), size, same)
             return t.conjunction(same, *parts)

@@ -45,7 +45,7 @@ def sample_indices(count: int, most: int) -> list[int]:
     return Random(0).sample(range(count), min(count, most))
 
 
-def has_too_many_codes(codes: int, states: int) -> bool:
+def has_too_many_values_to_pack(codes: int, states: int) -> bool:
     """Whether the leaves of some states have too many values for packing to pay."""
     return codes * STATES_PER_CODE * (MANY_CODES_FACTOR if codes > FEW_CODES else 1) > states
 
@@ -84,7 +84,7 @@ class PackedStore:
         self.outside = shard.count - shard.within_constraint_count
         images = len(kernel.formulas.group) + 1
         self.span = width * images
-        if width > at.MOST_WORDS or self.span > at.MOST_SPAN or kernel.depends_on_order:
+        if width > at.MOST_WORDS or self.span > at.MOST_SPAN or kernel.depends_on_step_order:
             raise NotCompilable("such states")
         if self.heap.room < max(LEAST_ROOM, 4 * shard.used_bytes()):
             raise NotCompilable("so little memory")
@@ -99,7 +99,7 @@ class PackedStore:
         self.parts = StateLayout(kernel.program, sample, whole, width)
         twins = max(len(sample) - self.parts.most_values, 1)
         codes = self.parts.most_values**2 // (2 * twins) * images  # by the birthday paradox
-        if has_too_many_codes(codes, self.inside):
+        if has_too_many_values_to_pack(codes, self.inside):
             raise NotCompilable("such states")
         self.grouping = TermGrouper(self.parts, growing)
         self.groups: dict[tuple[Term, bool], int] = {}
@@ -137,17 +137,17 @@ class PackedStore:
         words[at.STATES] = words[at.OUTSIDE] = 0
         words[at.SEEN], words[at.LINES] = self.allocate(8 * self.most_lines), 1 << 12
         self._allocate_thread_buffers()
-        self.runner.widen = self.parts.widen
+        self.runner.add_bit_to_leaf = self.parts.add_bit_to_leaf
         for keys, parents, first, end in shard.read_chunks(0, shard.count):
             rows = keys.address + first * words[at.ROW_BYTES], parents.address + 4 * first
             self.runner.call("pack_rows", *rows, end - first, self._numbers.buffer_info()[0])
-            if words[at.FAILED] or has_too_many_codes(words[at.CODED], shard.count):
+            if words[at.FAILED] or has_too_many_values_to_pack(words[at.CODED], shard.count):
                 raise NotCompilable("such states")
         self.grow()
-        self.runner.call("mark_range_seen", -self.outside, 0)
-        self.runner.call("mark_range_seen", 0, self.inside)
+        self.runner.call("insert_state_range_into_seen_table", -self.outside, 0)
+        self.runner.call("insert_state_range_into_seen_table", 0, self.inside)
         words[at.FLIPPING], words[at.COUNTS] = (
-            function_address("record_flipped_bits"),
+            function_address("record_step_as_xor_delta"),
             self._counts.buffer_info()[0],
         )
         counts, actions, stride = (
@@ -185,18 +185,18 @@ class PackedStore:
             words[at.SEEN_ROOM] = min(int(LOAD * entries), entries - (threads + 1) * at.MOST_STEPS)
             self.kernel.pool.run_kernel("prefault_pages", threads)
             if words[at.FLIPPING]:
-                self.kernel.pool.run_kernel("split_table_task", threads)
+                self.kernel.pool.run_kernel("rehash_thread_share_of_table", threads)
 
     # ------------------------------------------------------------------------------ states
     @property
     def end(self) -> int:
         """The number after that of the last state."""
-        return self.number_of(self.words[at.STATES])
+        return self.state_number_at_index(self.words[at.STATES])
 
-    def number_of(self, index: int) -> int:
+    def state_number_at_index(self, index: int) -> int:
         return self._numbers[index] if index < self.inside else index + self.outside
 
-    def index_of(self, number: int) -> int:
+    def index_of_state_number(self, number: int) -> int:
         if number >= self.first_new:
             return number - self.outside
         return bisect_left(self._numbers, number, hi=self.inside)
@@ -210,11 +210,13 @@ class PackedStore:
         return tuple([ld32(self._row, i) for i in range(self.kernel.width)])
 
     def row(self, number: int) -> Row:
-        return self.unpack(self.address_of(self.index_of(number)))
+        return self.unpack(self.address_of(self.index_of_state_number(number)))
 
     def parent(self, number: int) -> int:
         """Return the parent of a state that was found while packed."""
-        return self.number_of(native_function("parent_of")(self.heap.m, self.index_of(number)))
+        return self.state_number_at_index(
+            native_function("parent_of")(self.heap.m, self.index_of_state_number(number))
+        )
 
     def action_counts(self) -> list[int]:
         return self._counts.tolist()
@@ -222,7 +224,7 @@ class PackedStore:
     def list_steps(self, first: int, count: int) -> list[tuple[int, int]] | None:
         """Compute the steps out of some states, without taking them. Return the action of each and
         the offset of its state; None if the kernel cannot compute them."""
-        if not self.runner.call("list_steps_without_taking", first, count):
+        if not self.runner.call("compute_steps_without_storing", first, count):
             return None
         words = self.words
         flips = array("q", string_at(words[at.FLIPS], 8 * self.span * words[at.STEPS_USED]))
@@ -280,7 +282,9 @@ class PackedStore:
     def create_group_cache(self, term: Term, acts: bool, leaves: int, room: int) -> int:
         """Its address. What is found directly may take about ``room`` words."""
         program, made = self.kernel.program, [0] * at.GROUP
-        made[at.NODE] = program.compile_action(term) if acts else program.boolean_operand(term)
+        made[at.NODE] = (
+            program.compile_action(term) if acts else program.compile_boolean_operand(term)
+        )
         made[at.KEPT], made[at.DIRECT_BITS] = program.reserve_thread_local(8 * at.GROUP_HEADER), -1
         most = min(MOST_DIRECT_BITS, room.bit_length() + 5)
         if (needed := self.parts.mask(leaves).bit_count()) <= most:
@@ -301,7 +305,7 @@ class PackedStore:
     # ------------------------------------------------------------------------------ search
     def expand_level(self, level: range, most_states: int) -> bool:
         """Expand the states with these indices. Return whether that was done; if not, see
-        :meth:`describe_halt`."""
+        :meth:`level_halt_reason`."""
         words, (first, end) = self.words, (level.start, level.stop)
         self._before = end, words[at.OUTSIDE], self._counts[:]
         self.expanded = first
@@ -309,9 +313,9 @@ class PackedStore:
             self.regroup_actions_and_properties(end)
         if words[at.STAMP] + words[at.ACTIONS] > at.TAG:
             if end - self.unstamped > words[at.LINES]:
-                self.runner.call("clear_stamps")
+                self.runner.call("clear_action_stamps")
             else:
-                self.runner.call("mark_range_seen", self.unstamped, end)
+                self.runner.call("insert_state_range_into_seen_table", self.unstamped, end)
             words[at.STAMP], self.unstamped = 1, end
             memset(words[at.SCRATCH] + at.CREDITS, 0, 8 * at.PRESENT)
         threads = self._busy = min(self.kernel.choose_thread_count(len(level)), self.threads)
@@ -331,7 +335,7 @@ class PackedStore:
                 return True
             self.grow()
 
-    def describe_halt(self) -> LevelHaltReason:
+    def level_halt_reason(self) -> LevelHaltReason:
         busy = self.runner.threads[: self._busy]
         stuck = [own[at.STUCK] - 1 for own in busy if own[at.STUCK]]
         suspects = [
@@ -349,8 +353,8 @@ class PackedStore:
         """Whether another layout would do better."""
         return bool(
             self.parts.overflown
-            or self.parts.mismatched_parts()
-            or self.grouping.parts_with_new_elements()
+            or self.parts.paths_not_fitting_layout()
+            or self.grouping.paths_of_sets_that_grew()
         )
 
     # ---------------------------------------------------------------------------- unpacking
@@ -364,8 +368,14 @@ class PackedStore:
     ) -> Batch | None:
         """Return some states of one level as a batch. Their parents' level begins at a number."""
         origins = self._numbers.buffer_info()[0] if parents_start < self.first_new else 0
-        start = parents_start if origins else self.index_of(parents_start)
-        self.runner.call("unpack_steps", self.index_of(number), count, origins, start)
+        start = parents_start if origins else self.index_of_state_number(parents_start)
+        self.runner.call(
+            "unpack_states_into_step_buffer",
+            self.index_of_state_number(number),
+            count,
+            origins,
+            start,
+        )
         return self.kernel.buffered_steps_as_batch(0, count)
 
     def unpack_states_outside_constraints(self) -> Iterator[Batch | None]:
@@ -374,7 +384,7 @@ class PackedStore:
         end = room - self.outside
         for first in range(room - self.words[at.OUTSIDE], end, BUFFERED):
             count = min(BUFFERED, end - first)
-            self.runner.call("unpack_steps", first, count, 0, -1)
+            self.runner.call("unpack_states_into_step_buffer", first, count, 0, -1)
             yield self.kernel.buffered_steps_as_batch(0, count)
 
     def copy_counts_to(self, shard: BatchShard) -> None:
@@ -382,7 +392,7 @@ class PackedStore:
         for i, count in enumerate(self._counts):
             shard.counts[i // actions * stride + i % actions] = count
 
-    def release_tables(self) -> None:
+    def release_expansion_tables(self) -> None:
         """Give back all that only expansion needs. States can still be read."""
         words = self.words
         if words[at.SEEN]:

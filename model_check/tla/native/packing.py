@@ -23,7 +23,7 @@ from .kernel import layout as at
 from .model_kernel import BUFFERED, MOST_NUMBERS
 from .probes import PackedProbe, Probe
 from .search import TlaSearch
-from .set_compression import drop_set_copies
+from .set_compression import drop_decompressed_copies
 
 if TYPE_CHECKING:
     from .packed import PackedStore
@@ -109,7 +109,7 @@ class PackingSearch(TlaSearch):
         levels, end = self.result.levels[-2:], self._inside
         worth = WORTH_PACKING * (1 if levels[-1] > 1.1 * levels[0] else PAUSE)
         worth *= self.packed_width**2
-        long = kernel.runner.work_done * end >= worth * (end - levels[-1] or end)
+        long = kernel.runner.total_work_units * end >= worth * (end - levels[-1] or end)
         return long and end >= self._next_attempt and levels[-1] >= WIDE
 
     def _switch_to_packed_store(self) -> PackedStore:
@@ -129,7 +129,7 @@ class PackingSearch(TlaSearch):
         unless the search ends here. **Errors** NotCompilable."""
         result, limits = self.result, self.limits
         self._poll()
-        drop_set_copies(self.kernel.heap)
+        drop_decompressed_copies(self.kernel.heap)
         at_limit = limits.depth is not None and result.depth >= limits.depth
         most = self._inside if at_limit else min(limits.states or MOST_NUMBERS, MOST_NUMBERS)
         frontier = range(self._inside - result.levels[result.depth - 1], self._inside)
@@ -139,7 +139,7 @@ class PackingSearch(TlaSearch):
             )
             return False
         for action, index in packed.find_enabling_states(frontier, self._never_taken).items():
-            self.note_enabling_state(action, packed.number_of(index))
+            self.note_enabling_state(action, packed.state_number_at_index(index))
         self.expanded_end = self.starts[-1][0]
         self._update_statistics()
         result.depth = len(result.levels)
@@ -148,20 +148,20 @@ class PackingSearch(TlaSearch):
     def _replay_halt_in_evaluator(self, packed: PackedStore, limit: StopReason) -> None:
         """Show the evaluator what has halted the level. That usually ends the search, which saves
         unpacking all states. **Errors** LimitReached if nothing but a limit has."""
-        halt = packed.describe_halt()
+        halt = packed.level_halt_reason()
         for index in halt.stuck:
-            self._evaluate_steps(packed.number_of(index), stuck=True)
+            self._report_deadlock_or_step_error(packed.state_number_at_index(index), stuck=True)
         for index, row in halt.suspects:
-            number = packed.number_of(index)
+            number = packed.state_number_at_index(index)
             state = self.system.state_of(self.kernel.decode(row), self.result.depth + 1)
             self.fallback.check_state(state, extend_trail(self.trail_to(number), state))
         if halt.at_limit:
             raise LimitReached(limit)
         for index in halt.failed:
             self._poll()
-            self._evaluate_steps(packed.number_of(index), stuck=False)
+            self._report_deadlock_or_step_error(packed.state_number_at_index(index), stuck=False)
 
-    def _evaluate_steps(self, number: int, *, stuck: bool) -> None:
+    def _report_deadlock_or_step_error(self, number: int, *, stuck: bool) -> None:
         """Report a deadlock in a state, or raise the error in its steps or their constraint."""
         fallback, state, trail = self.fallback, self.stored.state(number), self.trail_to(number)
         steps = fallback.list_steps(state, trail, stuck=stuck)
@@ -175,11 +175,11 @@ class PackingSearch(TlaSearch):
         if packed is None:
             return False
         at_fault = packed.needs_new_layout()
-        self.whole |= packed.parts.mismatched_parts()
-        self.growing |= packed.grouping.parts_with_new_elements()
+        self.whole |= packed.parts.paths_not_fitting_layout()
+        self.growing |= packed.grouping.paths_of_sets_that_grew()
         self.packed_width <<= packed.parts.overflown
         self.failed_layouts += 1
-        packed.release_tables()
+        packed.release_expansion_tables()
         if self.packed:
             packed.roll_back()
             del self.result.levels[self.result.depth :]

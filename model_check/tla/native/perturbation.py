@@ -34,7 +34,7 @@ def perturb_states(
         changed = list(state)
         for _ in range(random.randint(1, MOST_CHANGES)):
             i = random.randrange(len(state))
-            changed[i] = perturber.change(changed[i], random.choice(states)[i])
+            changed[i] = perturber.mutate_value(changed[i], random.choice(states)[i])
         yield state, tuple(changed)
 
 
@@ -56,7 +56,7 @@ class _Perturber:
     def __init__(self, random: Random, constants: Sequence[Value]) -> None:
         self.random, self.constants = random, constants
 
-    def change(self, value: Value, other: Value) -> Value:
+    def mutate_value(self, value: Value, other: Value) -> Value:
         """Change a value in one place. ``other`` is a value from a similar place."""
         random = self.random
         if value != other and random.random() < 0.3:
@@ -71,30 +71,30 @@ class _Perturber:
                 )
                 return near + random.choice([-1, 0, 1, 1])
             case tuple():
-                return self.change_sequence(value, other if type(other) is tuple else value)
+                return self.mutate_sequence(value, other if type(other) is tuple else value)
             case Function():
                 key = random.choice(sort_values(value))
                 donor = other if isinstance(other, Function) else value
                 place = key if isinstance(key, str) else random.choice(sort_values(donor))
                 return Function(
-                    value | {key: self.change(value[key], donor.get(place, value[key]))}
+                    value | {key: self.mutate_value(value[key], donor.get(place, value[key]))}
                 )
             case frozenset():
-                return self.change_set(value, other if type(other) is frozenset else value)
+                return self.mutate_set(value, other if type(other) is frozenset else value)
             case _:
                 return random.choice([other, random.choice(alike)])
 
-    def change_sequence(self, q: tuple[Value, ...], other: tuple[Value, ...]) -> Value:
+    def mutate_sequence(self, q: tuple[Value, ...], other: tuple[Value, ...]) -> Value:
         random = self.random
         if not q or random.random() < 0.3:
             return random.choice([q[:-1], q + other[-1:]])
         i = random.randrange(len(q))
-        return (*q[:i], self.change(q[i], random.choice(other or q)), *q[i + 1 :])
+        return (*q[:i], self.mutate_value(q[i], random.choice(other or q)), *q[i + 1 :])
 
-    def change_set(self, s: frozenset[Value], other: frozenset[Value]) -> Value:
+    def mutate_set(self, s: frozenset[Value], other: frozenset[Value]) -> Value:
         random, known = self.random, sort_values(s | other)
         if not known:
             return s
         x = random.choice(known)
-        changed = s ^ {random.choice([x, self.change(x, random.choice(known))])}
+        changed = s ^ {random.choice([x, self.mutate_value(x, random.choice(known))])}
         return s if has_mixed_kinds(changed) else changed

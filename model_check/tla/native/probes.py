@@ -42,17 +42,18 @@ class PackedProbe(Probe):
         """Whether the kernel computed the last :meth:`steps`."""
 
     def steps(self, number: int) -> list[tuple[int, Row]] | None:
-        index = self.packed.index_of(number)
+        index = self.packed.index_of_state_number(number)
         steps = self.packed.list_steps(index, 1)
         self.has_steps = steps is not None
         if steps is None:
             return None
         address = self.packed.address_of(index)
         return [
-            (action, self._apply_step_bits(address, i, 0)) for i, (action, _) in enumerate(steps)
+            (action, self._apply_step_xor_delta(address, i, 0))
+            for i, (action, _) in enumerate(steps)
         ]
 
-    def _apply_step_bits(self, address: int, step: int, image: int) -> Row:
+    def _apply_step_xor_delta(self, address: int, step: int, image: int) -> Row:
         """Return a packed state with those bits flipped that a step flips in one image."""
         width = self.packed.width
         flips = self.words[at.FLIPS] + 8 * (self.packed.span * step + width * image)
@@ -67,7 +68,7 @@ class PackedProbe(Probe):
         """After :meth:`count_unstored_targets`, return a step's target under a permutation,
         from 1 on."""
         address = self.words[at.SCRATCH] + at.IMAGES + 8 * self.packed.width * image
-        return self._apply_step_bits(address, step, image)
+        return self._apply_step_xor_delta(address, step, image)
 
     def sample_rows_outside_constraints(self, most: int) -> list[Row]:
         count, end = self.words[at.OUTSIDE], self.words[at.PACKED_ROOM]

@@ -16,9 +16,9 @@ from ..evaluate.values import Value
 from .heap import Heap, NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld32, sto
-from .kernel_loader import function_address, optimise
+from .kernel_loader import function_address, switch_to_optimised_kernel
 from .operators import expand_lazy_constant
-from .terms import LOOPS, Procedure, Term, TermFactory, slots_of
+from .terms import LOOPS, RecursiveOperator, Term, TermFactory, slot_numbers_in_mask
 
 __all__ = ["NodeProgram"]
 
@@ -61,7 +61,7 @@ class NodeProgram:
         self.remembered: dict[Term, int] = {}
         self.actions: dict[Term, int] = {}
         self.constants: dict[int, int] = {}
-        self.procedures: dict[Procedure, int] = {}
+        self.procedures: dict[RecursiveOperator, int] = {}
         self.paths: dict[Term, frozenset[Term]] = {}
         self.of_elements: set[Term] = set()  # bodies of loops that read nothing else
         self.nodes: list[tuple[int, str]] = []
@@ -126,25 +126,28 @@ class NodeProgram:
         self.nodes.append((node, op))
         return node
 
-    def optimise(self) -> None:
+    def switch_to_optimised_code(self) -> None:
         """Switch the nodes to optimised code. The kernel may be running one of them."""
-        optimise()
+        switch_to_optimised_kernel()
         while self.nodes:
             node, op = self.nodes.pop()
             sto(node, 0, function_address(f"evaluate_{op}_node"))
 
     # ------------------------------------------------------------------------------ values
-    def operand(self, term: Term, around: Keys | None = None) -> int:
+    def compile_operand(self, term: Term, around: Keys | None = None) -> int:
         """Compile a term, memoised if that pays. ``around`` are the keys of an enclosing memo."""
         if term.path or term.acts or term.cost < 2 + (term.slots.bit_count() > 1):
-            return self.memoised_operand(term, None)
+            return self.compile_memoised_operand(term, None)
         if term in self.remembered:
             return self.remembered[term]
         keys = self.memo_keys(term)
         lookup = 1 + sum(0.5 + key.cost for key in keys)
         if term.cost < 1.3 * lookup or (keys == around and term.uses < 2):
-            return self.memoised_operand(term, around)
-        operands = [self.memoised_operand(term, keys), *map(self.operand, keys or [self.t.true])]
+            return self.compile_memoised_operand(term, around)
+        operands = [
+            self.compile_memoised_operand(term, keys),
+            *map(self.compile_operand, keys or [self.t.true]),
+        ]
         header = self.reserve_thread_local(
             8 * at.MEMO_HEADER + 4 * at.FIRST_RESULTS * len(operands)
         )
@@ -152,12 +155,12 @@ class NodeProgram:
         self.remembered[term] = self.emit_node("memo", operands, header)
         return self.remembered[term]
 
-    def boolean_operand(self, term: Term, around: Keys | None = None) -> int:
+    def compile_boolean_operand(self, term: Term, around: Keys | None = None) -> int:
         """Compile an operand that is BAD unless it is TRUE or FALSE."""
-        found = self.operand(term, around)
+        found = self.compile_operand(term, around)
         return found if term.is_boolean else self.emit_node("as_boolean", [found])
 
-    def invariant_operand(self, term: Term) -> int:
+    def compile_invariant_operand(self, term: Term) -> int:
         """Compile an operand that is TRUE where a conjunction is; elsewhere the evaluator decides.
 
         So each conjunct is needed only once, and those that read the same variables share one
@@ -166,13 +169,13 @@ class NodeProgram:
         groups: dict[int, list[Term]] = {}
         distinct = dict.fromkeys(conjuncts(term))
         if not 1 < len(distinct) <= at.MOST_OPERANDS:
-            return self.boolean_operand(term)
+            return self.compile_boolean_operand(term)
         for part in distinct:
             groups.setdefault(part.slots, []).append(part)
-        parts = [self.boolean_operand(self.t("and", *group)) for group in groups.values()]
+        parts = [self.compile_boolean_operand(self.t("and", *group)) for group in groups.values()]
         return self.emit_node("junction", parts, at.TRUE)
 
-    def memoised_operand(self, term: Term, around: Keys | None) -> int:
+    def compile_memoised_operand(self, term: Term, around: Keys | None) -> int:
         if term not in self.operands:
             found = self.compile_term(term, around)
             if term.path and term.args and not term.slots >> 2 * self.width:
@@ -190,7 +193,7 @@ class NodeProgram:
                 return int(at.SLOTS + data[0])
             case "constant":
                 if (listed := expand_lazy_constant(self.t, term)) is not term:
-                    return self.operand(listed)
+                    return self.compile_operand(listed)
                 return self.constant_slot(self.encode_value(term.value))
             case "bad" | "sequences":
                 return self.constant_slot(at.BAD)
@@ -202,7 +205,7 @@ class NodeProgram:
                 truths = 1
             case "guard_bits":
                 truths = len(args)
-            case "checked_equal" if args[1].is_constant and has_no_parts(args[1].value):
+            case "checked_equal" if args[1].is_constant and is_scalar_or_empty(args[1].value):
                 number = self.encode_value(args[1].value)
                 kind = at.INTEGER if number & 1 else self.heap.halves[number]
                 kinds = 1 << kind | (kind == at.TUPLE) << at.FUNCTION
@@ -222,7 +225,7 @@ class NodeProgram:
                 domain = self.heap.pin(self.heap.intern(at.SET, sorted(fields)))
                 op, data = "construct", (domain,)
             case "call":
-                data = (at.SLOTS + data[0].first, self.compile_procedure(data[0]))
+                data = (at.SLOTS + data[0].first, self.compile_recursive_operator(data[0]))
             case "python":
                 args, data = tuple(a for a in args if not a.is_constant), (len(self.python),)
                 self.python.append(term)
@@ -231,7 +234,11 @@ class NodeProgram:
             case "let":
                 data = (at.SLOTS + data[0], data[1])
             case _ if op in LOOPS:
-                body = self.operand if op in ("image", "function") else self.boolean_operand
+                body = (
+                    self.compile_operand
+                    if op in ("image", "function")
+                    else self.compile_boolean_operand
+                )
                 if args[1].slots == 1 << data[0]:
                     self.of_elements.add(args[1])
                 if op in ("any", "all"):
@@ -239,9 +246,9 @@ class NodeProgram:
                 return self.compile_loop(term, body(args[1]), MADE_OF[op])
             case _:
                 pass
-        operands = [self.boolean_operand(arg, around) for arg in args[:truths]]
+        operands = [self.compile_boolean_operand(arg, around) for arg in args[:truths]]
         return self.emit_node(
-            op, operands + [self.operand(x, around) for x in args[truths:]], *data
+            op, operands + [self.compile_operand(x, around) for x in args[truths:]], *data
         )
 
     def singleton_element(self, s: Term) -> Term | None:
@@ -268,8 +275,8 @@ class NodeProgram:
         self, term: Term, body: int, what: int, *guard: int, over: Term | None = None
     ) -> int:
         (slot,) = term.data
-        read = [at.SLOTS + i for i in slots_of(term.args[1].slots) if i != slot]
-        operands = self.operand(over or term.args[0]), body, *guard
+        read = [at.SLOTS + i for i in slot_numbers_in_mask(term.args[1].slots) if i != slot]
+        operands = self.compile_operand(over or term.args[0]), body, *guard
         op = "constant_loop" if self.iterates_one_at_a_time(term) else "loop"
         return self.emit_node(
             op, operands, at.SLOTS + slot, self.store_words([len(read), *read]), what
@@ -298,7 +305,7 @@ class NodeProgram:
             return self.compile_loop(term, self.compile_action(body), at.EACH | SETS)
         guard, rest = t.conjunction(*guards), t.conjunction(*body.args[len(guards) :])
         test = self.compile_loop(
-            t("filter", over, guard, data=term.data), self.boolean_operand(guard), 0
+            t("filter", over, guard, data=term.data), self.compile_boolean_operand(guard), 0
         )
         loop = t("any", over, rest, data=term.data)
         return self.compile_loop(loop, self.compile_action(rest), at.EACH | SETS, test)
@@ -319,10 +326,10 @@ class NodeProgram:
             self.heap.words[slot] = self.store_bytes(array("i", [number]).tobytes() * at.LANES)
         return self.constants[number]
 
-    def compile_procedure(self, procedure: Procedure) -> int:
+    def compile_recursive_operator(self, procedure: RecursiveOperator) -> int:
         if procedure not in self.procedures:
             place = self.procedures[procedure] = self.store_words([0])
-            sto(place, 0, self.operand(procedure.body))
+            sto(place, 0, self.compile_operand(procedure.body))
         return self.procedures[procedure]
 
     def call_python(self, which: int, place: int) -> int:
@@ -341,7 +348,7 @@ class NodeProgram:
     def memo_keys(self, term: Term) -> Keys:
         """Return paths whose values determine that of the term."""
         if term.op == "guard_bits" or term in self.of_elements:
-            return tuple(map(self.t.slot, slots_of(term.slots)))
+            return tuple(map(self.t.slot, slot_numbers_in_mask(term.slots)))
         by_root: dict[Term, list[Term]] = {}
         for path in self.state_paths_read_by(term):
             root = path
@@ -356,7 +363,7 @@ class NodeProgram:
         parts = sorted(
             (p for p in self.state_paths_read_by(term) if p.slots & ~whole), key=lambda p: p.number
         )
-        return (*map(self.t.slot, slots_of(whole)), *parts)
+        return (*map(self.t.slot, slot_numbers_in_mask(whole)), *parts)
 
     def state_paths_read_by(self, term: Term) -> frozenset[Term]:
         """Return the longest paths in a term that do not depend on its bound names."""
@@ -372,7 +379,7 @@ class NodeProgram:
             else:
                 found.update(*map(self.state_paths_read_by, term.args))
                 if term.op == "call":
-                    found.update(map(self.t.slot, slots_of(term.data[0].around)))
+                    found.update(map(self.t.slot, slot_numbers_in_mask(term.data[0].around)))
             self.paths[term] = frozenset(found)
         return self.paths[term]
 
@@ -395,25 +402,26 @@ class NodeProgram:
         match term.op:
             case _ if not term.acts:  # it is false, or an error
                 return self.emit_node(
-                    "guard", [self.boolean_operand(term), self.emit_node("fail", [])]
+                    "guard", [self.compile_boolean_operand(term), self.emit_node("fail", [])]
                 )
             case "step":
                 action, changed = self.action_numbers[data[0]], self.store_words(data[1:])
-                return self.emit_node("step", [*map(self.operand, args)], action, changed)
+                return self.emit_node("step", [*map(self.compile_operand, args)], action, changed)
             case "and":
                 return self.emit_node(
                     "guard",
                     [
-                        self.boolean_operand(args[0]),
+                        self.compile_boolean_operand(args[0]),
                         self.compile_action(self.t.conjunction(*args[1:])),
                     ],
                 )
             case "if":
                 return self.emit_node(
-                    "guard", [self.boolean_operand(args[0]), *map(self.compile_action, args[1:])]
+                    "guard",
+                    [self.compile_boolean_operand(args[0]), *map(self.compile_action, args[1:])],
                 )
             case "let":
-                operands = self.operand(args[0]), self.compile_action(args[1])
+                operands = self.compile_operand(args[0]), self.compile_action(args[1])
                 return self.emit_node("let", operands, at.SLOTS + data[0], data[1], True)
             case "any":
                 return self.compile_action_loop(term)
@@ -436,7 +444,7 @@ class NodeProgram:
                 bits = sum(1 << i for i in group)
                 guarded |= bits
                 guards = t("guard_bits", *[actions[i].args[0] for i in group], data=(bits,))
-                opens.append(self.operand(guards))
+                opens.append(self.compile_operand(guards))
                 for i in group:
                     rests[i] = t.conjunction(*actions[i].args[1:])
         operands = [*map(self.compile_action, rests), *opens]
@@ -449,7 +457,7 @@ def conjuncts(term: Term) -> list[Term]:
     return [x for arg in term.args for x in conjuncts(arg)] if term.op == "and" else [term]
 
 
-def has_no_parts(value: Value) -> bool:
+def is_scalar_or_empty(value: Value) -> bool:
     return type(value) in (int, bool, str) or (type(value) in (tuple, frozenset) and not value)
 
 

@@ -25,8 +25,8 @@ from .community_terms import COMMUNITY, Operator
 from .except_clauses import except_term, split_except
 from .heap import NotCompilable
 from .kernel import layout as at
-from .operators import call_term, record, set_of, tuple_of
-from .terms import Procedure, Term, TermFactory
+from .operators import build_call, record, set_of, tuple_of
+from .terms import RecursiveOperator, Term, TermFactory
 
 __all__ = ["ANYTHING", "TermTranslator"]
 
@@ -42,7 +42,7 @@ USUAL = frozenset(
     {"expect_boolean", "expect_number", "member", "cup", "cap", "without", "subset", "interval"}
 )
 """Functions that take nothing but plain values."""
-LOOP_WRAPPERS = ("charge_iteration", "expect_tuples", "in_tlc_order", "iterate_constant_set")
+LOOP_WRAPPERS = ("charge_loop_work", "expect_tuples", "in_tlc_order", "charge_constant_loop")
 IMPURE_NAMES: dict[object, str] = {
     some[name]: name for some in MODULES.values() for name in IMPURE if name in some
 }
@@ -84,7 +84,7 @@ class TermTranslator:
         self.rolled: set[ast.expr] = set()  # loops that were too large to unroll
         self.labelled = False
         self.known: dict[object, Term] = {}
-        self.open: dict[object, tuple[Procedure, list[Thing | None]]] = {}
+        self.open: dict[object, tuple[RecursiveOperator, list[Thing | None]]] = {}
         self.fuses_clauses = True  # of an EXCEPT
 
     def translate_function(
@@ -102,14 +102,14 @@ class TermTranslator:
         except _NoTerm:
             raise NotCompilable("an operator in the place of a value") from None
 
-    def unroll_more(self) -> bool:
+    def raise_unrolling_limit(self) -> bool:
         """Allow more unrolling from now on, and return whether that would change anything."""
         changes = bool(self.rolled) and self.budget < MANY_TERMS
         self.budget, self.rolled, self.known = MANY_TERMS, set(), {}
         return changes
 
     @contextmanager
-    def at_depth(self, depth: int) -> Iterator[None]:
+    def with_binding_depth(self, depth: int) -> Iterator[None]:
         before, self.t.depth = self.t.depth, depth
         try:
             yield
@@ -148,7 +148,7 @@ class TermTranslator:
                     )
                     yield t.conjunction(guard, yes) if no is t.false else t("if", guard, yes, no)
                 case ast.For():
-                    yield self.translate_choice(statement, names)
+                    yield self.translate_exists_loop(statement, names)
                 case ast.Expr(ast.Call(ast.Name("enter_recursive_action"))):
                     yield t.bad  # beyond the inlined calls, the evaluator takes over the state
                     return
@@ -167,8 +167,8 @@ class TermTranslator:
 
         return self.bind_arguments([(name, value)], names, translate_rest)
 
-    def translate_choice(self, loop: ast.For, names: Names) -> Term:
-        over = self.translate_domain(loop.iter, names)
+    def translate_exists_loop(self, loop: ast.For, names: Names) -> Term:
+        over = self.translate_iterable(loop.iter, names)
         return self.translate_loop(
             "any",
             loop.target,
@@ -178,7 +178,7 @@ class TermTranslator:
             MOST_ACTIONS,
         )
 
-    def translate_step(self, e: ast.expr, names: Names) -> Term:
+    def translate_successor_state(self, e: ast.expr, names: Names) -> Term:
         label = 0
         if self.labelled:
             assert isinstance(e, ast.Tuple)
@@ -235,7 +235,9 @@ class TermTranslator:
         raise _NoTerm
 
     def apply(self, function: Callable[..., Value], args: Sequence[ast.expr], names: Names) -> Term:
-        return call_term(self.t, function, *[self.translate_expression(arg, names) for arg in args])
+        return build_call(
+            self.t, function, *[self.translate_expression(arg, names) for arg in args]
+        )
 
     def translate_state(self, e: ast.expr, names: Names) -> tuple[Term, ...]:
         match e:
@@ -277,13 +279,13 @@ class TermTranslator:
             case "level", []:
                 return t.slot(2 * self.width + 1)
             case "add", [state]:
-                return self.translate_step(state, names)
+                return self.translate_successor_state(state, names)
             case "apply", [of, key] if (rule := self.make_closure(of, names)) is not None:
                 return t.let(
                     self.translate_expression(key, names),
                     lambda x: self.apply_recursive_function(rule, x),
                 )
-            case "update_path", _:
+            case "apply_except_at_path", _:
                 of, clauses = split_except(args, fused=self.fuses_clauses)
                 updates = [
                     (
@@ -310,7 +312,7 @@ class TermTranslator:
                     return t.constant(Function({k: v.value for k, v in fields.items()}))
                 return record(t, fields)
             case "chosen", [ast.Constant(line), over, test, ast.Constant(field)]:
-                return self.translate_watched_choose(
+                return self.translate_order_tracking_choose(
                     line,
                     field,
                     self.translate_expression(over, names),
@@ -324,7 +326,7 @@ class TermTranslator:
             case _:
                 return None
 
-    def translate_watched_choose(
+    def translate_order_tracking_choose(
         self, line: object, field: object, over: Term, test: Operator
     ) -> Term:
         """Translate a CHOOSE that records if several elements fit and differ in the field used."""
@@ -358,8 +360,8 @@ class TermTranslator:
             case _, [ast.ListComp(body, [_] as loops) | ast.DictComp(_, body, [_] as loops)]:
                 return self.translate_nested_loops("function", loops, body, names)
             case _, [ast.DictComp(_, body, loops)]:
-                over = call_term(
-                    self.t, sets.Products, *[self.translate_domain(g.iter, names) for g in loops]
+                over = build_call(
+                    self.t, sets.Products, *[self.translate_iterable(g.iter, names) for g in loops]
                 )
                 target = ast.Tuple([g.target for g in loops], ast.Store())
                 return self.translate_loop(
@@ -374,17 +376,17 @@ class TermTranslator:
         if not loops:
             return self.translate_expression(body, names)
         first, *rest = loops
-        over = self.translate_domain(first.iter, names)
+        over = self.translate_iterable(first.iter, names)
         made = self.translate_loop(
             op, first.target, over, names, lambda n: self.translate_nested_loops(op, rest, body, n)
         )
         return self.t("union", made) if rest and op == "image" else made
 
-    def translate_domain(self, e: ast.expr, names: Names) -> Term:
+    def translate_iterable(self, e: ast.expr, names: Names) -> Term:
         """Translate the set that a loop iterates over."""
         match e:
             case ast.Call(ast.Name(wrapper), [inner]) if wrapper in LOOP_WRAPPERS:
-                return self.translate_domain(inner, names)
+                return self.translate_iterable(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.apply(sets.interval, [low, high], names)
             case ast.Call(ast.Name("range"), [_, ast.Constant(int(end))]):
@@ -443,7 +445,7 @@ class TermTranslator:
         def bind_remaining(i: int, known: Names) -> Term:
             if i == len(parts):
                 return body(known)
-            item = call_term(t, values.apply, x, t.constant(i + 1))
+            item = build_call(t, values.apply, x, t.constant(i + 1))
             return self.bind_pattern(
                 parts[i], item, known, lambda more: bind_remaining(i + 1, more)
             )
@@ -456,7 +458,7 @@ class TermTranslator:
         match function:
             case ast.Lambda(ast.arguments(args=[only]), body):
                 return self.translate_expression(body, {**names, only.arg: x})
-            case ast.Call(ast.Name("unpack_argument"), [ast.Lambda(_, body) as inner]):
+            case ast.Call(ast.Name("with_tuple_argument"), [ast.Lambda(_, body) as inner]):
                 target = ast.Tuple([self.x.code.store(n) for n in parameters(inner)], ast.Store())
                 return self.bind_pattern(
                     target, x, names, lambda n: self.translate_expression(body, n)
@@ -470,14 +472,14 @@ class TermTranslator:
             case ast.Name(name) if isinstance(found := names.get(name), Closure):
                 return found
             case ast.Lambda() | ast.Call(
-                ast.Name("Thunk" | "recursive_function" | "unpack_argument")
+                ast.Name("Thunk" | "recursive_function" | "with_tuple_argument")
             ):
                 return Closure(e, names, self.t.depth)
             case ast.Call(ast.Name(name), args) if name in self.x.sources:
                 code = self.x.sources[name]
                 rule = code.body[0].value if isinstance(code.body[0], ast.Return) else None
                 given = [names[a.id] for a in args if isinstance(a, ast.Name) and a.id in names]
-                if rule is not None and is_recursive(rule) and len(given) == len(args):
+                if rule is not None and is_recursive_function(rule) and len(given) == len(args):
                     inside = dict(zip(parameters(code), given, strict=True))
                     return Closure(rule, inside, self.t.depth)
             case _:
@@ -501,7 +503,7 @@ class TermTranslator:
         match e:
             case _ if name in self.x.code.states:
                 return bind_remaining(self.translate_state(e, names))
-            case ast.Call(ast.Name("defer_error"), [ast.Lambda(_, value)]):
+            case ast.Call(ast.Name("evaluate_deferring_error"), [ast.Lambda(_, value)]):
                 return self.t.let(
                     self.translate_expression(value, names), bind_remaining, needed=False
                 )
@@ -518,7 +520,7 @@ class TermTranslator:
             raise _NoTerm
         match closure.code:
             case ast.Call(ast.Name("Thunk"), [ast.Lambda() as later]):
-                with self.at_depth(self.t.depth if self.open else closure.depth):
+                with self.with_binding_depth(self.t.depth if self.open else closure.depth):
                     return self.translate_body(closure, later, [])
             case ast.Lambda() | ast.FunctionDef() as code if len(code.args.args) == len(args):
                 pairs = list(zip(parameters(code), args, strict=True))
@@ -545,7 +547,7 @@ class TermTranslator:
         def called_with(things: list[Thing]) -> Term:
             # With the lowest slots that are free, all uses of a definition are one term.
             lowest = max([2 * self.width + 2, *map(first_free_slot, things)])
-            with self.at_depth(self.t.depth if self.open else lowest):
+            with self.with_binding_depth(self.t.depth if self.open else lowest):
                 if code.name in self.x.recursive:
                     return self.call_recursive(
                         code, things, lambda xs: self.translate_body(None, code, xs)
@@ -574,10 +576,10 @@ class TermTranslator:
         slots = map(t.slot, range(first, first + len(args)))
         inner = [next(slots) if x is None else x for x in fixed]
         while True:  # until its calls know what it reads
-            procedure = Procedure(first, around, t.bad)
+            procedure = RecursiveOperator(first, around, t.bad)
             self.open[which] = procedure, fixed
             try:
-                with self.at_depth(first + len(args)):
+                with self.with_binding_depth(first + len(args)):
                     procedure.body = body(inner)
             finally:
                 del self.open[which]
@@ -596,7 +598,7 @@ class TermTranslator:
         def body(things: list[Thing]) -> Term:
             (key,) = things
             assert isinstance(key, Term)
-            inside = call_term(self.t, strict.member, key, self.translate_expression(over, names))
+            inside = build_call(self.t, strict.member, key, self.translate_expression(over, names))
             return self.t("if", inside, self.apply_lambda(rule, key, names), self.t.bad)
 
         return self.call_recursive(f, [x], body)
@@ -609,14 +611,14 @@ class TermTranslator:
         call = code.call(function, *[code.name(name) for name, _ in pairs])
 
         def call_with_operands(things: list[Thing]) -> Term:
-            given = [x if isinstance(x, Term) else self.operator_argument(x) for x in things]
+            given = [x if isinstance(x, Term) else self.closure_as_term_operator(x) for x in things]
             if make is not None and all(given):
                 return make(self.t, *given)
             return self.fall_back_to_python(call, {f"argument{i}": x for i, x in enumerate(things)})
 
         return self.bind_arguments(pairs, names, call_with_operands)
 
-    def operator_argument(self, thing: Thing) -> Operator | None:
+    def closure_as_term_operator(self, thing: Thing) -> Operator | None:
         if not isinstance(thing, Closure) or not isinstance(code := thing.code, ast.Lambda):
             return None
 
@@ -631,17 +633,17 @@ class TermTranslator:
         if self.x.impure:  # its results would be memoised
             raise NotCompilable(self.x.impure)
         needed: dict[Term, int] = {}
-        make = self.make_rebuilder(Closure(e, names, 0), needed)
+        make = self.make_python_value_rebuilder(Closure(e, names, 0), needed)
         return self.t.python_call(lambda *given: make(given), *needed)
 
-    def make_rebuilder(
+    def make_python_value_rebuilder(
         self, thing: Thing, needed: dict[Term, int]
     ) -> Callable[[Sequence[Value]], Value]:
         """Return a function that rebuilds a thing from the values of terms, added to ``needed``."""
         if isinstance(thing, Term):
             return operator.itemgetter(needed.setdefault(thing, len(needed)))
         if isinstance(thing, tuple):
-            parts = [self.make_rebuilder(x, needed) for x in thing]
+            parts = [self.make_python_value_rebuilder(x, needed) for x in thing]
             return lambda given: tuple([part(given) for part in parts])
         if isinstance(thing.code, ast.FunctionDef):
             raise _NoTerm
@@ -655,8 +657,8 @@ class TermTranslator:
         for name, x in used.items():
             if isinstance(x, tuple):
                 used[name] = tuple(v if i in read else self.t.false for i, v in enumerate(x))
-        function = self.x.run_code(self.x.code.lambda_(list(used), thing.code))
-        parts = [self.make_rebuilder(x, needed) for x in used.values()]
+        function = self.x.eval_python_ast(self.x.code.lambda_(list(used), thing.code))
+        parts = [self.make_python_value_rebuilder(x, needed) for x in used.values()]
         return lambda given: function(*[part(given) for part in parts])
 
     def variables_read(self, nodes: list[ast.AST]) -> set[object]:
@@ -681,7 +683,7 @@ def parameters(code: ast.Lambda | ast.FunctionDef) -> list[str]:
     return [a.arg for a in code.args.args]
 
 
-def is_recursive(e: ast.expr) -> bool:
+def is_recursive_function(e: ast.expr) -> bool:
     return (
         isinstance(e, ast.Call)
         and isinstance(e.func, ast.Name)

@@ -7,7 +7,7 @@ from math import isqrt
 
 from .kernel import layout as at
 from .program import NodeProgram
-from .terms import Term, slots_of
+from .terms import Term, slot_numbers_in_mask
 
 __all__ = ["compile_random_step"]
 
@@ -29,25 +29,27 @@ def compile_random_step(program: NodeProgram, action: Term) -> int:
         args, data = term.args, term.data
         match term.op:
             case _ if not term.acts:  # it is false, or an error
-                return emit("if", [program.boolean_operand(term), bad, false])
+                return emit("if", [program.compile_boolean_operand(term), bad, false])
             case "action" if _may_have_several_steps(args[0]):
                 return emit("draw_action", [compile_once(args[0]), program.compile_action(args[0])])
             case "action":
                 return compile_once(args[0])
             case "step":
                 number, changed = program.action_numbers[data[0]], program.store_words(data[1:])
-                return emit("draw_step", [*map(program.operand, args)], number, changed)
+                return emit("draw_step", [*map(program.compile_operand, args)], number, changed)
             case "and":
                 rest = compile_once(t.conjunction(*args[1:]))
-                return emit("if", [program.boolean_operand(args[0]), rest, false])
+                return emit("if", [program.compile_boolean_operand(args[0]), rest, false])
             case "if":
-                return emit("if", [program.boolean_operand(args[0]), *map(compile_once, args[1:])])
+                return emit(
+                    "if", [program.compile_boolean_operand(args[0]), *map(compile_once, args[1:])]
+                )
             case "let":
-                operands = program.operand(args[0]), compile_once(args[1])
+                operands = program.compile_operand(args[0]), compile_once(args[1])
                 return emit("let", operands, at.SLOTS + data[0], data[1])
             case "any":
-                operands = program.operand(args[0]), compile_once(args[1])
-                read = [at.SLOTS + i for i in slots_of(args[1].slots) if i != data[0]]
+                operands = program.compile_operand(args[0]), compile_once(args[1])
+                read = [at.SLOTS + i for i in slot_numbers_in_mask(args[1].slots) if i != data[0]]
                 slots = program.store_words([len(read), *read])
                 return emit("draw_element", operands, at.SLOTS + data[0], slots, len(nodes))
             case _:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from .state_layout import StateLayout, StatePart
-from .terms import LOOPS, Term, slots_of
+from .terms import LOOPS, Term, slot_numbers_in_mask
 
 __all__ = ["ReadSetAnalysis"]
 
@@ -58,7 +58,7 @@ class ReadSetAnalysis:
         """Return the leaves that are read to compute a term, and its abstract value."""
         if not term.slots:
             return 0, term if term.is_constant and not term.is_lazy_set else DECIDED
-        key = term, *map(names.get, slots_of(term.slots))
+        key = term, *map(names.get, slot_numbers_in_mask(term.slots))
         if key not in self.found:
             self.found[key] = self.analyse_uncached(term, names)
         return self.found[key]
@@ -76,7 +76,7 @@ class ReadSetAnalysis:
                 return self.analyse_application(args[0], args[1], names)
             case "except":
                 read, old = self.analyse_application(args[0], args[1], names)
-                read |= self.analyse_update(old, args[2], names)
+                read |= self.analyse_variable_assignment(old, args[2], names)
                 known = self.analyse(args[0], names)[1]
                 return read, DECIDED if isinstance(known, Term) else known
             case "if":
@@ -88,10 +88,10 @@ class ReadSetAnalysis:
                 return read | leaf_mask_of(known, inner=False), DECIDED
             case "step":
                 for variable, new in zip(term.data[1:], args[1:], strict=True):
-                    read |= self.analyse_update(self.parts.roots[variable], new, names)
+                    read |= self.analyse_variable_assignment(self.parts.roots[variable], new, names)
                 return read, DECIDED
             case "call":
-                for slot in slots_of(term.data[0].around):
+                for slot in slot_numbers_in_mask(term.data[0].around):
                     read |= leaf_mask_of(names.get(slot, DECIDED))
             case op if op in LOOPS:
                 read, args = (
@@ -115,7 +115,7 @@ class ReadSetAnalysis:
         found = [part.children[number] for part in state_parts_of(f) if number in part.children]
         return read, found[0] if found and isinstance(f, StatePart) else frozenset(found)
 
-    def analyse_update(self, old: Known, new: Term, names: Names) -> int:
+    def analyse_variable_assignment(self, old: Known, new: Term, names: Names) -> int:
         read, known = self.analyse(new, names)
         if known is old and isinstance(old, StatePart):
             return read

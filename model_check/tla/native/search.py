@@ -29,7 +29,12 @@ from ..evaluate.work_budget import DeadlineReached, check_deadline
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck, SearchCrossCheck
 from .cross_check_sample import choose_sample
-from .evaluator_fallback import EvaluatorFallback, Trail, confirmed_path, engine_disagreement_error
+from .evaluator_fallback import (
+    EvaluatorFallback,
+    Trail,
+    engine_disagreement_error,
+    replay_path_in_evaluator,
+)
 from .garbage_collector import GarbageCollector
 from .graph import StateGraph
 from .kernel import layout as at
@@ -38,7 +43,7 @@ from .model_kernel import BUFFERED, ModelKernel, Row
 from .probes import Probe
 from .set_compression import SetCompressor
 from .stored_states import LazyStates, StoredStates
-from .view_order import ViewRivalDetector
+from .view_order import ViewMergeDetector
 
 if TYPE_CHECKING:
     from ...native.search.checkpoint import Header
@@ -80,24 +85,24 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.fallback = EvaluatorFallback(kernel, claims, self._report_violation)
         self._tables = self._open_checkpoint_tables(resources)
         if self._tables is None:
-            kernel.heap.allow_borrowed_items()
+            kernel.heap.enable_item_sharing()
         kernel.choose_row_layout(reduced=True)
         self.fallback.select_properties()
         if self._tables is not None:
-            self._tables.note_constants()
+            self._tables.remember_term_constants()
         self.shard = self._create_store(resources)
         fresh = self.marks is None and not resources.resume
         self.graph = StateGraph(kernel, self.shard) if keeps_graph and fresh else None
         self.shard.freezes = self.marks is None and self.graph is None  # a graph reads all rows
-        self.rivals = ViewRivalDetector(kernel, self.shard) if system.formulas.view else None
+        self.rivals = ViewMergeDetector(kernel, self.shard) if system.formulas.view else None
         if self.rivals is not None and not fresh:
-            self.rivals.assume_rivals()
+            self.rivals.assume_distinct_states_merged()
         can_free = self.marks is None and self._tables is None  # a checkpoint appends the values
         self._collector = GarbageCollector(kernel, self.shard) if can_free else None
         can_compress = self._tables is None and self.graph is None  # a graph reads all sets at once
         self._compressor = SetCompressor(kernel.heap) if can_compress else None
         if can_free:  # where rounds end decides which blocks are reused, so runs must agree on it
-            self.shard.clock = lambda: kernel.runner.work_done / 1e9
+            self.shard.clock = lambda: kernel.runner.total_work_units / 1e9
         self.witnesses: dict[int, int] = {}
         """For each action that was taken, a state that enables it."""
         self.expanded_end = 0
@@ -183,7 +188,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             self.fallback.raise_view_key_error([*self.kernel.buffered_rows(first, count)], 1, list)
         self.shard.insert(batch)
         if self.rivals is not None:
-            self.rivals.inspect(batch)
+            self.rivals.check_inserted_batch(batch)
         if not self.shard.base and (status := self.shard.admit_candidates()) is not Status.EDGE:
             self._end_search_for_status(self.shard, status)
 
@@ -203,8 +208,8 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self._collector is not None:
             self._collector.collect_if_due()
         if self._compressor is not None:
-            self._compressor.between_rounds()
-        is_watched = self.rivals is not None and self.rivals.is_watching
+            self._compressor.start_compressing_if_due()
+        is_watched = self.rivals is not None and self.rivals.is_still_checking
         if self.archive is None and self.shard.is_at_thin_level and not is_watched:
             self._expand_small_levels_natively()
         with self.disk.stop_on_os_error():
@@ -218,7 +223,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self.shard.meta[Meta.ONWARD] <= 0:
             return
         hooks = kernel.prepare_store_callbacks(result.depth, adds_edges=self.graph is not None)
-        self.shard.expand_thin_levels(hooks, kernel.collected_batch())
+        self.shard.expand_thin_levels(hooks, kernel.successor_batch_of_thread())
         self._inside = thin_levels.record_thin_level_sizes(stored, result, self._inside)
         self.expanded_end = self.shard.first
         kernel.set_tlcget_levels(result.depth, result.depth + 1)
@@ -235,8 +240,10 @@ class TlaSearch(LevelSearch[StoredStates]):
     def expand_state(self, number: int) -> Batch:
         position = number - self.shard.first
         self.kernel.runner.call("begin_batch")
-        self.fallback.append_steps(self.stored.state(number), position, self.trail_to(number))
-        return self.kernel.collected_batch(position + 1)
+        self.fallback.expand_state_into_batch(
+            self.stored.state(number), position, self.trail_to(number)
+        )
+        return self.kernel.successor_batch_of_thread(position + 1)
 
     def is_within(self, number: int) -> bool:
         return self.fallback.is_within(self.stored.state(number), self.trail_to(number))
@@ -253,7 +260,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self.graph is not None:
             self.graph.add_edges(batch)
         if self.rivals is not None:
-            self.rivals.inspect(batch)
+            self.rivals.check_inserted_batch(batch)
 
     def note_enabling_state(self, action: int, number: int) -> None:
         self.witnesses[action] = number
@@ -264,7 +271,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         return partial(self.stored.path, number)
 
     def _report_violation(self, broken: list[ViolatedProperty], trail: Trail) -> None:
-        self.record_violations(broken, lambda: confirmed_path(self.system, trail()))
+        self.record_violations(broken, lambda: replay_path_in_evaluator(self.system, trail()))
         self.fallback.drop_violated_properties(broken)
 
     # ---------------------------------------------------------------------- memory and disk
@@ -281,7 +288,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             raise LimitReached(StopReason.MEMORY, NEEDS_MEMORY)
         self._collector = None
         if self.rivals is not None:
-            self.rivals.assume_rivals()
+            self.rivals.assume_distinct_states_merged()
         release_library_pages("llvmlite")  # the kernel may have been compiled meanwhile
         if self.graph is not None:
             self.graph.discard()
@@ -295,7 +302,7 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def _load_checkpoint(self, header: Header) -> None:
         assert self._tables is not None
-        self._tables.check_constants(header)
+        self._tables.require_unchanged_constants(header)
         if header.stride != self.key_bytes or len(header.shards) != 1:
             raise self._tables.checkpoint_mismatch_error("its states have another size")
         self._first = tuple(header.generator["first"])
@@ -314,7 +321,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         for number in range(0, stored.count, stored.count // REKEYED + 1):
             level = stored.level_of(number)
             kernel.set_tlcget_levels(max(1, level - 1), level)
-            if kernel.stored_row(stored.row(number)) != self.shard.full_key(number):
+            if kernel.encode_row_for_store(stored.row(number)) != self.shard.full_key(number):
                 return False
         return True
 
@@ -331,14 +338,14 @@ class TlaSearch(LevelSearch[StoredStates]):
             result.initial = self.shard.within_constraint_count
         self._update_statistics()
         result.cut = bool(kernel.words[at.CUT])
-        kernel.note_order_dependence()
+        kernel.publish_order_dependent_lines()
         if stop is None or (
             isinstance(stop, LimitReached) and stop.why not in (StopReason.MEMORY, StopReason.DISK)
         ):
             with self.disk.stop_on_os_error():
-                self._keep_last_path()
+                self._keep_last_path_for_postconditions()
                 if not result.findings:
-                    self._validate()
+                    self._cross_check_with_evaluator()
 
     def _close_store(self) -> None:
         if self.shard.base:  # `here` may be called after the files are closed
@@ -348,7 +355,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             self.fallback.trail = lambda: states
         super()._close_store()
 
-    def _keep_last_path(self) -> None:
+    def _keep_last_path_for_postconditions(self) -> None:
         last = self.stored.last_state_within_constraints()
         if last is None or not self.system.machine.model.postconditions:
             return
@@ -358,7 +365,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def probe(self) -> Probe:
         return Probe(self.stored)
 
-    def _validate(self) -> None:
+    def _cross_check_with_evaluator(self) -> None:
         result, stored = self.result, self.stored
         check = SearchCrossCheck(self.fallback, result.transitions, self.probe(), self.graph)
         sample = choose_sample(stored, result, self.witnesses, self.expanded_end)
@@ -372,9 +379,9 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self.marks is None and not self.shard.base:
             self.result.expanded = LazyStates(self.stored)
             if self.kernel.formulas.group and not self.stored.packed:
-                self.result.confirm_symmetry = self._confirm_symmetry
+                self.result.confirm_symmetry = self._verdict_holds_without_symmetry
 
-    def _confirm_symmetry(self) -> bool:
+    def _verdict_holds_without_symmetry(self) -> bool:
         """**Errors** DeadlineReached."""
         from .symmetry_closure import verdict_holds_without_symmetry  # noqa: PLC0415  # seldom needed
 

@@ -8,7 +8,7 @@ from .heap import Heap
 from .kernel import layout as at
 from .kernel_loader import native_function
 
-__all__ = ["SetCompressor", "drop_set_copies"]
+__all__ = ["SetCompressor", "drop_decompressed_copies"]
 
 SMALL_HEAP = 16 << 20
 """Sets are stored whole until the heap has this many bytes, so a short search loses no time."""
@@ -19,10 +19,10 @@ MOST_COPIES = 1 << 30
 """In half words. The offset of each copy must fit the size field of a set."""
 
 
-def drop_set_copies(heap: Heap) -> None:
+def drop_decompressed_copies(heap: Heap) -> None:
     """Free the decompressed sets, if there are many. No thread may be in the kernel."""
     if 4 * heap.words[at.COPIES_USED] > KEPT_COPIES:
-        native_function("drop_set_copies")(heap.m)
+        native_function("drop_decompressed_copies")(heap.m)
 
 
 class SetCompressor:
@@ -31,14 +31,14 @@ class SetCompressor:
     def __init__(self, heap: Heap) -> None:
         self._heap, self._has_started = heap, False
 
-    def between_rounds(self) -> None:
+    def start_compressing_if_due(self) -> None:
         """Start to compress new sets if that is due. No thread may be in the kernel."""
         words = self._heap.words
         if not self._has_started and 4 * words[at.HEAP_USED] >= SMALL_HEAP:
             self._has_started = True
             with suppress(MemoryError):  # the address space is limited: sets stay whole
                 self._start()
-        drop_set_copies(self._heap)
+        drop_decompressed_copies(self._heap)
 
     def _start(self) -> None:
         heap, words = self._heap, self._heap.words

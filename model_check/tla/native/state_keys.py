@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from ..evaluate.values import Function, Value
 from .terms import Term, TermFactory
 
-__all__ = ["canonical_key", "view_components"]
+__all__ = ["least_permuted_key_term", "view_components"]
 
 
 def view_components(view: Term) -> list[Term]:
@@ -17,7 +17,7 @@ def view_components(view: Term) -> list[Term]:
     return [view]
 
 
-def canonical_key(
+def least_permuted_key_term(
     t: TermFactory,
     parts: Sequence[Term],
     permutations: tuple[Value, ...],
@@ -32,7 +32,7 @@ def canonical_key(
     """
     if len(permutations) == 1:
         return t("key", *parts)
-    ordered = sorted(parts, key=lambda part: estimate_growth(first.get(part, ())))
+    ordered = sorted(parts, key=lambda part: estimate_likelihood_of_growing(first.get(part, ())))
 
     def minimise_remaining(left: Term, images: list[Term]) -> Term:
         if len(images) == len(ordered):
@@ -50,7 +50,7 @@ def canonical_key(
     return minimise_remaining(t.constant(permutations), [])
 
 
-def estimate_growth(value: Value) -> float:
+def estimate_likelihood_of_growing(value: Value) -> float:
     """Estimate how likely an initial value is to become large.
 
     The estimate is higher the nearer to the top it has a set or an empty sequence.
@@ -59,6 +59,12 @@ def estimate_growth(value: Value) -> float:
         return 1
     if isinstance(value, tuple | Function):
         return (
-            max(map(estimate_growth, value.values() if isinstance(value, Function) else value)) / 2
+            max(
+                map(
+                    estimate_likelihood_of_growing,
+                    value.values() if isinstance(value, Function) else value,
+                )
+            )
+            / 2
         )
     return 0

@@ -92,7 +92,7 @@ class StateLayout:
         for word in range(self.words):
             sto(address, word, mask >> 64 * word)
 
-    def widen(self, leaf: int) -> bool:
+    def add_bit_to_leaf(self, leaf: int) -> bool:
         """Give a leaf another bit, and return whether one was free.
 
         No state that a thread holds has the bit set, so it does not matter when threads see the new
@@ -114,5 +114,5 @@ class StateLayout:
         codes = range(ld(leaf.address, at.SIZE))
         return (native_function("value_of_code")(self.heap.m, leaf.address, code) for code in codes)
 
-    def mismatched_parts(self) -> set[Path]:
+    def paths_not_fitting_layout(self) -> set[Path]:
         return {part.path for part in self.all if ld(part.address, at.MISFIT)}

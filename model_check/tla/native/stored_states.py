@@ -51,7 +51,7 @@ class StoredStates(StoredLevels):
     def is_outside_constraint(self, number: int) -> bool:
         return not self._packed_store_of(number) and self.shard.is_outside_constraint(number)
 
-    def has_row(self, number: int) -> bool:
+    def has_full_state(self, number: int) -> bool:
         """Whether more than the fingerprint of a state is left."""
         return self.shard.marks is None or number >= self.shard.first or number in self._kept
 
@@ -96,9 +96,9 @@ class StoredStates(StoredLevels):
     def path(self, number: int) -> list[TlaState]:
         """Return the states of a shortest path from an initial state to this one."""
         numbers = [*self.ancestors(number)][::-1]
-        if all(map(self.has_row, numbers)):
+        if all(map(self.has_full_state, numbers)):
             return [*map(self.state, numbers)]
-        return self._replay_fingerprints(numbers)
+        return self._reconstruct_path_from_fingerprints(numbers)
 
     # ------------------------------------------------------------------------- fingerprints
     def retain_full_state(self, number: int) -> None:
@@ -122,13 +122,15 @@ class StoredStates(StoredLevels):
             with shard.code.view(shard.front, 0, shard.size * shard.source.packing.size) as view:
                 self._initial_rows = bytes(view)
 
-    def _replay_fingerprints(self, numbers: Sequence[int]) -> list[TlaState]:
+    def _reconstruct_path_from_fingerprints(self, numbers: Sequence[int]) -> list[TlaState]:
         """Let the evaluator find a path whose states have the fingerprints of these states. Under
         VIEW or SYMMETRY several successors may have one, so the search backtracks."""
         size = self.shard.source.packing.size
         first = self.kernel.decode_stored_row(self._initial_rows[numbers[0] * size :][:size])
         path = [TlaState(self.kernel.decode(first))]
-        choices = [self._matching_successors(path[0], numbers[1])] if len(numbers) > 1 else []
+        choices = (
+            [self._successors_with_fingerprint(path[0], numbers[1])] if len(numbers) > 1 else []
+        )
         tried: set[tuple[int, TlaState]] = set()
         while len(path) < len(numbers):
             state = next((s for s in choices[-1] if (s.level, s) not in tried), None)
@@ -140,24 +142,24 @@ class StoredStates(StoredLevels):
             tried.add((state.level, state))
             path.append(state)
             if len(path) < len(numbers):
-                choices.append(self._matching_successors(state, numbers[len(path)]))
+                choices.append(self._successors_with_fingerprint(state, numbers[len(path)]))
         level = max(1, len(self.starts) - 1)
         self.kernel.set_tlcget_levels(level, len(self.starts))  # for a search that keeps going
         return path
 
-    def _matching_successors(self, state: TlaState, number: int) -> Iterator[TlaState]:
+    def _successors_with_fingerprint(self, state: TlaState, number: int) -> Iterator[TlaState]:
         kernel, shard, system = self.kernel, self.shard, self.kernel.system
         assert shard.marks is not None
         for _, _, target in system.successor_tuples(state):
             if not system.allows(state, target):
                 continue
             row = kernel.encode(as_tla_state(target).values)
-            if self.has_row(number):
+            if self.has_full_state(number):
                 if row == self.row(number):
                     yield as_tla_state(target)
                 continue
             kernel.set_tlcget_levels(state.level, state.level + 1)
-            stored = kernel.stored_row(row)
+            stored = kernel.encode_row_for_store(row)
             if stored and shard.marks.fingerprint(stored[: 8 * kernel.key_words]) == shard.key(
                 number
             ):

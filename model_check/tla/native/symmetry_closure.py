@@ -30,7 +30,7 @@ from .cross_check import CrossCheck
 from .heap import NotCompilable
 from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
-from .set_compression import drop_set_copies
+from .set_compression import drop_decompressed_copies
 from .terms import Term, TermFactory
 
 __all__ = ["verdict_holds_without_symmetry"]
@@ -64,21 +64,22 @@ def verdict_holds_without_symmetry(
                 kernel.specialiser.t, kernel.next_action_term, has_choice
             )
             _SymmetryClosure(
-                kernel, shard, kernel.program.boolean_operand(test), has_memory
+                kernel, shard, kernel.program.compile_boolean_operand(test), has_memory
             ).complete()
-            is_exempt = kernel.program.boolean_operand(kernel.specialiser.t.negation(test))
+            is_exempt = kernel.program.compile_boolean_operand(kernel.specialiser.t.negation(test))
             exempt = [kernel.decode(row) for row in sample if kernel.is_true(is_exempt, row, row)]
             check.compare_within_budget(
-                (x, list, partial(_compare_images, check, x)) for x in exempt
+                (x, list, partial(_require_successors_commute_with_symmetry, check, x))
+                for x in exempt
             )
-            kernel.note_order_dependence()
+            kernel.publish_order_dependent_lines()
             return (
                 formulas.lines_depending_on_order() == lines
             )  # a new state may have made another choice
     return False
 
 
-def _compare_images(check: CrossCheck, state: State) -> None:
+def _require_successors_commute_with_symmetry(check: CrossCheck, state: State) -> None:
     """Require that the successors of a state's images are the images of its successors."""
     successors, group = check.machine.successors()[0], check.formulas.group
     try:
@@ -115,7 +116,7 @@ class _SymmetryClosure:
         if self._count_states_with_choose() > MOST_CHOOSING * shard.count:
             raise _ClosureInconclusive
         while first < shard.resident_count or self._waiting:
-            drop_set_copies(self._kernel.heap)
+            drop_decompressed_copies(self._kernel.heap)
             if first == shard.resident_count or len(self._waiting) >= AT_ONCE:
                 for permutation in range(len(self._kernel.formulas.group)):
                     self._expand_permuted_rows(self._waiting, permutation + 1)
@@ -129,9 +130,11 @@ class _SymmetryClosure:
         total = self._shard.count
         for keys, _, start, stop in self._shard.read_chunks(0, self._shard.count):
             rows = keys.address + self._row_bytes * start
-            tested = self._kernel.verdicts_of(rows, stop - start, self._test, at.ALWAYS)
+            tested = self._kernel.constraint_and_invariant_verdicts(
+                rows, stop - start, self._test, at.ALWAYS
+            )
             total -= tested.count(at.IS_OUTSIDE)
-            drop_set_copies(self._kernel.heap)
+            drop_decompressed_copies(self._kernel.heap)
         return total
 
     def _check_and_expand_states(self, first: int, end: int) -> int:
@@ -143,12 +146,14 @@ class _SymmetryClosure:
         def copy_rows(positions: Iterable[int]) -> list[bytes]:
             return [string_at(rows + size * i, size) for i in positions]
 
-        tested = kernel.verdicts_of(rows, count, self._test, at.ALWAYS)
+        tested = kernel.constraint_and_invariant_verdicts(rows, count, self._test, at.ALWAYS)
         chosen = [i for i, verdict in enumerate(tested) if verdict != at.IS_OUTSIDE]
         if first < self._shard.count:
             self._waiting += copy_rows(i for i in chosen if parents[start + i] >= 0)
             return count
-        checked = kernel.verdicts_of(rows, count, kernel.words[at.WITHIN], kernel.words[at.HOLDS])
+        checked = kernel.constraint_and_invariant_verdicts(
+            rows, count, kernel.words[at.WITHIN], kernel.words[at.HOLDS]
+        )
         if at.IS_UNDECIDED in checked:
             raise _ClosureInconclusive
         self._waiting += copy_rows(i for i in chosen if checked[i] == at.IS_INSIDE)

@@ -14,7 +14,7 @@ from ..evaluate.values import Function, LazyFunction, Value
 from .heap import NotCompilable
 from .kernel import layout as at
 
-__all__ = ["LOOPS", "Procedure", "Term", "TermFactory", "slots_of"]
+__all__ = ["LOOPS", "RecursiveOperator", "Term", "TermFactory", "slot_numbers_in_mask"]
 
 LOOPS = frozenset(
     {
@@ -121,7 +121,7 @@ class Term:
         return self.op in ("subsets", "product", "sequences") or isinstance(self.value, LazySet)
 
 
-class Procedure:
+class RecursiveOperator:
     """The body of a recursive operator.
 
     Its parameters are the slots from ``first`` on. Of the earlier slots, it reads those in
@@ -132,7 +132,7 @@ class Procedure:
         self.first, self.around, self.body = first, around, body
 
 
-def slots_of(bits: int) -> Iterator[int]:
+def slot_numbers_in_mask(bits: int) -> Iterator[int]:
     while bits:
         yield (bits & -bits).bit_length() - 1
         bits &= bits - 1

@@ -72,7 +72,7 @@ class ThreadPool:
         runner = self._runner
         if self.wanted == 1 or states < 2 * FEWEST:
             return False
-        return runner.work_done >= max(WORTH_THREADS, PYTHON_WORK * runner.computed)
+        return runner.total_work_units >= max(WORTH_THREADS, PYTHON_WORK * runner.computed)
 
     def choose_thread_count(self, states: int) -> int:
         """Start the threads, and return how many of them this many states can keep busy."""
@@ -87,7 +87,7 @@ class ThreadPool:
         if threads == 1:
             task(0)
         else:
-            self._copy_registers(threads)
+            self._copy_registers_to_threads(threads)
             contexts = [copy_context() for _ in range(threads)]  # for the time limit
             stack_bytes = threading.stack_size(STACK_BYTES)  # for threads that start now
             try:
@@ -102,7 +102,7 @@ class ThreadPool:
         task, first = native_function(name), self._runner.heap.m
         self.run(lambda i: task(first + i * at.THREAD, 0), threads)
 
-    def _copy_registers(self, threads: int) -> None:
+    def _copy_registers_to_threads(self, threads: int) -> None:
         words = self._words
         words[at.THREADS] = threads
         constants = range(at.CONSTANTS, at.CONSTANTS + len(self._runner.program.constants))

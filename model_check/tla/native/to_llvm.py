@@ -13,20 +13,22 @@ from .llvm_intrinsics import INSTRUCTIONS
 __all__ = ["generate_assembly"]
 
 NOT_INLINED = (
-    "digest_items", "try_elements_in_rank_range", "list_branches_in_rank_range",
-    "check_drawn_steps", "grow_value_table", "intern_queue", "sort", "radix_sort",
-    "finish_set_draft", "draft_interval", "set_union", "permute_or_order", "compare_values",
-    "apply_permutation", "evaluate_node", "evaluate_into", "evaluate_operands", "lanes_equal_to",
-    "evaluate_loop_bodies", "collect_loop_results", "run_loop_range", "compute_and_memoise",
-    "enlarge_table", "load_state_variables", "load_parents", "append_records",
-    "add_stuttering_edges", "function_shape_for_domain", "acquire", "sort_steps_by_parent",
-    "list_changing_steps", "compute_keys", "lanes_not_equal_to", "code_of_value", "encode",
-    "encode_symmetric_images", "decode", "unpack", "address_of_lane_images", "rebuild_cache",
-    "list_missed_lanes", "evaluate_properties", "compute_missed_steps", "replay_cached_steps",
-    "insert_keys", "mark_lanes_seen", "list_changing_packed_steps", "evaluate_group",
-    "admit_new_states", "list_unconfirmed_lanes", "list_uncached_lanes", "intern_result",
-    "values_clash", "element_clashes", "string_rank_in_tlc_order", "nth_key_in_choose_order",
-    "infer_element_type_position", "parts_fit_type_position", "hash_images",
+    "digest_items", "try_elements_by_random_rank", "list_branches_by_random_rank",
+    "check_drawn_steps", "grow_value_table", "intern_queued_drafts", "sort", "radix_sort",
+    "sort_items_into_set", "build_interval_set", "set_union", "permute_or_sort_set",
+    "compare_values", "apply_permutation", "evaluate_node", "evaluate_into_column",
+    "evaluate_operands", "lanes_equal_to", "evaluate_loop_bodies", "collect_loop_results",
+    "run_loop_range", "compute_and_memoise", "enlarge_table", "load_state_variables",
+    "load_states_to_expand", "append_successor_records", "add_stuttering_edges",
+    "function_shape_for_domain", "acquire", "sort_steps_by_parent", "list_changing_steps",
+    "compute_successor_keys", "lanes_not_equal_to", "code_of_value", "encode",
+    "encode_symmetric_images", "decode", "unpack_lane_variables", "address_of_symmetric_images",
+    "rebuild_cache", "list_missed_lanes", "evaluate_properties", "compute_steps_for_cache_misses",
+    "replay_cached_steps", "insert_keys", "mark_lanes_seen", "list_changing_packed_steps",
+    "evaluate_group_uncached", "check_and_store_new_states", "list_lanes_not_cached_true",
+    "list_uncached_lanes", "intern_step_list", "are_values_incomparable",
+    "is_incomparable_with_elements", "string_rank_in_tlc_order", "nth_key_in_choose_order",
+    "infer_element_type_slot", "parts_match_type_slot", "hash_under_each_permutation",
     "decompress_set",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
@@ -87,7 +89,7 @@ def operator_node_source(name: str, parameters: str, prefetches: bool) -> str:
     it first calls ``prefetch_<name>`` with the operands of each."""
     names: list[str] = re.findall(r"(\w+):", parameters)
     operands = [x for x in names if x in "abc"]
-    meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft(queue, waiting)"}
+    meant = {x: f"ld32({x}, lane)" for x in operands} | {"to": "next_draft_address(queue, waiting)"}
     columns = "\n    ".join(
         f"{x} = evaluate_operand(m, n, {i}, lanes, count, free + {i} * COLUMN)"
         for i, x in enumerate(operands)
@@ -108,7 +110,7 @@ def evaluate_{name}_node(m, n, lanes, count, out, free):
         sto32(out, lane, v)
         {"if v == DRAFT:" * drafts}
             {"waiting = enqueue_draft(m, queue, waiting, lane, out)" * drafts}
-    {"intern_queue(m, queue, waiting, out)" * drafts}
+    {"intern_queued_drafts(m, queue, waiting, out)" * drafts}
 """
 
 

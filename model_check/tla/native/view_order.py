@@ -24,9 +24,9 @@ from ...native.search.batch_shard import Batch, BatchShard
 from .kernel import layout as at
 from .model_kernel import ModelKernel
 from .state_keys import view_components
-from .terms import Term, slots_of
+from .terms import Term, slot_numbers_in_mask
 
-__all__ = ["ViewRivalDetector"]
+__all__ = ["ViewMergeDetector"]
 
 Place = tuple[Term, ...]
 """A function and an argument."""
@@ -40,52 +40,58 @@ TOTAL = frozenset({
 """These terms evaluate all their operands, and have a value if those are of the right kinds."""
 
 
-class ViewRivalDetector:
+class ViewMergeDetector:
     """Sets ``rival_variables`` of the formulas, to those that the VIEW would have to show."""
 
     def __init__(self, kernel: ModelKernel, shard: BatchShard) -> None:
         self.kernel, self.shard = kernel, shard
         shown = view_components(kernel.term_of_formula(kernel.formulas.view))
-        relevant = [*slots_of(find_cone_of_influence(kernel))]
+        relevant = [*slot_numbers_in_mask(find_cone_of_influence(kernel))]
         self._hidden = [i for i in relevant if kernel.specialiser.now[i] not in shown]
         others = [i for i in relevant if i not in self._hidden and kernel.formulas.group]
-        tests = {} if kernel.formulas.group else find_tests_on_variables(kernel, self._hidden)
+        tests = (
+            {} if kernel.formulas.group else find_predicates_reading_variables(kernel, self._hidden)
+        )
         compared = [i for i in (*self._hidden, *others) if i not in tests]
         program = kernel.program
-        self._checks = {"has_rival_under_view": program.store_words([len(compared), *compared])}
+        self._checks = {
+            "view_merged_distinct_states": program.store_words([len(compared), *compared])
+        }
         if tests:
             results = kernel.specialiser.t("tuple", *(x for own in tests.values() for x in own))
-            table = [program.operand(results), len(tests), *tests]
-            self._checks["has_observable_view_rival"] = program.store_words(table)
+            table = [program.compile_operand(results), len(tests), *tests]
+            self._checks["view_merged_distinguishable_states"] = program.store_words(table)
         self._first = 0
 
     @property
-    def is_watching(self) -> bool:
+    def is_still_checking(self) -> bool:
         return bool(self._hidden) and not self.kernel.formulas.rival_variables
 
     def begin_level(self) -> None:
         self._first = self.shard.count
 
-    def assume_rivals(self) -> None:
+    def assume_distinct_states_merged(self) -> None:
         """Give up, where the states of a level cannot be compared."""
         self.kernel.formulas.rival_variables = self._hidden
 
-    def inspect(self, batch: Batch) -> None:
+    def check_inserted_batch(self, batch: Batch) -> None:
         """Look at a batch that has just been inserted."""
-        if not self.is_watching:
+        if not self.is_still_checking:
             return
         rows = self.shard.fetch_stored_states_of_batch(batch, self._first)
         given = batch.records, batch.size, rows, self._first
         if any(self.kernel.runner.call(name, *given, x) for name, x in self._checks.items()):
-            self.assume_rivals()
+            self.assume_distinct_states_merged()
 
 
-def find_tests_on_variables(kernel: ModelKernel, variables: Sequence[int]) -> dict[int, list[Term]]:
+def find_predicates_reading_variables(
+    kernel: ModelKernel, variables: Sequence[int]
+) -> dict[int, list[Term]]:
     """Return the tests of each of these variables that nothing but tests reads."""
     width = kernel.width
     tests: dict[int, list[Term]] = {1 << i: [] for i in variables}
     watched = sum(bit | bit << width for bit in tests)  # with the primed ones
-    exposed, waiting, visited = 0, _list_search_terms(kernel), set[Term]()
+    exposed, waiting, visited = 0, _list_action_and_property_terms(kernel), set[Term]()
     while waiting:
         term = waiting.pop()
         if term in visited or not term.slots & watched:
@@ -103,7 +109,7 @@ def find_tests_on_variables(kernel: ModelKernel, variables: Sequence[int]) -> di
     return found if sum(map(len, found.values())) <= at.MOST_OPERANDS else {}
 
 
-def _list_search_terms(kernel: ModelKernel) -> list[Term]:
+def _list_action_and_property_terms(kernel: ModelKernel) -> list[Term]:
     formulas = kernel.formulas
     checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed, formulas.view
     return [kernel.next_action_term, *map(kernel.term_of_formula, checks)]
@@ -117,13 +123,16 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
     visited: set[object] = set()
 
     def variables_read(term: Term, bound: Mapping[int, int]) -> int:
-        read = (1 << i % width if i < 2 * width else bound.get(i, 0) for i in slots_of(term.slots))
+        read = (
+            1 << i % width if i < 2 * width else bound.get(i, 0)
+            for i in slot_numbers_in_mask(term.slots)
+        )
         return reduce(or_, read, 0)
 
     def visit_value(term: Term, bound: Mapping[int, int], updated: frozenset[Place]) -> None:
         """Treat as guards the parts that can lack a value. TLC skips an EXCEPT of a key outside
         the domain, so the old value of a place that is being ``updated`` is not among them."""
-        if (key := (updated, term, *map(bound.get, slots_of(term.slots)))) in visited:
+        if (key := (updated, term, *map(bound.get, slot_numbers_in_mask(term.slots)))) in visited:
             return
         visited.add(key)
         if term.op in ("apply", "field") and term.args in updated:
@@ -140,7 +149,7 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
                 visit_value(part, bound, updated | {term.args[:2]} if is_new else updated)
 
     def visit(term: Term, bound: Mapping[int, int]) -> None:
-        if (key := (term, *map(bound.get, slots_of(term.slots)))) in visited:
+        if (key := (term, *map(bound.get, slot_numbers_in_mask(term.slots)))) in visited:
             return
         visited.add(key)
         if not term.acts:
@@ -158,9 +167,9 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
             for part in term.args:
                 visit(part, bound)
 
-    for term in _list_search_terms(kernel):
+    for term in _list_action_and_property_terms(kernel):
         visit(term, {})
     cone = sources[width]
     for _ in range(width):
-        cone = reduce(or_, (sources[i] for i in slots_of(cone)), cone)
+        cone = reduce(or_, (sources[i] for i in slot_numbers_in_mask(cone)), cone)
     return cone

@@ -39,7 +39,7 @@ class WalkBatch:
 
     def __init__(self, fallback: EvaluatorFallback) -> None:
         self.fallback, self.kernel = fallback, fallback.kernel
-        delimited = self.kernel.machine.compile_delimited_successors()
+        delimited = self.kernel.machine.compile_successors_with_action_markers()
         next_term = self.kernel.term_of_formula(delimited, labelled=True)
         self._draw = compile_random_step(self.kernel.program, next_term)
         self._halves = 2 * self.kernel.row_words
@@ -63,7 +63,7 @@ class WalkBatch:
             self._history.append(_WalkPositions(*(array("i", [0]) * size for size in sizes)))
         return self._history[steps]
 
-    def outcome(self, walk: int, steps: int) -> int:
+    def action_at_step(self, walk: int, steps: int) -> int:
         """Return the action of the step with this number; it is negative if there was none."""
         return self._history[steps].outcomes[walk]
 
@@ -85,7 +85,7 @@ class WalkBatch:
         return rows, outcomes
 
     def states_of_walk(self, walk: int) -> list[TlaState]:
-        steps = next(i for i in range(self.steps, -1, -1) if self.outcome(walk, i) >= 0)
+        steps = next(i for i in range(self.steps, -1, -1) if self.action_at_step(walk, i) >= 0)
         return self._states_up_to(walk, steps)
 
     def states_of(self, rows: Sequence[Row]) -> list[TlaState]:
@@ -120,11 +120,11 @@ class WalkBatch:
 
         kernel.pool.run(advance_share, threads)
         self.steps += 1
-        yield from (kernel.collected_batch(thread=thread) for thread in range(threads))
+        yield from (kernel.successor_batch_of_thread(thread=thread) for thread in range(threads))
         if min(least) < at.ENDED:
             kernel.runner.call("begin_batch")
             self._advance_with_evaluator(after.outcomes)
-            yield kernel.collected_batch()
+            yield kernel.successor_batch_of_thread()
 
     @property
     def _is_worth_threads(self) -> bool:
@@ -147,16 +147,20 @@ class WalkBatch:
         trail: Trail = partial(self._states_up_to, walk, self.steps - 1)
         if outcome <= at.SUSPECT:
             target = TlaState(kernel.decode(self.row(walk, self.steps)), self.steps + 1)
-            has_moved = self._try_step(walk, at.SUSPECT - outcome, state, target, trail)
+            has_moved = self._take_step_if_within_constraints(
+                walk, at.SUSPECT - outcome, state, target, trail
+            )
         steps = fallback.list_steps(state, trail, stuck=outcome == at.DEADLOCKED)
         Random(f"{self._seeds[walk]}/{self.steps}").shuffle(steps)
         for name, target in steps:
             if not has_moved:
-                has_moved = self._try_step(walk, kernel.actions.index(name), state, target, trail)
+                has_moved = self._take_step_if_within_constraints(
+                    walk, kernel.actions.index(name), state, target, trail
+                )
             elif fallback.check_step(state, target, trail):
                 fallback.check_state(target, extend_trail(trail, target))
 
-    def _try_step(
+    def _take_step_if_within_constraints(
         self, walk: int, action: int, state: TlaState, target: TlaState, trail: Trail
     ) -> bool:
         """Check a step and its target. Move the walk if the constraints admit it, and return
@@ -170,7 +174,7 @@ class WalkBatch:
         row = array("i", self.kernel.encode(target.values))
         padded = row + array("i", bytes(at.SLACK))
         verdict = CandidateStatus.INSIDE if is_within else CandidateStatus.OUTSIDE
-        call("record_visit", padded.buffer_info()[0], action, verdict)
+        call("record_visited_state", padded.buffer_info()[0], action, verdict)
         fallback.check_state(target, trail)
         if is_within:
             after, first = self._history[self.steps], walk * self._halves

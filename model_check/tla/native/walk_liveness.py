@@ -13,7 +13,7 @@ from random import Random
 from ....spec.lang.errors import Span
 from ...explore.search import Exploration, Finding
 from ..evaluate.evaluator import State
-from ..liveness import TlaProperties, find_violations_among
+from ..liveness import TlaProperties, find_liveness_violations_in_states
 from .cross_check import CrossCheck
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -61,8 +61,8 @@ class WalkLiveness(ProductSearch):
     def _build_graph(self) -> None:
         self._rows, self._outcomes = self.batch.list_all_states()
         total = len(self._outcomes)
-        self._reallocate(at.EDGES, 2 * total + at.SLACK)
-        self._reallocate(at.FIRST_EDGE, total)
+        self._reallocate_register_buffer(at.EDGES, 2 * total + at.SLACK)
+        self._reallocate_register_buffer(at.FIRST_EDGE, total)
         back = array("i", [0]) * total
         self._call_kernel_on_rows(
             "build_graph_of_walks", self.batch.size, total, back.buffer_info()[0]
@@ -81,7 +81,7 @@ class WalkLiveness(ProductSearch):
         for walk in walks:
             self._poll()
             states = self.batch.states_of_walk(walk)
-            for finding in find_violations_among(self._properties, states, [name]):
+            for finding in find_liveness_violations_in_states(self._properties, states, [name]):
                 return walk, finding
         return None
 

@@ -31,11 +31,11 @@ from ...native.machine.runtime import CompiledProgram
 from ...native.program.batch_store import STORE_FUNCTIONS, CandidateStatus, build_store_program
 from ...native.search.batch_shard import Batch, BatchStore
 from ..evaluate.work_budget import DeadlineReached
-from ..postconditions import PossibleWitnesses
+from ..postconditions import PossibleFormulaWitnessFinder
 from ..system import TlaState, TlaSystem
 from .cross_check import CrossCheck
 from .cross_check_sample import MOST, sample_size
-from .evaluator_fallback import EvaluatorFallback, Trail, confirmed_path
+from .evaluator_fallback import EvaluatorFallback, Trail, replay_path_in_evaluator
 from .kernel import layout as at
 from .kernel.words import ld
 from .model_kernel import BUFFERED, ModelKernel, Row
@@ -80,7 +80,7 @@ class NativeWalks(Search):
         keep_going: bool,
         report: Report | None,
         room: int,
-        witnesses: PossibleWitnesses | None = None,
+        witnesses: PossibleFormulaWitnessFinder | None = None,
     ) -> None:
         super().__init__(system, claims, limits, keep_going=keep_going, report=report)
         self.walks, self._room, self._witnesses = walks, room, witnesses
@@ -109,7 +109,7 @@ class NativeWalks(Search):
         self._initial: list[bytes] = []  # rows, in the order of their digests
         self._sample: list[_SampledStep] = []
         self._liveness = None
-        if self.system.walks_check_liveness:
+        if self.system.can_check_liveness_in_walks:
             from .walk_liveness import WalkLiveness  # noqa: PLC0415  # only for liveness
 
             self._liveness = WalkLiveness(self.batch, self.report_progress)
@@ -139,16 +139,16 @@ class NativeWalks(Search):
                 self._take_batch_of_walks()
         except LimitReached:
             self._raise_violation()
-            self._validate()
+            self._cross_check_with_evaluator()
             raise
         finally:
             self._count_enabling_states()
-        self._validate()
+        self._cross_check_with_evaluator()
         raise LimitReached(StopReason.SAMPLED)
 
     def _replace_kernel(self) -> None:
         self._count_enabling_states()
-        self._validate()
+        self._cross_check_with_evaluator()
         self.finish()
         self.kernel.pool.close()
         self._counts_states, self.result.at_least = False, True
@@ -166,7 +166,7 @@ class NativeWalks(Search):
             assert batch is not None  # there are no keys
             visited.reserve(visited.resident_count + batch.size)
             visited.insert(batch)
-            self._check_initial_candidates()
+            self._check_and_filter_initial_states()
         digests = array("q", [0]) * visited.count
         kernel.runner.call(
             "digest_rows", visited.keys.address, len(digests), digests.buffer_info()[0]
@@ -174,7 +174,7 @@ class NativeWalks(Search):
         inside = (n for n in range(visited.count) if not visited.is_outside_constraint(n))
         self._initial = [*map(visited.key, sorted(inside, key=digests.__getitem__))]
 
-    def _check_initial_candidates(self) -> None:
+    def _check_and_filter_initial_states(self) -> None:
         kernel, visited, first = self.kernel, self._visited, self._visited.count
         verdicts = array("B", bytes(visited.candidate_count))
         rows = visited.keys.address + 8 * kernel.row_words * first
@@ -187,7 +187,7 @@ class NativeWalks(Search):
             self.fallback.check_state(state, [state].copy)
         visited.admit_all_candidates(verdicts.tobytes())
         self.result.initial = visited.within_constraint_count
-        self._count_states()
+        self._update_state_counts()
 
     # -------------------------------------------------------------------------------- walks
     def _take_batch_of_walks(self) -> None:
@@ -204,17 +204,17 @@ class NativeWalks(Search):
             self.report_progress()
             first_steps = [walk for part in batch.advance() for walk in self._count_steps(part)]
             for walk in first_steps:
-                self._add_to_sample(walk, batch.steps - 1)
+                self._add_step_to_cross_check_sample(walk, batch.steps - 1)
             self._enforce_state_limit()
         self._raise_violation()
-        self._draw_sample()
+        self._sample_steps_for_cross_check()
         self._check_liveness()
-        self._look_for_possible_witnesses()
+        self._find_witnesses_of_possible_formulas()
         result.walks += count
 
-    def _look_for_possible_witnesses(self) -> None:
+    def _find_witnesses_of_possible_formulas(self) -> None:
         for walk in range(self.batch.size):
-            if self._witnesses is None or not self._witnesses.wants_walks:
+            if self._witnesses is None or not self._witnesses.needs_more_walks:
                 return
             self.report_progress()
             self._witnesses.inspect_walk(self.batch.states_of_walk(walk))
@@ -248,10 +248,10 @@ class NativeWalks(Search):
             visited.reserve(visited.resident_count + batch.size)
             visited.insert(batch)
             visited.admit_all_candidates(bytes(visited.candidate_parents()))
-            self._count_states()
+            self._update_state_counts()
         return first_steps
 
-    def _count_states(self) -> None:
+    def _update_state_counts(self) -> None:
         if self._counts_states:
             inside = self.result.states = self._visited.within_constraint_count
             self.result.outside = self._visited.count - inside
@@ -287,7 +287,7 @@ class NativeWalks(Search):
     # --------------------------------------------------------------------------- violations
     def _report_violation(self, broken: list[ViolatedProperty], trail: Trail) -> None:
         """A violation ends the run only when the walks before its own have ended."""
-        path = confirmed_path(self.system, trail())
+        path = replay_path_in_evaluator(self.system, trail())
         if self.keep_going or not self._initial:
             self.record_violations(broken, lambda: path)
             self.fallback.drop_violated_properties(broken)
@@ -302,23 +302,23 @@ class NativeWalks(Search):
             self.record_violations(broken, lambda: path)
 
     # ----------------------------------------------------------------- translation validation
-    def _add_to_sample(self, walk: int, steps: int) -> None:
+    def _add_step_to_cross_check_sample(self, walk: int, steps: int) -> None:
         """Remember what a walk has done after the given number of steps."""
         batch = self.batch
         if walk < batch.size:
-            action = batch.outcome(walk, steps + 1)
+            action = batch.action_at_step(walk, steps + 1)
             step = None if action < 0 else (action, batch.row(walk, steps + 1))
             self._sample.append(_SampledStep(batch.rows_up_to(walk, steps), step))
 
-    def _draw_sample(self) -> None:
+    def _sample_steps_for_cross_check(self) -> None:
         batch, random = self.batch, Random(self.result.walks)
         for _ in range(MOST if batch.steps and len(self._sample) < 2 * MOST else 0):
             walk, steps = random.randrange(batch.size), random.randrange(batch.steps)
-            while batch.outcome(walk, steps) < 0:
+            while batch.action_at_step(walk, steps) < 0:
                 steps -= 1
-            self._add_to_sample(walk, steps)
+            self._add_step_to_cross_check_sample(walk, steps)
 
-    def _validate(self) -> None:
+    def _cross_check_with_evaluator(self) -> None:
         result, kernel = self.result, self.kernel
         if result.findings:
             return
@@ -329,7 +329,7 @@ class NativeWalks(Search):
             row = sampled.rows[-1]
             state = TlaState(kernel.decode(row), len(sampled.rows))
             steps = check.compare_state(state, partial(kernel.compute_steps, row), expanded=True)
-            check.compare_drawn_step(state, steps, sampled.step)
+            check.compare_random_walk_step(state, steps, sampled.step)
             checked.add(row)
 
         size = sample_size(kernel, result.states, len(result.actions)) + len(result.actions)
@@ -342,6 +342,6 @@ class NativeWalks(Search):
             )
             for each in sample
         )
-        check.compare_on_perturbed([kernel.decode(each.rows[-1]) for each in sample])
+        check.compare_on_perturbed_states([kernel.decode(each.rows[-1]) for each in sample])
         result.cross_checked += len(checked)
         result.not_cross_checked = [*dict.fromkeys([*result.not_cross_checked, *check.left_out])]

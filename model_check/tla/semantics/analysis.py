@@ -28,7 +28,7 @@ from .symbols import (
     Symbol,
     SymbolKind,
     anonymous_parameter,
-    built_in_module,
+    exports_of_built_in_module,
     highest_level,
 )
 from .table import SymbolTable
@@ -90,7 +90,9 @@ class _ModuleCache:
             raise TlaError(f"{name} depends on itself: {cycle}", advice, at, "TLA102")
         if name not in self.checked:
             module = self.find(name, at)
-            self.checked[name] = built_in_module(name) if module is None else self.check(module)
+            self.checked[name] = (
+                exports_of_built_in_module(name) if module is None else self.check(module)
+            )
         return self.checked[name]
 
     def check(self, module: s.Module) -> Exports:
@@ -117,7 +119,7 @@ class _ModuleAnalyser:
             for symbol in other.symbols.values():
                 table.merge(symbol, at, export=True, any_arity=True)
             for symbol, limit in other.limits.items():
-                self.restrict_level(symbol, limit)
+                self.tighten_level_limit(symbol, limit)
             table.incomplete = table.exports.incomplete = table.incomplete or other.incomplete
         units: list[tuple[s.Node, Callable[[], object]]] = []
 
@@ -133,7 +135,7 @@ class _ModuleAnalyser:
             (x for x, _ in module.instances),
             lambda x: self.import_instance(x, export=id(x) not in local),
         )
-        add(module.statements, self.check_statement)
+        add(module.statements, self.check_assumption_or_theorem)
         add(module.modules, self.check_inner_module)
         for _, check in sorted(units, key=lambda unit: source_position(unit[0])):
             check()
@@ -179,7 +181,7 @@ class _ModuleAnalyser:
                 advice = f"define {x.name} after this line, or remove it from RECURSIVE"
                 raise TlaError(f"{x.name} is RECURSIVE and never defined", advice, x.at, "TLA105")
 
-    def check_statement(self, statement: s.Statement) -> None:
+    def check_assumption_or_theorem(self, statement: s.Statement) -> None:
         level = Level()
         if statement.body is not None:
             level = self.check_expression(statement.body)
@@ -245,7 +247,7 @@ class _ModuleAnalyser:
         """Check an INSTANCE. Return its definitions and the levels of the substituted
         expressions."""
         module, at = self.imported_exports(instance.module, instance.at), instance.at
-        declared = {x.name: x for x in module.declared}
+        declared = {x.name: x for x in module.constants_and_variables}
         given: dict[str, s.Expr] = {}
         for name, e in instance.substitutions:
             if name not in declared:
@@ -285,16 +287,18 @@ class _ModuleAnalyser:
                 "TLA108",
             )
         for symbol in level.symbols if limit < TEMPORAL else ():
-            self.restrict_level(symbol, limit)
+            self.tighten_level_limit(symbol, limit)
 
-    def restrict_level(self, symbol: Symbol, limit: int) -> None:
+    def tighten_level_limit(self, symbol: Symbol, limit: int) -> None:
         if symbol.kind is SymbolKind.BOUND:
             symbol.limit = min(symbol.limit, limit)
         else:
             limits = self.table.exports.limits
             limits[symbol] = min(limits.get(symbol, TEMPORAL), limit)
 
-    def check_levels(self, limit: int, parts: Iterable[s.Expr], what: str = "this part") -> Level:
+    def check_parts_within_level(
+        self, limit: int, parts: Iterable[s.Expr], what: str = "this part"
+    ) -> Level:
         """Check that no part exceeds the level ``limit``, and return the highest level."""
         levels = []
         for e in parts:
@@ -331,28 +335,32 @@ class _ModuleAnalyser:
             case s.FunctionLiteral(bounds, body):
                 return self.check_binder(bounds, body, TEMPORAL)
             case s.SetLiteral(items) | s.TupleLiteral(items):
-                return self.check_levels(ACTION, items)
+                return self.check_parts_within_level(ACTION, items)
             case s.FunctionSet(domain, values):
-                return self.check_levels(ACTION, (domain, values))
+                return self.check_parts_within_level(ACTION, (domain, values))
             case s.RecordLiteral() | s.RecordSet():
                 return self.check_record(e)
             case s.FunctionApplication(function, args):
                 self.check_function_argument_count(e)
-                return self.check_levels(ACTION, (function, *args))
+                return self.check_parts_within_level(ACTION, (function, *args))
             case s.FieldAccess(record):
-                return self.check_levels(ACTION, (record,))
+                return self.check_parts_within_level(ACTION, (record,))
             case s.Except():
                 return self.check_except(e)
             case s.If(test, then, orelse):
-                return self.check_levels(TEMPORAL, (test, then, orelse))
+                return self.check_parts_within_level(TEMPORAL, (test, then, orelse))
             case s.Case(arms, other):
                 parts = [x for arm in arms for x in arm]
-                return self.check_levels(TEMPORAL, parts if other is None else [*parts, other])
+                return self.check_parts_within_level(
+                    TEMPORAL, parts if other is None else [*parts, other]
+                )
             case s.Let():
                 return self.check_let(e)
             case s.SubscriptedAction(action, subscript) | s.Fairness(_, subscript, action):
-                mark_non_leibniz(self.check_levels(ACTION, (action,), "this formula"))
-                mark_non_leibniz(self.check_levels(STATE, (subscript,), "the subscript"))
+                mark_non_leibniz(self.check_parts_within_level(ACTION, (action,), "this formula"))
+                mark_non_leibniz(
+                    self.check_parts_within_level(STATE, (subscript,), "the subscript")
+                )
                 return Level(ACTION if isinstance(e, s.SubscriptedAction) else TEMPORAL)
             case _:
                 assert_never(e)
@@ -366,14 +374,16 @@ class _ModuleAnalyser:
     ) -> Level:
         """Check a construct that binds names. ``itself`` is the function being defined, which its
         body may apply recursively."""
-        domains = self.check_levels(ACTION, [b.domain for b in bounds if b.domain], "this set")
+        domains = self.check_parts_within_level(
+            ACTION, [b.domain for b in bounds if b.domain], "this set"
+        )
         with self.table.nested_scope():
             if itself is not None:
                 self.table.put(itself)
             for bound in bounds:
                 for name in bound.names:
                     self.table.define(Symbol(name, SymbolKind.BOUND, bound.at))
-            inner = self.check_levels(limit, (body,))
+            inner = self.check_parts_within_level(limit, (body,))
         if inner.value == TEMPORAL:
             what = "the set of a quantifier over a temporal formula"
             self.require_level(Level(domains.value), STATE, what, bounds[0].at)
@@ -402,15 +412,15 @@ class _ModuleAnalyser:
                 raise TlaError(what, "rename or remove one of the two", value.at, "TLA107")
             seen.add(name)
         limit = TEMPORAL if isinstance(e, s.RecordLiteral) else ACTION
-        return self.check_levels(limit, [value for _, value in e.fields])
+        return self.check_parts_within_level(limit, [value for _, value in e.fields])
 
     def check_except(self, e: s.Except) -> Level:
-        levels = [self.check_levels(ACTION, (e.function,))]
+        levels = [self.check_parts_within_level(ACTION, (e.function,))]
         for update in e.updates:
-            levels.append(self.check_levels(ACTION, update.path))
+            levels.append(self.check_parts_within_level(ACTION, update.path))
             with self.table.nested_scope():
                 self.table.put(Symbol(s.AT, SymbolKind.BOUND, level=highest_level(levels)))
-                levels.append(self.check_levels(ACTION, (update.value,)))
+                levels.append(self.check_parts_within_level(ACTION, (update.value,)))
         return highest_level(levels)
 
     def check_let(self, e: s.Let) -> Level:
@@ -460,7 +470,7 @@ class _ModuleAnalyser:
     def check_application(self, e: s.Apply) -> Level:
         if e.name in CHAINS and not e.path:
             limit = BUILT_IN[e.name].parameters[0].limit
-            levels = [self.check_levels(limit, (x,)) for x in e.args]
+            levels = [self.check_parts_within_level(limit, (x,)) for x in e.args]
             check_stuttering_invariance(e, levels)
             return highest_level(levels)
         found = self.resolve(e)

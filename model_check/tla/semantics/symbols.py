@@ -28,7 +28,7 @@ __all__ = [
     "Symbol",
     "SymbolKind",
     "anonymous_parameter",
-    "built_in_module",
+    "exports_of_built_in_module",
     "highest_level",
 ]  # fmt: skip
 
@@ -125,7 +125,7 @@ class Exports:
     incomplete: bool = False
 
     @property
-    def declared(self) -> list[Symbol]:
+    def constants_and_variables(self) -> list[Symbol]:
         return [
             x for x in self.symbols.values() if x.kind in (SymbolKind.CONSTANT, SymbolKind.VARIABLE)
         ]
@@ -139,7 +139,9 @@ def anonymous_parameter(arity: int = 0, limit: int = TEMPORAL) -> Symbol:
 ANONYMOUS = Symbol("_", SymbolKind.BOUND)
 
 
-def language_operator(name: str, limits: Iterable[int], level: int | None = None) -> Symbol:
+def make_language_operator_symbol(
+    name: str, limits: Iterable[int], level: int | None = None
+) -> Symbol:
     """Create a symbol for an operator of TLA+ itself. By default it has its arguments' level."""
     parameters = tuple(anonymous_parameter(0, limit) for limit in limits)
     for parameter in parameters:
@@ -151,44 +153,52 @@ def language_operator(name: str, limits: Iterable[int], level: int | None = None
 BUILT_IN = {
     symbol.name: symbol
     for symbol in (
-        *(language_operator(name, ()) for name in ("TRUE", "FALSE", "BOOLEAN", "STRING")),
-        *(language_operator(name, [ACTION]) for name in ("SUBSET", "UNION", "DOMAIN")),
         *(
-            language_operator(name, [ACTION] * 2)
+            make_language_operator_symbol(name, ())
+            for name in ("TRUE", "FALSE", "BOOLEAN", "STRING")
+        ),
+        *(make_language_operator_symbol(name, [ACTION]) for name in ("SUBSET", "UNION", "DOMAIN")),
+        *(
+            make_language_operator_symbol(name, [ACTION] * 2)
             for name in ("=", "#", "\\in", "\\notin", "\\subseteq", "\\", "\\cap", "\\cup", "\\X")
         ),
-        *(language_operator(name, [TEMPORAL] * 2) for name in ("/\\", "\\/", "=>", "<=>")),
-        language_operator("~", [TEMPORAL]),
-        language_operator("'", [STATE], ACTION),
-        language_operator("UNCHANGED", [STATE], ACTION),
-        language_operator("ENABLED", [ACTION], STATE),
-        language_operator("\\cdot", [ACTION] * 2, ACTION),
-        *(language_operator(name, [TEMPORAL], TEMPORAL) for name in ("[]", "<>")),
-        *(language_operator(name, [TEMPORAL] * 2, TEMPORAL) for name in ("~>", "-+->")),
+        *(
+            make_language_operator_symbol(name, [TEMPORAL] * 2)
+            for name in ("/\\", "\\/", "=>", "<=>")
+        ),
+        make_language_operator_symbol("~", [TEMPORAL]),
+        make_language_operator_symbol("'", [STATE], ACTION),
+        make_language_operator_symbol("UNCHANGED", [STATE], ACTION),
+        make_language_operator_symbol("ENABLED", [ACTION], STATE),
+        make_language_operator_symbol("\\cdot", [ACTION] * 2, ACTION),
+        *(make_language_operator_symbol(name, [TEMPORAL], TEMPORAL) for name in ("[]", "<>")),
+        *(make_language_operator_symbol(name, [TEMPORAL] * 2, TEMPORAL) for name in ("~>", "-+->")),
     )
 }
 """The operators that every module has."""
 
 
 @cache
-def built_in_module(name: str) -> Exports:
+def exports_of_built_in_module(name: str) -> Exports:
     """The exports of a standard or community module. Callers must not change them."""
     found = Exports(incomplete=name in THEOREMS)
     standard = name in STANDARD_EXTENDS
     for other in STANDARD_EXTENDS[name] if standard else EXTENDS.get(name, ()):
-        inherited = built_in_module(other)
+        inherited = exports_of_built_in_module(other)
         found.incomplete |= inherited.incomplete
         for x in inherited.symbols.values():
             arities = tuple(len(p.parameters) for p in x.parameters)
-            found.symbols[x.name] = x if standard else library_operator(x.name, arities, x.home)
+            found.symbols[x.name] = (
+                x if standard else make_library_operator_symbol(x.name, arities, x.home)
+            )
     for op, arities in parse_signatures(IN_SOME_RELEASES.get(name, "")):
-        found.symbols[op] = library_operator(op, arities, name)
+        found.symbols[op] = make_library_operator_symbol(op, arities, name)
     for op, arities in parse_signatures(IN_EVERY_RELEASE.get(name, "")):
-        found.symbols[op] = library_operator(op, arities, name, tentative=False)
+        found.symbols[op] = make_library_operator_symbol(op, arities, name, tentative=False)
     return found
 
 
-def library_operator(
+def make_library_operator_symbol(
     name: str, arities: tuple[int, ...], home: str, *, tentative: bool = True
 ) -> Symbol:
     parameters = tuple(anonymous_parameter(arity) for arity in arities)

@@ -28,7 +28,7 @@ from pathlib import Path
 
 from ballotproof.model_check.answers.json_output import violations_of
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.native.kernel_loader import optimise
+from ballotproof.model_check.tla.native.kernel_loader import switch_to_optimised_kernel
 from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import BallotproofError, SpecError
 from benchmarks.tla import by_tlc
@@ -172,7 +172,7 @@ def main() -> int:
     parser.add_argument("--page", type=Path)
     given = parser.parse_args()
     given.folder = given.folder.resolve()
-    optimise()  # once for all processes
+    switch_to_optimised_kernel()  # once for all processes
     gc.freeze()
     gc.set_threshold(100_000)
     known: dict[str, Row] = {}

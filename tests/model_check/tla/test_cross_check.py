@@ -80,13 +80,13 @@ def test_wrong_steps_are_found_with_threads_and_packed_states(mode, tmp_path):
 def test_a_key_that_merges_too_much_is_found(more, tmp_path):
     path = put(tmp_path, GOSSIP, f"CONSTANT P = {{a, b, c}} INIT Init NEXT Next {more}")
     assert checked(path, "native")[0].evidence.cross_checked > 5
-    key_of = model_kernel.canonical_key
+    key_of = model_kernel.least_permuted_key_term
 
     def forgetful(t, parts, *args):
         return key_of(t, [t.true, *parts[1:]], *args)
 
     with (
-        patch.object(model_kernel, "canonical_key", forgetful),
+        patch.object(model_kernel, "least_permuted_key_term", forgetful),
         pytest.raises(InternalError, match="same st"),
     ):
         checked(path, "native")
@@ -143,7 +143,7 @@ def test_a_property_that_is_too_weak_is_found_in_perturbed_states(claim, tmp_pat
     path = put(tmp_path, module, STEPS + claim)
     assert not isinstance(checked(path, "native")[0], Holds)
     with fault(operator.lt, "at_most"):
-        with patch.object(SearchCrossCheck, "compare_on_perturbed"):
+        with patch.object(SearchCrossCheck, "compare_on_perturbed_states"):
             assert isinstance(checked(path, "native")[0], Holds)
         with pytest.raises(
             InternalError, match=f"finds {claim.split()[1]} false.*not be reachable"

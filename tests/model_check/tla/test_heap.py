@@ -50,7 +50,7 @@ def test_no_entry_is_lost_when_the_table_grows(seed):
     values.rehash_value_table(heap.m, places)
     found = [ld(table, place) for place in range(2 * places)]
     assert sorted(filter(None, found)) == sorted(entries)
-    assert not any(found[values.table_end(heap.m) :])
+    assert not any(found[values.end_of_value_table(heap.m) :])
     for entry in entries:
         home, place = values.home_table_index(entry >> 32, places), found.index(entry)
         assert home <= place
@@ -71,7 +71,7 @@ def test_values_keep_their_numbers_in_a_large_table(kernel):
 
 def test_a_function_borrows_only_equal_values():
     heap = Heap(1 << 26)
-    heap.allow_borrowed_items()
+    heap.enable_item_sharing()
     owner, other, borrower = (
         function({(key, i): i // step for i in range(9)}) for key, step in ((1, 2), (2, 3), (3, 2))
     )
@@ -87,7 +87,7 @@ def test_a_function_borrows_only_equal_values():
         heap.drafted[2 + i] = item
     h = values.hash_draft(heap.draft)
     colliding = (h ^ values.hash_shape(heap.draft)) << 32 | heap.encode(owner)
-    sto(values.owner_entry(heap.m, heap.draft, h), 0, colliding)
+    sto(values.item_sharing_table_entry(heap.m, heap.draft, h), 0, colliding)
     assert heap.decode(heap.encode(other)) == other
 
 

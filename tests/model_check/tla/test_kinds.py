@@ -23,7 +23,7 @@ RECORDS = st.recursive(
 def compare(a, b):
     try:
         return comparability.equal(a, b)
-    except comparability.KindError as error:
+    except comparability.IncomparableValuesError as error:
         return error.message
 
 

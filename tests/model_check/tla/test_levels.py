@@ -30,7 +30,7 @@ def root(tmp_path):
 def test_mutually_recursive_definitions_share_their_level(root, first):
     levels = LevelAnalysis(root)
     for name in (first, "Odd", "Even"):
-        assert levels.meaning_level(root.scope.find(name)) == NOW
+        assert levels.level_of_resolved_name(root.scope.find(name)) == NOW
 
 
 def test_a_definition_that_is_used_twice_is_analysed_once(root, monkeypatch):
@@ -42,7 +42,7 @@ def test_a_definition_that_is_used_twice_is_analysed_once(root, monkeypatch):
         return compute(defined)
 
     monkeypatch.setattr(levels, "_compute_definition_level", record)
-    assert levels.meaning_level(root.scope.find("Twice")) == NOW | NEXT
+    assert levels.level_of_resolved_name(root.scope.find("Twice")) == NOW | NEXT
     assert analysed == ["Twice", "Limit"]
 
 

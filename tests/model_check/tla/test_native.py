@@ -481,7 +481,7 @@ Never == <>y"""
 
 
 if __name__ == "__main__":
-    kernel_loader.optimise()
+    kernel_loader.switch_to_optimised_kernel()
     seeds, compared = range(*map(int, sys.argv[1:3])), 0
     with tempfile.TemporaryDirectory() as made:
         for number in seeds:

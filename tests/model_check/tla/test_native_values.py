@@ -12,13 +12,18 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.evaluate.comparability import _find_clash
+from ballotproof.model_check.tla.evaluate.comparability import _find_incomparable_parts
 from ballotproof.model_check.tla.evaluate.symmetry import make_permuter
 from ballotproof.model_check.tla.evaluate.values import ModelValue, function
 from ballotproof.model_check.tla.native.heap import Heap, NotCompilable
 from ballotproof.model_check.tla.native.kernel import comparability, symmetry, values
 from ballotproof.model_check.tla.native.kernel import layout as at
-from ballotproof.model_check.tla.native.kernel.words import invoke_node, ld, ld32, sto32
+from ballotproof.model_check.tla.native.kernel.words import (
+    call_node_function_pointer,
+    ld,
+    ld32,
+    sto32,
+)
 from ballotproof.model_check.tla.native.search import TlaSearch
 
 from .test_native import checked, outcome, put
@@ -41,7 +46,7 @@ def kernel(tmp_path):
 def draw_type(random, depth):
     """Return a function that draws values of one type. With the probability that it is given, a
     part has another type."""
-    atoms = [(2, 3, 4), ("a", "b"), [*map(ModelValue.named, NAMES)]]
+    atoms = [(2, 3, 4), ("a", "b"), [*map(ModelValue.get_or_create, NAMES)]]
     own, other = random.sample(atoms, 2)
     form = random.choice(["set", "sequence", "tuple", "record", "function"]) if depth else "atom"
     first, second = (draw_type(random, random.randrange(depth)) if depth else None for _ in "12")
@@ -82,16 +87,18 @@ def test_inferred_types_hide_no_clash(seed, kernel):
         draw, wrong = draw_type(random, 3), random.choice([0, 0, 0.05])
         s = frozenset(draw(wrong) for _ in range(12))
         with suppress(NotCompilable):  # a set of several kinds
-            clash = any(_find_clash(a, b) for a, b in combinations(s, 2))
+            clash = any(_find_incomparable_parts(a, b) for a, b in combinations(s, 2))
             allowed = {at.BAD} if clash else {heap.encode(len(s)), *[at.BAD] * bool(wrong)}
             assert apply(kernel, "cardinality", s) in allowed, s
             for x in [x for x in (draw(0), draw(0.1), draw(0.3)) if x not in s]:
-                clash = any(_find_clash(x, y) for y in s)
+                clash = any(_find_incomparable_parts(x, y) for y in s)
                 assert apply(kernel, "in", x, s) in ({at.BAD} if clash else {at.BAD, at.FALSE}), (
                     x,
                     s,
                 )
-                fits = comparability.has_element_type(heap.m, heap.encode(s), heap.encode(x))
+                fits = comparability.matches_element_type_of_set(
+                    heap.m, heap.encode(s), heap.encode(x)
+                )
                 assert not (fits and clash), (x, s)
                 clashes, skipped = clashes + clash, skipped + fits
     assert min(clashes, skipped) > 20
@@ -105,7 +112,7 @@ def in_lanes(kernel, op, lanes, *data):
         numbers = [*map(kernel.heap.encode, column), *[0] * (len(lanes) % 2)]
         words[slot] = program.store_bytes(array("i", numbers).tobytes())
     node, out = program.emit_node(op, slots, *data), words[at.STACK]
-    invoke_node(
+    call_node_function_pointer(
         ld(node, 0), kernel.heap.m, node, words[at.ALL_LANES], len(lanes), out, out + at.COLUMN
     )
     return [ld32(out, lane) for lane in range(len(lanes))]
@@ -113,7 +120,7 @@ def in_lanes(kernel, op, lanes, *data):
 
 def test_runs_of_lanes_with_one_domain_are_applied_like_single_ones(kernel):
     random, lanes = Random(0), []
-    keys = [*range(-1, 11), *"abcdefghij", (), ModelValue.named("pa")]
+    keys = [*range(-1, 11), *"abcdefghij", (), ModelValue.get_or_create("pa")]
     while len(lanes) < at.LANES - 9:
         among = random.choice([keys[:12], keys[12:22], range(1, 11)])
         domain = among[: random.randrange(11)]
@@ -157,13 +164,15 @@ def test_sets_of_every_size_are_sorted_and_have_no_duplicates(kernel):
 def test_a_memo_table_grows_only_for_keys_that_return(rounds, grows, kernel):
     program, words, t = kernel.program, kernel.words, kernel.specialiser.t
     x = kernel.specialiser.now[0]
-    node = program.operand(t("size", t("subsets", t("set", x, t.constant(-1))), data=(at.SET,)))
+    node = program.compile_operand(
+        t("size", t("subsets", t("set", x, t.constant(-1))), data=(at.SET,))
+    )
     counters, out = words[at.THREAD_LOCAL] + ld(node, at.X), words[at.STACK]
     for first in [*range(0, 10 * at.LANES, at.LANES)] * rounds:
         for lane in range(at.LANES):
             sto32(words[at.SLOTS], lane, 2 * (first + lane) + 1)
         lanes = words[at.ALL_LANES], at.LANES
-        invoke_node(ld(node, 0), kernel.heap.m, node, *lanes, out, out + at.COLUMN)
+        call_node_function_pointer(ld(node, 0), kernel.heap.m, node, *lanes, out, out + at.COLUMN)
         assert {ld32(out, lane) for lane in range(at.LANES)} == {kernel.heap.encode(4)}
     assert (ld(counters, at.MASK) >= at.FEWEST_RESULTS) == grows
 
@@ -183,7 +192,7 @@ def test_all_images_of_a_state_have_one_of_them_as_their_key(seed, vectors, kern
     kernel.words[at.VECTORS] = vectors
     sizes = set()
     for orbit in draw_orbits(kernel, seed, 150):
-        (key,) = {kernel.stored_row(row)[:8] for row in orbit}
+        (key,) = {kernel.encode_row_for_store(row)[:8] for row in orbit}
         assert tuple(memoryview(key).cast("i"))[::-1] in orbit  # y looks smaller than x
         sizes.add(len(orbit))
     assert sizes == {1, 2, 3, 6, 12}
@@ -207,11 +216,11 @@ def test_a_collision_of_hashes_separates_no_images(kernel):
 
 
 def test_only_the_least_image_is_built(kernel):
-    p, q = ([*map(ModelValue.named, names)] for names in (NAMES[:3], NAMES[3:5]))
-    kernel.stored_row(kernel.encode(((*p, *q), 0)))
+    p, q = ([*map(ModelValue.get_or_create, names)] for names in (NAMES[:3], NAMES[3:5]))
+    kernel.encode_row_for_store(kernel.encode(((*p, *q), 0)))
     before = kernel.words[at.VALUES_USED]
     for i in range(100):
-        kernel.stored_row(kernel.encode(((*p, *q, i), 0)))
+        kernel.encode_row_for_store(kernel.encode(((*p, *q, i), 0)))
     assert kernel.words[at.VALUES_USED] - before <= 2 * 100 + 12  # and the tuples of one exchange
 
 
@@ -252,7 +261,7 @@ g == <<1, 2>>
 Log == <<[time |-> 2000000000], [time |-> 2000000001]>>
 Init == f = <<[a |-> 0]>> /\ n \in 1..3
 Next == n' = n /\ f' = [f EXCEPT ![1].a = {value}, {later}]"""
-    with patch.object(TlaSearch, "_validate", return_value=None):
+    with patch.object(TlaSearch, "_cross_check_with_evaluator", return_value=None):
         assert outcome(put(tmp_path, module, "INIT Init NEXT Next"), "native") is None
 
 

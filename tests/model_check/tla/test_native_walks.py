@@ -170,9 +170,11 @@ def test_walks_find_the_liveness_violations_of_small_models(seed, tmp_path):
     expected = set(traces_of(check(model, engine=Engine.INTERPRET, keep_going=True)))
     plan, confirm = (
         SimulationSettings(seed=1, number=60, steps=80),
-        walk_liveness.find_violations_among,
+        walk_liveness.find_liveness_violations_in_states,
     )
-    with patch.object(walk_liveness, "find_violations_among", side_effect=confirm) as confirmed:
+    with patch.object(
+        walk_liveness, "find_liveness_violations_in_states", side_effect=confirm
+    ) as confirmed:
         assert set(traces_of(natively(model, plan, keep_going=True))) == expected
     assert confirmed.call_count == len(expected)
     assert (

@@ -36,7 +36,9 @@ class Engines:
         self.numbers = {x: self.kernel.heap.encode(value) for x, value in self.values.items()}
 
     def compile(self, name):
-        return self.machine.compile_function((s.Apply(name), self.machine.model.root.scope))
+        return self.machine.compile_formula_to_function(
+            (s.Apply(name), self.machine.model.root.scope)
+        )
 
     def answers(self, index, cases):
         """Return the evaluator's answer and the kernel's for each case."""
@@ -45,7 +47,7 @@ class Engines:
         except FAILURES:  # a constant without a value
             return [("", "")] * len(cases)
         try:
-            node = self.kernel.program.operand(self.kernel.term_of_formula(function))
+            node = self.kernel.program.compile_operand(self.kernel.term_of_formula(function))
         except NotCompilable:
             return [(self.evaluate(function, case), "") for case in cases]
         return [(self.evaluate(function, case), self.run(node, case)) for case in cases]

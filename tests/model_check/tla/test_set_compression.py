@@ -44,7 +44,7 @@ GIVEN = "CONSTANTS P = {a, b, c} INIT Init NEXT Next CHECK_DEADLOCK FALSE INVARI
 def compressing_heap():
     heap = Heap(1 << 26)
     with compressing_sets():
-        SetCompressor(heap).between_rounds()
+        SetCompressor(heap).start_compressing_if_due()
     return heap
 
 
@@ -67,7 +67,7 @@ def test_sets_keep_their_elements_and_their_numbers(universe):
             assert (heap.encode(elements), heap.decode_uncached(number)) == (number, elements)
             read = [values.item(heap.m, number, i) for i in range(values.size(heap.m, number))]
             assert read == sorted(2 * x + 1 for x in elements)
-        native_function("drop_set_copies")(heap.m)
+        native_function("drop_decompressed_copies")(heap.m)
 
 
 @pytest.mark.parametrize("first", [0, 255])

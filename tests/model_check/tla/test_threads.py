@@ -148,7 +148,7 @@ def test_a_mistake_comes_with_its_behaviour(tmp_path):
 
 
 if __name__ == "__main__":
-    kernel_loader.optimise()
+    kernel_loader.switch_to_optimised_kernel()
     seeds = range(*map(int, sys.argv[1:3]))
     with tempfile.TemporaryDirectory() as made:
         compared = sum(agree(seed, Path(made), 5) for seed in seeds)

@@ -131,6 +131,6 @@ def test_one_rival_among_many_equivalent_values_is_found(use, kind, claim, tmp_p
 
 def test_a_small_search_without_rivals_is_not_repeated(tmp_path):
     path = put(tmp_path, MODULE.replace("GUARD", "FALSE").replace("IDLE", "TRUE"), GIVEN)
-    with patch.object(tla, "OrderedSearch") as repeated:
+    with patch.object(tla, "TlcOrderSearch") as repeated:
         verdict, _ = checked(path, "native")
     assert (isinstance(verdict, Holds), repeated.call_count) == (True, 0)

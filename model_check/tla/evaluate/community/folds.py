@@ -12,7 +12,7 @@ from ..sets import Functions, force_set
 from ..standard_modules import (
     Operator,
     choose,
-    copies_in,
+    count_copies_in_bag,
     evaluation_error,
     function_entries,
     merge_functions,
@@ -75,7 +75,7 @@ def is_injective(f: Value) -> bool:
     return len(function_range(f)) == len(domain(f))
 
 
-def functions_between(a: Any, b: Any, *, one: bool, onto: bool) -> frozenset[Value]:
+def injections_or_surjections(a: Any, b: Any, *, one: bool, onto: bool) -> frozenset[Value]:
     def qualifies(f: Value) -> bool:
         return (not one or is_injective(f)) and (not onto or function_range(f) == b)
 
@@ -99,7 +99,7 @@ def inverse(f: Value, s: Any, t: Any) -> Value:
     return function({y: from_value.get(y, ordered[0]) for y in t})
 
 
-def anti_function(f: Value) -> Value:
+def invert_injective_function(f: Value) -> Value:
     if not is_injective(f):
         raise evaluation_error(f"AntiFunction of {show(f)}, which is not injective")
     return inverse(f, domain(f), function_range(f))
@@ -119,13 +119,13 @@ FUNCTIONS: dict[str, Operator] = {
     "Range": function_range,
     "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in function_entries(f)}),
     "Inverse": inverse,
-    "AntiFunction": anti_function,
+    "AntiFunction": invert_injective_function,
     "IsInjective": is_injective,
     "IsSurjective": lambda f, _, t: function_range(f) == t,
-    "IsBijection": lambda f, s, t: f in functions_between(s, t, one=True, onto=True),
-    "Injection": lambda s, t: functions_between(s, t, one=True, onto=False),
-    "Surjection": lambda s, t: functions_between(s, t, one=False, onto=True),
-    "Bijection": lambda s, t: functions_between(s, t, one=True, onto=True),
+    "IsBijection": lambda f, s, t: f in injections_or_surjections(s, t, one=True, onto=True),
+    "Injection": lambda s, t: injections_or_surjections(s, t, one=True, onto=False),
+    "Surjection": lambda s, t: injections_or_surjections(s, t, one=False, onto=True),
+    "Bijection": lambda s, t: injections_or_surjections(s, t, one=True, onto=True),
     "ExistsInjection": lambda s, t: len(expect_set(s)) <= len(expect_set(t)),
     "ExistsSurjection": lambda s, t: (
         len(expect_set(s)) >= len(expect_set(t)) and (bool(t) or not s)
@@ -198,7 +198,7 @@ def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Va
 
     def fold_copies(x: Value) -> Value:
         value = base
-        for _ in range(copies_in(b, x)):
+        for _ in range(count_copies_in_bag(b, x)):
             value = op(value, f(x))
         return value
 
@@ -208,7 +208,7 @@ def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Va
 def fold_bag(op: Operator, base: Value, b: Value) -> Value:
     expect_bag(b)
     for x in in_tlc_order(domain(b)):
-        for _ in range(copies_in(b, x)):
+        for _ in range(count_copies_in_bag(b, x)):
             base = op(base, x)
     return base
 
@@ -226,7 +226,7 @@ def bag_remove(b: Value, x: Value) -> Value:
 
 
 BAGS_EXT: dict[str, Operator] = {
-    "BagAdd": lambda b, x: merge_functions(function({x: copies_in(b, x) + 1}), b),
+    "BagAdd": lambda b, x: merge_functions(function({x: count_copies_in_bag(b, x) + 1}), b),
     "BagRemove": bag_remove,
     "BagRemoveAll": bag_remove_all,
     "MapThenFoldBag": map_then_fold_bag,

@@ -203,12 +203,12 @@ UNDIRECTED: dict[str, Operator] = {
 
 
 # --------------------------------------------------------------------------------- relations
-def relation_test_on_function(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
+def make_function_relation_predicate(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
     return lambda r, s: test(lambda x, y: expect_boolean(apply(r, (x, y))), expect_set(s))
 
 
-def relation_test_on_operator(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
+def make_operator_relation_predicate(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     return lambda op, s: test(lambda x, y: expect_boolean(op(x, y)), expect_set(s))
 
 
@@ -251,8 +251,8 @@ LAWS |= {
 }
 
 RELATION: dict[str, Operator] = {
-    **{name: relation_test_on_function(law) for name, law in LAWS.items()},
-    **{f"{name}Under": relation_test_on_operator(law) for name, law in LAWS.items()},
+    **{name: make_function_relation_predicate(law) for name, law in LAWS.items()},
+    **{f"{name}Under": make_operator_relation_predicate(law) for name, law in LAWS.items()},
     "TransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=False),
     "ReflexiveTransitiveClosure": lambda r, s: transitive_closure(r, s, reflexive=True),
     "IsConnected": lambda r, s: all(

@@ -113,7 +113,7 @@ def from_json(x: Any) -> Value:
         case list():
             return tuple(map(from_json, x))
         case None:
-            return ModelValue.named("null")
+            return ModelValue.get_or_create("null")
         case float():
             return int(x)  # as in TLC, the fraction is cut off
         case _:

@@ -141,12 +141,12 @@ def happens_before(a: Value, b: Value) -> bool:
     return all(x <= y for x, y in pairs) and any(x < y for x, y in pairs)
 
 
-def clock_entries(clock: Value) -> Value:
+def vector_clock_as_function(clock: Value) -> Value:
     return Function(enumerate(clock, 1)) if isinstance(clock, tuple) else clock
 
 
 def is_causally_ordered(log: Value, clock: Callable[[Value], Value]) -> bool:
-    clocks = [clock_entries(clock(x)) for x in expect_sequence(log)]
+    clocks = [vector_clock_as_function(clock(x)) for x in expect_sequence(log)]
     return all(  # equal clocks are neither ordered nor concurrent
         any(early.get(k, 0) < late.get(k, 0) for k in domain(early) | domain(late))
         for early, late in itertools.combinations(clocks, 2)
@@ -160,7 +160,7 @@ def sort_in_causal_order(
     left = list(expect_sequence(log))
     found: list[Value] = []
     while left:
-        clocks = [clock_entries(clock(x)) for x in left]
+        clocks = [vector_clock_as_function(clock(x)) for x in left]
         ready = (i for i, c in enumerate(clocks) if not any(happens_before(d, c) for d in clocks))
         first = next(ready, None)
         if first is None:

@@ -9,19 +9,19 @@ evaluator.
 from __future__ import annotations
 
 from . import layout as at
-from .control import evaluate_into, evaluate_node
+from .control import evaluate_into_column, evaluate_node
 from .lane_filters import lanes_equal_to
 from .layout import COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .steps import (
     generate_steps,
-    load_parents,
     load_state_variables,
+    load_states_to_expand,
     set_tlcget_level,
     sort_steps_by_parent,
     step_address,
 )
-from .threads import main_thread
-from .values import copy, fill, item, permute_or_order, size
+from .threads import main_thread_registers
+from .values import copy, fill, item, permute_or_sort_set, size
 from .words import div, ld, ld32, prefetch, st8, sto, sto32
 
 
@@ -30,7 +30,7 @@ def count_batches(count: int) -> int:
     return div(count + LANES - 1, LANES)
 
 
-def holds_in_all_lanes(m: int, register: int, lanes: int, count: int, free: int) -> int:
+def formula_holds_in_all_lanes(m: int, register: int, lanes: int, count: int, free: int) -> int:
     """Test whether the formula in a register is true in all these lanes."""
     found = evaluate_node(m, ld(m, register), lanes, count, free, free + COLUMN)
     return lanes_equal_to(found, TRUE, lanes, count, free + COLUMN) == count
@@ -85,7 +85,7 @@ def filter_allowed_steps(m: int, listed: int) -> int:
         set_tlcget_level(m, 0)
         load_state_variables(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), lanes, every, count)
         load_state_variables(m, 1, step_address(m, 0), ld(m, STEP_BYTES), steps, every, count)
-        if not holds_in_all_lanes(m, at.STEP_HOLDS, every, count, free):
+        if not formula_holds_in_all_lanes(m, at.STEP_HOLDS, every, count, free):
             return -1
         allowed = evaluate_node(m, ld(m, at.ALLOWED), every, count, free, free + COLUMN)
         yes = lanes_equal_to(allowed, TRUE, every, count, lanes)
@@ -94,11 +94,13 @@ def filter_allowed_steps(m: int, listed: int) -> int:
             no = lanes_equal_to(allowed, FALSE, every, count, cut)
             set_tlcget_level(m, 1)
             load_state_variables(m, 0, step_address(m, 0), ld(m, STEP_BYTES), steps, cut, no)
-            if yes + no < count or not holds_in_all_lanes(m, at.HOLDS, cut, no, cut + COLUMN):
+            if yes + no < count or not formula_holds_in_all_lanes(
+                m, at.HOLDS, cut, no, cut + COLUMN
+            ):
                 return -1
             for i in range(no):
                 if should_store_target(m, ld32(steps, ld32(cut, i))):
-                    sto(main_thread(m), at.CUT, 1)
+                    sto(main_thread_registers(m), at.CUT, 1)
         for i in range(yes):
             step = ld32(steps, ld32(lanes, i))
             sto32(ld(m, at.ORDER), kept, step)
@@ -106,7 +108,7 @@ def filter_allowed_steps(m: int, listed: int) -> int:
     return kept
 
 
-def compute_keys(m: int, listed: int) -> int:
+def compute_successor_keys(m: int, listed: int) -> int:
     """Give the steps in ORDER their keys, and return whether all have one."""
     every = ld(m, at.ALL_LANES)
     set_tlcget_level(m, 1)
@@ -116,12 +118,12 @@ def compute_keys(m: int, listed: int) -> int:
         load_state_variables(
             m, 0, step_address(m, 0), ld(m, STEP_BYTES), ld(m, at.TARGET), every, count
         )
-        if not holds_in_all_lanes(m, at.KEYS, every, count, ld(m, at.STACK)):
+        if not formula_holds_in_all_lanes(m, at.KEYS, every, count, ld(m, at.STACK)):
             return 0
     return 1
 
 
-def append_records(m: int, listed: int, positions: int) -> None:
+def append_successor_records(m: int, listed: int, positions: int) -> None:
     """Append a record to RECORDS for each step in ORDER. ``positions`` maps the lane of a parent to
     its position in the level; if it is 0, the steps have positions instead of lanes."""
     order = ld(m, at.ORDER)
@@ -147,7 +149,7 @@ def append_records(m: int, listed: int, positions: int) -> None:
     sto(m, at.RECORDS_USED, ld(m, at.RECORDS_USED) + listed)
 
 
-def expand_parents(m: int) -> int:
+def expand_loaded_states(m: int) -> int:
     """Append the records of the PARENTS, and add their steps to TOTALS. Return whether that could
     be done; if not, nothing is appended."""
     count = ld(m, at.PARENT_COUNT)
@@ -159,9 +161,9 @@ def expand_parents(m: int) -> int:
     listed = list_changing_steps(m, count, ld(m, at.DEADLOCK))
     if listed > 0 and ld(m, at.STEP_HOLDS):
         listed = filter_allowed_steps(m, listed)
-    if listed < 0 or not compute_keys(m, listed):
+    if listed < 0 or not compute_successor_keys(m, listed):
         return 0
-    append_records(m, listed, ld(m, at.POSITIONS))
+    append_successor_records(m, listed, ld(m, at.POSITIONS))
     for action in range(ld(m, at.ACTIONS)):
         own = ld(m, at.TALLY) + 24 * action
         totals = ld(m, at.TOTALS) + 24 * action
@@ -178,13 +180,13 @@ def begin_batch(m: int) -> None:
     fill(ld(m, at.TOTALS), 0, 6 * ld(m, at.ACTIONS))
 
 
-def expand_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
+def append_successors_of_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
     """Append the records of the stored rows from position ``first`` to ``end``. Return the position
     before which that is done."""
     sto(m, at.STUCK, 0)
     while first < end:
-        stop = load_parents(m, rows, parents, first, end)
-        if not expand_parents(m):
+        stop = load_states_to_expand(m, rows, parents, first, end)
+        if not expand_loaded_states(m):
             break
         first = stop
     return first
@@ -193,12 +195,12 @@ def expand_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
 def expand_batch(m: int, rows: int, parents: int, first: int, end: int) -> int:
     """Do the same for a new batch."""
     begin_batch(m)
-    return expand_rows(m, rows, parents, first, end)
+    return append_successors_of_rows(m, rows, parents, first, end)
 
 
 def count_steps_of_rows(m: int, rows: int, parents: int, first: int, end: int) -> int:
     """Count the steps of up to LANES stored rows in TALLY. Return whether all could be computed."""
-    load_parents(m, rows, parents, first, end)
+    load_states_to_expand(m, rows, parents, first, end)
     if not generate_steps(m, ld(m, at.NEXT), ld(m, at.PARENT_COUNT)):
         return 0
     list_changing_steps(m, ld(m, at.PARENT_COUNT), 0)
@@ -211,13 +213,13 @@ def append_buffered_steps(m: int, first: int, count: int) -> int:
     sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
     for i in range(count):
         sto32(ld(m, at.ORDER), i, first + i)
-    if not compute_keys(m, count):
+    if not compute_successor_keys(m, count):
         return 0
-    append_records(m, count, 0)
+    append_successor_records(m, count, 0)
     return 1
 
 
-def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> None:
+def check_invariants_of_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> None:
     """Evaluate the constraint and the invariants of some rows, and write a verdict for each."""
     every = ld(m, at.ALL_LANES)
     within = ld(m, at.STACK)
@@ -229,7 +231,7 @@ def check_rows(m: int, rows: int, stride: int, total: int, verdicts: int) -> Non
         load_state_variables(
             m, 0, rows + stride * first + ld(m, at.STATE_OFFSET), stride, every, every, count
         )
-        evaluate_into(m, ld(m, at.WITHIN), every, count, within, free)
+        evaluate_into_column(m, ld(m, at.WITHIN), every, count, within, free)
         holds = evaluate_node(m, ld(m, at.HOLDS), every, count, free, free + COLUMN)
         for i in range(count):
             verdict = at.IS_INSIDE if ld32(within, i) == TRUE else at.IS_OUTSIDE
@@ -243,10 +245,10 @@ def permute_rows(m: int, rows: int, count: int, permutation: int) -> None:
     for i in range(count):
         state = rows + ld(m, at.ROW_BYTES) * i + ld(m, at.STATE_OFFSET)
         for j in range(ld(m, WIDTH)):
-            sto32(state, j, permute_or_order(m, ld32(state, j), by, ld(m, at.STACK)))
+            sto32(state, j, permute_or_sort_set(m, ld32(state, j), by, ld(m, at.STACK)))
 
 
-def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
+def are_equal_up_to_symmetry(m: int, a: int, b: int, variables: int) -> int:
     """Whether a permutation of SYMMETRY makes two states agree in the listed variables."""
     permutations = ld(m, at.PERMUTATIONS)
     for k in range(size(m, permutations)):
@@ -254,7 +256,7 @@ def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
         while j <= ld(variables, 0):
             own = ld32(a, ld(variables, j))
             if k:
-                own = permute_or_order(m, own, item(m, permutations, k), ld(m, at.STACK))
+                own = permute_or_sort_set(m, own, item(m, permutations, k), ld(m, at.STACK))
             if own != ld32(b, ld(variables, j)):
                 break
             j += 1
@@ -263,7 +265,7 @@ def are_interchangeable(m: int, a: int, b: int, variables: int) -> int:
     return 0
 
 
-def has_rival_under_view(
+def view_merged_distinct_states(
     m: int, records: int, count: int, rows: int, first: int, variables: int
 ) -> int:
     """Whether an inserted record was merged with a stored state from number ``first`` on, from
@@ -273,12 +275,12 @@ def has_rival_under_view(
         number = ld(record + ld(m, at.ROW_BYTES), 0)
         stored = rows + ld(m, at.ROW_BYTES) * i + ld(m, at.STATE_OFFSET)
         if number >= first:
-            if not are_interchangeable(m, record + ld(m, at.STATE_OFFSET), stored, variables):
+            if not are_equal_up_to_symmetry(m, record + ld(m, at.STATE_OFFSET), stored, variables):
                 return 1
     return 0
 
 
-def has_observable_view_rival(
+def view_merged_distinguishable_states(
     m: int, records: int, count: int, rows: int, first: int, table: int
 ) -> int:
     """The same without SYMMETRY, if a node must also tell the two states apart, or be undefined.
@@ -295,9 +297,9 @@ def has_observable_view_rival(
             row = rows + ld(m, at.ROW_BYTES) * i
             if ld(record + ld(m, at.ROW_BYTES), 0) >= first:
                 sto32(merged, listed, i)
-                listed += 1 - are_interchangeable(m, record + offset, row + offset, table + 8)
+                listed += 1 - are_equal_up_to_symmetry(m, record + offset, row + offset, table + 8)
         load_state_variables(m, 0, records + offset, ld(m, at.RECORD_BYTES), merged, every, listed)
-        evaluate_into(m, ld(table, 0), every, listed, ours, free)
+        evaluate_into_column(m, ld(table, 0), every, listed, ours, free)
         load_state_variables(m, 0, rows + offset, ld(m, at.ROW_BYTES), merged, every, listed)
         theirs = evaluate_node(m, ld(table, 0), every, listed, free, free + COLUMN)
         for j in range(listed):
@@ -321,6 +323,10 @@ def expand_stored_level(m: int, rows: int, parents: int, first: int, end: int) -
     return ld(m, at.RECORDS_USED)
 
 
-def check_stored_rows(m: int, rows: int, first: int, total: int, verdicts: int) -> None:
+def check_invariants_of_stored_rows(
+    m: int, rows: int, first: int, total: int, verdicts: int
+) -> None:
     """Write the verdicts of the stored states from number ``first`` on."""
-    check_rows(m, rows + ld(m, at.ROW_BYTES) * first, ld(m, at.ROW_BYTES), total, verdicts)
+    check_invariants_of_rows(
+        m, rows + ld(m, at.ROW_BYTES) * first, ld(m, at.ROW_BYTES), total, verdicts
+    )

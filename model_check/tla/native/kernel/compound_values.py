@@ -8,33 +8,33 @@ from __future__ import annotations
 
 from . import layout as at
 from .comparability import (
-    element_clashes,
+    cached_element_type_slot,
     element_type_cache_key,
-    element_type_position,
-    fits_type_position,
+    is_incomparable_with_elements,
+    value_matches_type_slot,
 )
 from .control import evaluate_operand, evaluate_operands
 from .layout import BAD, COLUMN, COUNT, ITEMS, TRUE, X
 from .operators import merge_functions, merged_domain
 from .values import (
     argument_index,
-    category,
+    block_item,
+    block_item_count,
+    block_items_address,
     clear_queue,
+    comparability_class,
     derived_cache_entry,
     element_index,
     enqueue_draft,
-    finish_draft,
-    finish_set_draft,
-    has_parts,
-    intern_queue,
+    intern_queued_drafts,
+    is_set_or_function,
     item,
     items,
-    next_draft,
-    own_item,
-    own_items,
-    own_size,
+    next_draft_address,
     shape,
     size,
+    sort_items_into_set,
+    write_value_header,
 )
 from .words import ctz, equal_mask8, ld, ld32, lshr, prefetch_l2, sto32
 
@@ -42,7 +42,7 @@ from .words import ctz, equal_mask8, ld, ld32, lshr, prefetch_l2, sto32
 def evaluate_field_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Apply a function to the constant X. Usually it has the shape and size of the one before."""
     functions = evaluate_operand(m, n, 0, lanes, count, free)
-    heap = own_items(m, 0)
+    heap = block_items_address(m, 0)
     end = lanes + 4 * count
     while lanes < end:
         lane = ld32(lanes, 0)
@@ -51,7 +51,7 @@ def evaluate_field_node(m: int, n: int, lanes: int, count: int, out: int, free: 
         if place < 0:
             sto32(out, lane, BAD)
             lanes += 4
-        elif own_size(m, f) < 0:
+        elif block_item_count(m, f) < 0:
             sto32(out, lane, item(m, f, place))
             lanes += 4
         else:
@@ -80,12 +80,16 @@ def evaluate_apply_node(m: int, n: int, lanes: int, count: int, out: int, free: 
         sto32(out, lane, BAD if place < 0 else item(m, f, place))
         lanes += 4
         if shape(m, f) == at.TUPLE:
-            lanes = apply_tuples(m, functions, arguments, lanes, end, out)
+            lanes = index_tuples_in_lanes(m, functions, arguments, lanes, end, out)
         elif shape(m, f) > at.FUNCTION and size(m, f) <= 8:
-            lanes = apply_on_domain(m, shape(m, f), functions, arguments, lanes, end, out)
+            lanes = apply_functions_with_shared_domain(
+                m, shape(m, f), functions, arguments, lanes, end, out
+            )
 
 
-def apply_tuples(m: int, functions: int, arguments: int, lanes: int, end: int, out: int) -> int:
+def index_tuples_in_lanes(
+    m: int, functions: int, arguments: int, lanes: int, end: int, out: int
+) -> int:
     """Apply tuples to indices, and return the address of the first lane that has anything else."""
     while lanes < end:
         lane = ld32(lanes, 0)
@@ -94,13 +98,13 @@ def apply_tuples(m: int, functions: int, arguments: int, lanes: int, end: int, o
         if shape(m, f) != at.TUPLE or not index & 1:
             break
         place = (index >> 1) - 1
-        within = (~place & place - own_size(m, f)) >> 63
-        sto32(out, lane, own_item(m, f, place & within) & within)
+        within = (~place & place - block_item_count(m, f)) >> 63
+        sto32(out, lane, block_item(m, f, place & within) & within)
         lanes += 4
     return lanes
 
 
-def apply_on_domain(
+def apply_functions_with_shared_domain(
     m: int, domain: int, functions: int, arguments: int, lanes: int, end: int, out: int
 ) -> int:
     """The same for functions on one domain of at most eight elements."""
@@ -110,7 +114,7 @@ def apply_on_domain(
         lane = ld32(lanes, 0)
         f = ld32(functions, lane)
         place = ctz(equal_mask8(keys, ld32(arguments, lane)) | 256)
-        if f & 1 or ld32(own_items(m, 0) - ITEMS, f) != domain:
+        if f & 1 or ld32(block_items_address(m, 0) - ITEMS, f) != domain:
             break
         sto32(out, lane, item(m, f, place) & place - count >> 63)
         lanes += 4
@@ -138,13 +142,13 @@ def evaluate_in_node(m: int, n: int, lanes: int, count: int, out: int, free: int
     for i in range(left):
         lane = ld32(absent, i)
         v = ld32(values, lane)
-        if has_parts(category(m, v)):
+        if is_set_or_function(comparability_class(m, v)):
             if ld32(sets, lane) != s:
                 s = ld32(sets, lane)
-                position = element_type_position(m, s)
-            if position >= 0 and fits_type_position(m, v, position):
+                position = cached_element_type_slot(m, s)
+            if position >= 0 and value_matches_type_slot(m, v, position):
                 continue
-        if element_clashes(m, ld32(sets, lane), v):
+        if is_incomparable_with_elements(m, ld32(sets, lane), v):
             sto32(out, lane, BAD)
 
 
@@ -157,7 +161,7 @@ def evaluate_merge_node(m: int, n: int, lanes: int, count: int, out: int, free: 
         waiting = clear_queue(queue)
         for i in range(count):
             lane = ld32(lanes, i)
-            to = next_draft(queue, waiting)
+            to = next_draft_address(queue, waiting)
             if has_domains:
                 v = merge_functions(m, ld32(a, lane), ld32(b, lane), ld32(out, lane), to)
             else:
@@ -165,7 +169,7 @@ def evaluate_merge_node(m: int, n: int, lanes: int, count: int, out: int, free: 
             sto32(out, lane, v)
             if v == at.DRAFT:
                 waiting = enqueue_draft(m, queue, waiting, lane, out)
-        intern_queue(m, queue, waiting, out)
+        intern_queued_drafts(m, queue, waiting, out)
 
 
 def evaluate_construct_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
@@ -174,11 +178,11 @@ def evaluate_construct_node(m: int, n: int, lanes: int, count: int, out: int, fr
     waiting = clear_queue(queue)
     for i in range(count):
         lane = ld32(lanes, i)
-        to = next_draft(queue, waiting)
+        to = next_draft_address(queue, waiting)
         for j in range(ld(n, COUNT)):
             sto32(to + ITEMS, j, ld32(ld(free, j), lane))
-        finish_draft(to, ld(n, X), ld(n, COUNT))
+        write_value_header(to, ld(n, X), ld(n, COUNT))
         if ld(n, X) == at.SET:
-            finish_set_draft(m, to, ld(n, COUNT))
+            sort_items_into_set(m, to, ld(n, COUNT))
         waiting = enqueue_draft(m, queue, waiting, lane, out)
-    intern_queue(m, queue, waiting, out)
+    intern_queued_drafts(m, queue, waiting, out)

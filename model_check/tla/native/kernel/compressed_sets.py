@@ -5,16 +5,17 @@ compressed set has two bytes with twice the number of elements, plus one if code
 the low byte of each code; and then, if they are wide, the high bytes.
 
 Operators read a *copy* that is laid out like any set, but has the number of the original for its
-shape. It is made on demand, and stays until :func:`drop_set_copies`. The size field of the original
-is NO_COPY less the offset of the copy. Room for a copy of each set is reserved in the address
-space, so making one cannot fail. ``c`` is the main thread, whose INTERN_LOCK guards all changes.
+shape. It is made on demand, and stays until :func:`drop_decompressed_copies`. The size field of the
+original is NO_COPY less the offset of the copy. Room for a copy of each set is reserved in the
+address space, so making one cannot fail. ``c`` is the main thread, whose INTERN_LOCK guards all
+changes.
 """
 
 from __future__ import annotations
 
 from . import layout as at
 from .layout import HEAP, ITEMS, NO_COPY, SET
-from .threads import acquire, main_thread, release
+from .threads import acquire, main_thread_registers, release
 from .words import copy8, ld, ld8, ld32, load_acquire, lshr, st8, sto, sto32, store_release, wmul
 
 
@@ -39,7 +40,7 @@ def compressed_size(block: int) -> int:
     return (count_codes(block) << has_wide_codes(block)) + 5 >> 2
 
 
-def copy_half_words(count: int) -> int:
+def decompressed_block_size(count: int) -> int:
     return count + 3 & -2
 
 
@@ -60,12 +61,12 @@ def code_of_element(c: int, v: int) -> int:
     return code
 
 
-def compress_draft(c: int, draft: int) -> int:
+def try_compress_draft_set(c: int, draft: int) -> int:
     """Write a draft to COMPRESSED_DRAFT, and return whether that was possible and worthwhile."""
     count = ld32(draft, 1)
     if ld32(draft, 0) != SET or count < ld(c, at.FEWEST_COMPRESSED) or count > at.MOST_CODES:
         return 0
-    if copy_half_words(count) > ld(c, at.COPIES_ROOM):
+    if decompressed_block_size(count) > ld(c, at.COPIES_ROOM):
         return 0
     block = ld(c, at.COMPRESSED_DRAFT)
     codes = block + ITEMS + 2
@@ -82,61 +83,61 @@ def compress_draft(c: int, draft: int) -> int:
     return all_codes >= 0
 
 
-def next_copy_address(c: int) -> int:
+def next_decompressed_copy_address(c: int) -> int:
     return block_address(c, ld(c, at.COPIES) + ld(c, at.COPIES_USED) + 2)
 
 
-def publish_copy(c: int, v: int, count: int) -> None:
+def publish_decompressed_copy(c: int, v: int, count: int) -> None:
     """Give a set the copy whose items have been written at the next address."""
     used = ld(c, at.COPIES_USED)
-    sto32(next_copy_address(c), 0, v)
-    sto32(next_copy_address(c), 1, count)
-    sto(c, at.COPIES_USED, used + copy_half_words(count))
+    sto32(next_decompressed_copy_address(c), 0, v)
+    sto32(next_decompressed_copy_address(c), 1, count)
+    sto(c, at.COPIES_USED, used + decompressed_block_size(count))
     store_release(block_address(c, v), 0, NO_COPY - used - 2 << 32 | SET)
 
 
-def add_first_copy(c: int, v: int, draft: int) -> None:
+def store_initial_decompressed_copy(c: int, v: int, draft: int) -> None:
     """Complete a new compressed set. It is likely to be read soon."""
     count = ld32(draft, 1)
-    to = next_copy_address(c) + ITEMS
+    to = next_decompressed_copy_address(c) + ITEMS
     for i in range(count + 7 >> 3):
         copy8(to + 32 * i, draft + ITEMS + 32 * i)
-    sto(c, at.COPIES_ROOM, ld(c, at.COPIES_ROOM) - copy_half_words(count))
-    publish_copy(c, v, count)
+    sto(c, at.COPIES_ROOM, ld(c, at.COPIES_ROOM) - decompressed_block_size(count))
+    publish_decompressed_copy(c, v, count)
 
 
-def copy_offset(c: int, v: int) -> int:
+def decompressed_copy_offset(c: int, v: int) -> int:
     """Return 0 if a compressed set has no copy."""
     return NO_COPY - (load_acquire(block_address(c, v), 0) >> 32)
 
 
 def decompress_set(m: int, v: int) -> int:
     """Return where the copy of a compressed set is, counted like the number of a value."""
-    c = main_thread(m)
-    if not copy_offset(c, v):
+    c = main_thread_registers(m)
+    if not decompressed_copy_offset(c, v):
         acquire(m, ld(m, at.INTERN_LOCK))
-        if not copy_offset(c, v):
-            write_copy(c, v)
+        if not decompressed_copy_offset(c, v):
+            write_decompressed_copy(c, v)
         release(m, ld(m, at.INTERN_LOCK))
-    return ld(c, at.COPIES) + copy_offset(c, v)
+    return ld(c, at.COPIES) + decompressed_copy_offset(c, v)
 
 
-def write_copy(c: int, v: int) -> None:
+def write_decompressed_copy(c: int, v: int) -> None:
     block = block_address(c, v)
     count = count_codes(block)
     codes = block + ITEMS + 2
     elements = ld(c, at.ELEMENTS)
-    to = next_copy_address(c) + ITEMS
+    to = next_decompressed_copy_address(c) + ITEMS
     if has_wide_codes(block):
         for i in range(count):
             sto32(to, i, ld32(elements, ld8(codes, i) | ld8(codes + count, i) << 8))
     else:
         for i in range(count):
             sto32(to, i, ld32(elements, ld8(codes, i)))
-    publish_copy(c, v, count)
+    publish_decompressed_copy(c, v, count)
 
 
-def has_elements_of(c: int, v: int, draft: int) -> int:
+def compressed_set_equals_draft(c: int, v: int, draft: int) -> int:
     """Whether a compressed set has the items of a draft. This makes no copy and takes no lock."""
     block = block_address(c, v)
     count = count_codes(block)
@@ -155,18 +156,18 @@ def has_elements_of(c: int, v: int, draft: int) -> int:
     return differs == 0
 
 
-def drop_set_copies(c: int) -> None:
+def drop_decompressed_copies(c: int) -> None:
     """No other thread may be in the kernel."""
     done = 0
     while done < ld(c, at.COPIES_USED):
         block = block_address(c, ld(c, at.COPIES) + done + 2)
         sto32(block_address(c, ld32(block, 0)), 1, NO_COPY)
-        done += copy_half_words(ld32(block, 1))
+        done += decompressed_block_size(ld32(block, 1))
     sto(c, at.COPIES_USED, 0)
 
 
 def discard_compressed_set(c: int, v: int) -> None:
     """Give the block of a set that is freed, and has no copy, the size field of a plain one."""
     block = block_address(c, v)
-    sto(c, at.COPIES_ROOM, ld(c, at.COPIES_ROOM) + copy_half_words(count_codes(block)))
+    sto(c, at.COPIES_ROOM, ld(c, at.COPIES_ROOM) + decompressed_block_size(count_codes(block)))
     sto32(block, 1, compressed_size(block))

@@ -14,10 +14,10 @@ from .layout import BAD, COLUMN, COUNT, FALSE, OPERANDS, TRUE, X, Y, Z
 from .values import (
     call_python_callback,
 )
-from .words import ctz, invoke_node, ld, ld32, sto, sto32
+from .words import call_node_function_pointer, ctz, ld, ld32, sto, sto32
 
 
-def count_work(m: int, work: int) -> None:
+def add_work_and_poll(m: int, work: int) -> None:
     sto(m, at.WORK, ld(m, at.WORK) + work)
     if ld(m, at.WORK) > ld(m, at.POLL_AT):
         sto(m, at.POLL_AT, ld(m, at.WORK) + at.BETWEEN_POLLS)
@@ -30,11 +30,11 @@ def evaluate_node(m: int, x: int, lanes: int, count: int, out: int, free: int) -
         return ld(m, x)
     if not count:
         return out
-    count_work(m, count * ld(x, at.COST) + 8)
+    add_work_and_poll(m, count * ld(x, at.COST) + 8)
     if ld(m, at.FULL) or free > ld(m, at.STACK) + at.STACK_FULL:
         sto(m, at.FULL, 1)
         return ld(m, at.CONSTANTS)  # which is BAD
-    other = invoke_node(ld(x, 0), m, x, lanes, count, out, free)
+    other = call_node_function_pointer(ld(x, 0), m, x, lanes, count, out, free)
     return other if other > 0 else out
 
 
@@ -43,7 +43,7 @@ def evaluate_operand(m: int, n: int, i: int, lanes: int, count: int, free: int) 
     return evaluate_node(m, ld(n, OPERANDS + i), lanes, count, free, free + COLUMN)
 
 
-def evaluate_into(m: int, x: int, lanes: int, count: int, out: int, free: int) -> None:
+def evaluate_into_column(m: int, x: int, lanes: int, count: int, out: int, free: int) -> None:
     found = evaluate_node(m, x, lanes, count, out, free)
     if found != out:
         for i in range(count):
@@ -71,20 +71,20 @@ def evaluate_junction_node(m: int, n: int, lanes: int, count: int, out: int, fre
             lanes = free
         if not count:
             return
-        evaluate_into(m, ld(n, OPERANDS + i), lanes, count, out, free + COLUMN)
+        evaluate_into_column(m, ld(n, OPERANDS + i), lanes, count, out, free + COLUMN)
 
 
 def evaluate_if_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
-    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+    evaluate_into_column(m, ld(n, OPERANDS), lanes, count, out, free)
     no = lanes_equal_to(out, FALSE, lanes, count, free)
     yes = lanes_equal_to(out, TRUE, lanes, count, free + COLUMN)
-    evaluate_into(m, ld(n, OPERANDS + 1), free + COLUMN, yes, out, free + 2 * COLUMN)
-    evaluate_into(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
+    evaluate_into_column(m, ld(n, OPERANDS + 1), free + COLUMN, yes, out, free + 2 * COLUMN)
+    evaluate_into_column(m, ld(n, OPERANDS + 2), free, no, out, free + COLUMN)
 
 
 def evaluate_either_true_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Evaluate a disjunction of two parts that is true if one is, even if the other is BAD."""
-    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+    evaluate_into_column(m, ld(n, OPERANDS), lanes, count, out, free)
     count = lanes_not_equal_to(out, TRUE, lanes, count, free)
     second = evaluate_operand(m, n, 1, free, count, free + COLUMN)
     for i in range(count):
@@ -95,7 +95,7 @@ def evaluate_either_true_node(m: int, n: int, lanes: int, count: int, out: int, 
 
 def evaluate_strict_and_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Evaluate a conjunction in which every part must be defined."""
-    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+    evaluate_into_column(m, ld(n, OPERANDS), lanes, count, out, free)
     for j in range(1, ld(n, COUNT)):
         part = evaluate_operand(m, n, j, lanes, count, free)
         for i in range(count):
@@ -112,7 +112,7 @@ def evaluate_let_node(m: int, n: int, lanes: int, count: int, out: int, free: in
     value = evaluate_operand(m, n, 0, lanes, count, free)
     before = ld(m, ld(n, X))
     sto(m, ld(n, X), value)
-    evaluate_into(m, ld(n, OPERANDS + 1), lanes, count, out, free + COLUMN)
+    evaluate_into_column(m, ld(n, OPERANDS + 1), lanes, count, out, free + COLUMN)
     sto(m, ld(n, X), before)
     if not ld(n, Y):
         for i in range(count):
@@ -136,7 +136,7 @@ def evaluate_call_node(m: int, n: int, lanes: int, count: int, out: int, free: i
     after = evaluate_operands(m, n, 0, lanes, count, free)
     swap_words(m + 8 * ld(n, X), free, ld(n, COUNT))
     sto(m, at.CALLS, ld(m, at.CALLS) + 1)
-    evaluate_into(m, ld(ld(n, Y), 0), lanes, count, out, after)
+    evaluate_into_column(m, ld(ld(n, Y), 0), lanes, count, out, after)
     if ld(m, at.CALLS) < at.DEEPEST:  # otherwise no further call is tried for these states
         sto(m, at.CALLS, ld(m, at.CALLS) - 1)
     swap_words(m + 8 * ld(n, X), free, ld(n, COUNT))
@@ -154,7 +154,7 @@ def evaluate_shared_path_node(m: int, n: int, lanes: int, count: int, out: int, 
     if not frame or (ld(column, -1) != frame and 3 * count < ld(m, at.FRAME_COUNT)):
         return evaluate_node(m, ld(n, OPERANDS), lanes, count, out, free)
     if ld(column, -1) != frame:
-        evaluate_into(
+        evaluate_into_column(
             m, ld(n, OPERANDS), ld(m, at.FRAME_LANES), ld(m, at.FRAME_COUNT), column, free
         )
         sto(column, -1, frame)

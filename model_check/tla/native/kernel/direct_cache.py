@@ -51,7 +51,7 @@ def select_all_lanes(m: int) -> int:
 
 
 # ------------------------------------------------------------------------------------ claims
-def scan_unconfirmed_lanes(m: int, group: int, w: int) -> int:
+def scan_not_cached_true(m: int, group: int, w: int) -> int:
     bitmap = ld(group, at.DIRECT)
     states = ld(m, at.SHOWN)
     lanes = scratch_address(m, at.SIFTED)
@@ -64,12 +64,12 @@ def scan_unconfirmed_lanes(m: int, group: int, w: int) -> int:
     return count
 
 
-def list_unconfirmed_lanes(m: int, group: int) -> int:
+def list_lanes_not_cached_true(m: int, group: int) -> int:
     """List as SIFTED the lanes in which a property is not known to be true, and count them."""
     if not is_directly_cached(group):
         return select_all_lanes(m)
     w = ld(m, at.WORDS)
-    return scan_unconfirmed_lanes(m, group, 1) if w == 1 else scan_unconfirmed_lanes(m, group, w)
+    return scan_not_cached_true(m, group, 1) if w == 1 else scan_not_cached_true(m, group, w)
 
 
 def cache_property_as_true(m: int, group: int, lane: int) -> None:
@@ -144,7 +144,7 @@ def list_uncached_lanes(m: int, group: int) -> int:
     return scan_uncached_lanes(m, group, 1) if w == 1 else scan_uncached_lanes(m, group, w)
 
 
-def intern_result(header: int, source: int, result: int, span: int) -> int:
+def intern_step_list(header: int, source: int, result: int, span: int) -> int:
     """Copy a result to the shared LISTS, unless an equal one is there.
 
     Most results recur, so there is a table of hints by hash between an empty block and the
@@ -167,7 +167,7 @@ def intern_result(header: int, source: int, result: int, span: int) -> int:
     return ld(lists, hint)
 
 
-def publish_half_word(p: int, i: int, x: int) -> None:
+def store_release_half_word(p: int, i: int, x: int) -> None:
     store_release(p, i >> 1, ld(p, i >> 1) | x << 32 * (i & 1))
 
 
@@ -188,10 +188,10 @@ def publish_steps_to_cache(m: int, group: int, source: int, new: int) -> None:
             break
         i = direct_cache_index(m, group, lane)
         if not ld32(blocks, i >> 6):
-            publish_half_word(blocks, i >> 6, 2 * ld(header, at.LISTED))
+            store_release_half_word(blocks, i >> 6, 2 * ld(header, at.LISTED))
             sto(header, at.LISTED, ld(header, at.LISTED) + 32)
         entry = ld32(blocks, i >> 6) + (i & 63)
         if not ld32(ld(header, at.LISTS), entry):
-            place = intern_result(header, source, result, ld(m, at.SPAN)) >> 32
-            publish_half_word(ld(header, at.LISTS), entry, place << at.TAG_BITS | count)
+            place = intern_step_list(header, source, result, ld(m, at.SPAN)) >> 32
+            store_release_half_word(ld(header, at.LISTS), entry, place << at.TAG_BITS | count)
     release(m, ld(m, at.INTERN_LOCK))

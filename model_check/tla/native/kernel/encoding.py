@@ -11,18 +11,18 @@ from __future__ import annotations
 
 from . import layout as at
 from .layout import BAD, ITEMS, PRESENT, TAG
-from .steps import note_variables_changed, step_address
-from .threads import acquire, main_thread, release
+from .steps import invalidate_cached_variable_reads, step_address
+from .threads import acquire, main_thread_registers, release
 from .values import (
     call_python_callback,
     fill,
-    finish_draft,
     intern_if_draft,
     item,
     mix_hash,
-    permute_or_order,
+    permute_or_sort_set,
     shape,
     size,
+    write_value_header,
 )
 from .words import (
     gather,
@@ -55,7 +55,7 @@ def masked_hash(first: int, state: int, mask: int, w: int) -> int:
     return h
 
 
-def masked_differ(entry: int, first: int, state: int, mask: int, w: int) -> int:
+def differs_under_mask(entry: int, first: int, state: int, mask: int, w: int) -> int:
     differs = ld(entry, 0) ^ first
     if w > 1:
         for j in range(1, w):
@@ -115,7 +115,7 @@ def code_of_value(m: int, leaf: int, v: int) -> int:
         acquire(m, ld(m, at.INTERN_LOCK))
         place = find_code_table_entry(ld(m, at.CODES), key, at.CODE_BITS)
         code = ld(leaf, at.SIZE)
-        new = not ld(place, 0) and ld(main_thread(m), at.CODED) < 1 << at.CODE_BITS
+        new = not ld(place, 0) and ld(main_thread_registers(m), at.CODED) < 1 << at.CODE_BITS
         if new and (popcount(code) != 1 or call_python_callback(m, at.WIDEN, ld(leaf, at.NUMBER))):
             back = ld(leaf, at.NUMBER) << at.CODE_BITS | code
             store_release(
@@ -123,7 +123,7 @@ def code_of_value(m: int, leaf: int, v: int) -> int:
             )
             store_release(place, 0, key << at.CODE_BITS | code)
             sto(leaf, at.SIZE, code + 1)
-            sto(main_thread(m), at.CODED, ld(main_thread(m), at.CODED) + 1)
+            sto(main_thread_registers(m), at.CODED, ld(main_thread_registers(m), at.CODED) + 1)
         entry = ld(place, 0)
         release(m, ld(m, at.INTERN_LOCK))
     return entry & (1 << at.CODE_BITS) - 1 if entry else -1
@@ -152,11 +152,11 @@ def encode(m: int, part: int, v: int, to: int) -> None:
 def encode_symmetric_images(m: int, variable: int, v: int, to: int, free: int) -> None:
     zero_words(to, ld(m, at.SPAN))
     for k in range(size(m, ld(m, at.PERMUTATIONS))):
-        image = permute_or_order(m, v, item(m, ld(m, at.PERMUTATIONS), k), free) if k else v
+        image = permute_or_sort_set(m, v, item(m, ld(m, at.PERMUTATIONS), k), free) if k else v
         encode(m, ld(ld(m, at.PARTS), variable), image, to + 8 * k * ld(m, at.WORDS))
 
 
-def cached_image_bits(m: int, variable: int, v: int, free: int) -> int:
+def cached_symmetric_encodings(m: int, variable: int, v: int, free: int) -> int:
     """Return the address of a value's bits in all images. They are valid until the next call."""
     key = (variable + 1 << 32) + v
     place = lshr(mix_hash(0, key), 64 - at.RECENT_BITS)
@@ -182,7 +182,9 @@ def pack_rows(m: int, rows: int, parents: int, count: int, origins: int) -> None
         to = packed_state_address(m, place)
         sto(to, 0, PRESENT)
         for j in range(ld(m, at.WIDTH)):
-            xor_words(to, cached_image_bits(m, j, ld32(row, j), ld(m, at.STACK)), ld(m, at.WORDS))
+            xor_words(
+                to, cached_symmetric_encodings(m, j, ld32(row, j), ld(m, at.STACK)), ld(m, at.WORDS)
+            )
         if ld(m, at.FAILED):
             return
 
@@ -194,7 +196,7 @@ def decode(m: int, part: int, state: int, to: int) -> int:
         free = to + ITEMS + 4 * ld(part, at.SIZE)
         for i in range(ld(part, at.SIZE)):
             sto32(to + ITEMS, i, decode_value(m, ld(part, at.CHILDREN + i), state, free, w))
-        return intern_if_draft(m, finish_draft(to, ld(part, at.SHAPE), ld(part, at.SIZE)), to)
+        return intern_if_draft(m, write_value_header(to, ld(part, at.SHAPE), ld(part, at.SIZE)), to)
     return value_of_code(m, part, gather_bits(state, part, w))
 
 
@@ -203,20 +205,20 @@ def decode_value(m: int, part: int, state: int, free: int, w: int) -> int:
     first = ld(state, 0) & ld(part, 0) | ld(part, at.NUMBER)
     place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
     entry = scratch_address(m, at.DECODED) + 8 * (w + 1) * place
-    if masked_differ(entry, first, state, part, w):
+    if differs_under_mask(entry, first, state, part, w):
         sto(entry, w, decode(m, part, state, free))
         masked_copy(entry, first, state, part, w)
     return ld(entry, w)
 
 
-def load_lanes(m: int, states: int, count: int) -> None:
+def load_packed_states_into_lanes(m: int, states: int, count: int) -> None:
     """Assign some packed states to the lanes."""
     sto(m, at.SHOWN, states)
     sto(m, at.SHOWN_COUNT, count)
     sto(m, at.SEATED, 0)
 
 
-def unpack(m: int, lanes: int, count: int) -> None:
+def unpack_lane_variables(m: int, lanes: int, count: int) -> None:
     """Decode the variables in some lanes. If those are many, decode all lanes, and only once."""
     if ld(m, at.SEATED):
         return
@@ -233,7 +235,7 @@ def unpack(m: int, lanes: int, count: int) -> None:
             lane = ld32(lanes, i)
             sto32(column, lane, decode_value(m, part, states + 8 * w * lane, ld(m, at.STACK), w))
     sto(m, at.VARIABLES, ld(m, at.SLOTS))
-    note_variables_changed(m, lanes, count)
+    invalidate_cached_variable_reads(m, lanes, count)
 
 
 def compute_symmetric_images(m: int, w: int, span: int) -> None:
@@ -250,13 +252,13 @@ def compute_symmetric_images(m: int, w: int, span: int) -> None:
             first = ld(state, 0) & ld(part, 0) | j + 1
             place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
             entry = mirrors + 8 * (w + span) * place
-            if masked_differ(entry, first, state, part, w):
+            if differs_under_mask(entry, first, state, part, w):
                 encode_symmetric_images(m, j, decode(m, part, state, free), entry + 8 * w, free)
                 masked_copy(entry, first, state, part, w)
             xor_words(images + 8 * span * lane, entry + 8 * w, span)
 
 
-def address_of_lane_images(m: int) -> int:
+def address_of_symmetric_images(m: int) -> int:
     """Return the address of the images of all lanes."""
     if ld(m, at.SPAN) == ld(m, at.WORDS):
         return ld(m, at.SHOWN)
@@ -289,7 +291,9 @@ def parent_of(m: int, number: int) -> int:
     return (ld(births, 0) & 0xFFFFFFFF) + (ld(packed_state_address(m, number), 0) & TAG)
 
 
-def unpack_steps(m: int, first: int, count: int, origins: int, level_start: int) -> None:
+def unpack_states_into_step_buffer(
+    m: int, first: int, count: int, origins: int, level_start: int
+) -> None:
     """Fill the buffer of steps with packed states, each with the position of its parent: the
     parent's number, mapped by ``origins`` if there are any, less ``level_start``. A negative
     ``level_start`` is for states outside the constraints, whose parents are not known."""

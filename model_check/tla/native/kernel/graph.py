@@ -19,9 +19,9 @@ list.
 from __future__ import annotations
 
 from . import layout as at
-from .control import count_work, evaluate_node
+from .control import add_work_and_poll, evaluate_node
 from .layout import BAD, COLUMN, LANES, TRUE, WIDTH
-from .steps import generate_steps, load_parents, load_state_variables, step_address
+from .steps import generate_steps, load_state_variables, load_states_to_expand, step_address
 from .values import mix_hash
 from .words import ld, ld32, lshr, sto, sto32
 
@@ -69,7 +69,7 @@ def add_edges(m: int, records: int, count: int, first: int, end: int) -> None:
     add_stuttering_edges(m, end)
 
 
-def drop_outside_edges(m: int, parents: int) -> None:
+def drop_edges_outside_constraints(m: int, parents: int) -> None:
     """Remove the edges from and to states outside the constraints, whose parents are negative."""
     edges = ld(m, at.EDGES)
     used = 0
@@ -95,7 +95,7 @@ def mark_fair_action(m: int, rows: int, parents: int, action: int, bit: int, any
     steps = 0
     first = 0
     while first < ld(m, at.LINKED):
-        first = load_parents(m, rows, parents, first, ld(m, at.LINKED))
+        first = load_states_to_expand(m, rows, parents, first, ld(m, at.LINKED))
         if not generate_steps(m, action, ld(m, at.PARENT_COUNT)):
             return -1
         steps += ld(m, at.STEPS_USED)
@@ -118,7 +118,7 @@ def mark_state_atom(m: int, rows: int, parents: int, atom: int, bit: int) -> int
     every = ld(m, at.ALL_LANES)
     first = 0
     while first < ld(m, at.LINKED):
-        first = load_parents(m, rows, parents, first, ld(m, at.LINKED))
+        first = load_states_to_expand(m, rows, parents, first, ld(m, at.LINKED))
         count = ld(m, at.PARENT_COUNT)
         load_state_variables(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), every, every, count)
         found = evaluate_node(m, atom, every, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN)
@@ -161,7 +161,7 @@ def mark_step_atom(m: int, rows: int, _: int, atom: int, bit: int) -> int:
 
 # ------------------------------------------------------------------------------- the product
 # ``p`` is the address of the words that describe the product: see PRODUCT in the layout.
-def intern_label(p: int, fairness: int, eventualities: int) -> int:
+def intern_acceptance_label(p: int, fairness: int, eventualities: int) -> int:
     """Return the label with these two words of concerns, or -1 if there are too many labels."""
     index = ld(p, at.LABEL_INDEX)
     rows = ld(p, at.LABEL_ROWS)
@@ -196,7 +196,7 @@ def intern_product_node(p: int, pair: int, parent: int) -> int:
     return node
 
 
-def match_recurrences(p: int, conjunctions: int, truths: int) -> int:
+def satisfied_recurrence_mask(p: int, conjunctions: int, truths: int) -> int:
     """Return a word of conditions that lacks only the recurrences without a true conjunction."""
     found = ~ld(p, at.RECURRENCES)
     while ld(conjunctions, 2):
@@ -215,8 +215,10 @@ def add_product_edges(m: int, p: int, node: int) -> int:
     edges = ld(p, at.ARCS)
     used = ld(ld(p, at.FIRST_ARC), node)
     most = (first_edge(m, v + 1) - first_edge(m, v)) * (ld(moves, 1) - ld(moves, 0)) + 1
-    triggered = match_recurrences(p, ld(p, at.TRIGGERS), ld(ld(m, at.TRUTHS), first_edge(m, v)))
-    label = intern_label(p, ld(ld(m, at.ENABLED), v), triggered)
+    triggered = satisfied_recurrence_mask(
+        p, ld(p, at.TRIGGERS), ld(ld(m, at.TRUTHS), first_edge(m, v))
+    )
+    label = intern_acceptance_label(p, ld(ld(m, at.ENABLED), v), triggered)
     if label < 0 or used + most > ld(p, at.ARCS_ROOM):
         return 0
     sto(edges, used, label << 32 | 0xFFFFFFFF)
@@ -225,15 +227,15 @@ def add_product_edges(m: int, p: int, node: int) -> int:
         words = ld(p, at.MOVES) + 32 * move
         for e in range(first_edge(m, v), first_edge(m, v + 1)):
             if ld(ld(m, at.TRUTHS), e) & ld(words, 0) == ld(words, 1):
-                met = match_recurrences(p, ld(p, at.GOALS), ld(ld(m, at.TRUTHS), e))
-                label = intern_label(p, ld(ld(m, at.TAKEN), e), met & ~ld(words, 3))
+                met = satisfied_recurrence_mask(p, ld(p, at.GOALS), ld(ld(m, at.TRUTHS), e))
+                label = intern_acceptance_label(p, ld(ld(m, at.TAKEN), e), met & ~ld(words, 3))
                 if label < 0:
                     return 0
                 to = intern_product_node(p, ld32(ld(m, at.EDGES), e) << shift | ld(words, 2), node)
                 sto(edges, used, label << 32 | to)
                 used += 1
     sto(ld(p, at.FIRST_ARC), node + 1, used)
-    count_work(m, 5 * most)
+    add_work_and_poll(m, 5 * most)
     return not ld(m, at.FULL)
 
 

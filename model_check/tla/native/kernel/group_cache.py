@@ -14,20 +14,20 @@ from . import layout as at
 from .control import evaluate_node, evaluate_operand
 from .direct_cache import (
     cache_property_as_true,
-    intern_result,
+    intern_step_list,
     is_directly_cached,
+    list_lanes_not_cached_true,
     list_uncached_lanes,
-    list_unconfirmed_lanes,
     publish_steps_to_cache,
     replay_cached_steps,
 )
 from .encoding import (
-    cached_image_bits,
+    cached_symmetric_encodings,
+    differs_under_mask,
     masked_copy,
-    masked_differ,
     masked_hash,
     scratch_address,
-    unpack,
+    unpack_lane_variables,
     xor_words,
     zero_words,
 )
@@ -43,7 +43,7 @@ from .words import (
 )
 
 
-def record_flipped_bits(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
+def record_step_as_xor_delta(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Record a step as the bits that it flips. This replaces ``evaluate_step_node`` for packed
     states."""
     used = ld(m, at.STEPS_USED)
@@ -66,16 +66,18 @@ def record_flipped_bits(m: int, n: int, lanes: int, count: int, out: int, free: 
             step = steps + 8 * span * i
             xor_words(
                 step,
-                cached_image_bits(m, variable, ld32(old, ld32(origins, i)), free + COLUMN),
+                cached_symmetric_encodings(m, variable, ld32(old, ld32(origins, i)), free + COLUMN),
                 span,
             )
             xor_words(
-                step, cached_image_bits(m, variable, ld32(new, ld32(lanes, i)), free + COLUMN), span
+                step,
+                cached_symmetric_encodings(m, variable, ld32(new, ld32(lanes, i)), free + COLUMN),
+                span,
             )
 
 
-def evaluate_group(m: int, group: int, lanes: int, count: int) -> int:
-    unpack(m, lanes, count)
+def evaluate_group_uncached(m: int, group: int, lanes: int, count: int) -> int:
+    unpack_lane_variables(m, lanes, count)
     return evaluate_node(
         m, ld(group, at.NODE), lanes, count, ld(m, at.STACK), ld(m, at.STACK) + COLUMN
     )
@@ -91,7 +93,7 @@ def find_or_add_cache_entry(group: int, header: int, state: int, w: int) -> int:
         if not ld(entry, 0):
             masked_copy(entry, first, state, group, w)
             sto(header, at.MISSED, ld(header, at.MISSED) + 1)
-        if not masked_differ(entry, first, state, group, w):
+        if not differs_under_mask(entry, first, state, group, w):
             return entry + 8 * w
         place += 1
 
@@ -130,7 +132,7 @@ def rebuild_cache(m: int, group: int, header: int) -> None:
     call_python_callback(m, at.RELEASE, old)
 
 
-def is_cache_active(m: int, group: int, header: int) -> int:
+def prepare_cache_unless_suspended(m: int, group: int, header: int) -> int:
     if 3 * ld(header, at.MISSED) >= ld(header, at.MASK) or ld(header, at.LISTED) > ld(m, at.SHARE):
         rebuild_cache(m, group, header)
     if ld(header, at.SUSPENDED_LANES) > 0 or ld(m, at.FULL):
@@ -161,7 +163,7 @@ def scan_cache_misses(m: int, group: int, header: int, count: int, w: int) -> in
         lane = ld32(sifted, i)
         state = states + 8 * w * lane
         entry = ld(results, lane) - 8 * w
-        differs = masked_differ(entry, ld(state, 0) & read | PRESENT, state, group, w)
+        differs = differs_under_mask(entry, ld(state, 0) & read | PRESENT, state, group, w)
         sto32(lanes, missed, lane)
         missed += (differs != 0) | (ld(entry, w) == 0)
     for i in range(missed):
@@ -188,10 +190,10 @@ def evaluate_property_group(m: int, group: int, header: int, count: int) -> int:
     sifted = scratch_address(m, at.SIFTED)
     results = scratch_address(m, at.RESULTS)
     lanes = scratch_address(m, at.UNKNOWN)
-    if not is_cache_active(m, group, header):
-        return evaluate_group(m, group, sifted, count)
+    if not prepare_cache_unless_suspended(m, group, header):
+        return evaluate_group_uncached(m, group, sifted, count)
     new = list_missed_lanes(m, group, header, count)
-    found = evaluate_group(m, group, lanes, new)
+    found = evaluate_group_uncached(m, group, lanes, new)
     for i in range(new):
         sto(ld(results, ld32(lanes, i)), 0, ld32(found, ld32(lanes, i)))
     for i in range(count):
@@ -207,7 +209,7 @@ def evaluate_properties(m: int, groups: int) -> int:
     while ld(groups, 0):
         group = ld(groups, 0)
         header = ld(m, at.THREAD_LOCAL) + ld(group, at.KEPT)
-        count = list_unconfirmed_lanes(m, group)
+        count = list_lanes_not_cached_true(m, group)
         found = evaluate_property_group(m, group, header, count)
         noting = is_directly_cached(group)
         for i in range(count):
@@ -238,7 +240,7 @@ def reserve_step_list_room(m: int, header: int, more: int) -> int:
     return 1
 
 
-def compute_missed_steps(m: int, group: int, header: int, new: int) -> int:
+def compute_steps_for_cache_misses(m: int, group: int, header: int, new: int) -> int:
     """Compute the steps of the UNKNOWN lanes, move them to the LISTS, and return whether they
     fit."""
     span = ld(m, at.SPAN)
@@ -246,7 +248,7 @@ def compute_missed_steps(m: int, group: int, header: int, new: int) -> int:
     lanes = scratch_address(m, at.UNKNOWN)
     origins = scratch_address(m, at.ORIGINS)
     before = ld(m, at.STEPS_USED)
-    evaluate_group(m, group, lanes, new)
+    evaluate_group_uncached(m, group, lanes, new)
     end = ld(m, at.STEPS_USED)
     for i in range(new):
         sto(ld(results, ld32(lanes, i)), 0, 0)
@@ -275,7 +277,7 @@ def compute_missed_steps(m: int, group: int, header: int, new: int) -> int:
     sto(header, at.LISTED, max(ld(header, at.LISTED), at.FIRST_LIST))
     for i in range(new):
         result = ld(results, ld32(lanes, i))
-        sto(result, 0, intern_result(header, ld(header, at.LISTS), ld(result, 0), span))
+        sto(result, 0, intern_step_list(header, ld(header, at.LISTS), ld(result, 0), span))
     publish_steps_to_cache(m, group, ld(header, at.LISTS), new)
     sto(m, at.STEPS_USED, before)
     return 1
@@ -290,13 +292,13 @@ def generate_group_steps(m: int, groups: int) -> int:
         group = ld(groups, 0)
         header = ld(m, at.THREAD_LOCAL) + ld(group, at.KEPT)
         count = list_uncached_lanes(m, group)
-        if is_cache_active(m, group, header):
+        if prepare_cache_unless_suspended(m, group, header):
             new = list_missed_lanes(m, group, header, count)
-            if not new or compute_missed_steps(m, group, header, new):
+            if not new or compute_steps_for_cache_misses(m, group, header, new):
                 for i in range(count):
                     sto(results, i, ld(ld(results, ld32(sifted, i)), 0))
                 replay_cached_steps(m, ld(header, at.LISTS), sifted, count)
         else:
-            evaluate_group(m, group, sifted, count)
+            evaluate_group_uncached(m, group, sifted, count)
         groups += 8
     return ld(m, at.STEPS_USED) <= at.MOST_STEPS

@@ -11,7 +11,7 @@ The loop of an action may have a third operand, a loop whose body is the guard o
 from __future__ import annotations
 
 from . import layout as at
-from .control import evaluate_into, evaluate_node, evaluate_operand
+from .control import evaluate_into_column, evaluate_node, evaluate_operand
 from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
 from .threads import thread_index
@@ -20,21 +20,21 @@ from .values import (
     copy,
     enqueue_draft,
     fill,
-    finish_draft,
-    finish_set_draft,
     function_shape_for_domain,
-    intern_queue,
+    intern_queued_drafts,
     item,
     items,
     kind,
-    next_draft,
+    next_draft_address,
     shape,
     size,
+    sort_items_into_set,
+    write_value_header,
 )
 from .words import ld, ld32, sto, sto32
 
 
-def copy_from_lanes(to: int, column: int, lanes: int, count: int) -> None:
+def gather_lane_values(to: int, column: int, lanes: int, count: int) -> None:
     """List the values of a column in some lanes, four at a time."""
     i = 0
     while i + 4 <= count:
@@ -66,11 +66,13 @@ def evaluate_loop_bodies(m: int, n: int, elements: int, owners: int, total: int,
             if ld32(owners, first) == ld32(owners, first + count - 1):
                 fill(free, ld32(around, ld32(owners, first)), count)
             else:
-                copy_from_lanes(free, around, owners + 4 * first, count)
+                gather_lane_values(free, around, owners + 4 * first, count)
             sto(m, ld(slots, j + 1), free)
             free += COLUMN
         sto(m, ld(n, X), elements + 4 * first)
-        evaluate_into(m, ld(n, OPERANDS + 1), ld(m, at.ALL_LANES), count, out + 4 * first, free)
+        evaluate_into_column(
+            m, ld(n, OPERANDS + 1), ld(m, at.ALL_LANES), count, out + 4 * first, free
+        )
         first += count
     for j in range(ld(slots, 0)):
         sto(m, ld(slots, j + 1), ld(saved, j))
@@ -79,7 +81,9 @@ def evaluate_loop_bodies(m: int, n: int, elements: int, owners: int, total: int,
     sto(m, at.WORK, ld(m, at.WORK) + total * (2 + ld(slots, 0)))
 
 
-def evaluate_thread_share(m: int, n: int, elements: int, owners: int, total: int, out: int) -> None:
+def evaluate_loop_share_of_thread(
+    m: int, n: int, elements: int, owners: int, total: int, out: int
+) -> None:
     """Evaluate this thread's share of an action's choices, which all threads have listed alike."""
     least = ld(m, at.UNDIVIDED)
     mine = 0
@@ -122,7 +126,7 @@ def collect_loop_results(
     for i in range(count):
         lane = ld32(lanes, i)
         s = ld32(over, lane)
-        to = next_draft(queue, waiting)
+        to = next_draft_address(queue, waiting)
         if what < at.IMAGE:
             kept = 0
             elements = items(m, s)
@@ -130,19 +134,19 @@ def collect_loop_results(
                 v = ld32(found, j)
                 sto32(to + ITEMS, kept, ld32(elements, j) * (v >> 3))
                 kept += v != FALSE
-            finish_draft(to, shape(m, s), kept)
+            write_value_header(to, shape(m, s), kept)
         else:
             copy(to + ITEMS, found, size(m, s))
             if what == at.IMAGE:
-                finish_set_draft(m, to, size(m, s))
+                sort_items_into_set(m, to, size(m, s))
             else:
-                finish_draft(to, function_shape_for_domain(m, s), size(m, s))
+                write_value_header(to, function_shape_for_domain(m, s), size(m, s))
         found += 4 * size(m, s)
         waiting = enqueue_draft(m, queue, waiting, lane, out)
-    intern_queue(m, queue, waiting, out)
+    intern_queued_drafts(m, queue, waiting, out)
 
 
-def keep_guarded_elements(
+def filter_elements_by_guard(
     m: int, guard: int, elements: int, owners: int, total: int, found: int
 ) -> int:
     """Drop the elements for which the body of the loop ``guard`` is false, and count the others.
@@ -185,9 +189,9 @@ def run_loop_range(
             taken += 1
         found = owners + 4 * total + at.SLACK
         if ld(n, COUNT) > 2:
-            total = keep_guarded_elements(m, ld(n, OPERANDS + 2), free, owners, total, found)
+            total = filter_elements_by_guard(m, ld(n, OPERANDS + 2), free, owners, total, found)
         if what == at.EACH and 0 < ld(m, at.UNDIVIDED) <= total:
-            evaluate_thread_share(m, n, free, owners, total, found)
+            evaluate_loop_share_of_thread(m, n, free, owners, total, found)
         else:
             evaluate_loop_bodies(m, n, free, owners, total, found)
         if what > at.CHOOSE:
@@ -258,7 +262,7 @@ def evaluate_constant_loop_node(
         if what == at.EACH:
             evaluate_node(m, ld(n, OPERANDS + 1), lanes, count, out, left)
         else:
-            evaluate_into(m, ld(n, OPERANDS + 1), lanes, count, out, left + COLUMN)
+            evaluate_into_column(m, ld(n, OPERANDS + 1), lanes, count, out, left + COLUMN)
             count = lanes_equal_to(out, TRUE if what == at.ALL else FALSE, lanes, count, left)
             lanes = left
         j += 1

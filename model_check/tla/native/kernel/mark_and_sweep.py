@@ -9,15 +9,15 @@ from __future__ import annotations
 from . import layout as at
 from .compressed_sets import block_address, compressed_size, discard_compressed_set, is_compressed
 from .values import (
-    block_words,
+    block_item,
+    block_item_count,
+    block_items_address,
+    block_size_in_words,
+    end_of_value_table,
+    function_sharing_items,
     home_table_index,
-    lender,
-    move_entry,
-    own_item,
-    own_items,
-    own_size,
+    move_value_table_entry,
     shape,
-    table_end,
 )
 from .words import ld, ld32, prefetch, sto, sto32
 
@@ -52,12 +52,12 @@ def mark_values(m: int, marks: int, pending: int, first: int, count: int, stride
         end = push_unmarked(marks, ld32(first, i * stride), pending, end)
     done = 0
     while done < end:
-        prefetch(own_items(m, ld32(pending, min(done + 8, end - 1))), -1)
+        prefetch(block_items_address(m, ld32(pending, min(done + 8, end - 1))), -1)
         v = ld32(pending, done)
         end = push_unmarked(marks, shape(m, v), pending, end)
-        end = push_unmarked(marks, lender(m, v), pending, end)
-        for i in range(own_size(m, v)):
-            end = push_unmarked(marks, own_item(m, v, i), pending, end)
+        end = push_unmarked(marks, function_sharing_items(m, v), pending, end)
+        for i in range(block_item_count(m, v)):
+            end = push_unmarked(marks, block_item(m, v, i), pending, end)
         done += 1
 
 
@@ -67,16 +67,16 @@ def sweep_heap(m: int, marks: int) -> None:
     lists = ld(m, at.FREE_LISTS)
     v = at.FIRST_VALUE
     while v < ld(m, at.HEAP_USED):
-        prefetch(own_items(m, v), 256)
-        words = block_words(own_size(m, v))
+        prefetch(block_items_address(m, v), 256)
+        words = block_size_in_words(block_item_count(m, v))
         if is_compressed(m, v):
-            words = block_words(compressed_size(block_address(m, v)))
+            words = block_size_in_words(compressed_size(block_address(m, v)))
             if is_unmarked(marks, v):
                 discard_compressed_set(m, v)
         if shape(m, v) in (at.STRING, at.MODEL):
             set_mark(marks, v)
         if is_unmarked(marks, v):
-            sto32(own_items(m, v) - at.ITEMS, 0, ld32(lists, words))
+            sto32(block_items_address(m, v) - at.ITEMS, 0, ld32(lists, words))
             sto32(lists, words, v)
         v += 2 * words
 
@@ -87,11 +87,11 @@ def sweep_value_table(m: int, marks: int) -> None:
     table = ld(m, at.VALUES)
     places = ld(m, at.VALUE_PLACES)
     kept = 0
-    for place in range(table_end(m)):
+    for place in range(end_of_value_table(m)):
         prefetch(marks, (ld(table, place + 32) & 0xFFFFFFFF) >> 7)
         is_live = is_marked(marks, ld(table, place) & 0xFFFFFFFF)
         entry = ld(table, place) * is_live  # a condition would be a jump that is hard to predict
-        move_entry(
+        move_value_table_entry(
             table, place, entry, place + (home_table_index(entry >> 32, places) - place) * is_live
         )
         kept += is_live

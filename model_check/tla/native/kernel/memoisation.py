@@ -12,16 +12,17 @@ table (set sampling with shadow tags).
 from __future__ import annotations
 
 from . import layout as at
-from .control import evaluate_into, evaluate_operands
+from .control import evaluate_into_column, evaluate_operands
 from .lane_filters import lanes_equal_to
 from .layout import BAD, COUNT, OPERANDS, X
-from .threads import main_thread
+from .threads import main_thread_registers
 from .values import copy, mix_hash
 from .words import div, ld, ld32, load_acquire, lshr, prefetch_l2, sto, sto32, store_release
 
 
 def look_up_single_key(header: int, key: int, lanes: int, count: int, out: int, to: int) -> int:
-    """Like ``look_up_results``, for one key. An entry is one word, so other threads may read it."""
+    """Like ``look_up_memoised_results``, for one key. An entry is one word, so other threads may
+    read it."""
     mask = load_acquire(header, at.MASK)
     table = load_acquire(header, at.TABLE)
     for i in range(count if mask >= at.PREFETCHED_RESULTS else 0):
@@ -40,14 +41,14 @@ def look_up_single_key(header: int, key: int, lanes: int, count: int, out: int, 
 def look_up_in_other_threads(m: int, n: int, key: int, lanes: int, count: int, out: int) -> int:
     """Take results from the tables of other threads, and return how many lanes remain."""
     for i in range(ld(m, at.THREADS)):
-        other = main_thread(m) + i * at.THREAD
+        other = main_thread_registers(m) + i * at.THREAD
         header = ld(other, at.THREAD_LOCAL) + ld(n, X)
         if other != m and load_acquire(header, at.MASK):
             count = look_up_single_key(header, key, lanes, count, out, lanes)
     return count
 
 
-def look_up_results(
+def look_up_memoised_results(
     header: int, width: int, keys: int, lanes: int, count: int, out: int, to: int
 ) -> int:
     """List and count the lanes whose results are not known. Specialised for widths 3 to 5.
@@ -93,7 +94,7 @@ def evaluate_memo_node(m: int, n: int, lanes: int, count: int, out: int, free: i
     header = ld(m, at.THREAD_LOCAL) + ld(n, X)
     if ld(header, at.SUSPENDED_LANES) > 0:
         sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENDED_LANES) - count)
-        evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+        evaluate_into_column(m, ld(n, OPERANDS), lanes, count, out, free)
         return
     if not ld(header, at.TABLE):
         sto(header, at.TABLE, header + 8 * at.MEMO_HEADER)
@@ -104,11 +105,11 @@ def evaluate_memo_node(m: int, n: int, lanes: int, count: int, out: int, free: i
     if width == 2:
         missed = look_up_single_key(header, ld(free, 1), lanes, count, out, to)
     elif width == 3:
-        missed = look_up_results(header, 3, free, lanes, count, out, to)
+        missed = look_up_memoised_results(header, 3, free, lanes, count, out, to)
     elif width == 4:
-        missed = look_up_results(header, 4, free, lanes, count, out, to)
+        missed = look_up_memoised_results(header, 4, free, lanes, count, out, to)
     else:
-        missed = look_up_results(header, max(width, 5), free, lanes, count, out, to)
+        missed = look_up_memoised_results(header, max(width, 5), free, lanes, count, out, to)
     sto(
         m,
         at.WORK,
@@ -148,7 +149,7 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
     unknown = lanes + 16 * count
     copy(unknown, firsts, new)
     left = look_up_in_other_threads(m, n, ld(keys, 1), unknown, new, out) if width == 2 else new
-    evaluate_into(m, ld(n, OPERANDS), unknown, left, out, unknown + at.COLUMN)
+    evaluate_into_column(m, ld(n, OPERANDS), unknown, left, out, unknown + at.COLUMN)
     sto(header, at.SPENT, ld(header, at.SPENT) + ld(m, at.WORK) - work)
     sto(header, at.MISSED, ld(header, at.MISSED) + new)
     sto(header, at.REPEATED, ld(header, at.REPEATED) + estimate_repeated_misses(m, n, hashes, new))

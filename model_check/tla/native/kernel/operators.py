@@ -8,34 +8,38 @@ takes ``to`` may write a draft there, and say DRAFT.
 from __future__ import annotations
 
 from . import layout as at
-from .comparability import element_clashes, elements_clash, values_clash
+from .comparability import (
+    are_values_incomparable,
+    has_incomparable_elements,
+    is_incomparable_with_elements,
+)
 from .layout import BAD, FALSE, FUNCTION, ITEMS, SET, TRUE, TUPLE
 from .values import (
     argument_index,
-    category,
+    block_holding_items,
+    block_item,
+    block_item_count,
+    block_items_address,
     clear_queue,
+    comparability_class,
     copy,
     element_index,
     encode_boolean,
     encode_integer,
     enqueue_draft,
-    finish_draft,
-    finish_set_draft,
     function_shape_for_domain,
-    has_parts,
     intern_if_draft,
-    intern_queue,
+    intern_queued_drafts,
+    is_set_or_function,
     item,
     items,
     kind,
-    next_draft,
-    own_item,
-    own_items,
-    own_size,
-    owner,
-    permute_or_order,
+    next_draft_address,
+    permute_or_sort_set,
     shape,
     size,
+    sort_items_into_set,
+    write_value_header,
 )
 from .words import ctz, div, ld32, less_mask16, mod, sto32
 
@@ -59,10 +63,10 @@ def apply_checked_equal_operator(m: int, a: int, b: int) -> int:
         return encode_boolean(a == b)
     if not a or not b:
         return BAD
-    of = category(m, a)
-    if of == category(m, b) and not has_parts(of):
+    of = comparability_class(m, a)
+    if of == comparability_class(m, b) and not is_set_or_function(of):
         return encode_boolean(a == b)
-    return TRUE if a == b else BAD if values_clash(m, a, b) else FALSE
+    return TRUE if a == b else BAD if are_values_incomparable(m, a, b) else FALSE
 
 
 def apply_equal_to_atom_operator(m: int, x: int, a: int) -> int:
@@ -70,7 +74,7 @@ def apply_equal_to_atom_operator(m: int, x: int, a: int) -> int:
     that fit."""
     if x >> kind(m, a) & 1:
         return FALSE << (a == x >> 8)
-    return FALSE if a and not category(m, a) else BAD
+    return FALSE if a and not comparability_class(m, a) else BAD
 
 
 def apply_has_kind_operator(m: int, x: int, a: int) -> int:
@@ -111,38 +115,38 @@ def apply_remainder_operator(a: int, b: int) -> int:
     return encode_integer(mod(a >> 1, b >> 1)) if a & b & 1 and b >> 1 > 0 else BAD
 
 
-def draft_interval(low: int, high: int, to: int) -> int:
+def build_interval_set(low: int, high: int, to: int) -> int:
     count = max(high - low + 1, 0)
     if count > at.LONGEST:
         return BAD
     for i in range(count):
         sto32(to + ITEMS, i, 2 * (low + i) + 1)
-    return finish_draft(to, SET, count)
+    return write_value_header(to, SET, count)
 
 
 def apply_interval_operator(a: int, b: int, to: int) -> int:
-    return draft_interval(a >> 1, b >> 1, to) if a & b & 1 else BAD
+    return build_interval_set(a >> 1, b >> 1, to) if a & b & 1 else BAD
 
 
 def apply_between_operator(m: int, a: int, b: int, c: int) -> int:
     if a & b & c & 1:
         return encode_boolean((a <= b) & (b <= c))
-    return FALSE if a & c & (b != BAD) and (a > c or not category(m, b)) else BAD
+    return FALSE if a & c & (b != BAD) and (a > c or not comparability_class(m, b)) else BAD
 
 
 # -------------------------------------------------------------------------------------- sets
 def is_element(m: int, s: int, v: int) -> int:
     if element_index(m, s, v) >= 0:
         return TRUE
-    return BAD if element_clashes(m, s, v) else FALSE
+    return BAD if is_incomparable_with_elements(m, s, v) else FALSE
 
 
 def apply_subset_operator(m: int, a: int, b: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
-    block = owner(m, a)
-    for i in range(own_size(m, block)):
-        found = is_element(m, b, own_item(m, block, i))
+    block = block_holding_items(m, a)
+    for i in range(block_item_count(m, block)):
+        found = is_element(m, b, block_item(m, block, i))
         if found != TRUE:
             return found
     return TRUE
@@ -150,10 +154,10 @@ def apply_subset_operator(m: int, a: int, b: int) -> int:
 
 def apply_cardinality_operator(m: int, a: int) -> int:
     """BAD unless all elements are certainly different."""
-    return BAD if shape(m, a) != SET or elements_clash(m, a) else 2 * size(m, a) + 1
+    return BAD if shape(m, a) != SET or has_incomparable_elements(m, a) else 2 * size(m, a) + 1
 
 
-def draft_with_item(m: int, v: int, place: int, new: int, to: int) -> None:
+def copy_with_item_inserted(m: int, v: int, place: int, new: int, to: int) -> None:
     """Give a draft the items of a value, and one more at this place."""
     count = size(m, v)
     old = items(m, v)
@@ -166,16 +170,16 @@ def apply_set_insert_operator(m: int, a: int, b: int, to: int) -> int:
     """``a \\cup {b}``"""
     if shape(m, a) != SET or b == BAD:
         return BAD
-    block = owner(m, a)
+    block = block_holding_items(m, a)
     if element_index(m, block, b) >= 0:
         return a
-    count = own_size(m, block)
+    count = block_item_count(m, block)
     below = 0
-    while below + 16 < count and own_item(m, block, below + 15) < b:
+    while below + 16 < count and block_item(m, block, below + 15) < b:
         below += 16
-    below = min(below + ctz(~less_mask16(own_items(m, block) + 4 * below, b)), count)
-    draft_with_item(m, block, below, b, to)
-    return finish_draft(to, SET, count + 1)
+    below = min(below + ctz(~less_mask16(block_items_address(m, block) + 4 * below, b)), count)
+    copy_with_item_inserted(m, block, below, b, to)
+    return write_value_header(to, SET, count + 1)
 
 
 def apply_cup_operator(m: int, a: int, b: int, to: int) -> int:
@@ -188,22 +192,22 @@ def set_union(m: int, a: int, b: int, to: int) -> int:
     end = to + ITEMS
     i = 0
     j = 0
-    left = owner(m, a)
-    right = owner(m, b)
-    while i < own_size(m, left) and j < own_size(m, right):
-        x = own_item(m, left, i)
-        y = own_item(m, right, j)
+    left = block_holding_items(m, a)
+    right = block_holding_items(m, b)
+    while i < block_item_count(m, left) and j < block_item_count(m, right):
+        x = block_item(m, left, i)
+        y = block_item(m, right, j)
         sto32(end, 0, min(x, y))
         end += 4
         i += x <= y
         j += y <= x
     end = copy(
-        copy(end, own_items(m, left) + 4 * i, own_size(m, left) - i),
-        own_items(m, right) + 4 * j,
-        own_size(m, right) - j,
+        copy(end, block_items_address(m, left) + 4 * i, block_item_count(m, left) - i),
+        block_items_address(m, right) + 4 * j,
+        block_item_count(m, right) - j,
     )
     count = end - to - ITEMS >> 2
-    return a if count == own_size(m, left) else finish_draft(to, SET, count)
+    return a if count == block_item_count(m, left) else write_value_header(to, SET, count)
 
 
 def apply_cap_or_minus_operator(m: int, x: int, a: int, b: int, to: int) -> int:
@@ -211,15 +215,15 @@ def apply_cap_or_minus_operator(m: int, x: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != SET or shape(m, b) != SET:
         return BAD
     count = 0
-    block = owner(m, a)
-    for i in range(own_size(m, block)):
-        v = own_item(m, block, i)
+    block = block_holding_items(m, a)
+    for i in range(block_item_count(m, block)):
+        v = block_item(m, block, i)
         sto32(to + ITEMS, count, v)
         found = is_element(m, b, v)
         if found == BAD:
             return BAD
         count += (found == TRUE) == x
-    return a if count == own_size(m, block) else finish_draft(to, SET, count)
+    return a if count == block_item_count(m, block) else write_value_header(to, SET, count)
 
 
 def apply_union_operator(m: int, a: int, to: int) -> int:
@@ -231,7 +235,7 @@ def apply_union_operator(m: int, a: int, to: int) -> int:
         if shape(m, part) != SET or end - to > 8 * at.LONGEST:
             return BAD
         end = copy(end, items(m, part), size(m, part))
-    return finish_set_draft(m, to, end - to - ITEMS >> 2)
+    return sort_items_into_set(m, to, end - to - ITEMS >> 2)
 
 
 def apply_subsets_operator(m: int, a: int, to: int) -> int:
@@ -243,8 +247,8 @@ def apply_subsets_operator(m: int, a: int, to: int) -> int:
         for i in range(size(m, a)):
             sto32(part + ITEMS, count, item(m, a, i))
             count += chosen >> i & 1
-        sto32(to + ITEMS, chosen, intern_if_draft(m, finish_draft(part, SET, count), part))
-    return finish_set_draft(m, to, 1 << size(m, a))
+        sto32(to + ITEMS, chosen, intern_if_draft(m, write_value_header(part, SET, count), part))
+    return sort_items_into_set(m, to, 1 << size(m, a))
 
 
 def apply_product_operator(m: int, a: int, to: int) -> int:
@@ -262,33 +266,33 @@ def apply_product_operator(m: int, a: int, to: int) -> int:
     waiting = clear_queue(queue)
     for chosen in range(count):
         rest = chosen
-        part = next_draft(queue, waiting)
+        part = next_draft_address(queue, waiting)
         for i in range(size(m, a)):
             s = item(m, a, i)
             sto32(part + ITEMS, i, item(m, s, mod(rest, size(m, s))))
             rest = div(rest, size(m, s))
-        finish_draft(part, shape(m, a), size(m, a))
+        write_value_header(part, shape(m, a), size(m, a))
         waiting = enqueue_draft(m, queue, waiting, chosen, to + ITEMS)
-    intern_queue(m, queue, waiting, to + ITEMS)
-    return finish_set_draft(m, to, count)
+    intern_queued_drafts(m, queue, waiting, to + ITEMS)
+    return sort_items_into_set(m, to, count)
 
 
 def apply_ordered_operator(m: int, a: int, to: int) -> int:
-    return permute_or_order(m, a, 0, to) if shape(m, a) == SET else BAD
+    return permute_or_sort_set(m, a, 0, to) if shape(m, a) == SET else BAD
 
 
 # --------------------------------------------------------------------------------- functions
-def key_clashes(m: int, f: int, key: int) -> int:
+def is_key_incomparable_with_domain(m: int, f: int, key: int) -> int:
     """Whether a value that is not in the domain of a function clashes with an element of it."""
     if shape(m, f) == TUPLE:
-        return 0 if key & 1 or not size(m, f) or not category(m, key) else 1
-    return element_clashes(m, shape(m, f), key)
+        return 0 if key & 1 or not size(m, f) or not comparability_class(m, key) else 1
+    return is_incomparable_with_elements(m, shape(m, f), key)
 
 
 def apply_in_domain_operator(m: int, x: int, a: int, b: int) -> int:
     """With X, BAD if the argument clashes with an element of the domain."""
     i = argument_index(m, a, b)
-    if i == -1 and x and key_clashes(m, a, b):
+    if i == -1 and x and is_key_incomparable_with_domain(m, a, b):
         return BAD
     return BAD if i < -1 else encode_boolean(i >= 0)
 
@@ -296,7 +300,7 @@ def apply_in_domain_operator(m: int, x: int, a: int, b: int) -> int:
 def domain_of(m: int, f: int, to: int) -> int:
     of = shape(m, f)
     if of == TUPLE:
-        return draft_interval(1, size(m, f), to)
+        return build_interval_set(1, size(m, f), to)
     return of if of > FUNCTION else BAD
 
 
@@ -308,7 +312,7 @@ def apply_range_operator(m: int, a: int, to: int) -> int:
     if kind(m, a) != TUPLE and kind(m, a) != FUNCTION:
         return BAD
     copy(to + ITEMS, items(m, a), size(m, a))
-    return finish_set_draft(m, to, size(m, a))
+    return sort_items_into_set(m, to, size(m, a))
 
 
 def is_illegal_except_key(m: int, f: int, key: int) -> int:
@@ -316,8 +320,8 @@ def is_illegal_except_key(m: int, f: int, key: int) -> int:
     of = shape(m, f)
     if of == TUPLE:
         return 0 if key & 1 else 1
-    if category(m, key):
-        return element_clashes(m, of, key)
+    if comparability_class(m, key):
+        return is_incomparable_with_elements(m, of, key)
     for i in range(size(m, of)):
         x = item(m, of, i)
         if not x & 1 and kind(m, x) != at.STRING:
@@ -338,7 +342,7 @@ def apply_except_operator(m: int, x: int, a: int, b: int, c: int, to: int) -> in
         return a
     copy(to + ITEMS, old, count)
     sto32(to + ITEMS, i, c)
-    return finish_draft(to, shape(m, a), count)
+    return write_value_header(to, shape(m, a), count)
 
 
 def merged_domain(m: int, a: int, b: int, to: int) -> int:
@@ -358,57 +362,61 @@ def merge_functions(m: int, a: int, b: int, domain: int, to: int) -> int:
     second = intern_if_draft(m, domain_of(m, b, to), to)
     if first == domain:
         return a
-    first = owner(m, first)
-    second = owner(m, second)
-    keys = owner(m, domain)
-    if own_size(m, second) == 1:
-        place = element_index(m, keys, own_item(m, second, 0))
-        draft_with_item(m, a, place, item(m, b, 0), to)
+    first = block_holding_items(m, first)
+    second = block_holding_items(m, second)
+    keys = block_holding_items(m, domain)
+    if block_item_count(m, second) == 1:
+        place = element_index(m, keys, block_item(m, second, 0))
+        copy_with_item_inserted(m, a, place, item(m, b, 0), to)
     else:
         i = 0
         j = 0
-        for k in range(own_size(m, keys)):
-            key = own_item(m, keys, k)
-            in_first = (i < own_size(m, first)) & (own_item(m, first, i) == key)
+        for k in range(block_item_count(m, keys)):
+            key = block_item(m, keys, k)
+            in_first = (i < block_item_count(m, first)) & (block_item(m, first, i) == key)
             sto32(to + ITEMS, k, item(m, a if in_first else b, i if in_first else j))
             i += in_first
-            j += (j < own_size(m, second)) & (own_item(m, second, j) == key)
-    return finish_draft(to, function_shape_for_domain(m, domain), own_size(m, keys))
+            j += (j < block_item_count(m, second)) & (block_item(m, second, j) == key)
+    return write_value_header(to, function_shape_for_domain(m, domain), block_item_count(m, keys))
 
 
 # --------------------------------------------------------------------------------- sequences
 def apply_append_operator(m: int, a: int, b: int, to: int) -> int:
     if shape(m, a) != TUPLE:
         return BAD
-    sto32(copy(to + ITEMS, own_items(m, a), own_size(m, a)), 0, b)
-    return finish_draft(to, TUPLE, own_size(m, a) + 1)
+    sto32(copy(to + ITEMS, block_items_address(m, a), block_item_count(m, a)), 0, b)
+    return write_value_header(to, TUPLE, block_item_count(m, a) + 1)
 
 
 def apply_concat_operator(m: int, a: int, b: int, to: int) -> int:
     of = shape(m, a)
     if of == shape(m, b) and of in (TUPLE, at.STRING):
-        copy(copy(to + ITEMS, own_items(m, a), own_size(m, a)), own_items(m, b), own_size(m, b))
-        return finish_draft(to, of, own_size(m, a) + own_size(m, b))
+        copy(
+            copy(to + ITEMS, block_items_address(m, a), block_item_count(m, a)),
+            block_items_address(m, b),
+            block_item_count(m, b),
+        )
+        return write_value_header(to, of, block_item_count(m, a) + block_item_count(m, b))
     return BAD
 
 
 def apply_head_operator(m: int, a: int) -> int:
-    return own_item(m, a, 0) if shape(m, a) == TUPLE and own_size(m, a) else BAD
+    return block_item(m, a, 0) if shape(m, a) == TUPLE and block_item_count(m, a) else BAD
 
 
 def apply_tail_operator(m: int, a: int, to: int) -> int:
-    if shape(m, a) != TUPLE or not own_size(m, a):
+    if shape(m, a) != TUPLE or not block_item_count(m, a):
         return BAD
-    copy(to + ITEMS, own_items(m, a) + 4, own_size(m, a) - 1)
-    return finish_draft(to, TUPLE, own_size(m, a) - 1)
+    copy(to + ITEMS, block_items_address(m, a) + 4, block_item_count(m, a) - 1)
+    return write_value_header(to, TUPLE, block_item_count(m, a) - 1)
 
 
 def apply_sub_seq_operator(m: int, a: int, b: int, c: int, to: int) -> int:
     if shape(m, a) != TUPLE or not b & c & 1:
         return BAD
     if b > c:
-        return finish_draft(to, TUPLE, 0)
-    if b >> 1 < 1 or c >> 1 > own_size(m, a):
+        return write_value_header(to, TUPLE, 0)
+    if b >> 1 < 1 or c >> 1 > block_item_count(m, a):
         return BAD
-    copy(to + ITEMS, own_items(m, a) + 4 * (b >> 1) - 4, (c - b >> 1) + 1)
-    return finish_draft(to, TUPLE, (c - b >> 1) + 1)
+    copy(to + ITEMS, block_items_address(m, a) + 4 * (b >> 1) - 4, (c - b >> 1) + 1)
+    return write_value_header(to, TUPLE, (c - b >> 1) + 1)

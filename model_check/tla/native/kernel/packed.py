@@ -8,13 +8,18 @@ from __future__ import annotations
 
 from . import layout as at
 from .batch import count_batches
-from .control import count_work
-from .encoding import address_of_lane_images, load_lanes, packed_state_address, scratch_address
+from .control import add_work_and_poll
+from .encoding import (
+    address_of_symmetric_images,
+    load_packed_states_into_lanes,
+    packed_state_address,
+    scratch_address,
+)
 from .group_cache import evaluate_properties, generate_group_steps
 from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import LANES, TAG, TRUE
-from .seen_table import copy_key, home_cache_line, insert_keys, mark_lanes_seen, write_key
-from .threads import acquire_batch_lock, main_thread, release_batch_lock
+from .seen_table import copy_key, home_cache_line, insert_keys, mark_lanes_seen, write_successor_key
+from .threads import acquire_batch_lock, main_thread_registers, release_batch_lock
 from .values import fill
 from .words import div, ld, ld8, ld32, popcount, st8, sto, sto32
 
@@ -34,7 +39,7 @@ def scan_changing_steps(m: int, images: int, w: int, span: int) -> int:
             for j in range(1, w):
                 changes |= ld(step, j)
         key = c + at.SOUGHT + 8 * w * moving
-        first = write_key(key, images + 8 * span * lane, step, stamp + action, w, span)
+        first = write_successor_key(key, images + 8 * span * lane, step, stamp + action, w, span)
         sto32(c + at.HOMES, moving, home_cache_line(first, key, lines, w))
         sto32(c + at.MOVERS, moving, i)
         sto(c + at.TAKINGS, action, ld(c + at.TAKINGS, action) + 1)
@@ -46,7 +51,7 @@ def scan_changing_steps(m: int, images: int, w: int, span: int) -> int:
 def list_changing_packed_steps(m: int) -> int:
     """Count all steps. List those that change the state as MOVERS, with keys; return their
     number."""
-    images = address_of_lane_images(m)
+    images = address_of_symmetric_images(m)
     if ld(m, at.SPAN) == 1:
         return scan_changing_steps(m, images, 1, 1)
     if ld(m, at.WORDS) == 1 and ld(m, at.SPAN) == 2:
@@ -109,17 +114,17 @@ def copy_states(to: int, states: int, lanes: int, count: int, w: int) -> None:
         copy_key(to + 8 * w * i, states + 8 * w * ld32(lanes, i), w)
 
 
-def admit_new_states(m: int, first: int, states: int, count: int) -> None:
+def check_and_store_new_states(m: int, first: int, states: int, count: int) -> None:
     """Check and store some new states.
 
     DOUBT gets the address of one that may violate an invariant. States past MOST_STATES are
     SURPLUS, and count for no action.
     """
-    c = main_thread(m)
+    c = main_thread_registers(m)
     w = ld(m, at.WORDS)
     every = ld(m, at.ALL_LANES)
     lanes = scratch_address(m, at.UNKNOWN)
-    load_lanes(m, states, count)
+    load_packed_states_into_lanes(m, states, count)
     if lanes_not_equal_to(
         evaluate_properties(m, ld(m, at.HOLDS_GROUPS)), TRUE, every, count, lanes
     ):
@@ -146,11 +151,11 @@ def admit_new_states(m: int, first: int, states: int, count: int) -> None:
     release_batch_lock(m)
     copy_states(packed_state_address(m, low), states, lanes, kept, w)
     for i in range(kept, inside):
-        load_lanes(m, states + 8 * w * ld32(lanes, i), 1)
+        load_packed_states_into_lanes(m, states + 8 * w * ld32(lanes, i), 1)
         mark_lanes_seen(m)
     if outside:
         copy_states(packed_state_address(m, high), states, lanes + 4 * inside, outside, w)
-        load_lanes(m, packed_state_address(m, high), outside)
+        load_packed_states_into_lanes(m, packed_state_address(m, high), outside)
         mark_lanes_seen(m)
 
 
@@ -163,11 +168,11 @@ def expand_packed_batch(m: int) -> None:
     cache."""
     first = ld(m, at.LEFT)
     count = min(ld(m, at.LEFT_END) - first, ld(m, at.PACE))
-    load_lanes(m, packed_state_address(m, first), count)
+    load_packed_states_into_lanes(m, packed_state_address(m, first), count)
     fits = generate_group_steps(m, ld(m, at.NEXT_GROUPS))
     pace = div(count * (at.MOST_STEPS >> 2), ld(m, at.STEPS_USED) + 1)
     sto(m, at.PACE, max(min(pace, LANES), 1))
-    count_work(m, 20 * count + 10 * ld(m, at.STEPS_USED))
+    add_work_and_poll(m, 20 * count + 10 * ld(m, at.STEPS_USED))
     if not fits or must_halt(m):
         sto(m, at.FAILED, ld(m, at.FAILED) | (count == 1))
         return
@@ -178,26 +183,26 @@ def expand_packed_batch(m: int) -> None:
     write_new_states(m, new)
     for part in range(count_batches(new)):
         states = scratch_address(m, at.FRESH) + 8 * ld(m, at.WORDS) * LANES * part
-        admit_new_states(m, first, states, min(new - LANES * part, LANES))
+        check_and_store_new_states(m, first, states, min(new - LANES * part, LANES))
     if not must_halt(m):
         sto(m, at.LEFT, first + count)
 
 
-def list_steps_without_taking(m: int, first: int, count: int) -> int:
+def compute_steps_without_storing(m: int, first: int, count: int) -> int:
     """Record the steps out of some states without taking them; return whether all were computed."""
     sto(m, at.FAILED, 0)
-    load_lanes(m, packed_state_address(m, first), count)
+    load_packed_states_into_lanes(m, packed_state_address(m, first), count)
     return generate_group_steps(m, ld(m, at.NEXT_GROUPS)) and not ld(m, at.FAILED) | ld(m, at.FULL)
 
 
 def count_unseen_targets(m: int) -> int:
-    """Return how many of the steps of ``list_steps_without_taking`` lead to a new state."""
+    """Return how many of the steps of ``compute_steps_without_storing`` lead to a new state."""
     return insert_keys(m, list_changing_packed_steps(m))
 
 
 def expand_level_task(m: int, _: int) -> None:
     """Expand the states from DEALT to END on this thread, until the table is full."""
-    c = main_thread(m)
+    c = main_thread_registers(m)
     takings = scratch_address(m, at.TAKINGS)
     found = scratch_address(m, at.CREDITS) + 8 * ld(m, at.STAMP)
     actions = ld(m, at.ACTIONS)
@@ -224,10 +229,10 @@ def expand_level_task(m: int, _: int) -> None:
         expand_packed_batch(m)
 
 
-def mark_range_seen(m: int, first: int, end: int) -> None:
+def insert_state_range_into_seen_table(m: int, first: int, end: int) -> None:
     """Insert states without counting them for an action. Those outside have negative numbers."""
     while first < end:
         states = packed_state_address(m, first + (first < 0) * ld(m, at.PACKED_ROOM))
-        load_lanes(m, states, min(end - first, LANES))
+        load_packed_states_into_lanes(m, states, min(end - first, LANES))
         mark_lanes_seen(m)
         first += LANES

@@ -12,7 +12,7 @@ computed before, so elements are ordered by a *digest* of their contents.
 from __future__ import annotations
 
 from . import layout as at
-from .control import evaluate_into, evaluate_node, evaluate_operand
+from .control import evaluate_into_column, evaluate_node, evaluate_operand
 from .layout import BAD, COLUMN, COUNT, FALSE, LANES, OPERANDS, SLOTS, WIDTH, Y, Z
 from .loops import evaluate_loop_bodies
 from .steps import evaluate_step_node, step_address
@@ -87,7 +87,7 @@ def evaluate_draw_step_node(m: int, n: int, lanes: int, count: int, out: int, fr
         sto32(out, ld32(lanes, i), v)
 
 
-def list_untaken_steps(m: int, action: int, lanes: int, count: int, free: int) -> int:
+def list_all_steps_of_action(m: int, action: int, lanes: int, count: int, free: int) -> int:
     """Append all steps of an action to the buffer, and their numbers to ORDER. Return whether they
     could be computed."""
     first = ld(m, at.STEPS_USED)
@@ -106,18 +106,18 @@ def list_untaken_steps(m: int, action: int, lanes: int, count: int, free: int) -
 def evaluate_draw_action_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """The step that the first operand draws. Where there is one, the second lists all steps of the
     same action, to be checked."""
-    evaluate_into(m, ld(n, OPERANDS), lanes, count, out, free)
+    evaluate_into_column(m, ld(n, OPERANDS), lanes, count, out, free)
     enabled = 0
     for i in range(count):
         sto32(free, enabled, ld32(lanes, i))
         enabled += ld32(out, ld32(lanes, i)) & 1
-    if not list_untaken_steps(m, ld(n, OPERANDS + 1), free, enabled, free + COLUMN):
+    if not list_all_steps_of_action(m, ld(n, OPERANDS + 1), free, enabled, free + COLUMN):
         for i in range(enabled):
-            if not list_untaken_steps(m, ld(n, OPERANDS + 1), free + 4 * i, 1, free + COLUMN):
+            if not list_all_steps_of_action(m, ld(n, OPERANDS + 1), free + 4 * i, 1, free + COLUMN):
                 sto32(out, ld32(free, i), BAD)
 
 
-def list_branches_in_rank_range(
+def list_branches_by_random_rank(
     m: int, n: int, lanes: int, count: int, low: int, high: int, ends: int
 ) -> None:
     """Append each lane, below the rank, to the lists of the branches whose ranks are in a band.
@@ -155,7 +155,7 @@ def evaluate_draw_branch_node(m: int, n: int, lanes: int, count: int, out: int, 
     while count and low < ld(n, Y):
         for j in range(ld(n, COUNT)):
             sto(ends, j, lists + j * COLUMN)
-        list_branches_in_rank_range(m, n, left, count, low, 3 * low + 1, ends)
+        list_branches_by_random_rank(m, n, left, count, low, 3 * low + 1, ends)
         for j in range(ld(n, COUNT)):
             tried = 0
             for i in range(ld(ends, j) - lists - j * COLUMN >> 2):
@@ -177,7 +177,7 @@ def evaluate_draw_branch_node(m: int, n: int, lanes: int, count: int, out: int, 
         low = 3 * low + 1
 
 
-def try_elements_in_rank_range(
+def try_elements_by_random_rank(
     m: int, n: int, over: int, lanes: int, count: int, low: int, out: int, free: int
 ) -> None:
     """Try the elements whose priorities are in the band that begins at the rank ``low``, for as
@@ -226,7 +226,7 @@ def evaluate_draw_element_node(m: int, n: int, lanes: int, count: int, out: int,
         busy += is_set and size(m, ld32(over, lane)) > 0
     low = 0
     while busy:
-        try_elements_in_rank_range(m, n, over, left, busy, low, out, left + COLUMN)
+        try_elements_by_random_rank(m, n, over, left, busy, low, out, left + COLUMN)
         low = 3 * low + 1
         before = busy
         busy = 0

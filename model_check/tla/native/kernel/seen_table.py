@@ -9,7 +9,7 @@ each stamp, does not depend on the order of steps.
 from __future__ import annotations
 
 from . import layout as at
-from .encoding import address_of_lane_images, scratch_address
+from .encoding import address_of_symmetric_images, scratch_address
 from .layout import BUSY, PRESENT, TAG
 from .threads import thread_index
 from .values import copy, fill, mix_hash
@@ -17,12 +17,12 @@ from .words import (
     compare_and_swap,
     ctz,
     div,
+    high_bits_match_mask8,
     ld,
     ld32,
     load_acquire,
     lshr,
     match_or_empty_mask8,
-    near_match_mask8,
     prefetch,
     prefetch_l2,
     sto,
@@ -54,7 +54,7 @@ def copy_key(to: int, key: int, w: int) -> None:
             sto(to, j, ld(key, j))
 
 
-def write_key(key: int, images: int, step: int, stamp: int, w: int, span: int) -> int:
+def write_successor_key(key: int, images: int, step: int, stamp: int, w: int, span: int) -> int:
     """Write the key of the state after a step, and return its first word."""
     first = ld(images, 0) ^ ld(step, 0) | TAG
     best = 0
@@ -117,7 +117,7 @@ def insert_if_new(m: int, key: int, line: int, w: int) -> int:
     return not old
 
 
-def scan_new_keys(m: int, count: int, w: int) -> int:
+def insert_keys_of_width(m: int, count: int, w: int) -> int:
     table = ld(m, at.SEEN)
     keys = scratch_address(m, at.SOUGHT)
     lines = scratch_address(m, at.HOMES)
@@ -131,7 +131,7 @@ def scan_new_keys(m: int, count: int, w: int) -> int:
             prefetch_l2(table + 64 * ld32(lines, i + at.AHEAD))
             line = table + 64 * ld32(lines, i)
             first = ld(keys, w * i)
-            found = near_match_mask8(line, first & ~TAG, first & TAG)
+            found = high_bits_match_mask8(line, first & ~TAG, first & TAG)
             if w > 1:
                 found &= starts
                 found *= not key_tail_differs(line + 8 * (ctz(found) & 7), keys + 8 * w * i, w)
@@ -158,22 +158,24 @@ def scan_new_keys(m: int, count: int, w: int) -> int:
 def insert_keys(m: int, count: int) -> int:
     """Insert the SOUGHT keys, whose lines are the HOMES. List the NEWS, and count them."""
     w = ld(m, at.WORDS)
-    return scan_new_keys(m, count, 1) if w == 1 else scan_new_keys(m, count, w)
+    return insert_keys_of_width(m, count, 1) if w == 1 else insert_keys_of_width(m, count, w)
 
 
 def mark_lanes_seen(m: int) -> None:
     """Insert the states of all lanes, without counting them for an action."""
     w = ld(m, at.WORDS)
     span = ld(m, at.SPAN)
-    images = address_of_lane_images(m)
+    images = address_of_symmetric_images(m)
     for i in range(ld(m, at.SHOWN_COUNT)):
         key = scratch_address(m, at.SOUGHT) + 8 * w * i
-        first = write_key(key, images + 8 * span * i, scratch_address(m, at.NO_FLIPS), 0, w, span)
+        first = write_successor_key(
+            key, images + 8 * span * i, scratch_address(m, at.NO_FLIPS), 0, w, span
+        )
         sto32(scratch_address(m, at.HOMES), i, home_cache_line(first, key, ld(m, at.LINES), w))
     insert_keys(m, ld(m, at.SHOWN_COUNT))
 
 
-def clear_stamps(m: int) -> None:
+def clear_action_stamps(m: int) -> None:
     """Clear the stamps of the whole table, so that no entry counts for an action."""
     table = ld(m, at.SEEN)
     w = ld(m, at.WORDS)
@@ -181,7 +183,7 @@ def clear_stamps(m: int) -> None:
         sto(table, w * i, ld(table, w * i) & ~TAG)
 
 
-def first_line_of_thread(m: int, thread: int) -> int:
+def first_cache_line_to_rehash(m: int, thread: int) -> int:
     """Return where a thread's share of the first half begins: after a line that is not full."""
     half = ld(m, at.LINES) >> 1
     line = div(half * thread, ld(m, at.THREADS))
@@ -191,9 +193,10 @@ def first_line_of_thread(m: int, thread: int) -> int:
 
 
 def prefault_pages(m: int, _: int) -> None:
-    """Prepare for ``split_table_task``. A page read before it is written is faulted in twice."""
-    sto(m, at.BORDER, first_line_of_thread(m, thread_index(m)))
-    sto(m, at.BORDER_END, first_line_of_thread(m, thread_index(m) + 1))
+    """Prepare for ``rehash_thread_share_of_table``. A page read before it is written is faulted in
+    twice."""
+    sto(m, at.BORDER, first_cache_line_to_rehash(m, thread_index(m)))
+    sto(m, at.BORDER_END, first_cache_line_to_rehash(m, thread_index(m) + 1))
     pages = div(ld(m, at.LINES) >> 7, ld(m, at.THREADS))
     for page in range(pages * thread_index(m), pages * (thread_index(m) + 1)):
         sto(ld(m, at.SEEN) + 32 * ld(m, at.LINES), 512 * page, 0)
@@ -229,7 +232,7 @@ def rehash_into_both_halves(m: int, w: int) -> None:
             copy_key(table + 8 * place, stray, w)
 
 
-def split_table_task(m: int, _: int) -> None:
+def rehash_thread_share_of_table(m: int, _: int) -> None:
     """Spread this thread's share of the first half of the table over both halves.
 
     Within its half, no entry ends up before its home or after its old line, so no two threads write

@@ -9,9 +9,9 @@ from __future__ import annotations
 from . import layout as at
 from .control import evaluate_node, evaluate_operand, evaluate_operands
 from .layout import BAD, COLUMN, SLOTS, STEP_BYTES, TRUE, WIDTH
-from .threads import main_thread
-from .values import copy, fill, lender, own_items, prefetch_value
-from .words import invoke_node, ld, ld32, sto, sto32
+from .threads import main_thread_registers
+from .values import block_items_address, copy, fill, function_sharing_items, prefetch_value
+from .words import call_node_function_pointer, ld, ld32, sto, sto32
 
 
 def step_address(m: int, number: int) -> int:
@@ -31,10 +31,10 @@ def load_state_variables(
         row = rows + stride * ld32(numbers, lane)
         for j in range(width):
             sto32(columns + j * COLUMN, lane, ld32(row, j))
-    note_variables_changed(m, lanes, count)
+    invalidate_cached_variable_reads(m, lanes, count)
 
 
-def note_variables_changed(m: int, lanes: int, count: int) -> None:
+def invalidate_cached_variable_reads(m: int, lanes: int, count: int) -> None:
     """Note that the variables have new values in some lanes."""
     sto(m, at.FRAMES, ld(m, at.FRAMES) + 1)
     sto(m, at.FRAME, ld(m, at.FRAMES))
@@ -52,8 +52,8 @@ def prefetch_variables(m: int, count: int) -> None:
                 prefetch_value(m, ld32(column, i), 14)
             for i in range(count):
                 v = ld32(column, i) * (~ld32(column, i) & 1)
-                prefetch_value(m, lender(m, v), 14)
-                prefetch_value(m, ld32(own_items(m, v), -2), 14)
+                prefetch_value(m, function_sharing_items(m, v), 14)
+                prefetch_value(m, ld32(block_items_address(m, v), -2), 14)
 
 
 def set_tlcget_level(m: int, deeper: int) -> None:
@@ -65,11 +65,15 @@ def evaluate_step_node(m: int, n: int, lanes: int, count: int, out: int, free: i
     """Record a step of the action X. The first operand says which of the PARENTS it leaves; the
     others are the new values of the variables that Y lists."""
     if ld(m, at.FLIPPING):
-        invoke_node(ld(m, at.FLIPPING), m, n, lanes, count, out, free)
+        call_node_function_pointer(ld(m, at.FLIPPING), m, n, lanes, count, out, free)
         return
     used = ld(m, at.STEPS_USED)
     if used + count > ld(m, at.STEPS_ROOM):
-        sto(m, at.FAILED if ld(m, at.FRAME_COUNT) > 1 or m != main_thread(m) else at.FULL, 1)
+        sto(
+            m,
+            at.FAILED if ld(m, at.FRAME_COUNT) > 1 or m != main_thread_registers(m) else at.FULL,
+            1,
+        )
         return
     sto(m, at.STEPS_USED, used + count)
     origins = evaluate_operand(m, n, 0, lanes, count, free)
@@ -111,7 +115,7 @@ def evaluate_key_node(m: int, n: int, lanes: int, count: int, out: int, free: in
                 sto32(out, lane, BAD)
 
 
-def load_parents(m: int, rows: int, parents: int, first: int, end: int) -> int:
+def load_states_to_expand(m: int, rows: int, parents: int, first: int, end: int) -> int:
     """Copy the states of stored rows to PARENTS, one for each lane, and their positions to
     POSITIONS. Skip rows with a negative parent. Return the position after the last row read."""
     stride = ld(m, at.ROW_BYTES)

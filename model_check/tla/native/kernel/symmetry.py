@@ -15,21 +15,21 @@ from . import layout as at
 from .layout import BAD, FUNCTION, ITEMS, SET, TUPLE
 from .values import (
     apply_permutation,
+    block_item,
+    block_item_count,
+    block_items_address,
     call_python_callback,
     copy,
     derived_cache_entry,
     fill,
-    finish_draft,
     item,
     items,
     kind,
     mix_hash,
-    own_item,
-    own_items,
-    own_size,
-    permute_or_order,
+    permute_or_sort_set,
     shape,
     size,
+    write_value_header,
 )
 from .words import add_pair_hashes8, fill8, ld, ld32, lshr, prefetch_l2, sto, sto32
 
@@ -44,18 +44,18 @@ def hash_vector_cache_address(m: int, v: int) -> int:
     return ld(m, at.IMAGE_HASHES) + ld(m, at.VECTOR_BYTES) * place
 
 
-def cached_image_hashes(m: int, v: int, free: int) -> int:
+def cached_hashes_per_permutation(m: int, v: int, free: int) -> int:
     """Return the address of a value's hash vector, which is valid until the next call."""
     length = ld(m, at.VECTOR_BYTES)
     entry = hash_vector_cache_address(m, v)
     if ld32(entry + length, -1) != v:
-        hash_images(m, v, free)
+        hash_under_each_permutation(m, v, free)
         copy(entry, free, length >> 2)
         sto32(entry + length, -1, v)
     return entry
 
 
-def hash_images(m: int, v: int, to: int) -> None:
+def hash_under_each_permutation(m: int, v: int, to: int) -> None:
     """Write the hash vector of a value that may be permuted. The hash of a value without parts is
     its number, and that of any other a sum over its pairs of key and item."""
     length = ld(m, at.VECTOR_BYTES)
@@ -77,13 +77,13 @@ def hash_images(m: int, v: int, to: int) -> None:
         key = ld32(domain, i) if domain else (2 * i + 3) * (of == TUPLE)
         keys_vary = may_be_permuted(m, key)
         if keys_vary:
-            copy(keys, cached_image_hashes(m, key, free), length >> 2)
+            copy(keys, cached_hashes_per_permutation(m, key, free), length >> 2)
         else:
             fill8(keys, key)
         parts = free
         parts_vary = may_be_permuted(m, ld32(values, i))
         if parts_vary:
-            parts = cached_image_hashes(m, ld32(values, i), free)
+            parts = cached_hashes_per_permutation(m, ld32(values, i), free)
         else:
             fill8(parts, ld32(values, i))
         for j in range(length >> 5):
@@ -95,29 +95,31 @@ def keep_least_hash_permutations(m: int, permutations: int, v: int, to: int) -> 
     """List those of a tuple of permutations, a part of PERMUTATIONS in the same order, that give
     the image of a value the least hash. Return their number."""
     every = ld(m, at.PERMUTATIONS)
-    hashes = to + 4 * own_size(m, permutations)
-    hash_images(m, v, hashes)
+    hashes = to + 4 * block_item_count(m, permutations)
+    hash_under_each_permutation(m, v, hashes)
     best = 1 << 32
     kept = 0
     k = 0
-    for j in range(own_size(m, permutations)):
-        while own_item(m, every, k) != own_item(m, permutations, j):
+    for j in range(block_item_count(m, permutations)):
+        while block_item(m, every, k) != block_item(m, permutations, j):
             k += 1
         h = ld32(hashes, k)
         kept *= h >= best
         best = min(best, h)
-        sto32(to, kept, own_item(m, permutations, j))
+        sto32(to, kept, block_item(m, permutations, j))
         kept += h == best
     return kept
 
 
-def keep_least_number_permutations(m: int, permutations: int, count: int, v: int, pins: int) -> int:
+def keep_least_value_id_permutations(
+    m: int, permutations: int, count: int, v: int, pins: int
+) -> int:
     """Keep those in a list of permutations that give the image of a value the least number. With
     ``pins``, images that differ are never freed, since they might return with other numbers."""
     best = 1 << 32
     kept = 0
     for j in range(count):
-        image = permute_or_order(m, v, ld32(permutations, j), permutations + 4 * count)
+        image = permute_or_sort_set(m, v, ld32(permutations, j), permutations + 4 * count)
         if pins and j and image != best:
             call_python_callback(m, at.PIN, image)
             call_python_callback(m, at.PIN, best)
@@ -129,14 +131,14 @@ def keep_least_number_permutations(m: int, permutations: int, count: int, v: int
     return kept
 
 
-def count_prefetched_items(m: int, v: int) -> int:
+def count_items_to_prefetch(m: int, v: int) -> int:
     """The elements of a set are shared by many states, and so are in the processor's cache."""
     return min(size(m, v), 8) if shape(m, v) > SET else 0
 
 
 def prefetch_least_permutations(m: int, a: int, b: int) -> None:
-    for i in range(count_prefetched_items(m, b) if size(m, a) > 1 else 0):
-        prefetch_l2(own_items(m, item(m, b, i)) - ITEMS)
+    for i in range(count_items_to_prefetch(m, b) if size(m, a) > 1 else 0):
+        prefetch_l2(block_items_address(m, item(m, b, i)) - ITEMS)
         prefetch_l2(hash_vector_cache_address(m, item(m, b, i)) + ld(m, at.VECTOR_BYTES) - 4)
 
 
@@ -151,13 +153,13 @@ def apply_least_permutations_operator(m: int, x: int, a: int, b: int, to: int) -
     else:
         copy(to + ITEMS, items(m, a), count)
     if count > 1:
-        count = keep_least_number_permutations(m, to + ITEMS, count, b, x)
-    return finish_draft(to, TUPLE, count)
+        count = keep_least_value_id_permutations(m, to + ITEMS, count, b, x)
+    return write_value_header(to, TUPLE, count)
 
 
 def prefetch_permuted(m: int, a: int, b: int) -> None:
     prefetch_l2(derived_cache_entry(m, shape(m, b) << 32 | item(m, a, 0)))
-    for i in range(count_prefetched_items(m, b)):
+    for i in range(count_items_to_prefetch(m, b)):
         prefetch_l2(derived_cache_entry(m, item(m, b, i) << 32 | item(m, a, 0)))
 
 
@@ -173,8 +175,8 @@ def apply_order_dependent_operator(m: int, x: int, a: int, b: int, to: int) -> i
     if b and not s:
         sto(x, 0, 1)
     if b and shape(m, s) == SET and size(m, s) > 1 and not ld(x, 0):
-        ordered = permute_or_order(m, s, 0, to)
+        ordered = permute_or_sort_set(m, s, 0, to)
         for j in range(size(m, ld(m, at.PERMUTATIONS))):
-            if permute_or_order(m, ordered, item(m, ld(m, at.PERMUTATIONS), j), to) != ordered:
+            if permute_or_sort_set(m, ordered, item(m, ld(m, at.PERMUTATIONS), j), to) != ordered:
                 sto(x, 0, 1)
     return b

@@ -3,29 +3,29 @@
 from __future__ import annotations
 
 from . import layout as at
-from .words import div, invoke, ld
+from .words import call_function_pointer, div, ld
 
 
-def main_thread(m: int) -> int:
+def main_thread_registers(m: int) -> int:
     """Return the registers of the first thread."""
     return m & -at.HEAP
 
 
 def thread_index(m: int) -> int:
-    return div(m - main_thread(m), at.THREAD)
+    return div(m - main_thread_registers(m), at.THREAD)
 
 
 def acquire(m: int, lock: int) -> None:
     """Take a lock, spinning first: most waits are shorter than sleeping and waking up."""
     if ld(m, at.THREADS) > 1:
         tries = 0
-        while not invoke(ld(m, at.ACQUIRE), lock, tries > ld(m, at.SPINS)) & 1:
+        while not call_function_pointer(ld(m, at.ACQUIRE), lock, tries > ld(m, at.SPINS)) & 1:
             tries += 1
 
 
 def release(m: int, lock: int) -> None:
     if ld(m, at.THREADS) > 1:
-        invoke(ld(m, at.UNLOCK), lock, 0)
+        call_function_pointer(ld(m, at.UNLOCK), lock, 0)
 
 
 def acquire_batch_lock(m: int) -> None:

@@ -8,15 +8,16 @@ from __future__ import annotations
 
 from . import layout as at
 from .compressed_sets import (
-    add_first_copy,
-    compress_draft,
+    compressed_set_equals_draft,
     decompress_set,
-    has_elements_of,
     is_compressed,
+    store_initial_decompressed_copy,
+    try_compress_draft_set,
 )
 from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
-from .threads import acquire, main_thread, release
+from .threads import acquire, main_thread_registers, release
 from .words import (
+    call_function_pointer,
     copy8,
     ctz,
     differ_mask8,
@@ -24,7 +25,6 @@ from .words import (
     equal_mask16,
     fill8,
     hash_half_words8,
-    invoke,
     ld,
     ld32,
     less_mask16,
@@ -41,62 +41,62 @@ from .words import (
 
 
 def shape(m: int, v: int) -> int:
-    return at.INTEGER if v & 1 else ld32(main_thread(m) + HEAP, v)
+    return at.INTEGER if v & 1 else ld32(main_thread_registers(m) + HEAP, v)
 
 
 def kind(m: int, v: int) -> int:
     return min(shape(m, v), FUNCTION)
 
 
-def category(m: int, v: int) -> int:
+def comparability_class(m: int, v: int) -> int:
     """Return what is equal for values that can be compared; 0 if ``v`` can be with all."""
     of = kind(m, v)
     if of == at.MODEL:
-        return own_item(m, v, 1) if own_size(m, v) > 1 else 0
+        return block_item(m, v, 1) if block_item_count(m, v) > 1 else 0
     return min(of, TUPLE)
 
 
-def has_parts(of: int) -> int:
+def is_set_or_function(of: int) -> int:
     """Whether a category is that of sets or of functions."""
     return (of == SET) | (of == TUPLE)
 
 
-def own_size(m: int, v: int) -> int:
+def block_item_count(m: int, v: int) -> int:
     """Like ``size``, for an owner. Only sets and functions that are no tuples may be none."""
-    return ld32(main_thread(m) + HEAP, v + 1)
+    return ld32(main_thread_registers(m) + HEAP, v + 1)
 
 
-def own_items(m: int, v: int) -> int:
-    return main_thread(m) + HEAP + ITEMS + 4 * v
+def block_items_address(m: int, v: int) -> int:
+    return main_thread_registers(m) + HEAP + ITEMS + 4 * v
 
 
-def own_item(m: int, v: int, i: int) -> int:
-    return ld32(own_items(m, 0), v + i)
+def block_item(m: int, v: int, i: int) -> int:
+    return ld32(block_items_address(m, 0), v + i)
 
 
-def owner(m: int, v: int) -> int:
+def block_holding_items(m: int, v: int) -> int:
     """Return the block that has the size and the items of ``v``. It need not be a value."""
-    count = own_size(m, v)
+    count = block_item_count(m, v)
     if count >= 0:
         return v
     return ~count if count & 1 else decompress_set(m, v)
 
 
-def lender(m: int, v: int) -> int:
+def function_sharing_items(m: int, v: int) -> int:
     """Return the function from which ``v`` borrows, or else ``v``."""
-    return ~own_size(m, v) if (own_size(m, v) < 0) & own_size(m, v) else v
+    return ~block_item_count(m, v) if (block_item_count(m, v) < 0) & block_item_count(m, v) else v
 
 
 def size(m: int, v: int) -> int:
-    return own_size(m, owner(m, v))
+    return block_item_count(m, block_holding_items(m, v))
 
 
 def items(m: int, v: int) -> int:
-    return own_items(m, owner(m, v))
+    return block_items_address(m, block_holding_items(m, v))
 
 
 def item(m: int, v: int, i: int) -> int:
-    return own_item(m, owner(m, v), i)
+    return block_item(m, block_holding_items(m, v), i)
 
 
 def encode_integer(i: int) -> int:
@@ -108,7 +108,7 @@ def encode_boolean(holds: int) -> int:
 
 
 def call_python_callback(m: int, what: int, of: int) -> int:
-    return invoke(ld(m, at.HOST_CALLBACK), what, of)
+    return call_function_pointer(ld(m, at.HOST_CALLBACK), what, of)
 
 
 # ----------------------------------------------------------------------- lists of half words
@@ -170,7 +170,7 @@ def home_table_index(h: int, places: int) -> int:
     return h * places >> 31
 
 
-def move_entry(table: int, place: int, entry: int, to: int) -> None:
+def move_value_table_entry(table: int, place: int, entry: int, to: int) -> None:
     """Empty a place of the table, and put an entry at the first empty place from ``to`` on."""
     store_release(table, place, 0)
     while ld(table, to):
@@ -178,7 +178,7 @@ def move_entry(table: int, place: int, entry: int, to: int) -> None:
     store_release(table, to, entry)
 
 
-def table_end(c: int) -> int:
+def end_of_value_table(c: int) -> int:
     """Return an empty place of the table of values, after which all are empty."""
     end = ld(c, at.VALUE_PLACES)
     while ld(ld(c, at.VALUES), end):
@@ -190,7 +190,7 @@ def grow_value_table(m: int, more: int) -> None:
     """Make the table of values at most half full with ``more`` further entries, or three quarters
     if it is large. A thread that reads it meanwhile may miss a value, and looks again under the
     lock."""
-    c = main_thread(m)
+    c = main_thread_registers(m)
     places = ld(c, at.VALUE_PLACES)
     count = ld(c, at.VALUES_USED) + more
     needed = 2 * count if places < at.SMALL_TABLE else div(4 * count, 3)
@@ -198,7 +198,8 @@ def grow_value_table(m: int, more: int) -> None:
         return
     wider = min(4 * places, at.SMALL_TABLE) if places < at.SMALL_TABLE else div(4 * places, 3)
     wider = max(wider, needed)
-    if wider + table_end(c) - places > ld(c, at.VALUES_ROOM):  # no more will overflow than now
+    # No more will overflow than now.
+    if wider + end_of_value_table(c) - places > ld(c, at.VALUES_ROOM):
         sto(m, at.FULL, 1)
     else:
         rehash_value_table(c, wider)
@@ -208,7 +209,7 @@ def rehash_value_table(c: int, places: int) -> None:
     """Enlarge the table of values. From the last entry to the first, each moves up among those that
     have moved. A few near the start would move down instead: a second pass does that."""
     table = ld(c, at.VALUES)
-    place = table_end(c)
+    place = end_of_value_table(c)
     for page in range(place + 511 >> 9, places >> 9):
         sto(table, page << 9, 0)  # a page that is read first is faulted in twice
     unsettled = 0
@@ -217,36 +218,38 @@ def rehash_value_table(c: int, places: int) -> None:
         entry = ld(table, place)
         home = home_table_index(entry >> 32, places)
         if home > place:
-            move_entry(table, place, entry, home)
+            move_value_table_entry(table, place, entry, home)
         elif entry:
             unsettled = max(unsettled, place + 1)
     while place < unsettled or ld(table, place):
         if ld(table, place):
-            move_entry(
+            move_value_table_entry(
                 table, place, ld(table, place), home_table_index(ld(table, place) >> 32, places)
             )
         place += 1
     store_release(c, at.VALUE_PLACES, places)
 
 
-def finish_draft(to: int, of: int, count: int) -> int:
+def write_value_header(to: int, of: int, count: int) -> int:
     """Write the shape and size of a draft."""
     sto32(to, 0, of)
     sto32(to, 1, count)
     return DRAFT
 
 
-def has_items_of(m: int, v: int, draft: int) -> int:
+def items_equal_draft(m: int, v: int, draft: int) -> int:
     """Whether a value has the size and the items of a draft."""
     count = ld32(draft, 1)
-    if is_compressed(main_thread(m), v):
-        return has_elements_of(main_thread(m), v, draft)
-    v = lender(m, v)
-    return own_size(m, v) == count and items_equal(own_items(m, v), draft + ITEMS, count)
+    if is_compressed(main_thread_registers(m), v):
+        return compressed_set_equals_draft(main_thread_registers(m), v, draft)
+    v = function_sharing_items(m, v)
+    return block_item_count(m, v) == count and items_equal(
+        block_items_address(m, v), draft + ITEMS, count
+    )
 
 
 def equals_draft(m: int, v: int, draft: int) -> int:
-    return ld32(own_items(m, v), -2) == ld32(draft, 0) and has_items_of(m, v, draft)
+    return ld32(block_items_address(m, v), -2) == ld32(draft, 0) and items_equal_draft(m, v, draft)
 
 
 def next_matching_slot(table: int, place: int, h: int) -> int:
@@ -260,8 +263,8 @@ def next_matching_slot(table: int, place: int, h: int) -> int:
 
 def find_value(m: int, draft: int, h: int) -> int:
     """Return the value that equals a draft, or the complement of its free slot in the table."""
-    table = ld(main_thread(m), at.VALUES)
-    place = home_table_index(h, load_acquire(main_thread(m), at.VALUE_PLACES))
+    table = ld(main_thread_registers(m), at.VALUES)
+    place = home_table_index(h, load_acquire(main_thread_registers(m), at.VALUE_PLACES))
     while True:
         entry = load_acquire(table, place)
         if not entry:
@@ -271,68 +274,68 @@ def find_value(m: int, draft: int, h: int) -> int:
         place = next_matching_slot(table, place + 1, h)
 
 
-def is_mixed(m: int, p: int, count: int) -> int:
+def has_mixed_value_kinds(m: int, p: int, count: int) -> int:
     """Whether some values are of different kinds, so that they make no set."""
     seen = 0
     for i in range(count):
-        own = category(m, ld32(p, i))
+        own = comparability_class(m, ld32(p, i))
         if own and seen and own != seen:
             return 1
         seen |= own
     return 0
 
 
-def block_words(count: int) -> int:
-    """Return the words that a value with this ``own_size`` takes in the heap."""
+def block_size_in_words(count: int) -> int:
+    """Return the words that a value with this ``block_item_count`` takes in the heap."""
     return max(count, 0) + 3 >> 1
 
 
-def store_draft(c: int, draft: int) -> int:
+def copy_draft_to_heap(c: int, draft: int) -> int:
     """Copy a draft into a free block of its size or to the end of the heap, and return where."""
-    words = block_words(ld32(draft, 1))
+    words = block_size_in_words(ld32(draft, 1))
     lists = ld(c, at.FREE_LISTS)
     v = ld32(lists, words) if lists else 0
     if v:
         following = shape(c, v)
         sto32(lists, words, following)
-        prefetch(own_items(c, following), -1)
+        prefetch(block_items_address(c, following), -1)
         for i in range(2 * words):
-            sto32(own_items(c, v) - ITEMS, i, ld32(draft, i))
+            sto32(block_items_address(c, v) - ITEMS, i, ld32(draft, i))
         return v
     v = ld(c, at.HEAP_USED)
-    copy(own_items(c, v) - ITEMS, draft, 2 * words)
+    copy(block_items_address(c, v) - ITEMS, draft, 2 * words)
     sto(c, at.HEAP_USED, v + 2 * words)
     return v
 
 
-def may_borrow_items(c: int, draft: int) -> int:
+def may_share_items(c: int, draft: int) -> int:
     return (ld32(draft, 1) >= ld(c, at.FEWEST_BORROWED)) & (ld32(draft, 0) > FUNCTION)
 
 
-def owner_entry(c: int, draft: int, h: int) -> int:
+def item_sharing_table_entry(c: int, draft: int, h: int) -> int:
     """Return the address in OWNERS for the items of a draft that has this hash."""
     return ld(c, at.OWNERS) + 8 * ((h ^ hash_shape(draft)) >> 31 - at.OWNER_BITS)
 
 
-def store_or_borrow_items(c: int, draft: int, h: int) -> int:
+def store_function_sharing_items(c: int, draft: int, h: int) -> int:
     """Store the draft of a function, without its values if a recent owner has the same. Bags of
     messages differ mostly in their domains."""
     count = ld32(draft, 1)
     of_items = h ^ hash_shape(draft)
-    entry = ld(owner_entry(c, draft, h), 0)
-    if entry >> 32 == of_items and has_items_of(c, entry & 0xFFFFFFFF, draft):
+    entry = ld(item_sharing_table_entry(c, draft, h), 0)
+    if entry >> 32 == of_items and items_equal_draft(c, entry & 0xFFFFFFFF, draft):
         sto32(draft, 1, ~(entry & 0xFFFFFFFF))
-        v = store_draft(c, draft)
+        v = copy_draft_to_heap(c, draft)
         sto32(draft, 1, count)
         return v
-    v = store_draft(c, draft)
-    store_release(owner_entry(c, draft, h), 0, of_items << 32 | v)
+    v = copy_draft_to_heap(c, draft)
+    store_release(item_sharing_table_entry(c, draft, h), 0, of_items << 32 | v)
     return v
 
 
 def intern_draft(m: int, draft: int, h: int) -> int:
     """Return the value of a draft with this hash, and add it if it is new. The table has room."""
-    c = main_thread(m)
+    c = main_thread_registers(m)
     found = find_value(m, draft, h)
     if found > 0:
         return found
@@ -346,15 +349,15 @@ def intern_draft(m: int, draft: int, h: int) -> int:
     for i in range(count + 15 >> 4):
         if ctz(equal_mask16(draft + ITEMS + 64 * i, BAD)) < min(count - 16 * i, 16):
             return BAD
-    if ld32(draft, 0) == SET and is_mixed(m, draft + ITEMS, count):
+    if ld32(draft, 0) == SET and has_mixed_value_kinds(m, draft + ITEMS, count):
         return BAD
-    if may_borrow_items(c, draft):
-        v = store_or_borrow_items(c, draft, h)
-    elif compress_draft(c, draft):
-        v = store_draft(c, ld(c, at.COMPRESSED_DRAFT))
-        add_first_copy(c, v, draft)
+    if may_share_items(c, draft):
+        v = store_function_sharing_items(c, draft, h)
+    elif try_compress_draft_set(c, draft):
+        v = copy_draft_to_heap(c, ld(c, at.COMPRESSED_DRAFT))
+        store_initial_decompressed_copy(c, v, draft)
     else:
-        v = store_draft(c, draft)
+        v = copy_draft_to_heap(c, draft)
     store_release(ld(c, at.VALUES), ~found, h << 32 | v)
     sto(c, at.VALUES_USED, ld(c, at.VALUES_USED) + 1)
     return v
@@ -380,7 +383,7 @@ def rebuild_value_table(m: int, end: int) -> int:
     whether each has got its old number."""
     v = at.FIRST_VALUE
     while v < end:
-        if intern_if_draft(m, DRAFT, own_items(m, v) - ITEMS) != v:
+        if intern_if_draft(m, DRAFT, block_items_address(m, v) - ITEMS) != v:
             return 0
         v = ld(m, at.HEAP_USED)
     return v == end
@@ -388,14 +391,14 @@ def rebuild_value_table(m: int, end: int) -> int:
 
 def prefetch_value(m: int, v: int, count: int) -> None:
     """Prefetch the block of a value that has about this many items of its own."""
-    prefetch(own_items(m, v), -1)
-    prefetch(own_items(m, v), count >> 1)
+    prefetch(block_items_address(m, v), -1)
+    prefetch(block_items_address(m, v), count >> 1)
 
 
-def prefetch_likely_values(m: int, queue: int, count: int, hashes: int, places: int) -> None:
+def prefetch_intern_candidates(m: int, queue: int, count: int, hashes: int, places: int) -> None:
     """Prefetch what each draft of a queue will be compared with: the value that has its hash, or
     else the owner that it may borrow from. Each pass prefetches what the next one reads."""
-    c = main_thread(m)
+    c = main_thread_registers(m)
     table = ld(c, at.VALUES)
     borrowers = 0
     for i in range(count):
@@ -406,8 +409,8 @@ def prefetch_likely_values(m: int, queue: int, count: int, hashes: int, places: 
             & 0xFFFFFFFF
         )
         prefetch_value(m, v, ld32(draft, 1))
-        if may_borrow_items(c, draft):
-            prefetch(owner_entry(c, draft, h), 0)
+        if may_share_items(c, draft):
+            prefetch(item_sharing_table_entry(c, draft, h), 0)
             borrowers = count
     for i in range(borrowers):
         draft = queue + ld32(queue, i)
@@ -416,17 +419,17 @@ def prefetch_likely_values(m: int, queue: int, count: int, hashes: int, places: 
             load_acquire(table, next_matching_slot(table, home_table_index(h, places), h))
             & 0xFFFFFFFF
         )
-        v |= load_acquire(owner_entry(c, draft, h), 0) & 0xFFFFFFFF & v - 1 >> 63
-        prefetch_value(m, lender(m, v), ld32(draft, 1))
+        v |= load_acquire(item_sharing_table_entry(c, draft, h), 0) & 0xFFFFFFFF & v - 1 >> 63
+        prefetch_value(m, function_sharing_items(m, v), ld32(draft, 1))
 
 
-def intern_queue(m: int, queue: int, count: int, out: int) -> None:
+def intern_queued_drafts(m: int, queue: int, count: int, out: int) -> None:
     """Intern many drafts, prefetching the memory for all of them first.
 
     A queue is two columns, with each draft's offset and its lane, followed by the drafts.
     """
-    table = ld(main_thread(m), at.VALUES)
-    places = load_acquire(main_thread(m), at.VALUE_PLACES)
+    table = ld(main_thread_registers(m), at.VALUES)
+    places = load_acquire(main_thread_registers(m), at.VALUE_PLACES)
     lanes = queue + at.COLUMN
     for i in range(count):
         h = hash_draft(queue + ld32(queue, i))
@@ -434,7 +437,7 @@ def intern_queue(m: int, queue: int, count: int, out: int) -> None:
         prefetch(table, home_table_index(h, places))
         prefetch(table, home_table_index(h, places) + 7)
     if places > at.CACHED_PLACES:
-        prefetch_likely_values(m, queue, count, out, places)
+        prefetch_intern_candidates(m, queue, count, out, places)
     new = 0
     for i in range(count):
         lane = ld32(lanes, i)
@@ -456,18 +459,18 @@ def intern_queue(m: int, queue: int, count: int, out: int) -> None:
     sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
 
 
-def next_draft(queue: int, count: int) -> int:
+def next_draft_address(queue: int, count: int) -> int:
     return queue + ld32(queue, count)
 
 
 def enqueue_draft(m: int, queue: int, count: int, lane: int, out: int) -> int:
     """Add the next draft to a queue of ``count``, and return how many are then waiting."""
-    end = ld32(queue, count) + ITEMS + 4 * ld32(next_draft(queue, count), 1)
+    end = ld32(queue, count) + ITEMS + 4 * ld32(next_draft_address(queue, count), 1)
     sto32(queue + at.COLUMN, count, lane)
     sto32(queue, count + 1, end)
     if end < 4 * at.COLUMN:
         return count + 1
-    intern_queue(m, queue, count + 1, out)
+    intern_queued_drafts(m, queue, count + 1, out)
     return 0
 
 
@@ -515,7 +518,7 @@ def radix_sort(p: int, count: int) -> None:
         to = other
 
 
-def sort_by_rank(p: int, count: int) -> int:
+def branchless_sort_and_deduplicate(p: int, count: int) -> int:
     """Sort a short list without jumps, and return its length without duplicates. The place of an
     item is the number of smaller ones, so duplicates leave gaps, which are then closed."""
     gap = -1 << 31
@@ -535,12 +538,12 @@ def sort_by_rank(p: int, count: int) -> int:
     return kept
 
 
-def finish_set_draft(m: int, to: int, count: int) -> int:
+def sort_items_into_set(m: int, to: int, count: int) -> int:
     """Sort and deduplicate the items of a draft, and make it a set."""
     p = to + ITEMS
     if 2 < count <= at.MOST_RANKED:
         sto(m, at.WORK, ld(m, at.WORK) + 3 * count)
-        return finish_draft(to, SET, sort_by_rank(p, count))
+        return write_value_header(to, SET, branchless_sort_and_deduplicate(p, count))
     sort(m, p, count, 0)
     kept = min(count, 1)
     for i in range(1, count):
@@ -549,14 +552,14 @@ def finish_set_draft(m: int, to: int, count: int) -> int:
         sto32(p, kept, v)
         kept += new
     sto(m, at.WORK, ld(m, at.WORK) + 6 * count)
-    return finish_draft(to, SET, kept)
+    return write_value_header(to, SET, kept)
 
 
 def function_shape_for_domain(m: int, domain: int) -> int:
     """Return the shape of the functions on a set. They are tuples if the set is 1..n."""
-    keys = owner(m, domain)
-    for i in range(own_size(m, keys)):
-        if own_item(m, keys, i) != 2 * i + 3:
+    keys = block_holding_items(m, domain)
+    for i in range(block_item_count(m, keys)):
+        if block_item(m, keys, i) != 2 * i + 3:
             return domain
     return TUPLE
 
@@ -565,13 +568,13 @@ def function_shape_for_domain(m: int, domain: int) -> int:
 def element_index(m: int, s: int, v: int) -> int:
     """Return the index of a value in a set, or -1."""
     low = 0
-    s = owner(m, s)
-    count = own_size(m, s)
+    s = block_holding_items(m, s)
+    count = block_item_count(m, s)
     while count > 32:
         half = count >> 1
-        low += half & ((own_item(m, s, low + half) - v - 1) >> 63)
+        low += half & ((block_item(m, s, low + half) - v - 1) >> 63)
         count -= half
-    p = own_items(m, s) + 4 * low
+    p = block_items_address(m, s) + 4 * low
     i = ctz(equal_mask16(p, v) | equal_mask16(p + 64 * (count > 16), v) << 16)
     return low + i | (count - 1 - i) >> 63
 
@@ -582,7 +585,7 @@ def argument_index(m: int, f: int, v: int) -> int:
     if of > FUNCTION and v != BAD:
         return element_index(m, of, v)
     if of == TUPLE and v != BAD:
-        count = own_size(m, f)
+        count = block_item_count(m, f)
         return (v >> 1) - 1 if v & 1 and 0 < v >> 1 <= count else -1
     return -2
 
@@ -593,7 +596,7 @@ def derived_cache_entry(m: int, key: int) -> int:
     return ld(m, at.DERIVED) + 16 * lshr(wmul(key, at.MIX), 64 - at.DERIVED_BITS)
 
 
-def permute_or_order(m: int, v: int, by: int, to: int) -> int:
+def permute_or_sort_set(m: int, v: int, by: int, to: int) -> int:
     """Return a value with its model values permuted by the function ``by``.
 
     If ``by`` is 0, return the elements of a set as a tuple in the order of CHOOSE.
@@ -610,16 +613,16 @@ def permute_or_order(m: int, v: int, by: int, to: int) -> int:
             entry,
             1,
             intern_if_draft(
-                m, apply_permutation(m, v, by, to) if by else draft_in_choose_order(m, v, to), to
+                m, apply_permutation(m, v, by, to) if by else list_in_choose_order(m, v, to), to
             ),
         )
         sto(entry, 0, key)
     return ld(entry, 1)
 
 
-def draft_in_choose_order(m: int, s: int, to: int) -> int:
+def list_in_choose_order(m: int, s: int, to: int) -> int:
     sort(m, to + ITEMS, size(m, s), copy(to + ITEMS, items(m, s), size(m, s)))
-    return finish_draft(to, TUPLE, size(m, s))
+    return write_value_header(to, TUPLE, size(m, s))
 
 
 def string_rank_in_tlc_order(m: int, v: int) -> int:
@@ -636,7 +639,7 @@ def nth_key_in_choose_order(m: int, f: int, i: int, to: int) -> int:
     """Return the element of a function's domain that has this position in the order of CHOOSE."""
     if shape(m, f) == TUPLE:
         return 2 * i + 3
-    return item(m, permute_or_order(m, shape(m, f), 0, to), i)
+    return item(m, permute_or_sort_set(m, shape(m, f), 0, to), i)
 
 
 def compare_values(m: int, a: int, b: int, to: int) -> int:
@@ -653,13 +656,15 @@ def compare_values(m: int, a: int, b: int, to: int) -> int:
     if of >= SET and size(m, a) != size(m, b):
         return size(m, a) - size(m, b)
     if of == SET:
-        return compare_values(m, permute_or_order(m, a, 0, to), permute_or_order(m, b, 0, to), to)
+        return compare_values(
+            m, permute_or_sort_set(m, a, 0, to), permute_or_sort_set(m, b, 0, to), to
+        )
     for i in range(size(m, a) if shape(m, a) != shape(m, b) else 0):
         if nth_key_in_choose_order(m, a, i, to) != nth_key_in_choose_order(m, b, i, to):
             return compare_values(
                 m, nth_key_in_choose_order(m, a, i, to), nth_key_in_choose_order(m, b, i, to), to
             )
-    keys = permute_or_order(m, shape(m, a), 0, to) if shape(m, a) > FUNCTION else BAD
+    keys = permute_or_sort_set(m, shape(m, a), 0, to) if shape(m, a) > FUNCTION else BAD
     for i in range(min(size(m, a), size(m, b))):
         j = element_index(m, shape(m, a), item(m, keys, i)) if keys else i
         if item(m, a, j) != item(m, b, j):
@@ -674,14 +679,14 @@ def apply_permutation(m: int, v: int, by: int, to: int) -> int:
     if of == at.MODEL:
         i = element_index(m, shape(m, by), v)
         return v if i < 0 else item(m, by, i)
-    new = permute_or_order(m, of, by, to) if of > FUNCTION else of
+    new = permute_or_sort_set(m, of, by, to) if of > FUNCTION else of
     count = size(m, v)
     parts = items(m, v)
     keys = items(m, of) if of > FUNCTION else 0
     free = to + ITEMS + 4 * count
     for i in range(count):
-        j = element_index(m, new, permute_or_order(m, ld32(keys, i), by, free)) if keys else i
+        j = element_index(m, new, permute_or_sort_set(m, ld32(keys, i), by, free)) if keys else i
         part = ld32(parts, i)
-        sto32(to + ITEMS, max(j, 0), part if part & 1 else permute_or_order(m, part, by, free))
+        sto32(to + ITEMS, max(j, 0), part if part & 1 else permute_or_sort_set(m, part, by, free))
     sto(m, at.WORK, ld(m, at.WORK) + 8 * count)
-    return finish_set_draft(m, to, count) if of == SET else finish_draft(to, new, count)
+    return sort_items_into_set(m, to, count) if of == SET else write_value_header(to, new, count)

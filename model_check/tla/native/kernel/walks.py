@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from . import layout as at
 from .batch import begin_batch, count_batches
-from .control import evaluate_into
+from .control import evaluate_into_column
 from .layout import BAD, COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .random_steps import scramble_hash
-from .steps import load_parents, load_state_variables, set_tlcget_level, step_address
-from .threads import main_thread
+from .steps import load_state_variables, load_states_to_expand, set_tlcget_level, step_address
+from .threads import main_thread_registers
 from .values import copy, fill, hash_items, items_equal
 from .words import ld, ld32, mod, sto, sto32
 
@@ -26,7 +26,7 @@ def draw_steps(m: int, w: int, lanes: int, count: int, steps: int) -> int:
     load_state_variables(
         m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), ld(m, at.ALL_LANES), lanes, count
     )
-    evaluate_into(m, ld(w, at.DRAW), lanes, count, steps, steps + COLUMN)
+    evaluate_into_column(m, ld(w, at.DRAW), lanes, count, steps, steps + COLUMN)
     drawn = 0
     for i in range(count):
         lane = ld32(lanes, i)
@@ -49,17 +49,17 @@ def check_drawn_steps(m: int, lanes: int, count: int, steps: int, out: int) -> N
     free = out + 4 * COLUMN
     if ld(m, at.STEP_HOLDS):
         load_state_variables(m, 1, step_address(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
-        evaluate_into(m, ld(m, at.STEP_HOLDS), lanes, count, out, free)
-        evaluate_into(m, ld(m, at.ALLOWED), lanes, count, out + COLUMN, free)
+        evaluate_into_column(m, ld(m, at.STEP_HOLDS), lanes, count, out, free)
+        evaluate_into_column(m, ld(m, at.ALLOWED), lanes, count, out + COLUMN, free)
     else:
         fill(out, TRUE, 2 * COLUMN >> 2)
     set_tlcget_level(m, 1)
     load_state_variables(m, 0, step_address(m, 0), ld(m, STEP_BYTES), steps, lanes, count)
-    evaluate_into(m, ld(m, at.HOLDS), lanes, count, out + 2 * COLUMN, free)
-    evaluate_into(m, ld(m, at.WITHIN), lanes, count, out + 3 * COLUMN, free)
+    evaluate_into_column(m, ld(m, at.HOLDS), lanes, count, out + 2 * COLUMN, free)
+    evaluate_into_column(m, ld(m, at.WITHIN), lanes, count, out + 3 * COLUMN, free)
 
 
-def keep_untaken_steps(m: int, steps: int) -> int:
+def drop_drawn_steps_from_list(m: int, steps: int) -> int:
     """Leave in ORDER the steps that differ from the one that their walk has drawn, and count them.
     ``steps`` has the drawn ones."""
     order = ld(m, at.ORDER)
@@ -87,16 +87,16 @@ def check_untaken_steps(m: int, total: int, free: int) -> None:
             set_tlcget_level(m, 0)
             load_state_variables(m, 0, ld(m, at.PARENTS), 4 * ld(m, WIDTH), sources, every, count)
             load_state_variables(m, 1, step_address(m, 0), ld(m, STEP_BYTES), steps, every, count)
-            evaluate_into(m, ld(m, at.STEP_HOLDS), every, count, holds, holds + COLUMN)
+            evaluate_into_column(m, ld(m, at.STEP_HOLDS), every, count, holds, holds + COLUMN)
         set_tlcget_level(m, 1)
         load_state_variables(m, 0, step_address(m, 0), ld(m, STEP_BYTES), steps, every, count)
-        evaluate_into(m, ld(m, at.HOLDS), every, count, holds + COLUMN, holds + 2 * COLUMN)
+        evaluate_into_column(m, ld(m, at.HOLDS), every, count, holds + COLUMN, holds + 2 * COLUMN)
         for i in range(count):
             if ld32(holds, i) != TRUE or ld32(holds + COLUMN, i) != TRUE:
                 sto32(ld(m, at.STACK) + at.DOUBTED, ld32(sources, i), 1)
 
 
-def move_walk(m: int, w: int, walk: int, row: int, outcome: int) -> None:
+def set_next_state_of_walk(m: int, w: int, walk: int, row: int, outcome: int) -> None:
     """Give a walk its next state. The rows beside it may belong to another thread."""
     sto32(ld(w, at.OUTCOMES_AFTER), walk, outcome)
     to = ld(w, at.ROWS_AFTER) + ld(m, at.ROW_BYTES) * walk
@@ -110,7 +110,7 @@ def count_walk_step(m: int, walk: int, action: int) -> None:
     sto(totals, 2, walk)
 
 
-def record_visit(m: int, row: int, action: int, verdict: int) -> None:
+def record_visited_state(m: int, row: int, action: int, verdict: int) -> None:
     """Append a record of a state that a walk has reached."""
     used = ld(m, at.RECORDS_USED)
     if used == ld(m, at.RECORDS_ROOM):
@@ -136,15 +136,15 @@ def take_drawn_steps(m: int, w: int, lanes: int, count: int, steps: int, checks:
         within = ld32(checks + 3 * COLUMN, lane) if allowed == TRUE else allowed
         passes = ld32(checks, lane) == TRUE and ld32(checks + 2 * COLUMN, lane) == TRUE
         if not passes or within == BAD or ld32(ld(m, at.STACK) + at.DOUBTED, lane):
-            move_walk(m, w, walk, row, at.SUSPECT - action)
+            set_next_state_of_walk(m, w, walk, row, at.SUSPECT - action)
             continue
         count_walk_step(m, walk, action)
         if allowed == TRUE:
-            record_visit(m, row, action, at.IS_OUTSIDE if within == FALSE else at.IS_INSIDE)
+            record_visited_state(m, row, action, at.IS_OUTSIDE if within == FALSE else at.IS_INSIDE)
         elif not items_equal(row, ld(m, at.PARENTS) + 4 * ld(m, WIDTH) * lane, ld(m, WIDTH)):
-            sto(main_thread(m), at.CUT, 1)
+            sto(main_thread_registers(m), at.CUT, 1)
         if within == TRUE:
-            move_walk(m, w, walk, row, action)
+            set_next_state_of_walk(m, w, walk, row, action)
         else:
             sto32(row, -2, ld32(rejected, lane))
             sto32(rejected, lane, ld32(steps, lane) + 1)
@@ -165,7 +165,7 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
     for part in range(count_batches(end - first)):
         start = first + LANES * part
         stop = min(start + LANES, end)
-        load_parents(m, ld(w, at.ROWS_BEFORE), ld(w, at.OUTCOMES_BEFORE), start, stop)
+        load_states_to_expand(m, ld(w, at.ROWS_BEFORE), ld(w, at.OUTCOMES_BEFORE), start, stop)
         count = ld(m, at.PARENT_COUNT)
         for lane in range(count):
             seed = ld(ld(w, at.SEEDS), ld32(ld(m, at.POSITIONS), lane))
@@ -176,7 +176,7 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
         sto(m, at.STEPS_USED, 0)
         while count:
             count = draw_steps(m, w, lanes, count, steps)
-            untaken = keep_untaken_steps(m, steps)
+            untaken = drop_drawn_steps_from_list(m, steps)
             check_drawn_steps(m, lanes, count, steps, steps + COLUMN)
             check_untaken_steps(m, untaken, steps + 5 * COLUMN)
             count = take_drawn_steps(m, w, lanes, count, steps, steps + COLUMN)

@@ -14,6 +14,8 @@ __all__ = [
     "FACTORS",
     "PAIR_FACTORS",
     "add_pair_hashes8",
+    "call_function_pointer",
+    "call_node_function_pointer",
     "compare_and_swap",
     "copy8",
     "ctz",
@@ -24,8 +26,7 @@ __all__ = [
     "fill8",
     "gather",
     "hash_half_words8",
-    "invoke",
-    "invoke_node",
+    "high_bits_match_mask8",
     "ld",
     "ld8",
     "ld32",
@@ -34,7 +35,6 @@ __all__ = [
     "lshr",
     "match_or_empty_mask8",
     "mod",
-    "near_match_mask8",
     "popcount",
     "prefetch",
     "prefetch_l2",
@@ -93,13 +93,13 @@ def compare_and_swap(p: int, old: int, new: int) -> int:
     return same
 
 
-def near_match_mask8(p: int, x: int, most: int) -> int:
+def high_bits_match_mask8(p: int, x: int, most: int) -> int:
     return sum((0 <= ld(p, i) ^ x <= most) << i for i in range(8))
 
 
 def match_or_empty_mask8(p: int, x: int, most: int) -> int:
     """Each word is read once, so one that another thread fills with ``x`` is not missed."""
-    return near_match_mask8(p, x, most) | near_match_mask8(p, 0, 0)
+    return high_bits_match_mask8(p, x, most) | high_bits_match_mask8(p, 0, 0)
 
 
 def prefetch(p: int, i: int) -> None:
@@ -110,12 +110,14 @@ def prefetch_l2(p: int) -> None:
     """Prefetch into the second-level cache, which can wait for more lines at once."""
 
 
-def invoke(function: int, a: int, b: int) -> int:
+def call_function_pointer(function: int, a: int, b: int) -> int:
     """Call the function at an address."""
     return int(BINARY(function)(a, b))
 
 
-def invoke_node(function: int, m: int, n: int, lanes: int, count: int, out: int, free: int) -> int:
+def call_node_function_pointer(
+    function: int, m: int, n: int, lanes: int, count: int, out: int, free: int
+) -> int:
     return int(CFUNCTYPE(c_int64, *[c_int64] * 6)(function)(m, n, lanes, count, out, free))
 
 
