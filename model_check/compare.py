@@ -18,7 +18,7 @@ from ..spec.lang.errors import Unsupported, UsageError
 from ..spec.lang.model import Model, constants_of
 from ..spec.lang.protocol import Protocol, fields_of, methods_of
 from .answers.counterexample import behaviour_of
-from .backends.codec import all_records
+from .backends.codec import all_record_sorts
 from .backends.interpret import Interpreter
 from .explore.property_checks import PropertyChecker
 from .explore.resources import NO_RESOURCES
@@ -53,7 +53,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
                 f"{base.protocol.__name__} has; a variant is compared with what it extends"
             )
         theirs, ours = read(base.protocol, base), read(mine.protocol, mine)
-        records = tuple(dict.fromkeys([*all_records(ours), *all_records(theirs)]))
+        records = tuple(dict.fromkeys([*all_record_sorts(ours), *all_record_sorts(theirs)]))
         self.mine = Interpreter(replace(ours, records=records), mine)
         base.universe()  # raises if the first needs a size or a constant that is not given
         self.base = self.make_compatible_interpreter(theirs, base.protocol)

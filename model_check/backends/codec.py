@@ -55,7 +55,7 @@ from ..ir.sorts import (
     string_for_enum_member,
 )
 
-__all__ = ["Codec", "State", "Value", "all_records", "referenced_classes"]
+__all__ = ["Codec", "State", "Value", "all_record_sorts", "referenced_classes"]
 
 Value = Any
 """A value of the interpreter; see the table above."""
@@ -64,11 +64,11 @@ State = tuple[Value, ...]
 """The values of the fields, in order of declaration."""
 
 
-def all_records(spec: n.Spec) -> tuple[RecordSort, ...]:
+def all_record_sorts(spec: n.Spec) -> tuple[RecordSort, ...]:
     """Return the record classes of a specification and then those of what it refines, each once."""
     found = dict.fromkeys(spec.records)
     for r in spec.refinements:
-        found.update(dict.fromkeys(all_records(r.abstract)))
+        found.update(dict.fromkeys(all_record_sorts(r.abstract)))
     return tuple(found)
 
 
@@ -92,7 +92,7 @@ class Codec:
         self.model = model
         self.protocol = model.protocol if protocol is None else protocol
         self.universe = model.universe() if universe is None else universe
-        self.records = all_records(spec) if records is None else records
+        self.records = all_record_sorts(spec) if records is None else records
         self.tags = {record: tag for tag, record in enumerate(self.records)}
         self._elements = {s.__name__: pool for s, pool in self.universe.elements.items()}
 

@@ -18,7 +18,13 @@ from ...spec.lang.errors import Span
 from ..explore.system import State, Transition
 from ..ir import nodes as n
 from ..ir.sorts import BOOL
-from ..ir.walk import children, map_children, map_statement, statements_in, subexpressions
+from ..ir.walk import (
+    children,
+    map_children,
+    map_statement_expressions,
+    statements_in,
+    subexpressions,
+)
 from ..passes.inline_effects import inline_effects
 from .interpret import Interpreter, execute_generated_source
 from .python import emit_module
@@ -117,7 +123,7 @@ class InstrumentedInterpreter:
                         s, domain=parts(s.domain), body=self._instrument_block(s.body, s.span)
                     )
                 case _:
-                    changed = map_statement(parts, s)
+                    changed = map_statement_expressions(parts, s)
             if s.span.line and s.span not in counted:  # one line may be lowered to many statements
                 counted.add(s.span)
                 result.append(

@@ -33,7 +33,7 @@ from ..passes.inline_effects import inline_effects
 from ..passes.memoise import memoise_per_spec
 from ..passes.premise import premise_of
 from ..passes.strict_quantifiers import order_dependent_spans
-from .codec import Codec, all_records
+from .codec import Codec, all_record_sorts
 from .prelude import UnexpectedNoneError
 from .python import GeneratedFunction, GeneratedModule, emit_module
 from .state_layout import StateLayout
@@ -76,7 +76,7 @@ class Interpreter:
         self.read = spec
         self.spec = _inline_effects_checked(spec)
         universe = None if refined_by is None else refined_by.codec.universe
-        records = all_records(spec) if refined_by is None else refined_by.codec.records
+        records = all_record_sorts(spec) if refined_by is None else refined_by.codec.records
         self.codec: Codec = Codec(
             self.spec, model, protocol=self.protocol, universe=universe, records=records
         )
@@ -164,7 +164,7 @@ class Interpreter:
             self._functions[self._emitted.helpers[name].name] = function
 
     @cached_property
-    def _guard_counters(self) -> dict[str, Callable[..., None]]:
+    def _guard_counting_actions(self) -> dict[str, Callable[..., None]]:
         actions = replace(self.spec, properties=(), refinements=())
         emitted = emit_module(actions, self.codec, self.cells, {}, {}, counting=True)
         result = self._load_module(emitted)
@@ -235,12 +235,16 @@ class Interpreter:
         try:
             steps: list[Transition] = self._successors(state)
         except Exception as error:
-            self._raise_explained_error(error, partial(_run_all_successors, self.decode(state)))
+            self._raise_explained_error(
+                error, partial(_compute_successors_in_plain_python, self.decode(state))
+            )
         if self._bounds.has_bounds and not all(
             self._bounds.is_within_bounds(_as_cells(t.target)) for t in steps
         ):
             beyond = InternalError("engines disagree on the bounds of the model")
-            self._raise_explained_error(beyond, partial(_run_all_successors, self.decode(state)))
+            self._raise_explained_error(
+                beyond, partial(_compute_successors_in_plain_python, self.decode(state))
+            )
         return steps
 
     def successor_tuples(self, state: State) -> Sequence[tuple[str, Any, State]]:
@@ -273,7 +277,7 @@ class Interpreter:
                     broken.append(name)
         except Exception as error:
             self._raise_explained_error(
-                error, partial(_evaluate_property, name, self.decode(state), None)
+                error, partial(_evaluate_property_in_plain_python, name, self.decode(state), None)
             )
         return broken
 
@@ -303,7 +307,7 @@ class Interpreter:
                     false.append(name)
         except Exception as error:
             self._raise_explained_error(
-                error, partial(_evaluate_property, name, self.decode(state), None)
+                error, partial(_evaluate_property_in_plain_python, name, self.decode(state), None)
             )
         return false
 
@@ -319,7 +323,13 @@ class Interpreter:
                     broken.append(name)
         except Exception as error:
             self._raise_explained_error(
-                error, partial(_evaluate_property, name, self.decode(state), self.decode(target))
+                error,
+                partial(
+                    _evaluate_property_in_plain_python,
+                    name,
+                    self.decode(state),
+                    self.decode(target),
+                ),
             )
         return broken
 
@@ -441,14 +451,16 @@ class Interpreter:
 
     # -------------------------------------------------------------------------- diagnosis
     def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
-        count = self._guard_counters[action]
+        count = self._guard_counting_actions[action]
         guards = self._emitted.guards[action]
         asked, held = [0] * len(guards), [0] * len(guards)
         for state in states:
             try:
                 count(state, asked, held)
             except Exception as error:
-                self._raise_explained_error(error, partial(_run_all_successors, self.decode(state)))
+                self._raise_explained_error(
+                    error, partial(_compute_successors_in_plain_python, self.decode(state))
+                )
         # A guard after an early return is in the IR once for each path that leads to it.
         counts: dict[Hashable, GuardStatistics] = {}
         for i, guard in enumerate(guards):
@@ -567,12 +579,12 @@ def _as_cells(state: State) -> tuple[Any, ...]:
     return cast("tuple[Any, ...]", state)
 
 
-def _run_all_successors(state: Snapshot, plain: Execution) -> None:
+def _compute_successors_in_plain_python(state: Snapshot, plain: Execution) -> None:
     for _ in plain.successors(state):
         pass
 
 
-def _evaluate_property(
+def _evaluate_property_in_plain_python(
     name: str, state: Snapshot, after: Snapshot | None, plain: Execution
 ) -> None:
     plain.holds(name, state, after)

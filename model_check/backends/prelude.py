@@ -21,11 +21,11 @@ __all__ = [
     "check_narrowing",
     "check_nonnegative_index",
     "discard",
+    "in_canonical_order",
     "put",
     "raise_negative_index",
     "reduce",
     "require_not_none",
-    "sort_elements",
     "transitions",
 ]
 
@@ -166,7 +166,7 @@ def bag_of(elements: Iterable[Any]) -> Bag:
     return frozenset(counts.items())
 
 
-def sort_elements(elements: Iterable[Any]) -> tuple[Any, ...]:
+def in_canonical_order(elements: Iterable[Any]) -> tuple[Any, ...]:
     """Return the elements of a set in an order that is the same in every Python process.
 
     The order of a frozenset depends on hashes, and the hash of None is an address before Python

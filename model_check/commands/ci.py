@@ -35,13 +35,13 @@ from ..frontend.file_listing import (
     describe_unlisted_protocols,
     list_models_and_proofs,
 )
-from ..frontend.importing import InterferenceError
+from ..frontend.importing import CrossFileInterferenceError
 from ..frontend.specification_files import (
     explain_skipped_files,
     files_without_models,
     find_specifications,
 )
-from ..frontend.unused_code_warnings import warn_of_unused
+from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..text_files import read_text, write_text
 from .arguments import Duration
 from .options import Options
@@ -168,12 +168,14 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 name = keys.key_for(subject, *asked)
                 if options.strict and isinstance(found, FoundModel):  # looks at other files too
-                    name = keys.key_for(subject, *asked, *map(repr, warn_of_unused(found.model)))
+                    name = keys.key_for(
+                        subject, *asked, *map(repr, warn_of_unused_code(found.model))
+                    )
                 questions.append(Job(found, at, name if is_cacheable(subject) else None))
             for reason in describe_unlisted_protocols(file):
                 click.echo(f"warning: {reason}, so it was not checked")
                 mistakes += [unchecked_protocol_entry(file, reason)] * options.strict
-        except InterferenceError:
+        except CrossFileInterferenceError:
             raise  # the jobs so far no longer match their cache keys
         except BallotproofError as error:
             from .report_entries import make_error_entries  # noqa: PLC0415  # brings the engines

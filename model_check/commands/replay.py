@@ -17,7 +17,7 @@ from ..answers.json_output import ReplayedStateJson, ReplayJson
 from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, exit_code_of_kind, worst_exit_code
 from ..explore.property_checks import PropertyKind
-from ..frontend.discover import FoundModel, find_models, find_protocol, models_for
+from ..frontend.discover import FoundModel, find_models, find_protocol, own_or_inherited_models
 from ..tla_model import FoundModule, TlaModel, is_tla, run_with_large_stack_if_tla
 from .common import echo_lines
 from .options import Options
@@ -154,7 +154,10 @@ def _replay_document(
         return model, behaviour, replay(replace(model, deadlock=deadlock), behaviour)
     shown = protocol.__name__
     own = getattr(sys.modules[protocol.__module__], "MODELS", ())
-    models = [one.model for one in models_for(protocol, shown, [FoundModel(shown, m) for m in own])]
+    models = [
+        one.model
+        for one in own_or_inherited_models(protocol, shown, [FoundModel(shown, m) for m in own])
+    ]
     if document.meta.sizes:
         models = [model_from_meta(document.meta, protocol)]
     found: tuple[Model, Behaviour, Replay] | None = None

@@ -115,7 +115,7 @@ def stores_parameter_in_field(action: ast.AST, field: str, name: str) -> bool:
     return any(isinstance(x, ast.Call) and ast.unparse(x) in sending for x in ast.walk(action))
 
 
-def suggest_all_values(sort: ir.Sort) -> str:
+def suggest_all_values_call(sort: ir.Sort) -> str:
     """Write the call of ``all_values`` for a record or a union, with the bounds that it needs."""
     parts: list[ir.Sort] = list(ir.records_of(sort))
     for part in parts:  # the list grows during iteration
@@ -247,7 +247,7 @@ CALLS = {
 }
 
 
-def _advise_on_call(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_unsupported_call(node: ast.AST, values: Values, ask: Ask) -> str | None:
     name = values["name"]
     value = ask(name)
     if isinstance(value, type):
@@ -302,7 +302,7 @@ STATEMENTS = {
 }
 
 
-def _advise_on_statement(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_unsupported_statement(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return STATEMENTS.get(values["statement"])
 
 
@@ -366,7 +366,7 @@ def _parse_map_key_type(type_: str) -> str | None:
     return found.group(1) if found else None
 
 
-def _advise_on_iteration(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_non_iterable(node: ast.AST, values: Values, ask: Ask) -> str | None:
     key = _parse_map_key_type(str(values["type"]))
     return f"iterate over its keys: `for k in {key}`" if key is not None else None
 
@@ -394,7 +394,7 @@ def _advise_on_dict(node: ast.AST, values: Values, ask: Ask) -> str | None:
 
 
 # ---------------------------------------------------------------------------------------- values
-def _advise_on_condition(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_non_boolean_condition(node: ast.AST, values: Values, ask: Ask) -> str | None:
     text, type_ = ast.unparse(node), values["type"]
     if isinstance(cls := ask(type_), type) and issubclass(cls, Sort):
         return f"compare it, as in `{text} == other`: every element counts as true in Python"
@@ -454,7 +454,7 @@ def _advise_on_is_operator(node: ast.AST, values: Values, ask: Ask) -> str | Non
             return None
 
 
-def _advise_on_expression(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_unsupported_expression(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.UnaryOp(op=ast.Invert(), operand=operand):
             return f"write `not {ast.unparse(operand)}` to negate a bool"
@@ -505,19 +505,19 @@ ADVICE: dict[Diagnostic, Callable[[ast.AST, Values, Ask], str | None]] = {
     Diagnostic.ARGUMENT_COUNT: _advise_on_argument_count,
     Diagnostic.ARITHMETIC: _advise_on_arithmetic,
     Diagnostic.ASSIGN_TARGET: _advise_on_assignment_target,
-    Diagnostic.CONDITION_NOT_BOOL: _advise_on_condition,
+    Diagnostic.CONDITION_NOT_BOOL: _advise_on_non_boolean_condition,
     Diagnostic.DICT_DISPLAY: _advise_on_dict,
     Diagnostic.EXPECTED: _advise_on_type_mismatch,
-    Diagnostic.EXPRESSION: _advise_on_expression,
+    Diagnostic.EXPRESSION: _advise_on_unsupported_expression,
     Diagnostic.EXPRESSION_STATEMENT: _advise_on_unused_expression,
-    Diagnostic.FOREIGN_CALL: _advise_on_call,
+    Diagnostic.FOREIGN_CALL: _advise_on_unsupported_call,
     Diagnostic.FOREIGN_OBJECT: _advise_on_python_object,
     Diagnostic.INCOMPARABLE: _advise_on_incomparable_types,
     Diagnostic.IS_NOT_NONE: _advise_on_is_operator,
     Diagnostic.LIST_DISPLAY: _advise_on_list,
-    Diagnostic.NOT_ITERABLE: _advise_on_iteration,
+    Diagnostic.NOT_ITERABLE: _advise_on_non_iterable,
     Diagnostic.NO_FIELD: _advise_on_missing_field,
     Diagnostic.NO_ORDER: _advise_on_unordered_sort,
     Diagnostic.SET_METHOD: _advise_on_collection_method,
-    Diagnostic.STATEMENT: _advise_on_statement,
+    Diagnostic.STATEMENT: _advise_on_unsupported_statement,
 }

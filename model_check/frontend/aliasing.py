@@ -3,8 +3,9 @@
 Unless it is declared, such a set has the sort of a frozenset, so :mod:`.shared_mutation` does not
 see it. The invariant is that it is only ever an operand or the value of a local. Each expression is
 checked with :func:`may_be_untracked_mutable_set`, and each assignment of a local with
-:func:`is_tracked_binding`; both accept listed forms only. Then ``x |= y`` means ``x = x | y``
-unless :func:`find_live_alias` finds another local, or a running loop, that refers to the same set.
+:func:`are_aliases_of_binding_tracked`; both accept listed forms only. Then ``x |= y`` means
+``x = x | y`` unless :func:`find_live_alias` finds another local, or a running loop, that refers to
+the same set.
 """
 
 from __future__ import annotations
@@ -18,12 +19,12 @@ from .python_sorts import MutableSetSort
 from .scope import Scope
 
 __all__ = [
+    "are_aliases_of_binding_tracked",
     "find_live_alias",
     "is_certainly_set",
     "is_mutable_set",
-    "is_tracked_binding",
     "may_be_untracked_mutable_set",
-    "record_set_locals",
+    "note_locals_bound_to_sets",
 ]
 
 
@@ -83,12 +84,12 @@ def may_be_untracked_mutable_set(node: ast.expr, scope: Scope) -> bool:
     return any(is_mutable_set(x, scope) for x in operands)
 
 
-def is_tracked_binding(function: ast.AST, name: str, value: ast.expr) -> bool:
+def are_aliases_of_binding_tracked(function: ast.AST, name: str, value: ast.expr) -> bool:
     """Return whether :func:`find_live_alias` knows each second name that this binding creates."""
     return not _possibly_aliased_names(value) or (name, value) in _find_bindings(function)
 
 
-def record_set_locals(block: ast.stmt, scope: Scope) -> None:
+def note_locals_bound_to_sets(block: ast.stmt, scope: Scope) -> None:
     """Record every local that a statement may bind to a set, in any iteration of a loop."""
     bindings = list(_find_bindings(block))
     while new := {x for x, value in bindings if is_mutable_set(value, scope)} - scope.names.sets:

@@ -38,7 +38,7 @@ from .python_sorts import (
     MutableRecordSort,
     MutableSetSort,
     NamedTupleSort,
-    NestedSetSort,
+    NonFieldSetSort,
     is_hashable,
 )
 from .special_methods import RECORD_BASE_ADVICE, check_value_class
@@ -73,7 +73,7 @@ class AnnotationTranslator:
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name
 
     @property
-    def has_new_sorts(self) -> bool:
+    def has_inferred_new_sorts(self) -> bool:
         """Whether this translation has inferred more than it started with."""
         return any(self.local_sorts.get(x) != sort for x, sort in self.new_locals.items())
 
@@ -91,7 +91,7 @@ class AnnotationTranslator:
         known = (*self.records.items(), *self.elements.items(), *self.enums.items())
         return next((cls for cls, its in known if its == sort), None)
 
-    def hashable_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def translate_hashable_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of the elements of a set, or of the keys of a dict."""
         if not is_hashable(sort := self.value_sort(annotation, fail)):
             raise fail(Diagnostic.UNHASHABLE, type=show_type(annotation))
@@ -105,10 +105,12 @@ class AnnotationTranslator:
         if origin is deque and len(arguments) == 1:
             return DequeSort(self.value_sort(arguments[0], fail))
         if origin in (set, Set) and len(arguments) == 1:
-            of = self.hashable_sort(arguments[0], fail)
-            return MutableSetSort(of) if origin is set else NestedSetSort(of)
+            of = self.translate_hashable_type(arguments[0], fail)
+            return MutableSetSort(of) if origin is set else NonFieldSetSort(of)
         if origin in (dict, Map) and len(arguments) == 2:
-            key = (self.key_sort if origin is Map else self.hashable_sort)(arguments[0], fail)
+            key = (self.key_sort if origin is Map else self.translate_hashable_type)(
+                arguments[0], fail
+            )
             return DictSort(key, self.value_sort(arguments[1], fail), origin is Map)
         return None
 
@@ -133,7 +135,7 @@ class AnnotationTranslator:
         if origin is tuple and arguments:
             return ir.TupleSort(tuple(self.value_sort(a, fail) for a in arguments))
         if origin is frozenset:
-            return ir.SetSort(self.hashable_sort(arguments[0], fail))
+            return ir.SetSort(self.translate_hashable_type(arguments[0], fail))
         if origin in (typing.Union, UnionType):
             rest = [a for a in arguments if a is not type(None)]
             inner = self._union_sort(rest, annotation, fail)
@@ -171,17 +173,17 @@ class AnnotationTranslator:
                 self.key_sort(arguments[0], fail), self.value_sort(arguments[1], fail)
             )
         if origin is Set:
-            return ir.SetSort(self.hashable_sort(arguments[0], fail))
+            return ir.SetSort(self.translate_hashable_type(arguments[0], fail))
         if origin is Bag:
-            return ir.BagSort(self.hashable_sort(arguments[0], fail))
+            return ir.BagSort(self.translate_hashable_type(arguments[0], fail))
         if origin is Network:
-            return self.hashable_sort(arguments[0], fail)
-        return self.variable_sort(annotation, fail)
+            return self.translate_hashable_type(arguments[0], fail)
+        return self.field_or_local_sort(annotation, fail)
 
-    def variable_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def field_or_local_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of a whole field or local, which may also be a ``Counter``."""
         if typing.get_origin(annotation) is Counter:
-            key = self.hashable_sort(typing.get_args(annotation)[0], fail)
+            key = self.translate_hashable_type(typing.get_args(annotation)[0], fail)
             return self.register_python_sort(CounterSort(key, ir.INT))
         return self.value_sort(annotation, fail)
 
@@ -207,7 +209,7 @@ class AnnotationTranslator:
                 self.elements[cls] = ir.ElementSort(cls.__name__, issubclass(cls, TotalOrder))
         return self.elements[cls]
 
-    def iterable_sort(self, cls: type[Any]) -> ir.Sort:
+    def sort_of_iterable_class(self, cls: type[Any]) -> ir.Sort:
         """Translate a sort or enumeration class, that is, a class that can be iterated over."""
         return self.enum_sort(cls) if issubclass(cls, Enum) else self.element_sort(cls)
 

@@ -17,9 +17,9 @@ __all__ = [
     "COLLECTIONS",
     "NOTHING",
     "Facts",
+    "cast_with_type_test",
     "element_sort_of",
     "filter_by_sort",
-    "guarded_cast",
     "has_unknown_element_sort",
     "int_literal",
     "is_ordered_domain",
@@ -32,8 +32,8 @@ __all__ = [
     "strip_optional",
     "try_coerce",
     "union_of_records",
-    "unwrap_operand",
     "unwrap_optional",
+    "unwrap_with_none_check",
 ]  # fmt: skip
 
 COLLECTIONS = (ir.SetSort, ir.BagSort, ir.SeqSort)
@@ -212,7 +212,7 @@ def _coerce_elementwise(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | No
     return n.Fold(op, body, (generator,), sort, span=e.span)
 
 
-def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
+def cast_with_type_test(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | None:
     """Cast ``e`` to ``sort`` for a lookup in a collection, where a value of another sort is not an
     error: None is simply not in a set of nodes.
 
@@ -225,7 +225,7 @@ def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | Non
         result = try_coerce(e, sort)
         return None if result is None else (None, result)
     if isinstance(e.sort, ir.OptionSort):
-        absent, inner = n.IsNone(e, span=span), guarded_cast(unwrap_optional(e), sort)
+        absent, inner = n.IsNone(e, span=span), cast_with_type_test(unwrap_optional(e), sort)
         if inner is None or e.sort == NOTHING:
             return None
         test, result = inner
@@ -234,10 +234,12 @@ def guarded_cast(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr] | Non
             return (test and n.Or((absent, test), span=span)), result
         tests = [n.Not(absent, span=span), test]
     elif isinstance(sort, ir.OptionSort):
-        inner = guarded_cast(e, sort.of)
+        inner = cast_with_type_test(e, sort.of)
         return inner and (inner[0], n.Some(inner[1], sort, span=span))
     elif isinstance(sort, ir.TupleSort):
-        parts = [p for p in map(guarded_cast, _tuple_components(e), sort.items) if p is not None]
+        parts = [
+            p for p in map(cast_with_type_test, _tuple_components(e), sort.items) if p is not None
+        ]
         if len(parts) < len(sort.items):
             return None
         tests, result = (
@@ -262,7 +264,7 @@ def filter_by_sort(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
     """Filter a collection to the elements that a collection of ``sort`` can hold."""
     of = element_sort_of(e)
     each = n.Var(f"each {of}", of, span=e.span)
-    taken = guarded_cast(each, sort.of)
+    taken = cast_with_type_test(each, sort.of)
     if taken is None:
         return None
     generator = n.Generator(each.name, of, e, taken[0], span=e.span)
@@ -289,7 +291,7 @@ def unwrap_optional(e: n.Expr, *, passed_on: bool = False) -> n.Expr:
     return e
 
 
-def unwrap_operand(e: n.Expr) -> n.Expr:
+def unwrap_with_none_check(e: n.Expr) -> n.Expr:
     """Unwrap an operand for which Python raises an error if it is None. It gets a test of its own,
     because what the operation is translated to may not look at it, as in ``tuple(log)``."""
     return unwrap_optional(e, passed_on=True)

@@ -34,7 +34,7 @@ from ...spec.lang.values import Sort
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import NEVER, is_subsort
-from .advice import advise_on_diagnostic, stores_parameter_in_field, suggest_all_values
+from .advice import advise_on_diagnostic, stores_parameter_in_field, suggest_all_values_call
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
 from .cross_step_aliases import SharingFacts
@@ -42,13 +42,13 @@ from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_part
 from .scope import Scope
 
 __all__ = [
+    "AliasOfPlace",
     "Callee",
-    "HelperHasEffects",
+    "HelperHasEffectsError",
     "InPlaceChange",
     "MethodContext",
     "Missing",
     "ProtocolContext",
-    "Reference",
     "getattr_static",
     "is_record_class",
     "is_sort_or_enum",
@@ -98,7 +98,7 @@ class InPlaceChange(NamedTuple):
     stored: tuple[n.Expr, ...]
 
 
-class Reference(NamedTuple):
+class AliasOfPlace(NamedTuple):
     """A name for a place, from where the IR local ``marker`` is assigned; see :mod:`.places`."""
 
     span: Span
@@ -108,7 +108,7 @@ class Reference(NamedTuple):
     path: tuple[str, ...]
 
 
-class HelperHasEffects(Exception):
+class HelperHasEffectsError(Exception):
     """A helper with a value turns out to change something, so its calls must be expanded."""
 
 
@@ -132,7 +132,9 @@ class ProtocolContext:
     open: list[str] = field(default_factory=list)  # the stack of methods being translated
     recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
     names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
-    truth_only: set[str] = field(default_factory=set)  # helpers, see `Method.is_truth_only`
+    truth_only: set[str] = field(
+        default_factory=set
+    )  # helpers, see `Method.is_usable_only_as_condition`
     sharing: SharingFacts = field(default_factory=SharingFacts)
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
     errors: ErrorCollector = field(default_factory=ErrorCollector)
@@ -144,7 +146,7 @@ class ProtocolContext:
     # These mark nodes by the identity of their spans, which survives rewriting.
     views: dict[int, Span] = field(default_factory=dict)
     changes: dict[int, InPlaceChange] = field(default_factory=dict)
-    references: dict[int, Reference] = field(default_factory=dict)
+    references: dict[int, AliasOfPlace] = field(default_factory=dict)
     # Not translated again.
     refused: dict[Callable[..., Any], SpecError] = field(default_factory=dict)
 
@@ -207,7 +209,7 @@ class MethodContext:
         return self if self.caller is None else self.caller.outermost_caller
 
     @property
-    def is_value_helper(self) -> bool:
+    def is_in_value_returning_helper(self) -> bool:
         """Whether the statements become part of a helper that has a value."""
         return self.outermost_caller.pure is None and self.outermost_caller.result is not None
 
@@ -215,7 +217,7 @@ class MethodContext:
         """Return the IR names of the locals whose value may change."""
         return {x.name for x in scope.names.variables.values()} | self.borrowed
 
-    def make_placeholder_node(self, e: n.Expr, node: ast.AST) -> ast.expr:
+    def wrap_ir_in_ast_node(self, e: n.Expr, node: ast.AST) -> ast.expr:
         """Return a syntax node, at the place of ``node``, that is translated to ``e``."""
         result = ast.copy_location(ast.Constant(...), node)
         self.evaluated[result] = e
@@ -270,7 +272,7 @@ class MethodContext:
         error = partial(Diagnostic.PARAMETER_WITHOUT_DOMAIN.error, at, name=name, type=sort)
         if not ir.records_of(sort):
             return error(domain=domain)
-        anything = suggest_all_values(sort)
+        anything = suggest_all_values_call(sort)
         if domain == "..." or stores_parameter_in_field(self.node, domain, name):
             return error(domain=anything)
         usual = error(domain=domain)
@@ -409,13 +411,13 @@ class MethodContext:
             raise self.make_error(Diagnostic.UNKNOWN_NAME, part, name=error.name) from None
         except Exception:
             raise self.make_error(Diagnostic.FIELD_TYPE, part, type=ast.unparse(part)) from None
-        return self.declared.annotations.variable_sort(found, self.error_factory(annotation))
+        return self.declared.annotations.field_or_local_sort(found, self.error_factory(annotation))
 
     # ------------------------------------------------------------------------------ state
     def is_self(self, node: ast.expr, scope: Scope) -> bool:
         return _is_unshadowed_name(node, self.self_name, scope)
 
-    def is_next_state(self, node: ast.expr, scope: Scope) -> bool:
+    def is_next_state_parameter(self, node: ast.expr, scope: Scope) -> bool:
         return _is_unshadowed_name(node, self.after_name, scope)
 
     def read_field(self, name: str, node: ast.AST, *, after: bool = False) -> n.Expr:
@@ -436,8 +438,8 @@ class MethodContext:
         if self.pure is not None:
             name = self.outermost_caller.name
             raise self.make_error(Diagnostic.PROPERTY_WRITES, node, name=name, kind=self.pure)
-        if self.is_value_helper:
-            raise HelperHasEffects
+        if self.is_in_value_returning_helper:
+            raise HelperHasEffectsError
 
     def forget_narrowing(self, fields: Iterable[str], scope: Scope) -> None:
         """Discard the narrowed sorts of these state fields."""
@@ -487,17 +489,17 @@ class MethodContext:
         return e
 
     # ------------------------------------------------------------------------- truth values
-    def is_truth_only(self, e: n.Expr) -> bool:
+    def is_usable_only_as_condition(self, e: n.Expr) -> bool:
         """Return whether ``e`` is a bool in the IR and may be a collection in Python, as
         ``xs or ys`` is. Only a condition can use such an expression."""
         if isinstance(e, n.Call) and e.function in self.declared.truth_only:
             return True
         return (e.name if isinstance(e, n.Var) else id(e)) in self.truth_only
 
-    def mark_truth_only(self, e: n.Expr, operands: Iterable[n.Expr]) -> n.Expr:
+    def mark_usable_only_as_condition(self, e: n.Expr, operands: Iterable[n.Expr]) -> n.Expr:
         """Return ``e``, whose Python value is one of ``operands``; mark it if that may not be a
         bool."""
-        if any(x.sort != ir.BOOL or self.is_truth_only(x) for x in operands):
+        if any(x.sort != ir.BOOL or self.is_usable_only_as_condition(x) for x in operands):
             self.truth_only[id(e)] = e
         return e
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import map_children, map_statement
+from ..ir.walk import map_children, map_statement_expressions
 from .builders import (
     fresh_variable,
     make_bool_literal,
@@ -142,7 +142,7 @@ def rewrite_dicts_as_maps(d: ProtocolContext, loop: n.Loop) -> tuple[n.Stmt, ...
             case _:
                 return map_children(rewrite, e)
 
-    return tuple(map_statement(rewrite, s) for s in loop.body)
+    return tuple(map_statement_expressions(rewrite, s) for s in loop.body)
 
 
 def without_key(entries: n.Expr, key: n.Expr, scope: Scope, at: Span) -> n.Expr:

@@ -48,7 +48,7 @@ from .importing import (
     dotted_module_name,
     import_by_path,
     import_with_diagnostics,
-    refuse_interference,
+    refuse_cross_file_interference,
     refuse_module_name_clash,
 )
 from .specification_files import find_specifications, local_imports
@@ -67,8 +67,8 @@ __all__ = [
     "find_unchecked_bases",
     "import_file",
     "is_shipped",
-    "listed_in",
     "protocols_in",
+    "read_models_or_proofs_list",
     "shipped_models",
     "shipped_modules",
     "shipped_proofs",
@@ -146,13 +146,13 @@ def shipped_models(modules: Iterable[str] | None = None) -> list[FoundModel]:
     return found
 
 
-def listed_in(module: ModuleType, name: str) -> Any:
+def read_models_or_proofs_list(module: ModuleType, name: str) -> Any:
     """Return ``MODELS`` or ``PROOFS`` as the module left it: an importer may change the list."""
     return effects_of(module).lists.get(name) or getattr(module, name, ())
 
 
 def _models_of(module: ModuleType, name: str) -> list[FoundModel]:
-    models = listed_in(module, "MODELS")
+    models = read_models_or_proofs_list(module, "MODELS")
     if not isinstance(models, list | tuple) or not all(isinstance(m, Model) for m in models):
         raise Diagnostic.NO_MODELS.error(_span_of_model_list(module), name=name)
     mistakes, seen = ErrorCollector(), set()
@@ -203,7 +203,7 @@ def shipped_proofs(modules: Iterable[str] | None = None) -> list[FoundProof]:
 
 
 def _proofs_of(module: ModuleType, name: str) -> list[FoundProof]:
-    proofs = listed_in(module, "PROOFS")
+    proofs = read_models_or_proofs_list(module, "PROOFS")
     if not isinstance(proofs, list | tuple) or not all(isinstance(p, Proof) for p in proofs):
         raise Diagnostic.NO_PROOFS.error(_span_of_model_list(module, "PROOFS"), name=name)
     for proof in proofs:
@@ -412,7 +412,7 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     protocols = protocols_in(module)
     if name is not None:
         protocol = _find_protocol_class(module, name, place)
-        named = models_for(protocol, shown, models)
+        named = own_or_inherited_models(protocol, shown, models)
         if protocol in _base_protocols_without_models(
             module
         ):  # the file alone stands for its subclass
@@ -430,7 +430,7 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     refined = {getattr(x, "__abstract__", None) for p in with_models for x in vars(p).values()}
     without = [p for p in protocols if p not in with_models | extended]
     without = [p for p in without if p not in refined or _has_properties(p)]
-    found = models + [f for p in without for f in models_for(p, shown, models)]
+    found = models + [f for p in without for f in own_or_inherited_models(p, shown, models)]
     if len({f.model.protocol for f in found}) > 1:
         return [replace(f, module=f.source) for f in found]
     return found
@@ -483,7 +483,7 @@ def _is_model_defined_in(module: ModuleType, found: FoundModel) -> bool:
     )
 
 
-def models_for(
+def own_or_inherited_models(
     protocol: type[Protocol], shown: str, own: Sequence[FoundModel] = ()
 ) -> list[FoundModel]:
     """Return a protocol's own models. Without any, return those of its nearest base class that has
@@ -536,7 +536,7 @@ def import_file(file: Path) -> ModuleType:
     module = _import_target(str(file))[1]
     for name, path in [(module.__name__, file), *local_imports(file)]:
         refuse_module_name_clash(name, path)
-    refuse_interference(module)
+    refuse_cross_file_interference(module)
     return module
 
 

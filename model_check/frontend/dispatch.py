@@ -44,7 +44,7 @@ from .error_recovery import (
     nested_blocks,
 )
 from .local_type_inference import infer_from_insertions
-from .places import detach_references
+from .places import snapshot_invalidated_references
 from .python_sorts import (
     CounterSort,
     DictSort,
@@ -56,7 +56,7 @@ from .python_sorts import (
 )
 from .scope import Scope, dotted_path
 from .strict_evaluation import force_evaluation
-from .truthiness import result_variables
+from .truthiness import possible_result_variables
 
 __all__ = [
     "BUILTINS",
@@ -73,14 +73,14 @@ __all__ = [
     "keyword_node",
     "register_builtin",
     "register_expression",
-    "register_iterator",
+    "register_iterator_function",
     "register_statement",
     "to_bool",
     "translate_block",
     "translate_condition",
     "translate_expression",
     "translate_immutable_value",
-    "translate_operand",
+    "translate_value_or_condition",
 ]  # fmt: skip
 
 Expression = Callable[[MethodContext, Any, Scope, ir.Sort | None], n.Expr]
@@ -113,7 +113,7 @@ PRELUDES: list[Callable[[MethodContext, ast.stmt, Scope], tuple[list[n.Stmt], bo
 """These translate what must precede a statement, and say whether that is all of it."""
 
 
-def register_iterator(function: object) -> Callable[[Iterate], Iterate]:
+def register_iterator_function(function: object) -> Callable[[Iterate], Iterate]:
     """Register the translator of a function whose result can only be iterated over."""
     return _make_registering_decorator(ITERATORS, (id(function),))
 
@@ -154,20 +154,20 @@ def translate_expression(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None = None
 ) -> n.Expr:
     """Translate an expression whose value is used. ``expect`` is the required sort, if any."""
-    e = translate_operand(m, node, scope, expect)
-    if m.is_truth_only(e):
+    e = translate_value_or_condition(m, node, scope, expect)
+    if m.is_usable_only_as_condition(e):
         raise m.make_error(Diagnostic.NOT_A_TRUTH_VALUE, node)
-    m.used_as_value.update(result_variables(e))
+    m.used_as_value.update(possible_result_variables(e))
     return e
 
 
-def translate_operand(
+def translate_value_or_condition(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None = None
 ) -> n.Expr:
-    """Translate an expression that may be truth-only (see ``MethodContext.is_truth_only``)."""
+    """Translate an expression that may be usable only as a condition, such as ``xs or ys``."""
     wanted = expect and strip_optional(expect)
     if expect and isinstance(wanted, MutableSetSort) and is_mutable_set(node, scope):
-        return m.coerce(_translate_new_set(m, node, scope, wanted), expect, node)
+        return m.coerce(_translate_as_mutable_set(m, node, scope, wanted), expect, node)
     e = translate_without_narrowing(m, node, scope, expect)
     if isinstance(wanted, DictSort) and isinstance(e, n.Field | n.After) and wanted.is_map:
         if e.sort == ir.MapSort(wanted.key, wanted.value):
@@ -178,13 +178,15 @@ def translate_operand(
     if expect is None:
         return e
     refuse_mutable_set(m, node, scope)
-    if m.is_truth_only(e) and expect != ir.BOOL:
+    if m.is_usable_only_as_condition(e) and expect != ir.BOOL:
         raise m.make_error(Diagnostic.NOT_A_TRUTH_VALUE, node)
     result = m.coerce(m.require_immutable(e, node), expect, node)
-    return m.mark_truth_only(result, [e]) if m.is_truth_only(e) else result
+    return (
+        m.mark_usable_only_as_condition(result, [e]) if m.is_usable_only_as_condition(e) else result
+    )
 
 
-def _translate_new_set(
+def _translate_as_mutable_set(
     m: MethodContext, node: ast.expr, scope: Scope, sort: MutableSetSort
 ) -> n.Expr:
     """Translate a set display, comprehension or operation where a ``set`` is expected."""
@@ -225,7 +227,7 @@ def translate_without_narrowing(
 
 def translate_condition(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
     """Translate a condition. Sets, bags and sequences are true when not empty, as in Python."""
-    return to_bool(m, translate_operand(m, node, scope), node)
+    return to_bool(m, translate_value_or_condition(m, node, scope), node)
 
 
 def to_bool(m: MethodContext, e: n.Expr, node: ast.expr) -> n.Expr:
@@ -308,7 +310,9 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                     before = dict(scope.locals) if m.declared.references else {}
                     translated = _translate_statement(m, node, scope)
                     if before and not nested_blocks(node):
-                        result += detach_references(m, node, translated, before, scope)
+                        result += snapshot_invalidated_references(
+                            m, node, translated, before, scope
+                        )
                     result += translated
                 except SpecError as error:
                     if not _is_cascading_error(m, node):

@@ -16,7 +16,7 @@ from ..ir import nodes as n
 from ..ir.walk import expressions_of, subexpressions
 from .context import ProtocolContext
 
-__all__ = ["check_field_reads", "definitely_assigned_fields"]
+__all__ = ["check_reads_of_wrong_collection_kind", "definitely_assigned_fields"]
 
 Unreadable = frozenset[tuple[str, SpecError | None]]
 """The fields that must not be read at some point: each with the error of the assignment that gave
@@ -32,7 +32,7 @@ def definitely_assigned_fields(d: ProtocolContext, init: n.Action) -> set[str]:
     return set(d.fields) - {name for name, error in left if error is None}
 
 
-def check_field_reads(d: ProtocolContext, action: n.Action) -> None:
+def check_reads_of_wrong_collection_kind(d: ProtocolContext, action: n.Action) -> None:
     """Record BP404 for each collection of the wrong kind that the same step goes on to use."""
     if d.wrong_kind:
         _FieldFlowAnalysis(d).analyse_function(action.body, frozenset())

@@ -12,8 +12,8 @@ from .discover import (
     find_models,
     find_proofs,
     import_file,
-    listed_in,
     protocols_in,
+    read_models_or_proofs_list,
 )
 from .unchecked_code_warnings import is_used_in_sibling_file
 
@@ -25,7 +25,7 @@ def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
     if file.suffix != ".py":
         raise UsageError(f"{file} is not a Python file")
     module = import_file(file)
-    proofs = find_proofs(str(file)) if listed_in(module, "PROOFS") else []
+    proofs = find_proofs(str(file)) if read_models_or_proofs_list(module, "PROOFS") else []
     return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
 
 

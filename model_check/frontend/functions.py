@@ -21,13 +21,13 @@ from ..ir.sorts import is_subsort
 from ..ir.wellformed import always_returns
 from .coercion import NOTHING, strip_optional
 from .constants import translate_python_constant
-from .context import Callee, HelperHasEffects, MethodContext, ProtocolContext, getattr_static
+from .context import Callee, HelperHasEffectsError, MethodContext, ProtocolContext, getattr_static
 from .dispatch import (
     describe_node,
     keyword_node,
     translate_block,
     translate_expression,
-    translate_operand,
+    translate_value_or_condition,
 )
 from .scope import LocalBinding, NameAllocator, Scope
 from .signature_inference import RESULT, inferred_sort, record_possible_sort
@@ -35,13 +35,13 @@ from .strict_evaluation import force_evaluation
 from .truthiness import is_used_only_as_condition
 
 __all__ = [
-    "EarlyParameterChoice",
+    "HoistedParameterChoice",
     "check_unsupported_function_features",
     "has_effects",
     "is_enumerable",
     "match_arguments",
+    "note_argument_sorts_for_inference",
     "read_signature",
-    "record_argument_sorts",
     "resolve_super_method",
     "translate_action",
     "translate_effect_call",
@@ -54,7 +54,7 @@ Function = Callable[..., Any]
 ENUMERABLE_SORTS = (ir.ElementSort, ir.SubsetSort, ir.EnumSort, ir.BoolSort)
 
 
-class EarlyParameterChoice(ast.stmt):
+class HoistedParameterChoice(ast.stmt):
     """A statement that the source does not have: ``require(name in domain)``."""
 
     def __init__(self, name: str, domain: ast.expr) -> None:
@@ -73,7 +73,7 @@ def translate_value_call(
 ) -> n.Expr:
     """Translate a call of a helper that returns a value, or of a method of ``receiver``."""
     target = callee.function
-    record_argument_sorts(m, callee, node, scope, receiver)
+    note_argument_sorts_for_inference(m, callee, node, scope, receiver)
     function = _get_or_translate_function(m.declared, callee, after, m.span(node))
     if function.result is None and _only_returns_none(target):
         none: n.Expr = n.Literal(None, NOTHING, span=m.span(node))
@@ -86,7 +86,7 @@ def translate_value_call(
     args = _translate_arguments(m, callee, function, node, scope, receiver)
     result = n.Call(function.name, args, function.result, span=m.span(node))
     return (
-        m.mark_truth_only(result, filter(m.is_truth_only, args))
+        m.mark_usable_only_as_condition(result, filter(m.is_usable_only_as_condition, args))
         if result.sort == ir.BOOL
         else result
     )
@@ -104,7 +104,7 @@ def translate_effect_call(
 ) -> list[n.Stmt]:
     """Translate a call of a helper, or of an overridden action, for its side effects."""
     hints, _ = valid_hints_and_errors(target)
-    record_argument_sorts(m, Callee(target), node, scope, None)
+    note_argument_sorts_for_inference(m, Callee(target), node, scope, None)
     if hints.get("return") is type(None) or target.__name__ == "init":
         m.check_may_write(node)
     function = _get_or_translate_function(m.declared, Callee(target), False, m.span(node))
@@ -130,7 +130,7 @@ def translate_effect_call(
     return [n.Perform(function.name, args, span=m.span(node))]
 
 
-def record_argument_sorts(
+def note_argument_sorts_for_inference(
     m: MethodContext, callee: Callee, node: ast.Call, scope: Scope, receiver: ast.expr | None
 ) -> None:
     """Note the sorts that a call gives to the parameters that have no annotation."""
@@ -165,7 +165,7 @@ def match_arguments(
         given[keyword.arg] = keyword.value
     for x, default in zip(names[::-1], (callee.function.__defaults__ or ())[::-1], strict=False):
         if x not in given and (value := translate_python_constant(m, default, m.span(node))):
-            given[x] = m.make_placeholder_node(value, node)
+            given[x] = m.wrap_ir_in_ast_node(value, node)
     if len(given) != len(names) or len(arguments) > len(names):
         raise m.argument_count_error(node, name, len(names) - (receiver is not None))
     return given
@@ -187,7 +187,9 @@ def _translate_arguments(
             target, p, returns_bool=function.result == ir.BOOL
         )
         result.append(
-            (translate_operand if tested else translate_expression)(m, given[p], scope, sort)
+            (translate_value_or_condition if tested else translate_expression)(
+                m, given[p], scope, sort
+            )
         )
     return tuple(result)
 
@@ -247,7 +249,7 @@ def _get_or_translate_function(
                 if ended
                 else _translate_function(d, key, callee, after)
             )
-        except HelperHasEffects:
+        except HelperHasEffectsError:
             d.effectful.add(callee)
             raise Diagnostic.HELPER_WRITES_AND_RETURNS.error(at, name=method.__name__) from None
         finally:
@@ -304,7 +306,7 @@ def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: boo
         translate_block(probe, m.node.body, scope)  # notes the sorts of the returned values
         m.errors = probe.errors or m.errors  # they are why no sort was inferred
     _raise_signature_errors(m)
-    statements = translate_block(m, [*_early_parameter_choices(m, given), *m.node.body], scope)
+    statements = translate_block(m, [*_hoisted_parameter_choices(m, given), *m.node.body], scope)
     if m.result is not None and not m.skipped_statements and not always_returns(statements):
         m.errors.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
     if is_action:
@@ -370,7 +372,7 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     given = translate_parameters(m, scope, draws=True)
     m.choices = []
     scope.names.used.update(x.name for x in tie_choices(d.protocol, method))
-    statements = translate_block(m, [*_early_parameter_choices(m, given), *m.node.body], scope)
+    statements = translate_block(m, [*_hoisted_parameter_choices(m, given), *m.node.body], scope)
     d.open.pop()
     _check_parameter_domains(m, given, scope)
     m.errors.merge_into(d.errors)
@@ -378,11 +380,11 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     return n.Action(name, (*given, *m.choices), statements, doc=doc, span=span_of(method))
 
 
-def _early_parameter_choices(m: MethodContext, given: list[n.Parameter]) -> Iterator[ast.stmt]:
+def _hoisted_parameter_choices(m: MethodContext, given: list[n.Parameter]) -> Iterator[ast.stmt]:
     """Yield a draw for each parameter that is used before the statement that gives its domain."""
     for p in given:
         if p.drawn and (source := find_early_domain(m.declared.protocol, m.method, p.name)):
-            yield ast.copy_location(EarlyParameterChoice(p.name, source.domain), source.domain)
+            yield ast.copy_location(HoistedParameterChoice(p.name, source.domain), source.domain)
 
 
 def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list[n.Parameter]:

@@ -24,7 +24,13 @@ from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.values import Sort
 
-__all__ = ["ImportEffects", "effects_of", "imported_modules", "is_user_import", "recording_effects"]
+__all__ = [
+    "ImportEffects",
+    "effects_of",
+    "imported_modules",
+    "is_importing_user_module",
+    "recording_effects",
+]
 
 LISTS = ("MODELS", "PROOFS")
 
@@ -68,7 +74,7 @@ def imported_modules(module: ModuleType) -> list[ModuleType]:
     return list(found)
 
 
-def is_user_import() -> bool:
+def is_importing_user_module() -> bool:
     """Whether the innermost import in progress is one of a user's module."""
     return _Recorder.active is not None and _Recorder.active.by_user
 
@@ -88,7 +94,7 @@ class _Recorder:
         self._import, self._import_module = builtins.__import__, importlib.import_module
 
     @contextmanager
-    def installed(self) -> Generator[_Recorder]:
+    def intercept_imports(self) -> Generator[_Recorder]:
         """Intercept imports; a finder would not see those of modules that are already loaded."""
         builtins.__dict__["__import__"] = self._run_import_statement
         importlib.__dict__["import_module"] = self._run_import_module
@@ -102,7 +108,7 @@ class _Recorder:
             importlib.__dict__["import_module"] = self._import_module
 
     @contextmanager
-    def recording(self, module: ModuleType) -> Generator[None]:
+    def record_module_execution(self, module: ModuleType) -> Generator[None]:
         self._record_changes()
         effects = _effects[module] = ImportEffects()
         self.executing.append(module)
@@ -111,7 +117,7 @@ class _Recorder:
         finally:
             self._record_changes()
             self.executing.pop()
-        effects.lists = {x: tuple(_list_in(module, x)) for x in LISTS}
+        effects.lists = {x: tuple(_global_list_or_empty(module, x)) for x in LISTS}
 
     def _run_import_statement(
         self,
@@ -147,11 +153,11 @@ class _Recorder:
             return
         effects = _effects[self.executing[-1]]
         effects.imports[module] = None
-        models = _list_in(module, "MODELS")
+        models = _global_list_or_empty(module, "MODELS")
         effects.received.setdefault(id(models), tuple(models))
         for x in imported_modules(module):
             if x not in self._bindings and x not in self.executing and _is_specification_code(x):
-                self._bindings[x] = dict(_bindings_of(x))
+                self._bindings[x] = dict(_assignable_values_by_path(x))
         added = Counter(sys.path) - self._other_folders
         file = _find_source_file(parts, (x for x in sys.path if x in added))
         if file is None and _find_source_file(parts, self._earlier_folders):
@@ -162,7 +168,7 @@ class _Recorder:
     def _record_changes(self) -> None:
         """Attribute the changes since the last call to the module that is being executed."""
         for module, before in self._bindings.items():
-            after = self._bindings[module] = dict(_bindings_of(module))
+            after = self._bindings[module] = dict(_assignable_values_by_path(module))
             changed = [
                 x for x in {**before, **after} if before.get(x, ...) is not after.get(x, ...)
             ]
@@ -174,10 +180,10 @@ class _Recorder:
 def recording_effects(module: ModuleType) -> Generator[None]:
     """Record the effects of a user's module, which is executed inside this block."""
     if _Recorder.active is not None:
-        with _Recorder.active.recording(module):
+        with _Recorder.active.record_module_execution(module):
             yield
     else:
-        with _Recorder().installed() as recorder, recorder.recording(module):
+        with _Recorder().intercept_imports() as recorder, recorder.record_module_execution(module):
             yield
 
 
@@ -186,7 +192,7 @@ def _is_specification_code(module: ModuleType) -> bool:
     return module in _effects or any(x in vars(module) for x in LISTS)
 
 
-def _list_in(module: ModuleType, name: str) -> Sequence[object]:
+def _global_list_or_empty(module: ModuleType, name: str) -> Sequence[object]:
     found: Sequence[object] = vars(module).get(name, ())
     return found if type(found) in (list, tuple) else ()
 
@@ -197,24 +203,26 @@ def _find_source_file(parts: Sequence[str], folders: Iterable[str]) -> Path | No
     return next(filter(Path.is_file, files), None)
 
 
-def _bindings_of(module: ModuleType) -> Iterator[tuple[str, object]]:
+def _assignable_values_by_path(module: ModuleType) -> Iterator[tuple[str, object]]:
     """Yield the globals of a module, and what can be assigned through them, each with a path."""
     lists = effects_of(module).lists or _first_lists.setdefault(
-        module, {x: tuple(_list_in(module, x)) for x in LISTS}
+        module, {x: tuple(_global_list_or_empty(module, x)) for x in LISTS}
     )
     found = [(x, value) for x, value in vars(module).items() if x[:2] != "__" and x not in LISTS]
     found += [(f"{x}[{i}]", value) for x in LISTS for i, value in enumerate(lists[x])]
     seen = {id(sys.path), id(sys.modules)}
-    seen.update(id(_list_in(one, x)) for one in imported_modules(module) for x in LISTS)
+    seen.update(
+        id(_global_list_or_empty(one, x)) for one in imported_modules(module) for x in LISTS
+    )
     for name, value in found:  # grows while it is read
         if not isinstance(value, ModuleType):
             yield name, value
             if id(value) not in seen:
                 seen.add(id(value))
-                found += [(name + suffix, part) for suffix, part in _parts_of(value)]
+                found += [(name + suffix, part) for suffix, part in _elements_or_attributes(value)]
 
 
-def _parts_of(value: Any) -> list[tuple[str, object]]:
+def _elements_or_attributes(value: Any) -> list[tuple[str, object]]:
     """Return the elements or attributes of a value. The private state of libraries is left out, and
     so are sorts, since ballotproof itself assigns their attributes."""
     is_class = isinstance(value, type)

@@ -22,11 +22,16 @@ from ...spec.lang.errors import (
     UsageError,
     shown_path,
 )
-from .import_effects import effects_of, imported_modules, is_user_import, recording_effects
+from .import_effects import (
+    effects_of,
+    imported_modules,
+    is_importing_user_module,
+    recording_effects,
+)
 
 __all__ = [
-    "PROOFS", "SPEC", "InterferenceError", "dotted_module_name", "import_by_path",
-    "import_with_diagnostics", "refuse_interference", "refuse_module_name_clash",
+    "PROOFS", "SPEC", "CrossFileInterferenceError", "dotted_module_name", "import_by_path",
+    "import_with_diagnostics", "refuse_cross_file_interference", "refuse_module_name_clash",
 ]  # fmt: skip
 
 SPEC = __name__.rpartition(".model_check.")[0] + ".spec"
@@ -46,14 +51,14 @@ def refuse_module_name_clash(name: str, file: Path) -> None:
         )
 
 
-class InterferenceError(UsageError):
+class CrossFileInterferenceError(UsageError):
     """One file has changed the meaning of another, so no verdict of this process is reliable."""
 
 
 _targets: WeakSet[ModuleType] = WeakSet()
 
 
-def refuse_interference(target: ModuleType) -> None:
+def refuse_cross_file_interference(target: ModuleType) -> None:
     """Refuse a target that has imported another target's file in place of its own, or that shares
     a module with another target if only one of them changes it, or if one may read it before the
     change. **Errors** UsageError."""
@@ -61,18 +66,18 @@ def refuse_interference(target: ModuleType) -> None:
         for name, file in effects_of(module).expected_files.items():
             refuse_module_name_clash(name, file)
     for other in list(_targets):
-        _refuse_changes(target, other)
-        _refuse_changes(other, target)
+        _refuse_changes_to_shared_modules(target, other)
+        _refuse_changes_to_shared_modules(other, target)
     _targets.add(target)
 
 
-def _refuse_changes(target: ModuleType, affected: ModuleType) -> None:
+def _refuse_changes_to_shared_modules(target: ModuleType, affected: ModuleType) -> None:
     used = imported_modules(affected)
     for module in imported_modules(target):
         for changed, name in effects_of(module).changes.items():
             if changed in used and module not in used[: used.index(changed)]:
                 culprit, victim = (shown_path(str(x.__file__)) for x in (module, affected))
-                raise InterferenceError(
+                raise CrossFileInterferenceError(
                     f"{culprit} assigns {changed.__name__}.{name}, which would also change "
                     f"{victim}; use a Const or a subclass, or check each file with its own command"
                 )
@@ -168,7 +173,7 @@ class _LocalImportFinder(PathFinder):
         path: Sequence[str] | None = None,
         target: ModuleType | None = None,
     ) -> ModuleSpec | None:
-        if fullname in sys.stdlib_module_names and not is_user_import():
+        if fullname in sys.stdlib_module_names and not is_importing_user_module():
             return cls._find_shadowed_module(fullname)
         if fullname.startswith(_CHECKER) or fullname.partition(".")[0] in sys.stdlib_module_names:
             return None

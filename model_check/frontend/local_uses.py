@@ -7,12 +7,12 @@ import inspect
 
 from .context import MethodContext
 from .error_recovery import header_nodes, nested_blocks
-from .python_sorts import DequeSort, DictSort, ListSort, MutableSetSort, NestedSetSort
+from .python_sorts import DequeSort, DictSort, ListSort, MutableSetSort, NonFieldSetSort
 
 __all__ = [
     "METHODS",
     "MUTATING",
-    "has_independent_bindings",
+    "has_single_reaching_definitions",
     "is_bound_once",
     "is_mutated_through_name",
 ]
@@ -29,7 +29,7 @@ METHODS: dict[type, tuple[str, ...]] = {
         "difference_update",
         "intersection_update",
     ),
-    NestedSetSort: ("add", "discard"),
+    NonFieldSetSort: ("add", "discard"),
     DictSort: ("pop", "setdefault", "clear", "update"),
 }
 MUTATING = frozenset().union(*METHODS.values())
@@ -80,7 +80,9 @@ def is_bound_once(function: ast.AST, name: str) -> bool:
     return len(_find_binding_nodes(list(ast.walk(function)), name)) == 1
 
 
-def has_independent_bindings(block: list[ast.stmt], name: str, *, outer: bool = False) -> bool:
+def has_single_reaching_definitions(
+    block: list[ast.stmt], name: str, *, outer: bool = False
+) -> bool:
     """Return whether each use of a local is reached by one assignment only, which precedes it in
     its own or an enclosing block. ``outer`` says that an enclosing block has assigned it."""
     is_bound = outer
@@ -100,6 +102,6 @@ def has_independent_bindings(block: list[ast.stmt], name: str, *, outer: bool = 
             return False
         is_bound = is_bound or bool(bindings)
         blocks = nested_blocks(statement)
-        if not all(has_independent_bindings(x, name, outer=is_bound) for x in blocks):
+        if not all(has_single_reaching_definitions(x, name, outer=is_bound) for x in blocks):
             return False
     return True

@@ -11,7 +11,13 @@ from collections.abc import Callable
 
 from ..ir import nodes as n
 from ..ir.sorts import TupleSort
-from ..ir.walk import map_children, map_statement, rewrite_statements, statements_in, subexpressions
+from ..ir.walk import (
+    map_children,
+    map_statement_expressions,
+    rewrite_statements,
+    statements_in,
+    subexpressions,
+)
 
 __all__ = ["find_order_dependence"]
 
@@ -70,7 +76,7 @@ def _rewrite_locals_as_fields(body: tuple[n.Stmt, ...], names: set[str]) -> tupl
         return n.Assign(LOCAL + s.name, s.value) if isinstance(s, n.Let) and s.name in names else s
 
     return (
-        rewrite_statements(rewrite_let, (map_statement(rewrite, s) for s in body))
+        rewrite_statements(rewrite_let, (map_statement_expressions(rewrite, s) for s in body))
         if names
         else body
     )
@@ -133,12 +139,12 @@ def _classify_injective_key(key: n.Expr, name: str) -> str | None:
             for i, item in enumerate(key.items):
                 if _classify_injective_key(item, name) == "element":
                     return f"element at {i}"
-            return _classify_component_key(key, name)
+            return _classify_key_of_tuple_components(key, name)
         case _:
             return None
 
 
-def _classify_component_key(key: n.Tuple, name: str) -> str | None:
+def _classify_key_of_tuple_components(key: n.Tuple, name: str) -> str | None:
     """Describe the order in which a key contains all components of a tuple loop variable."""
     order = []
     for item in key.items:

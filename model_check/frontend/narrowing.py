@@ -8,11 +8,11 @@ from ...spec.lang.errors import SpecError
 from ..ir import sorts as ir
 from .coercion import NOTHING, Facts, merge_narrowings, strip_optional, union_of_records
 from .context import MethodContext, getattr_static, is_record_class
-from .dispatch import translate_expression, translate_operand
+from .dispatch import translate_expression, translate_value_or_condition
 from .python_sorts import MutableRecordSort
 from .scope import Scope, dotted_path
 
-__all__ = ["narrow_by_test", "narrow_if_true", "narrowable_path", "split_class_test"]
+__all__ = ["narrow_by_test", "narrow_if_true", "narrowable_path", "split_isinstance_by_class"]
 
 
 def narrowable_path(m: MethodContext, node: ast.expr) -> str | None:
@@ -29,7 +29,7 @@ def narrowable_path(m: MethodContext, node: ast.expr) -> str | None:
     return None if any(x.field(name) for x in mutable for name in steps) else path
 
 
-def split_class_test(m: MethodContext, test: ast.expr, scope: Scope) -> ast.expr | None:
+def split_isinstance_by_class(m: MethodContext, test: ast.expr, scope: Scope) -> ast.expr | None:
     """Rewrite ``isinstance(x, (A, B))`` or ``isinstance(x, A | B)`` to one test for each class."""
     match test:
         case ast.Call(func, [value, ast.Tuple([_, *_]) | ast.BinOp(op=ast.BitOr()) as all_], []):
@@ -48,7 +48,7 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
     """Return the narrowed sorts that follow if ``test`` has the value ``truth``, or None if earlier
     tests make that impossible."""
     match test:
-        case ast.Call() if split := split_class_test(m, test, scope):
+        case ast.Call() if split := split_isinstance_by_class(m, test, scope):
             return narrow_by_test(m, split, scope, truth)
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             return narrow_by_test(m, operand, scope, not truth)
@@ -73,7 +73,7 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
         case ast.Name() | ast.Attribute() | ast.NamedExpr() if truth and (
             path := narrowable_path(m, test)
         ):
-            sort = translate_operand(m, test, scope).sort
+            sort = translate_value_or_condition(m, test, scope).sort
             if scope.narrowed.get(path) == NOTHING:
                 return None
             return {path: sort.of} if isinstance(sort, ir.OptionSort) and sort != NOTHING else {}

@@ -25,7 +25,13 @@ from .builders import (
     wrap_in_option,
 )
 from .coercion import strip_optional
-from .context import HelperHasEffects, InPlaceChange, MethodContext, ProtocolContext, Reference
+from .context import (
+    AliasOfPlace,
+    HelperHasEffectsError,
+    InPlaceChange,
+    MethodContext,
+    ProtocolContext,
+)
 from .dict_encoding import match_dict_lookup, underlying_map, with_entry
 from .local_uses import is_mutated_through_name
 from .python_sorts import DictSort, is_mutable
@@ -34,13 +40,13 @@ from .scope import LocalBinding, Scope
 __all__ = [
     "ELEMENT",
     "PINNED",
-    "change_in_place",
-    "detach_references",
+    "lower_in_place_change",
     "make_reference",
     "replace_record_field",
     "replace_sequence_element",
     "root_and_path",
     "save_in_temporary",
+    "snapshot_invalidated_references",
 ]
 
 ELEMENT = "[]"
@@ -80,7 +86,7 @@ def _is_assignable(m: MethodContext, root: n.Expr, scope: Scope) -> bool:
 
 
 # ------------------------------------------------------------------------------------ changes
-def change_in_place(
+def lower_in_place_change(
     m: MethodContext,
     place: n.Expr,
     new: n.Expr,
@@ -110,8 +116,8 @@ def change_in_place(
         return m.write_field(root.name, new, at)
     if isinstance(root, n.Var) and _is_assignable(m, root, scope):
         return n.Let(root.name, new, span=at)
-    if isinstance(root, n.Var) and root.name in m.parameters and m.is_value_helper:
-        raise HelperHasEffects
+    if isinstance(root, n.Var) and root.name in m.parameters and m.is_in_value_returning_helper:
+        raise HelperHasEffectsError
     advice = (
         "change it through its field, as in `self.log[i]`, and loop over the keys or indices; "
         "a change to a copy would not reach the state"
@@ -205,13 +211,13 @@ def make_reference(
 
     pinned = _rebuild_place_with_saved_keys(place, replace(root, span=at), pin)
     marker = scope.names.fresh(name)
-    d.references[id(at)] = Reference(at, name, marker, root, path)
+    d.references[id(at)] = AliasOfPlace(at, name, marker, root, path)
     evaluated = pinned if may_raise_error(pinned) else make_bool_literal(True, at)
     statements.append(n.Let(marker, evaluated, span=at))
     return pinned
 
 
-def detach_references(
+def snapshot_invalidated_references(
     m: MethodContext,
     node: ast.stmt,
     translated: list[n.Stmt],

@@ -17,8 +17,9 @@ from ..ir import sorts as ir
 
 __all__ = [
     "CONTAINERS", "CounterSort", "DequeSort", "DictSort", "ListSort", "MutableRecordSort",
-    "MutableSetSort", "NamedTupleSort", "NestedSetSort", "UnorderedListSort", "erase_python_sorts",
-    "inner_sorts", "is_hashable", "is_mutable", "mutable_part_sorts", "reinterpret_as_sort",
+    "MutableSetSort", "NamedTupleSort", "NonFieldSetSort", "UnorderedListSort",
+    "erase_python_sorts", "inner_sorts", "is_hashable", "is_mutable", "mutable_part_sorts",
+    "reinterpret_as_sort",
 ]  # fmt: skip
 
 # No operation applies to a dict or an unordered list unless it is written for one, so they extend
@@ -48,7 +49,7 @@ class MutableSetSort(ir.SetSort):
 
 
 @dataclass(frozen=True, slots=True)
-class NestedSetSort(ir.SetSort):
+class NonFieldSetSort(ir.SetSort):
     """A ``Set`` that is not a whole field."""
 
     def __str__(self) -> str:
@@ -104,7 +105,7 @@ class UnorderedListSort(_OtherSort):
 
 
 T = TypeVar("T")
-CONTAINERS = (ListSort, MutableSetSort, NestedSetSort, DictSort)
+CONTAINERS = (ListSort, MutableSetSort, NonFieldSetSort, DictSort)
 _SORTS = get_args(ir.Sort)
 
 

@@ -29,13 +29,13 @@ from .context import ProtocolContext
 from .cross_step_aliases import CrossStepAlias
 from .declarations import check_methods, read_constants, read_fields
 from .faults import make_network_fault_actions, make_restart_action
-from .field_flow import check_field_reads, definitely_assigned_fields
+from .field_flow import check_reads_of_wrong_collection_kind, definitely_assigned_fields
 from .functions import translate_action, translate_helper
 from .properties import translate_property, translate_refinement
 from .python_sorts import erase_python_sorts
 from .shared_mutation import check_shared_mutation
 from .special_methods import check_protocol_class
-from .tie_restrictions import refuse_ties_that_decide_enabledness
+from .tie_restrictions import refuse_tie_breaks_that_decide_enabledness
 
 __all__ = ["find_cross_step_aliases", "read", "refinement_targets", "translate_single_helper"]
 
@@ -61,7 +61,7 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
             return read(protocol, model)
         raise Diagnostic.TOO_DEEP.error(class_span(protocol), name=protocol.__name__) from None
     fairness = model.fairness if isinstance(model.fairness, tuple) else ()  # else it is an error
-    refuse_ties_that_decide_enabledness(protocol, spec, fairness, deadlock=model.deadlock)
+    refuse_tie_breaks_that_decide_enabledness(protocol, spec, fairness, deadlock=model.deadlock)
     return spec
 
 
@@ -135,10 +135,10 @@ def _translate_with_inference(
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         try:
             spec = _translate_protocol(d := ProtocolContext(protocol, model, found))
-            if not found.new_strings and not found.has_new_sorts:
+            if not found.new_strings and not found.has_inferred_new_sorts:
                 return spec, d
         except SpecError:
-            if not found.has_new_sorts:
+            if not found.has_inferred_new_sorts:
                 raise
         strings = tuple(sorted({*strings, *found.new_strings}))
         local_sorts = {} if found.new_strings else local_sorts | found.new_locals
@@ -154,7 +154,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     init = _translate_init(d)
     actions = _translate_methods(d, "action", translate_action)
     for step in actions:
-        check_field_reads(d, step)
+        check_reads_of_wrong_collection_kind(d, step)
     properties = tuple(
         p
         for kind in n.PropertyKind

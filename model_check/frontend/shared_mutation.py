@@ -102,7 +102,7 @@ def check_shared_mutation(d: ProtocolContext, bodies: Iterable[tuple[n.Stmt, ...
         }
         analysis = _SharingAnalysis(d, (), None)
         for heap in (analysis.analyse_block(body, _AbstractHeap(held)), *analysis.exits):
-            _record_final_heap(d, heap)
+            _note_sharing_at_step_end(d, heap)
 
 
 def _shares_nothing(d: ProtocolContext) -> bool:
@@ -115,7 +115,7 @@ def _shares_nothing(d: ProtocolContext) -> bool:
     )
 
 
-def _record_final_heap(d: ProtocolContext, heap: _AbstractHeap) -> None:
+def _note_sharing_at_step_end(d: ProtocolContext, heap: _AbstractHeap) -> None:
     """Record which objects a step leaves in another field, or in two places."""
     held = {name: heap.held.get((None, name), frozenset()) for name in d.fields}
     for name, objects in held.items():
@@ -162,7 +162,9 @@ class _SharingAnalysis:
         for s in body:
             reference = self.d.references.get(id(s.span))
             if reference is not None and isinstance(s, n.Let) and s.name == reference.marker:
-                self.check_reference(reference.root, s.span, heap)  # it may be made from another
+                self.check_reference_still_valid(
+                    reference.root, s.span, heap
+                )  # it may be made from another
                 heap.moved -= {id(s.span)}
             self.check_stale_reads(s, heap)
             values = [self.objects_in(e, heap, {}) for e in expressions_of(s)]
@@ -174,7 +176,10 @@ class _SharingAnalysis:
                     else:
                         heap.record_store(holder, values[0] - heap.held.get(holder, set()), s.span)
                         self.record_assignment(holder, values[0], s.value.sort, id(s), heap)
-                        if not isinstance(s.value, n.Field) or self.holder_of(s.value) != holder:
+                        if (
+                            not isinstance(s.value, n.Field)
+                            or self.heap_key_of_local_or_field(s.value) != holder
+                        ):
                             self.invalidate_references(holder, (), heap)
                 case n.Choose():
                     self.record_assignment((self.frame, s.name), values[0], s.sort, id(s), heap)
@@ -245,7 +250,7 @@ class _SharingAnalysis:
         heap.stale.pop(holder, None)
 
     def check_mutation(self, holder: Holder, change: InPlaceChange, heap: _AbstractHeap) -> None:
-        self.check_reference(change.root, change.span, heap)  # `clear()` reads nothing
+        self.check_reference_still_valid(change.root, change.span, heap)  # `clear()` reads nothing
         own = heap.held.get(holder, frozenset())
         changed = frozenset(x for x in own if x[1] == change.sort)
         lasting = sorted((x for x in changed if x[0] in self.d.fields), key=str)
@@ -283,24 +288,26 @@ class _SharingAnalysis:
         heap.moved |= {
             key
             for key, x in self.d.references.items()
-            if self.holder_of(x.root) == holder and x.path[: len(path)] == path
+            if self.heap_key_of_local_or_field(x.root) == holder and x.path[: len(path)] == path
         }
 
     # ------------------------------------------------------------------------- expressions
-    def holder_of(self, e: n.Var | n.Field | n.After | n.Constant) -> Holder:
+    def heap_key_of_local_or_field(self, e: n.Var | n.Field | n.After | n.Constant) -> Holder:
         return (self.frame if isinstance(e, n.Var) else None), e.name
 
     def check_stale_reads(self, s: n.Stmt, heap: _AbstractHeap) -> None:
         for e in (x for root in expressions_of(s) for x in subexpressions(root)):
-            if isinstance(e, n.Var) and (error := heap.stale.get(self.holder_of(e))):
+            if isinstance(e, n.Var) and (
+                error := heap.stale.get(self.heap_key_of_local_or_field(e))
+            ):
                 self.d.errors.add(error)
-            self.check_reference(e, s.span, heap)
+            self.check_reference_still_valid(e, s.span, heap)
 
-    def check_reference(self, e: n.Expr, at: Span, heap: _AbstractHeap) -> None:
+    def check_reference_still_valid(self, e: n.Expr, at: Span, heap: _AbstractHeap) -> None:
         """Record an error if ``e`` is the root of a reference whose place has another object."""
         if id(e.span) in heap.moved:
             x = self.d.references[id(e.span)]
-            root, place = _describe_holder(self.holder_of(x.root)), text_of(x.span)
+            root, place = _describe_holder(self.heap_key_of_local_or_field(x.root)), text_of(x.span)
             error = Diagnostic.STALE_REFERENCE.error(at, name=x.name, root=root, place=place)
             self.d.errors.add(error)
 
@@ -312,7 +319,7 @@ class _SharingAnalysis:
             case n.Var() if e.name in bound:
                 found = bound[e.name]
             case n.Var() | n.Field() | n.After() | n.Constant():
-                found = heap.objects_of(self.holder_of(e))
+                found = heap.objects_of(self.heap_key_of_local_or_field(e))
             case n.Bind() if e.name.startswith(DEEP_COPY):  # shared among themselves as before
                 found = frozenset(x for x in self.objects_in(e.value, heap, bound) if x[0] == TWICE)
             case n.Bind():

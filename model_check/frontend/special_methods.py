@@ -91,7 +91,7 @@ def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> N
             *_find_metaclass_problems(cls),
         )
     ]
-    for name, what in (*problems, *_find_member_problems(cls)):
+    for name, what in (*problems, *_find_protocol_member_problems(cls)):
         span = member_span(cls, name) if name is not None else None
         error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(
             span or class_span(cls), cls=cls.__name__, what=what
@@ -102,7 +102,7 @@ def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> N
         )
 
 
-def _find_member_problems(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
+def _find_protocol_member_problems(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
     fields = field_names(cls)
     for name, (_, value) in _resolve_attributes(cls).items():
         if isinstance(value, Const) and (type(value) is not Const or value.name != name):

@@ -7,12 +7,12 @@ from ..ir import sorts as ir
 from ..ir.walk import children, may_raise_error, subexpressions
 from .coercion import has_unknown_element_sort, strip_optional
 
-__all__ = ["force_evaluation", "make_test_strict"]
+__all__ = ["force_evaluation", "make_type_test_evaluate_operand"]
 
 STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.Minus)
 
 
-def make_test_strict(e: n.Expr, test: n.Expr) -> n.Expr:
+def make_type_test_evaluate_operand(e: n.Expr, test: n.Expr) -> n.Expr:
     """Make a test on the sort of ``e`` evaluate all of ``e``; for a tuple it could skip parts."""
     return force_evaluation(e, test) if isinstance(strip_optional(e.sort), ir.TupleSort) else test
 

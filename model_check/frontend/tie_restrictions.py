@@ -16,7 +16,7 @@ from ...spec.lang.ties import tie_choices
 from ..ir import nodes as n
 from ..ir.walk import statements_in
 
-__all__ = ["refuse_ties_that_decide_enabledness"]
+__all__ = ["refuse_tie_breaks_that_decide_enabledness"]
 
 ADVICE = (
     "if any best element may be taken, make it a parameter and `require` that none is better; "
@@ -24,7 +24,7 @@ ADVICE = (
 )
 
 
-def refuse_ties_that_decide_enabledness(
+def refuse_tie_breaks_that_decide_enabledness(
     protocol: type[Protocol], spec: n.Spec, fairness: Iterable[Fairness], *, deadlock: bool
 ) -> None:
     """Refuse a tie in a fair action, and with ``deadlock`` one before a guard.

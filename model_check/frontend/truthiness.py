@@ -12,20 +12,20 @@ from ...spec.lang.source import method_ast
 from ..ir import nodes as n
 from ..ir.walk import children
 
-__all__ = ["is_used_only_as_condition", "result_variables"]
+__all__ = ["is_used_only_as_condition", "possible_result_variables"]
 
 
-def result_variables(e: n.Expr) -> Iterator[str]:
+def possible_result_variables(e: n.Expr) -> Iterator[str]:
     """Yield the variables whose value Python may return as the value of ``e``. In a loop, a later
     statement can make one of them a collection."""
     if isinstance(e, n.Var):
         yield e.name
     elif isinstance(e, n.And | n.Or | n.Implies | n.Call):
         for part in children(e):
-            yield from result_variables(part)
+            yield from possible_result_variables(part)
     elif isinstance(e, n.If):
-        yield from result_variables(e.then)
-        yield from result_variables(e.orelse)
+        yield from possible_result_variables(e.then)
+        yield from possible_result_variables(e.orelse)
 
 
 def is_used_only_as_condition(

@@ -35,13 +35,13 @@ from .unchecked_code_warnings import (
     warn_of_unused_network,
 )
 
-__all__ = ["warn_of_cross_step_aliases", "warn_of_unused"]
+__all__ = ["warn_of_cross_step_aliases", "warn_of_unused_code"]
 
 Function = Callable[..., Any]
 Part = tuple[str, list[ast.Attribute]]
 
 
-def warn_of_unused(model: Model) -> Iterator[UnusedCodeWarning]:
+def warn_of_unused_code(model: Model) -> Iterator[UnusedCodeWarning]:
     """Yield warnings for the parts of a protocol and its model that have no effect."""
     yield from _protocol_warnings(model.protocol)
     yield from warn_of_unused_network(model)

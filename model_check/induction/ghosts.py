@@ -232,5 +232,5 @@ def _alpha_normalise(body: Block, names: Mapping[str, str] | None = None) -> Blo
         )
 
     return walk.rewrite_statements(
-        rename_in_statement, (walk.map_statement(rename_in_expression, s) for s in body)
+        rename_in_statement, (walk.map_statement_expressions(rename_in_expression, s) for s in body)
     )

@@ -15,7 +15,7 @@ from typing import Any, TypeVar
 from ...spec.lang.classes import dataclass
 from ..backends.fol import terms as t
 from ..backends.fol.evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
-from ..backends.fol.execute import ActionCase, execute_symbolically
+from ..backends.fol.execute import SymbolicActionResult, execute_symbolically
 from ..backends.fol.named_formulas import NamedFormulas
 from ..backends.fol.signature import EncodingOptions, Signature, strip_name_prefixes
 from ..backends.fol.terms import Term
@@ -78,7 +78,7 @@ class QueryEncoder:
             self.evaluator.definitions = self.definitions
             self.evaluator.before = self.before
         self._hypotheses: dict[str, Term] = {}
-        self._cases: dict[int, tuple[n.Action, list[ActionCase]]] = {}
+        self._cases: dict[int, tuple[n.Action, list[SymbolicActionResult]]] = {}
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
 
@@ -113,7 +113,7 @@ class QueryEncoder:
             )
         return self._hypotheses[name]
 
-    def action_cases(self, action: n.Action) -> list[ActionCase]:
+    def action_cases(self, action: n.Action) -> list[SymbolicActionResult]:
         """Encode an action, with one case for each way of drawing its parameters.
 
         Actions are cached by identity, because one may be called ``init`` like the initial states.
@@ -156,23 +156,25 @@ class QueryEncoder:
             made.append(Query(name, {**hypotheses, **after}, facts, goal, case.tests, i))
         return made
 
-    def goal_formula(self, cell: ProofObligation, case: ActionCase) -> Term:
+    def goal_formula(self, cell: ProofObligation, case: SymbolicActionResult) -> Term:
         """Encode the whole property of an obligation, after one case of its action."""
         return self._memoised(
             (cell.part, cell.name, id(case)), self._encode_goal, cell, cell.goal, case
         )
 
-    def invariant_after(self, name: str, case: ActionCase) -> Term:
+    def invariant_after(self, name: str, case: SymbolicActionResult) -> Term:
         """Encode an invariant in the post-state of one case of an action."""
         return self._memoised(("after", name, id(case)), self._encode_invariant_after, name, case)
 
-    def _encode_invariant_after(self, name: str, case: ActionCase) -> Term:
+    def _encode_invariant_after(self, name: str, case: SymbolicActionResult) -> Term:
         return self.evaluator.evaluate_formula(
             self.prepare(self.conditions.invariants_by_name[name]).value,
             SymbolicEnvironment({}, case.fields),
         )
 
-    def _encode_goal(self, cell: ProofObligation, goal: n.Property, case: ActionCase) -> Term:
+    def _encode_goal(
+        self, cell: ProofObligation, goal: n.Property, case: SymbolicActionResult
+    ) -> Term:
         """Encode the property after the step. A step invariant must also be well defined."""
         if cell.part is not ObligationKind.STEP:
             return self.evaluator.evaluate_formula(

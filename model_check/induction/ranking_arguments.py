@@ -14,7 +14,7 @@ from ...spec.lang.proof import Proof
 from ...spec.lang.ranking import Ranking
 from ..frontend.functions import is_enumerable
 from ..frontend.read import translate_single_helper
-from ..frontend.tie_restrictions import refuse_ties_that_decide_enabledness
+from ..frontend.tie_restrictions import refuse_tie_breaks_that_decide_enabledness
 from ..ir import nodes as n
 from ..ir.sorts import BOOL, INT, SetSort, Sort, SubsetSort, TupleSort
 from ..passes.inline import inline
@@ -30,7 +30,7 @@ def read_rankings(proof: Proof, spec: n.Spec) -> tuple[RankingArgument, ...]:
     """Read the rankings of a proof whose class has the IR ``spec``. **Errors** SpecError."""
     for fairness in proof.fairness:
         fairness.places(proof.of, proof.at("fairness"))
-    refuse_ties_that_decide_enabledness(proof.protocol, spec, proof.fairness, deadlock=False)
+    refuse_tie_breaks_that_decide_enabledness(proof.protocol, spec, proof.fairness, deadlock=False)
     found: dict[str, RankingArgument] = {}
     for ranking in proof.rankings:
         argument = _RankingReader(proof, spec, ranking).read()

@@ -13,8 +13,8 @@ __all__ = [
     "Component",
     "components_read",
     "components_written",
-    "field_components",
     "is_identity_mapping",
+    "split_field_by_record_class",
 ]
 
 Component = tuple[str, str | None]
@@ -26,7 +26,7 @@ def is_identity_mapping(r: n.Refinement) -> bool:
     return all(e == n.Field(f, r.abstract.field(f).sort) for f, e in r.mapping)
 
 
-def field_components(name: str, sort: Sort) -> tuple[Component, ...]:
+def split_field_by_record_class(name: str, sort: Sort) -> tuple[Component, ...]:
     match sort:
         case SetSort(UnionSort(records)) | BagSort(UnionSort(records)):
             return tuple((name, r.name) for r in records)
@@ -43,19 +43,19 @@ def components_read(e: n.Expr, *, after: bool = False) -> set[Component]:
         x = work.pop()
         match x:
             case n.Of(collection=n.Field() | n.After() as f, record=record):
-                if isinstance(f, wanted) and len(field_components(f.name, f.sort)) > 1:
+                if isinstance(f, wanted) and len(split_field_by_record_class(f.name, f.sort)) > 1:
                     found.add((f.name, record.name))
                     continue
             case n.In(of=of, collection=n.Field() | n.After() as f) if isinstance(
                 of.sort, RecordSort
             ):
-                if isinstance(f, wanted) and len(field_components(f.name, f.sort)) > 1:
+                if isinstance(f, wanted) and len(split_field_by_record_class(f.name, f.sort)) > 1:
                     found.add((f.name, of.sort.name))
                     work.append(of)
                     continue
             case n.Field() | n.After():
                 if isinstance(x, wanted):
-                    found.update(field_components(x.name, x.sort))
+                    found.update(split_field_by_record_class(x.name, x.sort))
                 continue
             case _:
                 pass
@@ -75,7 +75,7 @@ def components_written(spec: n.Spec, action: n.Action) -> set[Component]:
         while isinstance(value, n.With | n.Without) and isinstance(value.element.sort, RecordSort):
             records.append(value.element.sort.name)
             value = value.collection
-        all_of = field_components(s.field, spec.field(s.field).sort)
+        all_of = split_field_by_record_class(s.field, spec.field(s.field).sort)
         if isinstance(value, n.Field) and value.name == s.field and records and len(all_of) > 1:
             found.update((s.field, r) for r in records)
         else:

@@ -22,7 +22,7 @@ __all__ = [
     "guards_of",
     "map_children",
     "map_spec_expressions",
-    "map_statement",
+    "map_statement_expressions",
     "may_raise_error",
     "rename_variables",
     "rewrite_statements",
@@ -132,7 +132,7 @@ def expressions_of(s: n.Stmt) -> tuple[n.Expr, ...]:
             return () if s.value is None else (s.value,)
 
 
-def map_statement(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stmt:
+def map_statement_expressions(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stmt:
     """Rebuild a statement with ``f`` applied to every expression in it and in its blocks."""
     match s:
         case n.Require():
@@ -142,11 +142,13 @@ def map_statement(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stmt:
         case n.Let() | n.Assign():
             return replace(s, value=f(s.value))
         case n.Branch():
-            then = tuple(map_statement(f, x) for x in s.then)
-            orelse = tuple(map_statement(f, x) for x in s.orelse)
+            then = tuple(map_statement_expressions(f, x) for x in s.then)
+            orelse = tuple(map_statement_expressions(f, x) for x in s.orelse)
             return replace(s, test=f(s.test), then=then, orelse=orelse)
         case n.Loop():
-            return replace(s, domain=f(s.domain), body=tuple(map_statement(f, x) for x in s.body))
+            return replace(
+                s, domain=f(s.domain), body=tuple(map_statement_expressions(f, x) for x in s.body)
+            )
         case n.Perform():
             return replace(s, args=tuple(map(f, s.args)))
         case n.Return():
@@ -173,7 +175,7 @@ def map_spec_expressions(f: Callable[[n.Expr], n.Expr], spec: n.Spec) -> n.Spec:
     """Apply ``f`` to every expression of a specification, but not of those that it refines."""
 
     def map_block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
-        return tuple(map_statement(f, s) for s in body)
+        return tuple(map_statement_expressions(f, s) for s in body)
 
     def map_refinement(r: n.Refinement) -> n.Refinement:
         bindings = tuple(replace(b, value=f(b.value)) for b in r.bindings)

@@ -22,7 +22,7 @@ from ..answers.violation_explanation import describe_violated_property, docstrin
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import Exploration, Finding, StopReason
 from ..explore.system import PythonSystem, State, UnusedCodeWarning
-from ..frontend.unused_code_warnings import warn_of_unused
+from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..search_plan import Plan, refuse_fingerprints_for_liveness
 from ..system_loading import Engine, system_of, universe_of
 from .base import ABORTED
@@ -204,7 +204,7 @@ class LoadedProtocol(SearchableProtocol):
             dead=tuple(a for a in dead if a.name in written),
             not_seen=not_seen,
             warnings=(
-                *warn_of_unused(self.model),
+                *warn_of_unused_code(self.model),
                 *unreached_lines,
                 *self.warn_of_blocking_constraints(found),
                 *self._find_coverage_warnings(found),

@@ -99,7 +99,9 @@ def _inline_in_action(a: n.Action, helpers: _HelperTable) -> n.Action:
     return replace(
         a,
         body=tuple(
-            walk.map_statement(lambda e: expander.inline_expression(e, NO_SUBSTITUTION), s)
+            walk.map_statement_expressions(
+                lambda e: expander.inline_expression(e, NO_SUBSTITUTION), s
+            )
             for s in a.body
         ),
     )

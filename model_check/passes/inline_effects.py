@@ -85,7 +85,9 @@ class _EffectInliner:
     def inline_statement(self, s: n.Stmt, renaming: Renaming) -> Block:
         match s:
             case n.Require() | n.Assign():
-                return (walk.map_statement(lambda e: walk.rename_variables(e, renaming), s),)
+                return (
+                    walk.map_statement_expressions(lambda e: walk.rename_variables(e, renaming), s),
+                )
             case n.Let():
                 name = renaming.get(s.name, s.name)
                 return (replace(s, name=name, value=walk.rename_variables(s.value, renaming)),)

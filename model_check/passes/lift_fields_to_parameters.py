@@ -41,7 +41,9 @@ def lift_fields_to_parameters(spec: n.Spec) -> n.Spec:
 
     def add_field_parameters(f: n.Function) -> n.Function:
         more = ((x, e.sort) for x, e in fields_read_by(f.name).items())
-        body = tuple(walk.map_statement(_replace_fields_by_parameters, s) for s in f.body)
+        body = tuple(
+            walk.map_statement_expressions(_replace_fields_by_parameters, s) for s in f.body
+        )
         return replace(f, parameters=(*f.parameters, *more), body=body, reads=())
 
     result = walk.map_spec_expressions(add_field_arguments, spec)

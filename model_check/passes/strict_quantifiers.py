@@ -56,10 +56,12 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
         if p.kind in (n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT):
             return replace(p, body=(n.Return(rewrite(p.value, required=True), span=p.span),))
         if p.kind in (n.PropertyKind.CONSTRAINT, n.PropertyKind.TERMINAL):
-            return replace(p, body=tuple(walk.map_statement(rewrite, x) for x in p.body))
+            return replace(
+                p, body=tuple(walk.map_statement_expressions(rewrite, x) for x in p.body)
+            )
         return p
 
-    flags = _fresh_flags()
+    flags = _fresh_enabled_flags()
     actions = tuple(
         replace(a, body=_make_loops_strict(a.body, flags, unordered)) for a in spec.actions
     )
@@ -77,10 +79,10 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
 
 def make_loop_guards_strict(body: Block) -> Block:
     """Postpone the guards of each loop over a set that can raise an error to the loop's end."""
-    return _make_loops_strict(body, _fresh_flags(), _is_over_set)
+    return _make_loops_strict(body, _fresh_enabled_flags(), _is_over_set)
 
 
-def _fresh_flags() -> Iterator[n.Var]:
+def _fresh_enabled_flags() -> Iterator[n.Var]:
     return (n.Var(f"enabled!{i}", s.BOOL) for i in count())
 
 
@@ -90,7 +92,7 @@ def make_liveness_quantifiers_strict(spec: n.Spec) -> tuple[n.Property, ...]:
         replace(
             p,
             body=tuple(
-                walk.map_statement(partial(_make_quantifiers_strict, _is_over_set), x)
+                walk.map_statement_expressions(partial(_make_quantifiers_strict, _is_over_set), x)
                 for x in p.body
             ),
         )
@@ -234,7 +236,7 @@ def _guards_to_branches(
     if isinstance(x, n.Require):
         # Earlier iterations fill a network, so in another order this one would have gone on.
         cleared = (n.Let(flag.name, FALSE),)
-        if rest and _is_bounded_send(x, rest[0]):
+        if rest and _is_bag_capacity_guard(x, rest[0]):
             send = n.Branch(x.condition, rest[:1], cleared, span=x.span)
             return *before, send, *_guards_to_branches(rest[1:], flag, flags, unordered)
         then = _guards_to_branches(rest, flag, flags, unordered)
@@ -251,7 +253,7 @@ def _guards_to_branches(
     )
 
 
-def _is_bounded_send(guard: n.Require, following: n.Stmt) -> bool:
+def _is_bag_capacity_guard(guard: n.Require, following: n.Stmt) -> bool:
     """Return whether a guard tests the capacity of the bag that the next statement adds to."""
     match guard.condition, following:
         case n.Lt(left=n.Size(of=tested)), n.Assign(value=n.With(collection=n.Field() as bag)):
@@ -277,10 +279,10 @@ def _is_over_set(g: n.Generator | n.Loop) -> bool:
 
 
 def _is_over_set_or_permutable(g: n.Generator | n.Loop) -> bool:
-    return _is_over_set(g) or _is_permutable(g)
+    return _is_over_set(g) or _has_permutation_dependent_order(g)
 
 
-def _is_permutable(g: n.Generator | n.Loop) -> bool:
+def _has_permutation_dependent_order(g: n.Generator | n.Loop) -> bool:
     """Return whether a generator has a fixed order, which a permutation of elements changes."""
     in_order = isinstance(g.domain, n.All | n.Members) or isinstance(g.domain.sort, s.SubsetSort)
     element = g.sort.of if isinstance(g.sort, s.SubsetSort) else g.sort

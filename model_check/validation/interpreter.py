@@ -180,7 +180,7 @@ class InterpreterValidator:
         for choices in self._liveness:
             for choice in self.random.sample(choices, min(len(choices), CHOICES_PER_STATE)):
                 arguments = tuple(system.show_choice(choice).values())
-                expected = reference.liveness_atoms(choice.name, arguments, fields)
+                expected = reference.liveness_premise_and_conclusion(choice.name, arguments, fields)
                 found = evaluate_or_error(partial(system.evaluate_liveness, choice, state))
                 self._require_agreement(choice.name, expected, found, state)
 

@@ -80,7 +80,7 @@ class _CallCounter:
     calls: int = 0
 
 
-class _CountingExecution(Execution):
+class _CallCountingExecution(Execution):
     """Counts calls, and samples the parameter choices of a method that has too many.
 
     ``suggested`` are choices that an engine has found enabled. ``tried`` is set to the sample, if
@@ -163,7 +163,7 @@ class PythonReference:
     def __init__(self, model: Model, codec: Codec) -> None:
         self.model, self.codec, self.spec = model, codec, codec.spec
         self._meter = _CallCounter()
-        self._executions: list[_CountingExecution] = []
+        self._executions: list[_CallCountingExecution] = []
         self.python = PlainPythonSystem(model, execution=self._make_execution)
         self._execution = self._executions[0]
         counted = len(self._execution.fields) + self._execution.counts_restarts
@@ -172,7 +172,7 @@ class PythonReference:
         self._decoders = list(map(self._make_decoder, self.spec.fields))
 
     def _make_execution(self, model: Model) -> Execution:
-        self._executions.append(_CountingExecution(model, self.codec.universe, self._meter))
+        self._executions.append(_CallCountingExecution(model, self.codec.universe, self._meter))
         return self._executions[-1]
 
     @property
@@ -327,7 +327,9 @@ class PythonReference:
             partial(self._execution.holds, name, self.to_snapshot(state), after)
         )
 
-    def liveness_atoms(self, name: str, arguments: tuple[Any, ...], state: State) -> Outcome:
+    def liveness_premise_and_conclusion(
+        self, name: str, arguments: tuple[Any, ...], state: State
+    ) -> Outcome:
         """Return the premise and the conclusion of a liveness property in a state. The arguments
         are Python objects."""
         self._meter.calls += PROPERTY_CALLS

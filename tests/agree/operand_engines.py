@@ -27,7 +27,7 @@ from ballotproof.model_check.native.search.breadth_first_search import search_wi
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.model_check.validation.bit_parallel_simulation import BitParallelSimulation
-from ballotproof.model_check.validation.proofs.finite_structure import UndeterminedFormula
+from ballotproof.model_check.validation.proofs.finite_structure import FormulaNotEvaluableError
 from ballotproof.model_check.validation.proofs.formulas import FormulaValidator
 from ballotproof.model_check.validation.reference import PythonReference
 from ballotproof.spec.lang import Model, Proof
@@ -155,12 +155,12 @@ def _first_order(spec: n.Spec, model: Model, count: int) -> Results:
         encoder.action_cases(action)
         validator.load_state(tuple(reference.codec.encode_state(state)))
         try:
-            if not validator._is_defined(action, None):
+            if not validator._definedness_obligation_holds(action, None):
                 return RAISES
             return any(
                 target[OUT] for *_, target in validator._solve_for_action_steps(action).values()
             )
-        except UndeterminedFormula:
+        except FormulaNotEvaluableError:
             return UNSUPPORTED
 
     return _tabulate(model, count, run)

@@ -98,7 +98,7 @@ def test_it_prints_what_the_command_prints(tmp_path: Path) -> None:
 def test_what_had_no_effect_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
     """The front end tells; an answer shows it, and ``--strict`` ends with 15."""
     idle = UnusedCodeWarning("believed is called by nobody", None, "leave it out")
-    monkeypatch.setattr(python, "warn_of_unused", lambda _: [idle])
+    monkeypatch.setattr(python, "warn_of_unused_code", lambda _: [idle])
     assert check(Repaired, {Client: 2}).verdict.evidence.warnings == (idle,)
     target = ["check", f"{LOCKS}::Repaired", "--size", "Client=2"]
     told = CliRunner().invoke(main, target)

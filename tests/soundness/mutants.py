@@ -114,15 +114,17 @@ MUTANTS: dict[str, Mutant] = dict(
     [
         _mutant("shared_set", (assignments, "find_live_alias", _giving(None))),
         _mutant("made_helpers", (functions, "_unique_function_name", _key_by_name)),
-        _mutant("or_of_sets", (context.MethodContext, "is_truth_only", _giving(False))),
-        _mutant("truth_in_loop", (dispatch, "result_variables", _giving(()))),
+        _mutant(
+            "or_of_sets", (context.MethodContext, "is_usable_only_as_condition", _giving(False))
+        ),
+        _mutant("truth_in_loop", (dispatch, "possible_result_variables", _giving(()))),
         _mutant("named_field", (assignments, "_track_alias_and_truthiness", _giving(None))),
         _mutant("inherited_hook", _ANY_CLASS),
         _mutant("own_range", (collections, "_is_range", _range_by_spelling)),
         _mutant("keyword_field", (patterns, "_field_subpatterns", _parts_in_field_order)),
         _mutant("lost_index", _DROPS_OPERANDS),
         _mutant("extra_argument", (calls, "_pair_positional_arguments", _arguments_zipped)),
-        _mutant("captured_in_loop", (control_flow, "_captured_names", _giving(frozenset()))),
+        _mutant("captured_in_loop", (control_flow, "_pattern_capture_names", _giving(frozenset()))),
         _mutant(
             "guard_in_loop", (loop_dependence, "_fields_read_by_effect_calls", _giving(frozenset()))
         ),
@@ -140,7 +142,7 @@ MUTANTS: dict[str, Mutant] = dict(
             (patterns, "_constant_enum_member", lambda _, x: [f"member {x.attr}"]),
         ),
         _mutant(
-            "guard_binds_in_loop", (control_flow, "_names_captured_under_guard", _giving(set()))
+            "guard_binds_in_loop", (control_flow, "_guarded_case_capture_names", _giving(set()))
         ),
         _mutant("captured_field", (patterns, "_check_subject_aliasing", _giving(None))),
         _mutant("field_twice_in_pattern", (patterns, "_check_pattern_fields", _giving(None))),
@@ -152,13 +154,13 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("dead_global", (functions, "statements_in", _giving(()))),
         _mutant("other_text", (source, "_is_compiled_from", _giving(True))),
         _mutant(
-            "frozenset_in_set_field", (assignments, "_record_set_kind_mismatch", _giving(None))
+            "frozenset_in_set_field", (assignments, "_note_set_frozenset_mismatch", _giving(None))
         ),
         _mutant("set_as_argument", (calls, "_check_assigned_to_field", _giving(None))),
         _mutant("single_key", (calls, "_check_fill_keys", _giving(None))),
         _mutant("lost_member", _DROPS_OPERANDS),
-        _mutant("none_in_element", (operators, "_complete_element_sort", _no_elements)),
-        _mutant("lost_part", (operators, "make_test_strict", _second)),
+        _mutant("none_in_element", (operators, "_fill_in_unknown_element_sort", _no_elements)),
+        _mutant("lost_part", (operators, "make_type_test_evaluate_operand", _second)),
         _mutant("unhashable_element", (operators, "_refuse_membership_type_errors", _giving(None))),
         _mutant(
             "private_parameter",

@@ -262,7 +262,10 @@ ENCODING = {
     "of takes all classes": (
         OnlyAsks,
         lambda: rewritten(
-            Evaluator, "_evaluate_set_operation", "_is_record_formula(v, record), ", "t.TRUE, "
+            Evaluator,
+            "_evaluate_set_operation",
+            "_record_class_test_formula(v, record), ",
+            "t.TRUE, ",
         ),
     ),
     "sequence equality captures": (earlier.Logs, capturing),
@@ -296,7 +299,7 @@ ENCODING = {
         Silent,
         lambda: rewritten(
             execute._SymbolicExecutor,
-            "effects_of_block",
+            "paths_to_effects_in_block",
             "if self.ev.collecting and",
             "if False and",
         ),
@@ -367,7 +370,10 @@ def test_an_axiom_that_is_false_outside_an_integer_order_is_stopped():
     proof = Proof(name="p", protocol=Lowest, of=Lowest, instances=[small], order="int")
     assert not closes(proof)
     with rewritten(
-        ExtremumEncoder, "_declare_extremum_function", "signature.is_integer_order(sort)", "False"
+        ExtremumEncoder,
+        "_declare_extremum_function",
+        "signature.is_embedded_in_integers(sort)",
+        "False",
     ):
         with unvalidated():
             assert closes(proof)

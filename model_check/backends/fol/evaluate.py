@@ -41,12 +41,12 @@ from .signature import Signature, UnsupportedEncoding
 from .terms import Term
 from .values import (
     EMPTY_SET,
-    BaseSet,
     ElementFamily,
     MapValue,
     OptionValue,
     RecordValue,
     SeqValue,
+    SetMembershipAndElements,
     SetValue,
     TupleValue,
     Value,
@@ -157,7 +157,7 @@ class SymbolicEvaluator:
             case n.Attr():
                 return self._evaluate_attribute(e, env)
             case n.IsRecord():
-                return _is_record_formula(self.evaluate(e.of, env), e.record)
+                return _record_class_test_formula(self.evaluate(e.of, env), e.record)
             case n.As():
                 return self._narrow_union(self.evaluate(e.of, env), e.sort)
             case n.Tuple():
@@ -171,7 +171,7 @@ class SymbolicEvaluator:
             case n.Unwrap():
                 return self._evaluate_unwrap(e, env)
             case n.IsNone():
-                return t.negate(self._evaluate_option(e.of, env).some)
+                return t.negate(self._evaluate_as_option(e.of, env).some)
             case n.Not():
                 return t.negate(self.evaluate_formula(e.of, env))
             case n.And() | n.Or():
@@ -256,13 +256,13 @@ class SymbolicEvaluator:
             return self._unspecified_value(sort)
         return merge_record_cases(cases)
 
-    def _evaluate_option(self, e: n.Expr, env: SymbolicEnvironment) -> OptionValue:
+    def _evaluate_as_option(self, e: n.Expr, env: SymbolicEnvironment) -> OptionValue:
         result = self.evaluate(e, env)
         assert isinstance(result, OptionValue)
         return result
 
     def _evaluate_unwrap(self, e: n.Unwrap, env: SymbolicEnvironment) -> Value:
-        given = self._evaluate_option(e.of, env)
+        given = self._evaluate_as_option(e.of, env)
         self.add_definedness_obligation(given.some, e)
         if given.value is None:
             return self._unspecified_value(e.sort)
@@ -323,10 +323,10 @@ class SymbolicEvaluator:
                 values_equal(left.at(key.value), right.at(key.value)),
                 key.patterns,
             )
-            for key in self._key_families(sort)
+            for key in self._map_key_families(sort)
         )
 
-    def _key_families(self, sort: MapSort) -> list[ElementFamily]:
+    def _map_key_families(self, sort: MapSort) -> list[ElementFamily]:
         parts = getattr(sort.key, "items", None)
         if parts is None:
             return self.signature.families_of_sort(sort.key, "k")
@@ -368,10 +368,10 @@ class SymbolicEvaluator:
     ) -> Value:
         match e:
             case n.Get():
-                of = self._evaluate_map(e.of, env)
+                of = self._evaluate_as_map(e.of, env)
                 return of.at(self.evaluate(e.key, env))
             case n.Put():
-                of = self._evaluate_map(e.of, env)
+                of = self._evaluate_as_map(e.of, env)
                 key, value = self.evaluate(e.key, env), self.evaluate(e.value, env)
                 return MapValue(lambda k: ite_value(values_equal(k, key), value, of.at(k)))
             case n.Fill():
@@ -382,7 +382,7 @@ class SymbolicEvaluator:
             case _:
                 assert_never(e)
 
-    def _evaluate_map(self, e: n.Expr, env: SymbolicEnvironment) -> MapValue:
+    def _evaluate_as_map(self, e: n.Expr, env: SymbolicEnvironment) -> MapValue:
         result = self.evaluate(e, env)
         assert isinstance(result, MapValue)
         return result
@@ -395,7 +395,7 @@ class SymbolicEvaluator:
 
         assert isinstance(e.sort, MapSort)
         if self.collecting:
-            for key in self._key_families(e.sort):
+            for key in self._map_key_families(e.sort):
                 with self.extend_path_condition(key.guard, key.binders, key.patterns):
                     entry_at(key.value)
         return MapValue(self.without_obligations(entry_at))
@@ -434,9 +434,9 @@ class SymbolicEvaluator:
             case n.Of():
                 record, collection = e.record, self.evaluate_set(e.collection, env)
                 return SetValue(
-                    BaseSet(
+                    SetMembershipAndElements(
                         lambda v: t.conjunction(
-                            (_is_record_formula(v, record), set_contains(collection, v))
+                            (_record_class_test_formula(v, record), set_contains(collection, v))
                         ),
                         lambda: list(
                             filter_by_class(element_families(collection, record), (record,))
@@ -446,22 +446,24 @@ class SymbolicEvaluator:
             case n.All():
                 of = e.of
                 return SetValue(
-                    BaseSet(lambda _: t.TRUE, lambda: self.signature.families_of_sort(of))
+                    SetMembershipAndElements(
+                        lambda _: t.TRUE, lambda: self.signature.families_of_sort(of)
+                    )
                 )
             case n.Members():
                 return SetValue(self._quorum_members(as_term(self.evaluate(e.of, env)), e.of.sort))
             case _:
                 assert_never(e)
 
-    def _quorum_members(self, quorum: Term, sort: Sort) -> BaseSet:
+    def _quorum_members(self, quorum: Term, sort: Sort) -> SetMembershipAndElements:
         assert isinstance(sort, SubsetSort)
 
         def is_in_quorum(x: Term) -> Term:
             return self.signature.quorum_membership(sort, x, quorum)
 
-        return BaseSet(
+        return SetMembershipAndElements(
             lambda v: is_in_quorum(as_term(v)),
-            lambda: [self.signature.make_family("a", sort.of, is_in_quorum)],
+            lambda: [self.signature.make_guarded_element_family("a", sort.of, is_in_quorum)],
         )
 
     def _remove_element(self, s: SetValue, x: Value) -> SetValue:
@@ -495,11 +497,11 @@ class SymbolicEvaluator:
         found: Iterable[ElementFamily]
         if isinstance(e, n.Range):
             low, high = self._range_bounds(e, env)
-            found = [self._index_family(low, high)]
+            found = [self._integer_range_family(low, high)]
         else:
             result = self.evaluate(e, env)
             if isinstance(result, SeqValue):
-                index = self._index_family(t.int_literal(0), result.length)
+                index = self._integer_range_family(t.int_literal(0), result.length)
                 element = result.at(as_term(index.value))
                 found = [replace(index, value=element)]
             elif isinstance(result, SetValue):
@@ -512,7 +514,7 @@ class SymbolicEvaluator:
             found = filter_by_class(found, records_of(sort))
         return [f for f in found if f.guard is not t.FALSE]
 
-    def _index_family(self, low: Term, high: Term) -> ElementFamily:
+    def _integer_range_family(self, low: Term, high: Term) -> ElementFamily:
         """Return the family of integers from ``low`` up to ``high``; its variable starts at 0 if
         ``low`` is a literal.
 
@@ -522,7 +524,7 @@ class SymbolicEvaluator:
         """
         shift = low if low.op == "number" else t.int_literal(0)
         start, end = t.add(low, shift, -1), t.add(high, shift, -1)
-        found = self.signature.make_family(
+        found = self.signature.make_guarded_element_family(
             "i", INT, lambda i: t.conjunction((t.compare("<=", start, i), t.compare("<", i, end)))
         )
         return replace(found, value=t.add(as_term(found.value), shift))
@@ -559,7 +561,7 @@ class SymbolicEvaluator:
                 assert isinstance(e.sort, SeqSort)
                 return SeqValue(
                     t.int_literal(len(items)),
-                    self.without_obligations(self._literal_sequence_lookup(items, e.sort.of)),
+                    self.without_obligations(self._make_literal_sequence_getter(items, e.sort.of)),
                 )
             case n.Range():
                 low, high = self._range_bounds(e, env)
@@ -569,7 +571,7 @@ class SymbolicEvaluator:
             case _:
                 assert_never(e)
 
-    def _literal_sequence_lookup(
+    def _make_literal_sequence_getter(
         self, items: tuple[Value, ...], sort: Sort
     ) -> Callable[[Term], Value]:
         def element_at(i: Term) -> Value:
@@ -603,7 +605,9 @@ class SymbolicEvaluator:
             case n.Op.ALL:
                 return self.encode_quantifier(e, e.generators, env)
             case n.Op.ANY:
-                return self._name_existential(e, self.encode_quantifier(e, e.generators, env), env)
+                return self._abbreviate_existential(
+                    e, self.encode_quantifier(e, e.generators, env), env
+                )
             case n.Op.SET:
                 return self._evaluate_set_comprehension(e, env)
             case n.Op.LOOP:
@@ -662,7 +666,7 @@ class SymbolicEvaluator:
             result.append(quantifier(f.binders, t.conjunction((f.guard, where)), body, f.patterns))
         return t.conjunction(result) if e.op is n.Op.ALL else t.disjunction(result)
 
-    def _name_existential(self, e: n.Fold, found: Term, env: SymbolicEnvironment) -> Term:
+    def _abbreviate_existential(self, e: n.Fold, found: Term, env: SymbolicEnvironment) -> Term:
         """Replace the formula of an ``any`` by its name, if formulas are being named."""
         if self.definitions is None or self.before is None or found.op != "exists":
             return found
@@ -757,7 +761,7 @@ class SymbolicEvaluator:
 
 
 # -------------------------------------------------------------------------------------- helpers
-def _is_record_formula(v: Value, record: RecordSort) -> Term:
+def _record_class_test_formula(v: Value, record: RecordSort) -> Term:
     return t.disjunction(when for when, r in record_cases(v) if r.sort == record)
 
 

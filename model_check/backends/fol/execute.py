@@ -20,12 +20,12 @@ from . import terms as t
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from .terms import Term
 from .values import (
-    BaseSet,
     ElementFamily,
     MapValue,
     OptionValue,
     RecordValue,
     SeqValue,
+    SetMembershipAndElements,
     SetValue,
     TupleValue,
     Value,
@@ -40,11 +40,11 @@ from .values import (
     values_equal,
 )
 
-__all__ = ["ActionCase", "execute_symbolically"]
+__all__ = ["SymbolicActionResult", "execute_symbolically"]
 
 
 @dataclass(frozen=True, slots=True)
-class ActionCase:
+class SymbolicActionResult:
     """The symbolic execution of an action for one case of its drawn parameters.
 
     ``label`` names the case. ``parameters`` are their values in terms of the Skolem ``constants``,
@@ -63,7 +63,7 @@ class ActionCase:
 
 def execute_symbolically(
     evaluator: SymbolicEvaluator, action: n.Action, fields: Fields
-) -> list[ActionCase]:
+) -> list[SymbolicActionResult]:
     """Execute an action symbolically, once for each case of its drawn parameters.
 
     **Errors** Unsupported.
@@ -80,7 +80,7 @@ def execute_symbolically(
     for done in _SymbolicExecutor(evaluator).execute_body(action.body, start):
         tests = dict.fromkeys(x for x in done.tests if x not in (t.TRUE, t.FALSE))
         found.append(
-            ActionCase(
+            SymbolicActionResult(
                 " ".join(done.labels),
                 {k: v for k, v in done.env.names.items() if k in wanted},
                 done.facts,
@@ -103,7 +103,7 @@ def _fresh_parameter(
         return OptionValue(some, _fresh_parameter(evaluator, name, sort.of, facts, constants))
     result = evaluator.signature.fresh_constant(name, evaluator.signature.sort_name(sort))
     constants.append(result)
-    facts += evaluator.signature.tag_facts([(result, sort)])
+    facts += evaluator.signature.trigger_tag_facts([(result, sort)])
     return result
 
 
@@ -239,7 +239,7 @@ class _SymbolicExecutor:
         env = run.env
         fields = dict(env.fields)
         guard = list(run.guard)
-        for steps, x in self.effects_of_statement(s, (), env):
+        for steps, x in self.paths_to_effects_in_statement(s, (), env):
             if isinstance(x, n.Require):
                 condition = self.holds_in_every_iteration(steps, x.condition, env)
                 guard.append(t.implies(path, condition))
@@ -306,7 +306,7 @@ class _SymbolicExecutor:
                 case _:
                     work.extend(walk.children(x))
 
-    def effects_of_statement(
+    def paths_to_effects_in_statement(
         self, s: n.Stmt, steps: tuple[_Step, ...], env: SymbolicEnvironment
     ) -> Iterator[tuple[tuple[_Step, ...], n.Require | n.Assign]]:
         """Yield the statements that have an effect, each with the path to it."""
@@ -316,30 +316,32 @@ class _SymbolicExecutor:
             case n.Branch():
                 for block, holds in ((s.then, True), (s.orelse, False)):
                     if block or holds:
-                        yield from self.effects_of_block(
+                        yield from self.paths_to_effects_in_block(
                             block, (*steps, _BranchCondition(s.test, holds)), env
                         )
             case n.Loop():
-                yield from self.effects_of_block(s.body, (*steps, s), env)
+                yield from self.paths_to_effects_in_block(s.body, (*steps, s), env)
             case n.Let() | n.Choose() | n.Perform() | n.Return():
                 raise InternalError(f"{s.span}: not here")
             case _:
                 assert_never(s)
 
-    def effects_of_block(
+    def paths_to_effects_in_block(
         self, body: Sequence[n.Stmt], steps: tuple[_Step, ...], env: SymbolicEnvironment
     ) -> Iterator[tuple[tuple[_Step, ...], n.Require | n.Assign]]:
         for s in body:
             if isinstance(s, n.Let):
-                steps = (*steps, self.check_iteration_local(s, steps, env))
+                steps = (*steps, self.refuse_loop_carried_local(s, steps, env))
             else:
-                yield from self.effects_of_statement(s, steps, env)
+                yield from self.paths_to_effects_in_statement(s, steps, env)
             if isinstance(s, n.Branch):
                 steps = (*steps, self.collect_branch_assignments(s, steps, env))
         if self.ev.collecting and (not body or isinstance(body[-1], n.Let)):
-            list(self.symbolic_iterations(steps, env))  # statements without effect can still raise
+            list(
+                self.iterations_reaching_statement(steps, env)
+            )  # statements without effect can still raise
 
-    def check_iteration_local(
+    def refuse_loop_carried_local(
         self, s: n.Let, steps: Sequence[_Step], env: SymbolicEnvironment
     ) -> _LocalAssignment:
         """Accept a local that belongs to one iteration, and refuse a loop-carried one."""
@@ -360,7 +362,7 @@ class _SymbolicExecutor:
             result: list[_LocalAssignment | _BranchAssignments] = []
             for x in block:
                 if isinstance(x, n.Let):
-                    result.append(self.check_iteration_local(x, steps, env))
+                    result.append(self.refuse_loop_carried_local(x, steps, env))
                 elif isinstance(x, n.Branch):
                     result.append(self.collect_branch_assignments(x, steps, env))
             return tuple(result)
@@ -390,7 +392,7 @@ class _SymbolicExecutor:
         }
         return replace(env, names=names)
 
-    def symbolic_iterations(
+    def iterations_reaching_statement(
         self, steps: Sequence[_Step], env: SymbolicEnvironment
     ) -> Iterator[tuple[ElementFamily, SymbolicEnvironment]]:
         """Yield every way of reaching a statement, as variables with a guard, and an
@@ -401,17 +403,19 @@ class _SymbolicExecutor:
         first, rest = steps[0], steps[1:]
         match first:
             case _LocalAssignment() | _BranchAssignments():
-                yield from self.symbolic_iterations(rest, self.apply_assignments(first, env))
+                yield from self.iterations_reaching_statement(
+                    rest, self.apply_assignments(first, env)
+                )
             case _BranchCondition():
                 test = self.ev.evaluate_formula(first.condition, env)
                 when = test if first.holds else t.negate(test)
                 with self.ev.extend_path_condition(when):
-                    for f, inner in self.symbolic_iterations(rest, env):
+                    for f, inner in self.iterations_reaching_statement(rest, env):
                         yield replace(f, guard=t.conjunction((when, f.guard))), inner
             case n.Loop():
                 for f in self.ev.element_families(first.domain, env, first.sort):
                     with self.ev.extend_path_condition(f.guard, f.binders, f.patterns):
-                        for g, inner in self.symbolic_iterations(
+                        for g, inner in self.iterations_reaching_statement(
                             rest, env.with_binding(first.name, f.value)
                         ):
                             yield nest_families(f, g), inner
@@ -422,7 +426,7 @@ class _SymbolicExecutor:
         self, steps: Sequence[_Step], condition: n.Expr, env: SymbolicEnvironment
     ) -> Term:
         result = []
-        for f, inner in self.symbolic_iterations(steps, env):
+        for f, inner in self.iterations_reaching_statement(steps, env):
             result.append(
                 t.forall(f.binders, f.guard, self.ev.evaluate_formula(condition, inner), f.patterns)
             )
@@ -441,7 +445,7 @@ class _SymbolicExecutor:
                 def single_elements() -> list[ElementFamily]:
                     return [
                         replace(f, value=self.ev.evaluate(element, inner))
-                        for f, inner in self.symbolic_iterations(steps, env)
+                        for f, inner in self.iterations_reaching_statement(steps, env)
                     ]
 
                 return self.set_after_loop(old, single_elements, s.value)
@@ -451,7 +455,7 @@ class _SymbolicExecutor:
                 def united_elements() -> list[ElementFamily]:
                     return [
                         nest_families(f, g)
-                        for f, inner in self.symbolic_iterations(steps, env)
+                        for f, inner in self.iterations_reaching_statement(steps, env)
                         for g in self.ev.element_families(right, inner)
                     ]
 
@@ -482,7 +486,7 @@ class _SymbolicExecutor:
                     e, f"a key that does not determine the iteration: `{s.name}` is not part of it"
                 )
         if self.ev.collecting:
-            for _, inner in self.symbolic_iterations(steps, env):
+            for _, inner in self.iterations_reaching_statement(steps, env):
                 self.ev.evaluate(e.key, inner)
                 self.ev.evaluate(e.value, inner)
 
@@ -567,7 +571,7 @@ def _substitute_in_value(v: Value, values: Mapping[Term, Term]) -> Value:
                 return MapValue(lambda k: substitute_value(v.at(k)))
             case SetValue():
                 return SetValue(
-                    BaseSet(
+                    SetMembershipAndElements(
                         lambda x: substitute_term(set_contains(v, x)),
                         lambda: substitute_families(v),
                     )

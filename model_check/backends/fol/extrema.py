@@ -117,14 +117,18 @@ class ExtremumEncoder:
             members.append(t.conjunction((t.equal(result, default), t.negate(has_value))))
             has_value = t.TRUE
         # The arguments range over all integers, so the result need not belong to an integer order.
-        tags = [] if signature.is_integer_order(sort) else signature.tag_facts([(result, sort)])
+        tags = (
+            []
+            if signature.is_embedded_in_integers(sort)
+            else signature.trigger_tag_facts([(result, sort)])
+        )
         law = t.conjunction((t.disjunction(members), *bounds, *tags))
         key = t.alpha_normalise(
             t.conjunction((law, *(_variable_marker_atom(x) for x in (*variables, result))))
         )
         if key not in self._known:
             # All styles must choose the same name, for a certificate to serve them all.
-            text = format_term(t.alpha_normalise(_without_tags(law)))
+            text = format_term(t.alpha_normalise(_without_trigger_tags(law)))
             name = f"{'max' if greatest else 'min'}.{hashlib.sha256(text.encode()).hexdigest()[:8]}"
             while any(f.name == name for f in self.meanings):
                 name += "+"
@@ -150,7 +154,7 @@ def _free_variables_and_parameters(term: Term) -> list[Term]:
     """Return the free variables of a term, and the constants that stand for parameters."""
     return [
         x
-        for x in (*t.subterms(_without_tags(term)), *t.subterms(term))
+        for x in (*t.subterms(_without_trigger_tags(term)), *t.subterms(term))
         if x in term.free or (x.op == "app" and not x.args and "!" in x.name)
     ]
 
@@ -164,7 +168,7 @@ def _replace_subterms(term: Term, values: Mapping[Term, Term]) -> Term:
 
 
 @cache
-def _without_tags(term: Term) -> Term:
+def _without_trigger_tags(term: Term) -> Term:
     if term.name.startswith("tag."):
         return t.TRUE
-    return t.map_subterms(term, _without_tags) if term.args else term
+    return t.map_subterms(term, _without_trigger_tags) if term.args else term

@@ -21,7 +21,7 @@ from .values import (
 
 __all__ = [
     "FlatShape",
-    "add_field_to_suffix",
+    "add_field_to_presence_suffix",
     "make_present_option_builder",
     "make_present_option_matcher",
     "match_none",
@@ -43,7 +43,7 @@ class FlatShape:
     match: Callable[[Value], tuple[Term, tuple[Term, ...]] | None]
 
 
-def add_field_to_suffix(name: str, suffix: str) -> str:
+def add_field_to_presence_suffix(name: str, suffix: str) -> str:
     """Insert the name of an optional field into the suffix that marks it present or absent."""
     return suffix[:1] + name + suffix[1:] if suffix[:1] in ("+", "-") else suffix
 

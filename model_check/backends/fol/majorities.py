@@ -67,7 +67,10 @@ class MajorityEncoding:
 
     def _intersection_axiom(self, signature: Signature, electorate: Function) -> Term:
         """Build: two majorities share a member, or their electorates differ in two elements."""
-        a, b = (signature.make_family(name, self.sort, lambda _: t.TRUE) for name in "qr")
+        a, b = (
+            signature.make_guarded_element_family(name, self.sort, lambda _: t.TRUE)
+            for name in "qr"
+        )
         q, r = as_term(a.value), as_term(b.value)
 
         def is_in_both(x: Term) -> Term:
@@ -76,8 +79,11 @@ class MajorityEncoding:
         def is_in_one_electorate(x: Term) -> Term:
             return t.negate(t.equal(*(t.apply_function(electorate, (x, m)) for m in (q, r))))
 
-        common = signature.make_family("a", self.of, is_in_both)
-        x, y = (signature.make_family(name, self.of, is_in_one_electorate) for name in "xy")
+        common = signature.make_guarded_element_family("a", self.of, is_in_both)
+        x, y = (
+            signature.make_guarded_element_family(name, self.of, is_in_one_electorate)
+            for name in "xy"
+        )
         distinct = t.negate(t.equal(as_term(x.value), as_term(y.value)))
         second = t.exists(y.binders, y.guard, distinct, y.patterns)
         either = (
@@ -92,8 +98,8 @@ class MajorityEncoding:
         self, signature: Signature, electorate: SetValue, voters: SetValue
     ) -> Term:
         """Encode that some majority of ``electorate`` lies within ``voters``."""
-        some = signature.make_family("q", self.sort, lambda _: t.TRUE)
-        every = signature.make_family("a", self.of, lambda _: t.TRUE)
+        some = signature.make_guarded_element_family("q", self.sort, lambda _: t.TRUE)
+        every = signature.make_guarded_element_family("a", self.of, lambda _: t.TRUE)
         q, x = as_term(some.value), as_term(every.value)
         same = t.equal(self.encode_in_electorate(signature, x, q), set_contains(electorate, x))
         within = t.implies(self.encode_membership(signature, x, q), set_contains(voters, x))

@@ -25,10 +25,10 @@ from . import terms as t
 from .terms import Function, Term
 from .triggers import (
     Lookups,
-    add_lookup_triggers,
     add_premise_triggers,
+    add_sequence_lookup_triggers,
     forall_with_triggers,
-    mark_goal_lookups,
+    mark_goal_lookups_as_triggers,
     split_quantifier_prefix,
 )
 
@@ -117,12 +117,12 @@ class NamedFormulas:
     def prepare_hypothesis(self, f: Term) -> Term:
         """Prepare a hypothesis: it is instantiated on demand where a named formula is a premise."""
         kept = self.unfold(f, keep=False)
-        return t.conjunction(self._add_mention_trigger(part) for part in t.conjuncts(kept))
+        return t.conjunction(self._add_instantiation_triggers(part) for part in t.conjuncts(kept))
 
     def prepare_goal(self, f: Term) -> Term:
         """Prepare a negated goal: keep the names that it asserts, and mark its sequence lookups."""
         looked = (
-            t.negate(mark_goal_lookups(t.negate(f), self.lookups))
+            t.negate(mark_goal_lookups_as_triggers(t.negate(f), self.lookups))
             if self._has_sequence_lookup(f)
             else f
         )
@@ -134,11 +134,13 @@ class NamedFormulas:
     def _has_sequence_lookup(self, f: Term) -> bool:
         return any(g in self.lookups for g in t.functions_in(f))
 
-    def _add_mention_trigger(self, f: Term) -> Term:
+    def _add_instantiation_triggers(self, f: Term) -> Term:
         if not self._has_named_formula(f):
             if self.by_premises:
                 return add_premise_triggers(f, self.lookups)
-            return add_lookup_triggers(f, self.lookups) if self._has_sequence_lookup(f) else f
+            return (
+                add_sequence_lookup_triggers(f, self.lookups) if self._has_sequence_lookup(f) else f
+            )
         binders, guards, body = split_quantifier_prefix(f, self._has_named_formula)
         whole = t.conjunction((*guards, t.negate(body)))
         names = [

@@ -52,7 +52,7 @@ from ...ir.sorts import (
 from . import terms as t
 from .flat_shapes import (
     FlatShape,
-    add_field_to_suffix,
+    add_field_to_presence_suffix,
     make_present_option_builder,
     make_present_option_matcher,
     match_none,
@@ -67,12 +67,12 @@ from .smtlib import (
 )
 from .terms import Function, Pattern, Term
 from .values import (
-    BaseSet,
     ElementFamily,
     MapValue,
     OptionValue,
     RecordValue,
     SeqValue,
+    SetMembershipAndElements,
     SetValue,
     TupleValue,
     UnionValue,
@@ -189,10 +189,10 @@ class Signature:
             found = self._functions.get(name)
         if found is None:
             found = self._functions[name] = Function(name, names, own)
-            self._add_tag_axiom(found, domain, range_, relation=not total)
+            self._add_trigger_tag_axiom(found, domain, range_, relation=not total)
         return found
 
-    def _add_tag_axiom(
+    def _add_trigger_tag_axiom(
         self,
         f: Function,
         domain: Sequence[Sort],
@@ -211,11 +211,11 @@ class Signature:
         given: list[Term] = []
         known: list[Term] = []
         for x, s in zip(variables, domain, strict=True):
-            carried = self.is_integer_order(s) and not relation
+            carried = self.is_embedded_in_integers(s) and not relation
             if not (relation and s == INT and self.style.instantiates_indices_only):
-                (given if carried else known).extend(self.tag_facts([(x, s)]))
+                (given if carried else known).extend(self.trigger_tag_facts([(x, s)]))
         if f.range != t.BOOL and not (range_ == INT and self.style.instantiates_indices_only):
-            known.extend(self.tag_facts([(applied, range_)]))
+            known.extend(self.trigger_tag_facts([(applied, range_)]))
         fact = t.conjunction(known)
         if relation:
             fact = t.implies(applied, fact)
@@ -227,16 +227,16 @@ class Signature:
             fact = t.forall(variables, t.TRUE, fact, [(applied,)])
         self.axioms.setdefault(f, []).append(fact)
 
-    def is_integer_order(self, s: Sort) -> bool:
+    def is_embedded_in_integers(self, s: Sort) -> bool:
         """Return whether a sort is embedded in the integers. Its tag is then no mere hint: it tells
         its elements from the other integers."""
         return isinstance(s, ElementSort) and s.ordered and self.style.order == "int"
 
-    def tag_facts(self, tagged: Iterable[tuple[Term, Sort]]) -> list[Term]:
+    def trigger_tag_facts(self, tagged: Iterable[tuple[Term, Sort]]) -> list[Term]:
         """Return the facts that these terms are tagged."""
         result = []
         for x, s in tagged:
-            is_wanted = self.style.tags or self.is_integer_order(s)
+            is_wanted = self.style.tags or self.is_embedded_in_integers(s)
             if isinstance(s, BoolSort | EnumSort) or not is_wanted:
                 continue
             if s == INT and self.style.integers == "untagged":
@@ -265,7 +265,7 @@ class Signature:
                 ]
                 return [ElementFamily((), t.TRUE, OptionValue(t.FALSE, None)), *inner]
             case ElementSort() | SubsetSort():
-                return [self.make_family(name, sort, lambda _: t.TRUE)]
+                return [self.make_guarded_element_family(name, sort, lambda _: t.TRUE)]
             case _:
                 raise UnsupportedEncoding(f"all values of {sort}")
 
@@ -275,10 +275,12 @@ class Signature:
             f"{_prefixed_sort_name(sort)}.{sort.members[index]}", self.sort_name(sort)
         )
 
-    def make_family(self, name: str, sort: Sort, guard: Callable[[Term], Term]) -> ElementFamily:
+    def make_guarded_element_family(
+        self, name: str, sort: Sort, guard: Callable[[Term], Term]
+    ) -> ElementFamily:
         """Return the family of the values of a scalar sort that satisfy ``guard``."""
         x = self.fresh_variable(name, self.sort_name(sort))
-        tags = self.tag_facts([(x, sort)])
+        tags = self.trigger_tag_facts([(x, sort)])
         patterns: tuple[Pattern, ...] = (tuple(tags),) if tags else ()
         return ElementFamily((x,), t.conjunction((*tags, guard(x))), x, patterns)
 
@@ -311,7 +313,7 @@ class Signature:
             def forall_tagged(
                 variables: tuple[Term, ...], body: Term, pattern: Pattern = ()
             ) -> Term:
-                tags = self.tag_facts([(v, sort) for v in variables])
+                tags = self.trigger_tag_facts([(v, sort) for v in variables])
                 if not tags:
                     return t.forall(variables, t.TRUE, body)
                 return t.forall(variables, t.TRUE, body, [pattern or tuple(tags)])
@@ -339,10 +341,10 @@ class Signature:
         f = Function(f"{_prefixed_sort_name(sort)}.first", (), self.sort_name(sort))
         result = t.apply_function(f)
         if f not in self.axioms:
-            family = self.make_family("x", sort, lambda _: t.TRUE)
+            family = self.make_guarded_element_family("x", sort, lambda _: t.TRUE)
             least = self.less_or_equal(sort, result, as_term(family.value))
             law = t.forall(family.binders, family.guard, least, family.patterns)
-            self.axioms[f] = [law, *self.tag_facts([(result, sort)])]
+            self.axioms[f] = [law, *self.trigger_tag_facts([(result, sort)])]
         return result
 
     # ------------------------------------------------------------------------------- quorums
@@ -355,14 +357,14 @@ class Signature:
             some = t.apply_function(
                 Function(f"{_prefixed_sort_name(sort)}.some", (), self.sort_name(sort))
             )
-            self.laws[f] = self.tag_facts([(some, sort)])  # there is at least one
+            self.laws[f] = self.trigger_tag_facts([(some, sort)])  # there is at least one
             if sort.intersecting and not self.style.laws:
                 self.unsaid.add(f)
             elif sort.intersecting:
-                a = self.make_family("q", sort, lambda _: t.TRUE)
-                b = self.make_family("r", sort, lambda _: t.TRUE)
+                a = self.make_guarded_element_family("q", sort, lambda _: t.TRUE)
+                b = self.make_guarded_element_family("r", sort, lambda _: t.TRUE)
                 q, r = as_term(a.value), as_term(b.value)
-                common = self.make_family(
+                common = self.make_guarded_element_family(
                     "a",
                     sort.of,
                     lambda x: t.conjunction(
@@ -382,10 +384,10 @@ class Signature:
         UnsupportedEncoding."""
         found = self._shapes.get(sort)
         if found is None:
-            found = self._shapes[sort] = tuple(self._compute_shapes(sort))
+            found = self._shapes[sort] = tuple(self._compute_flat_shapes(sort))
         return found
 
-    def _compute_shapes(self, sort: Sort) -> Iterator[FlatShape]:
+    def _compute_flat_shapes(self, sort: Sort) -> Iterator[FlatShape]:
         match sort:
             case OptionSort():
                 yield FlatShape("-", (), lambda _: OptionValue(t.FALSE, None), match_none)
@@ -401,7 +403,7 @@ class Signature:
                 names = [name for name, _ in sort.fields]
                 for combination in itertools.product(*parts):
                     suffix = "".join(
-                        add_field_to_suffix(name, s.suffix)
+                        add_field_to_presence_suffix(name, s.suffix)
                         for name, s in zip(names, combination, strict=True)
                     )
                     yield product_shape(suffix, combination, sort)
@@ -450,7 +452,7 @@ class Signature:
                 return TupleValue(tuple(parts))
             case SeqSort():
                 size = self.declare_function(f"{name}/len", domain, INT)
-                self._add_nonnegative_axiom(size)
+                self._add_nonnegative_length_axiom(size)
                 self._sequences.add(name)
                 element = sort.of
                 return SeqValue(
@@ -461,7 +463,7 @@ class Signature:
                 value, key = sort.value, sort.key
                 return MapValue(
                     lambda k: self.uninterpreted_value(
-                        name, value, (*keys, *self.key_terms(k, key))
+                        name, value, (*keys, *self.flatten_map_key(k, key))
                     )
                 )
             case SetSort():
@@ -469,7 +471,7 @@ class Signature:
             case BoolSort() | IntSort() | EnumSort() | ElementSort() | SubsetSort():
                 f = self.declare_function(name, domain, sort)
                 if domain and domain[-1] == INT and self.style.integers == "looked up":
-                    self._add_lookup_axiom(f)
+                    self._add_sequence_lookup_trigger_axiom(f)
                 return t.apply_function(f, args)
             case _:
                 raise UnsupportedEncoding(f"a value of sort {sort}")
@@ -493,15 +495,15 @@ class Signature:
             left = t.conjunction((left, t.negate(is_one)))
         return UnionValue(tuple(cases))
 
-    def key_terms(self, key: Value, sort: Sort) -> tuple[tuple[Term, Sort], ...]:
+    def flatten_map_key(self, key: Value, sort: Sort) -> tuple[tuple[Term, Sort], ...]:
         """Flatten a map key to its terms."""
         if isinstance(key, TupleValue):
             assert isinstance(sort, TupleSort)
             pairs = zip(key.parts, sort.items, strict=True)
-            return tuple(x for part, s in pairs for x in self.key_terms(part, s))
+            return tuple(x for part, s in pairs for x in self.flatten_map_key(part, s))
         return ((as_term(key), sort),)
 
-    def _add_lookup_axiom(self, f: Function) -> None:
+    def _add_sequence_lookup_trigger_axiom(self, f: Function) -> None:
         """Add the axiom that reading a sequence marks that sequence and index as looked up."""
         if f in self.lookups:
             return
@@ -515,7 +517,7 @@ class Signature:
             law = t.forall(xs, t.TRUE, t.apply_function(looked, xs), [(t.apply_function(f, xs),)])
             self.axioms.setdefault(f, []).append(law)
 
-    def _add_nonnegative_axiom(self, size: Function) -> None:
+    def _add_nonnegative_length_axiom(self, size: Function) -> None:
         """Add the axiom that a length is not negative."""
         variables = tuple(t.variable(f"x{i}", s) for i, s in enumerate(size.domain))
         applied = t.apply_function(size, variables)
@@ -528,7 +530,7 @@ class Signature:
 
     def _uninterpreted_set(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
-    ) -> BaseSet:
+    ) -> SetMembershipAndElements:
         """Encode a set as relations, whose first arguments are the keys of enclosing maps."""
         records = element.records if isinstance(element, UnionSort) else (element,)
         named = isinstance(element, UnionSort)
@@ -555,11 +557,11 @@ class Signature:
             for _, root in roots:
                 yield from root.families()
 
-        return BaseSet(membership_formula, all_families, dict(roots))
+        return SetMembershipAndElements(membership_formula, all_families, dict(roots))
 
     def _set_as_relations(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
-    ) -> BaseSet:
+    ) -> SetMembershipAndElements:
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
 
         def relation(s: FlatShape) -> Function:
@@ -580,11 +582,11 @@ class Signature:
                 applied = t.apply_function(relation(s), (*args, *xs))
                 yield ElementFamily(xs, applied, s.build(xs), ((applied,),) if xs else ())
 
-        return BaseSet(membership_formula, all_families)
+        return SetMembershipAndElements(membership_formula, all_families)
 
     def _set_as_opaque_objects(
         self, name: str, element: Sort, keys: tuple[tuple[Term, Sort], ...]
-    ) -> BaseSet:
+    ) -> SetMembershipAndElements:
         """Encode a set whose elements cannot be flattened: each is an object of a new sort."""
         own = ElementSort(f"{name}/object")
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
@@ -594,12 +596,12 @@ class Signature:
             x = self.fresh_variable("o", self.sort_name(own))
             applied = t.apply_function(there, (*args, x))
             yield ElementFamily(
-                (x,), applied, self._object_contents(name, element, x, own), ((applied,),)
+                (x,), applied, self._opaque_object_contents(name, element, x, own), ((applied,),)
             )
 
         return set_from_families(object_families).root
 
-    def _object_contents(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
+    def _opaque_object_contents(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
         """Return the contents of an object, as functions of it."""
         return self.uninterpreted_value(f"{name}/of", element, ((x, own),))
 

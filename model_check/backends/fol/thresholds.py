@@ -66,7 +66,9 @@ class ThresholdToQuorumRewriter:
             made = x
             if any(map(_is_set_size, walk.subexpressions(x.body))):
                 body = _inline_count_locals(x.body)
-                made = replace(x, body=tuple(walk.map_statement(self._rewrite, s) for s in body))
+                made = replace(
+                    x, body=tuple(walk.map_statement_expressions(self._rewrite, s) for s in body)
+                )
             self._done[id(x)] = x, made
         result: Body = self._done[id(x)][1]
         return result
@@ -189,7 +191,7 @@ def _inline_count_locals(body: Sequence[n.Stmt]) -> list[n.Stmt]:
         is_stable = walk.fields_written(reach).isdisjoint(walk.fields_read(let.value))
         if is_stable and {let.name, *free}.isdisjoint({*walk.bound_names(reach), *drawn}):
             change = partial(_substitute, let.name, let.value)
-            made[i:] = [walk.map_statement(change, x) for x in made[i + 1 :]]
+            made[i:] = [walk.map_statement_expressions(change, x) for x in made[i + 1 :]]
     return made
 
 

@@ -20,16 +20,16 @@ Lookups = Mapping[Function, Function]
 
 __all__ = [
     "Lookups",
-    "add_lookup_triggers",
     "add_premise_triggers",
+    "add_sequence_lookup_triggers",
     "forall_with_triggers",
-    "is_tag",
-    "mark_goal_lookups",
+    "is_trigger_tag",
+    "mark_goal_lookups_as_triggers",
     "split_quantifier_prefix",
 ]
 
 
-def add_lookup_triggers(f: Term, lookups: Lookups) -> Term:
+def add_sequence_lookup_triggers(f: Term, lookups: Lookups) -> Term:
     """Give a hypothesis triggers on its sequence lookups."""
     return t.conjunction(_add_triggers_to_conjunct(part, lookups) for part in t.conjuncts(f))
 
@@ -45,7 +45,7 @@ def _has_universal_quantifier(f: Term) -> bool:
     return any(x.op == "forall" for x in t.subterms(f))
 
 
-def mark_goal_lookups(goal: Term, lookups: Lookups) -> Term:
+def mark_goal_lookups_as_triggers(goal: Term, lookups: Lookups) -> Term:
     """Mark the sequence lookups of a goal as looked up, whichever part of it is false."""
     result = []
     for part in t.conjuncts(goal):
@@ -82,7 +82,7 @@ def forall_with_triggers(
             if found:
                 patterns = [[*p, y] for p in patterns for y in found]
                 covered |= frozenset().union(*(y.free for y in found[:1]))
-    tags = {g.args[0]: g for g in t.conjuncts(premise) if is_tag(g)}
+    tags = {g.args[0]: g for g in t.conjuncts(premise) if is_trigger_tag(g)}
     result: list[Pattern] = []
     for p in patterns[:MAX_PATTERNS]:
         known = frozenset().union(*(y.free for y in p)) if p else frozenset()
@@ -162,6 +162,6 @@ def split_quantifier_prefix(
     return binders, guards, f
 
 
-def is_tag(f: Term) -> bool:
+def is_trigger_tag(f: Term) -> bool:
     """Return whether a formula is a tag: true of everything, and used only in patterns."""
     return f.op == "app" and f.name.startswith("tag.")

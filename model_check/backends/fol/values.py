@@ -27,12 +27,12 @@ from . import terms as t
 from .terms import Term
 
 __all__ = [
-    "BaseSet",
     "ElementFamily",
     "MapValue",
     "OptionValue",
     "RecordValue",
     "SeqValue",
+    "SetMembershipAndElements",
     "SetValue",
     "TupleValue",
     "UnionValue",
@@ -103,26 +103,26 @@ class ElementFamily:
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class BaseSet:
+class SetMembershipAndElements:
     """The base of a symbolic set: its membership test, and its families with fresh variables.
     ``classes`` has the same for each record class, if they are stored separately."""
 
     contains: Callable[[Value], Term]
     families: Callable[[], Iterable[ElementFamily]]
-    classes: Mapping[Sort, BaseSet] | None = None
+    classes: Mapping[Sort, SetMembershipAndElements] | None = None
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class SetValue:
     """A symbolic set: a base set plus single elements, each added under a condition."""
 
-    root: BaseSet
+    root: SetMembershipAndElements
     added: tuple[tuple[Term, Value], ...] = ()
 
 
 Value = Term | OptionValue | RecordValue | UnionValue | TupleValue | SeqValue | SetValue | MapValue
 
-EMPTY_SET = BaseSet(lambda _: t.FALSE, lambda: ())
+EMPTY_SET = SetMembershipAndElements(lambda _: t.FALSE, lambda: ())
 
 
 def as_term(v: Value) -> Term:
@@ -213,7 +213,9 @@ def _ite_set(test: Term, a: SetValue, b: SetValue) -> SetValue:
                 yield ElementFamily(f.binders, t.conjunction((when, f.guard)), f.value, f.patterns)
 
     return SetValue(
-        BaseSet(lambda v: t.ite(test, set_contains(a, v), set_contains(b, v)), all_families)
+        SetMembershipAndElements(
+            lambda v: t.ite(test, set_contains(a, v), set_contains(b, v)), all_families
+        )
     )
 
 
@@ -309,14 +311,14 @@ def set_from_families(found: Callable[[], Iterable[ElementFamily]]) -> SetValue:
             t.exists(f.binders, f.guard, values_equal(v, f.value), f.patterns) for f in found()
         )
 
-    return SetValue(BaseSet(membership_formula, found))
+    return SetValue(SetMembershipAndElements(membership_formula, found))
 
 
 def set_union(a: SetValue, b: SetValue) -> SetValue:
     if b.root is EMPTY_SET:
         return SetValue(a.root, (*a.added, *b.added))
     return SetValue(
-        BaseSet(
+        SetMembershipAndElements(
             lambda v: t.disjunction((set_contains(a, v), set_contains(b, v))),
             lambda: [*element_families(a), *element_families(b)],
         )
@@ -325,7 +327,7 @@ def set_union(a: SetValue, b: SetValue) -> SetValue:
 
 def filter_set(s: SetValue, keep: Callable[[Value], Term]) -> SetValue:
     return SetValue(
-        BaseSet(
+        SetMembershipAndElements(
             lambda v: t.conjunction((set_contains(s, v), keep(v))),
             lambda: [
                 replace(f, guard=t.conjunction((f.guard, keep(f.value))))

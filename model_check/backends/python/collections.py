@@ -20,7 +20,7 @@ from ...ir.sorts import (
     records_of,
 )
 from .function_builder import EmittedIterable, FunctionBuilder, emit_expression
-from .source_text import format_connective, format_constant_test, format_tuple
+from .source_text import format_connective, format_test_with_known_result, format_tuple
 
 __all__ = [
     "conjuncts",
@@ -44,9 +44,9 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
     if split is not None:
         names = split.cell_variables(records_of(e.of.sort))
         if len(names) == 1:
-            return _emit_membership(x, names[0], bag)
-        return f.evaluate_once(
-            x, lambda x: format_connective("or", [_emit_membership(x, name, bag) for name in names])
+            return _format_in_test(x, names[0], bag)
+        return f.emit_with_single_evaluation(
+            x, lambda x: format_connective("or", [_format_in_test(x, name, bag) for name in names])
         )
     match c:
         case n.Of(collection=inner, record=record) if records_of(e.of.sort) == (record,):
@@ -54,7 +54,7 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
         case n.Range():
             return f"({x} in range({emit_expression(c.low, f)}, {emit_expression(c.high, f)}))"
         case n.All() if not isinstance(e.of.sort, OptionSort):
-            return format_constant_test(x, True)
+            return format_test_with_known_result(x, True)
         case n.SetOf() if c.items and not bag:
             return f"({x} in {format_tuple([emit_expression(i, f) for i in c.items])})"
         case n.Members() | n.Fold(op=n.Op.SET):
@@ -62,10 +62,10 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
         case _ if isinstance(c.sort, SubsetSort):
             return f"({x} in {emit_iterable(c, f).text})"
         case _:
-            return _emit_membership(x, emit_expression(c, f), bag)
+            return _format_in_test(x, emit_expression(c, f), bag)
 
 
-def _emit_membership(x: str, collection: str, bag: bool) -> str:
+def _format_in_test(x: str, collection: str, bag: bool) -> str:
     return f"(bag_count({collection}, {x}) > 0)" if bag else f"({x} in {collection})"
 
 
@@ -79,7 +79,9 @@ def _emit_bag_count(e: n.Count, f: FunctionBuilder) -> str:
     )
     if len(names) == 1:
         return f"bag_count({names[0]}, {x})"
-    return f.evaluate_once(x, lambda x: f"({' + '.join(f'bag_count({s}, {x})' for s in names)})")
+    return f.emit_with_single_evaluation(
+        x, lambda x: f"({' + '.join(f'bag_count({s}, {x})' for s in names)})"
+    )
 
 
 @emit_expression.register
@@ -130,7 +132,7 @@ def _emit_whole_sort(e: n.All, f: FunctionBuilder) -> str:
 @emit_expression.register
 def _emit_subset_members(e: n.Members, f: FunctionBuilder) -> str:
     assert isinstance(e.of.sort, SubsetSort)
-    return f"{f.module.member_sets_table(e.of.sort)}[{emit_expression(e.of, f)}]"
+    return f"{f.module.subset_member_sets_table(e.of.sort)}[{emit_expression(e.of, f)}]"
 
 
 @emit_expression.register

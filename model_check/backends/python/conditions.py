@@ -10,16 +10,16 @@ from __future__ import annotations
 from ...ir import nodes as n
 from ...ir.sorts import BOOL
 from .collections import conjuncts, emit_iterable, hoist_filters, is_emptiness_test
-from .function_builder import CONTINUE, FunctionBuilder, GuardFailure, emit_expression
+from .function_builder import CONTINUE, FunctionBuilder, GuardFailureCode, emit_expression
 from .source_text import format_connective
 from .value_expressions import push_negation
 
 __all__ = ["emit_guard", "emit_return"]
 
-FALSE = GuardFailure(("return False",), leaves=True)
+FALSE = GuardFailureCode(("return False",), leaves=True)
 
 
-def emit_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailure) -> None:
+def emit_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailureCode) -> None:
     """Emit code that continues if ``e`` holds, and otherwise executes ``fail``."""
     match e:
         case n.Literal(value=True):
@@ -79,7 +79,9 @@ def _has_quantifier_loop(e: n.Expr) -> bool:
             return False
 
 
-def _emit_conjunction_guard(parts: list[n.Expr], f: FunctionBuilder, fail: GuardFailure) -> None:
+def _emit_conjunction_guard(
+    parts: list[n.Expr], f: FunctionBuilder, fail: GuardFailureCode
+) -> None:
     """Emit a conjunction in order, combining adjacent parts without loops into one test."""
     simple: list[str] = []
     for p in [*parts, None]:
@@ -93,7 +95,9 @@ def _emit_conjunction_guard(parts: list[n.Expr], f: FunctionBuilder, fail: Guard
             emit_guard(p, f, fail)
 
 
-def _emit_disjunction_guard(parts: list[n.Expr], f: FunctionBuilder, fail: GuardFailure) -> None:
+def _emit_disjunction_guard(
+    parts: list[n.Expr], f: FunctionBuilder, fail: GuardFailureCode
+) -> None:
     """Emit a disjunction: the last part is a guard if no earlier part holds."""
     *first, last = parts
     if not first:
@@ -104,7 +108,7 @@ def _emit_disjunction_guard(parts: list[n.Expr], f: FunctionBuilder, fail: Guard
         emit_guard(last, f, fail)
 
 
-def _emit_negated_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailure) -> None:
+def _emit_negated_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailureCode) -> None:
     match e:
         case n.Or():
             _emit_conjunction_guard([push_negation(p) for p in e.parts], f, fail)
@@ -118,7 +122,7 @@ def _emit_negated_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailure) -> No
             f.emit_unless(emit_expression(n.Not(e, span=e.span), f), fail)
 
 
-def _emit_forall_guard(e: n.Fold, f: FunctionBuilder, fail: GuardFailure) -> None:
+def _emit_forall_guard(e: n.Fold, f: FunctionBuilder, fail: GuardFailureCode) -> None:
     depth = f.depth
     with f.scope():
         _emit_loop_headers(e, f)
@@ -129,13 +133,13 @@ def _emit_forall_guard(e: n.Fold, f: FunctionBuilder, fail: GuardFailure) -> Non
     f.depth = depth
 
 
-def _emit_exists_guard(e: n.Fold, f: FunctionBuilder, fail: GuardFailure) -> None:
+def _emit_exists_guard(e: n.Fold, f: FunctionBuilder, fail: GuardFailureCode) -> None:
     """Emit a loop that breaks at the first witness; its ``else`` handles the failure."""
     depth = f.depth
     with f.scope():
         _emit_loop_headers(e, f)
         f.write_line(f"if {emit_expression(e.body, f)}:")
-        f.emit_guard_failure(GuardFailure(("break",)))
+        f.emit_guard_failure(GuardFailureCode(("break",)))
     f.depth = depth
     f.write_line("else:")
     f.emit_guard_failure(fail)

@@ -24,9 +24,9 @@ __all__ = [
     "NEVER",
     "RETURN",
     "EmittedIterable",
+    "FieldSplitByClass",
     "FunctionBuilder",
-    "GuardFailure",
-    "SplitField",
+    "GuardFailureCode",
     "VariableVersion",
     "emit_expression",
 ]  # fmt: skip
@@ -51,15 +51,15 @@ UNSET = -2
 
 
 @dataclass(frozen=True)
-class GuardFailure:
+class GuardFailureCode:
     """The code to run when a guard fails; ``leaves`` says that it works from inside any loop."""
 
     lines: tuple[str, ...]
     leaves: bool = False
 
 
-CONTINUE = GuardFailure(("continue",))
-RETURN = GuardFailure(("return",), leaves=True)
+CONTINUE = GuardFailureCode(("continue",))
+RETURN = GuardFailureCode(("return",), leaves=True)
 
 
 @dataclass(frozen=True)
@@ -74,7 +74,7 @@ class EmittedIterable:
 
 
 @dataclass(frozen=True)
-class SplitField:
+class FieldSplitByClass:
     """The cells of a field that is split by record class. Asking for a name marks the cell as
     read."""
 
@@ -108,7 +108,7 @@ class FunctionBuilder:
     lines: list[str] = field(default_factory=list)
     depth: int = 1
     level: int = 0
-    fail: GuardFailure = RETURN
+    fail: GuardFailureCode = RETURN
     locals: dict[str, VariableVersion] = field(default_factory=dict)
     unbound: dict[str, n.Parameter] = field(default_factory=dict)
     read: set[int] = field(default_factory=set)
@@ -142,12 +142,12 @@ class FunctionBuilder:
             self.write_line("pass")
         self.depth -= 1
 
-    def emit_unless(self, text: str, fail: GuardFailure) -> None:
+    def emit_unless(self, text: str, fail: GuardFailureCode) -> None:
         """Emit ``if not text:`` followed by ``fail``."""
         self.write_line(f"if (not {text}):")
         self.emit_guard_failure(fail)
 
-    def emit_guard_failure(self, fail: GuardFailure) -> None:
+    def emit_guard_failure(self, fail: GuardFailureCode) -> None:
         with self.indented():
             for line in fail.lines:
                 self.write_line(line)
@@ -189,7 +189,7 @@ class FunctionBuilder:
         yield
         self.names, self.locals = names, known
 
-    def evaluate_once(self, text: str, use: Callable[[str], str]) -> str:
+    def emit_with_single_evaluation(self, text: str, use: Callable[[str], str]) -> str:
         """Emit an expression that uses the value of ``text`` several times but evaluates it
         once."""
         if is_name_or_number(text):
@@ -219,22 +219,22 @@ class FunctionBuilder:
     def emit_state_tuple(self) -> str:
         return f"({', '.join(self.now[c.number].name for c in self.module.cells.all_cells)},)"
 
-    def record_tag(self, cell: StateCell) -> int:
+    def tag_of_cell_record(self, cell: StateCell) -> int:
         """Return the record tag of a cell that holds one record class."""
         assert cell.record is not None
         return self.codec.tags[cell.record]
 
     def emit_class_filter(self, text: str, cell: StateCell, bag: bool) -> str:
         """Emit the elements of a collection that belong to a cell's record class."""
-        tag = self.record_tag(cell)
+        tag = self.tag_of_cell_record(cell)
         return f"frozenset([x for x in {text} if x{'[0]' * bag}[0] == {tag}])"
 
-    def cells_of_split_field(self, e: n.Expr) -> SplitField | None:
+    def cells_of_split_field(self, e: n.Expr) -> FieldSplitByClass | None:
         """Return the cells of a Set or Bag field that is split by class, and otherwise None."""
         if not isinstance(e, n.Field | n.After) or not self.module.cells.is_split(e.name):
             return None
         named = self.read_cell if isinstance(e, n.Field) else self.read_next_state_cell
-        return SplitField(self.module.cells.of_field[e.name], named)
+        return FieldSplitByClass(self.module.cells.of_field[e.name], named)
 
     # --------------------------------------------------------------------------- versions
     def writable_variable(
@@ -254,7 +254,7 @@ class FunctionBuilder:
         table[key] = VariableVersion(name, self.level)
         return name
 
-    def prepare_assigned_variables(self, body: Iterable[n.Stmt]) -> None:
+    def make_assigned_variables_writable(self, body: Iterable[n.Stmt]) -> None:
         """Before a branch or loop, copy what it assigns into writable variables, so that both
         branches and every iteration assign the same ones."""
         body = tuple(body)

@@ -11,7 +11,7 @@ from ...ir import walk
 from ...ir.sorts import BagSort
 from ..codec import Codec
 from ..state_layout import StateLayout
-from .function_builder import FunctionBuilder, GuardFailure, emit_expression
+from .function_builder import FunctionBuilder, GuardFailureCode, emit_expression
 from .statements import emit_action_body, emit_statement
 from .tables import GeneratedFunction, ModuleTables
 
@@ -65,11 +65,11 @@ def emit_module(
         actions=steps,
         successors=successors,
         properties={p.name: module.emit_property(p) for p in spec.properties},
-        premises={name: module.emit_premise(name, e) for name, e in premises.items()},
+        premises={name: module.emit_invariant_premise(name, e) for name, e in premises.items()},
         images={
             r.name: module.emit_refinement_mapping(r, abstract[r.name]) for r in spec.refinements
         },
-        counters={a.name: module.emit_guard_counter(a) for a in spec.actions if counting},
+        counters={a.name: module.emit_guard_counting_action(a) for a in spec.actions if counting},
         guards={a.name: tuple(walk.guards_of(a.body)) for a in spec.actions},
         looping=[
             r for name, r in module.helpers.items() if _has_comprehension(spec.function(name))
@@ -113,7 +113,7 @@ class ModuleBuilder(ModuleTables):
             emit_statement(s, builder)
         return self.finish_function(builder, self.properties[p.name], parameters)
 
-    def emit_premise(self, name: str, e: n.Expr) -> GeneratedFunction:
+    def emit_invariant_premise(self, name: str, e: n.Expr) -> GeneratedFunction:
         builder = FunctionBuilder(self)
         builder.write_line(f"# whether {name} says anything of the state")
         emit_statement(n.Return(e, span=e.span), builder)
@@ -133,7 +133,9 @@ class ModuleBuilder(ModuleTables):
         )
 
     def emit_initial(self) -> GeneratedFunction:
-        builder = FunctionBuilder(self, blank=True, fail=GuardFailure(("return out",), leaves=True))
+        builder = FunctionBuilder(
+            self, blank=True, fail=GuardFailureCode(("return out",), leaves=True)
+        )
         builder.emit_declaration_comment(self.spec.init)
         builder.write_line("out = []")
         emit_action_body(
@@ -171,7 +173,7 @@ class ModuleBuilder(ModuleTables):
         read = {c for c in builder.read if _mentions_name(text, builder.before[c].name)}
         return GeneratedFunction(name, tuple(sorted(written | read)))
 
-    def emit_guard_counter(self, a: n.Action) -> GeneratedFunction:
+    def emit_guard_counting_action(self, a: n.Action) -> GeneratedFunction:
         """Emit a copy of an action that counts how often each guard is evaluated and holds."""
         name = self.fresh_global_name(f"count_{a.name}")
         builder = FunctionBuilder(self, counting=True)

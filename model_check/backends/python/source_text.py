@@ -10,8 +10,8 @@ from typing import ClassVar
 
 __all__ = [
     "format_connective",
-    "format_constant_test",
     "format_not",
+    "format_test_with_known_result",
     "format_tuple",
     "is_name_or_number",
     "tidy_line",
@@ -39,7 +39,7 @@ def is_name_or_number(text: str) -> bool:
     return text.isidentifier() or text.isdigit()
 
 
-def format_constant_test(operand: str, result: bool) -> str:
+def format_test_with_known_result(operand: str, result: bool) -> str:
     """Format a test whose result is known. Its operand is still evaluated, because it may raise."""
     return repr(result) if is_name_or_number(operand) else f"({operand}, {result})[1]"
 

@@ -15,10 +15,10 @@ from ..state_layout import StateLayout
 from .function_builder import FunctionBuilder, emit_expression
 from .module_builder import ModuleBuilder
 
-__all__ = ["StatelessCompiler"]
+__all__ = ["StateFreeExpressionCompiler"]
 
 
-class StatelessCompiler:
+class StateFreeExpressionCompiler:
     """Compiles expressions of one instance, whose helpers read no state."""
 
     def __init__(self, spec: n.Spec, codec: Codec) -> None:

@@ -30,7 +30,7 @@ from .function_builder import (
     UNSET,
     EmittedIterable,
     FunctionBuilder,
-    GuardFailure,
+    GuardFailureCode,
     emit_expression,
 )
 
@@ -110,7 +110,7 @@ def emit_statement(s: n.Stmt, f: FunctionBuilder) -> None:
 
 
 def _emit_branch(s: n.Branch, f: FunctionBuilder) -> None:
-    f.prepare_assigned_variables((*s.then, *s.orelse))
+    f.make_assigned_variables_writable((*s.then, *s.orelse))
     f.write_line(f"if {emit_expression(s.test, f)}:")
     _emit_block(s.then, f)
     rest = s.orelse
@@ -164,9 +164,9 @@ def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
             domain = replace(domain, text=f"[x for x in {domain.text} if {test}]")
     if _may_contain_none(s.sort) and not isinstance(s.domain.sort, SeqSort):
         if domain.text.isidentifier():  # a set, not a list built from several
-            ordered = f"{f.module.memo_table('sort_elements')}[{domain.text},]"
+            ordered = f"{f.module.memo_table('in_canonical_order')}[{domain.text},]"
         else:
-            ordered = f"sort_elements({domain.text})"
+            ordered = f"in_canonical_order({domain.text})"
         domain = replace(domain, text=ordered)
     return domain
 
@@ -192,7 +192,7 @@ def _may_contain_none(sort: Sort) -> bool:
 
 # ------------------------------------------------------------------------------------ loops
 def _emit_loop(s: n.Loop, f: FunctionBuilder) -> None:
-    f.prepare_assigned_variables(s.body)
+    f.make_assigned_variables_writable(s.body)
     domain = emit_iterable(s.domain, f)
     outer = f.fail
     guarded = any(isinstance(x, n.Require) for x in walk.statements_in(s.body))
@@ -200,7 +200,7 @@ def _emit_loop(s: n.Loop, f: FunctionBuilder) -> None:
     if guarded and not outer.leaves:
         failed = f.fresh_name("failed")
         f.write_line(f"{failed} = False")
-        f.fail = GuardFailure((f"{failed} = True", "break"))
+        f.fail = GuardFailureCode((f"{failed} = True", "break"))
     f.write_line(f"for {domain.loop_target(f.bind_local(s.name))} in {domain.text}:")
     _emit_block(s.body, f)
     del f.locals[s.name]
@@ -217,13 +217,13 @@ def _emit_assignment(s: n.Assign, f: FunctionBuilder) -> None:
         text = emit_expression(s.value, f)
         f.write_line(f"{f.writable_variable(f.now, cells[0].number)} = {text}")
         return
-    for cell, text in zip(cells, _emit_per_cell(s.value, s.field, f), strict=True):
+    for cell, text in zip(cells, _emit_value_for_each_cell(s.value, s.field, f), strict=True):
         slot = f.now[cell.number]
         if slot.level == UNSET or text != slot.name:
             f.write_line(f"{f.writable_variable(f.now, cell.number)} = {text}")
 
 
-def _emit_per_cell(e: n.Expr, field_name: str, f: FunctionBuilder) -> list[str]:
+def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) -> list[str]:
     """Emit a set or bag of records as one expression for each cell of the assigned field."""
     cells = f.module.cells.of_field[field_name]
     bag = isinstance(e.sort, BagSort)
@@ -232,7 +232,7 @@ def _emit_per_cell(e: n.Expr, field_name: str, f: FunctionBuilder) -> list[str]:
         return split.cell_variables()
     match e:
         case n.With() | n.Without():
-            texts = _emit_per_cell(e.collection, field_name, f)
+            texts = _emit_value_for_each_cell(e.collection, field_name, f)
             changed = records_of(e.element.sort)
             x = emit_expression(e.element, f)
             if len(changed) > 1:
@@ -241,7 +241,7 @@ def _emit_per_cell(e: n.Expr, field_name: str, f: FunctionBuilder) -> list[str]:
                 if cell.record in changed:
                     new = emit_add_or_remove(e, texts[i], x, f)
                     if len(changed) > 1:
-                        new = f"({new} if {x}[0] == {f.record_tag(cell)} else {texts[i]})"
+                        new = f"({new} if {x}[0] == {f.tag_of_cell_record(cell)} else {texts[i]})"
                     texts[i] = new
             return texts
         case n.SetOf(items=()):
@@ -257,12 +257,12 @@ def _emit_union_or_difference(
     e: n.UnionOf | n.Minus, field_name: str, f: FunctionBuilder
 ) -> list[str]:
     """Emit a union or difference cell by cell, skipping cells that the right side cannot affect."""
-    left = _emit_per_cell(e.left, field_name, f)
+    left = _emit_value_for_each_cell(e.left, field_name, f)
     assert isinstance(e.right.sort, SetSort)
     cells = f.module.cells.of_field[field_name]
     there = records_of(e.right.sort.of)
     right = (
-        _emit_per_cell(e.right, field_name, f)
+        _emit_value_for_each_cell(e.right, field_name, f)
         if len(there) > 1
         else [emit_expression(e.right, f)] * len(left)
     )

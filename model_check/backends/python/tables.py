@@ -35,7 +35,7 @@ OPERATIONS = {
     "bag_remove": "bag_removing",
     "bag_size": "bag_sizing",
     "discard": "discarding",
-    "sort_elements": "ordering",
+    "in_canonical_order": "ordering",
     "put": "putting",
 }
 """The operations of the prelude, and the names of their memo tables."""
@@ -107,7 +107,7 @@ class ModuleTables(ABC):
             ("members", sort), sort.name.upper(), repr(self.codec.subset_members(sort))
         )
 
-    def member_sets_table(self, sort: SubsetSort) -> str:
+    def subset_member_sets_table(self, sort: SubsetSort) -> str:
         sets = tuple(map(frozenset, self.codec.subset_members(sort)))
         return self.define_table(("sets", sort), f"{sort.name.upper()}_SETS", repr(sets))
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from ...ir import nodes as n
 from ...ir.sorts import MapSort, RecordSort, TupleSort, records_of
 from .function_builder import FunctionBuilder, emit_expression
-from .source_text import format_connective, format_constant_test, format_not, format_tuple
+from .source_text import format_connective, format_not, format_test_with_known_result, format_tuple
 
 __all__ = ["emit_key_index", "push_negation"]
 
@@ -176,16 +176,16 @@ def _emit_record_field(e: n.Attr, f: FunctionBuilder) -> str:
             text = f"({x}[{place}] if {test} else {text})"
         return text
 
-    return f.evaluate_once(of, chosen)
+    return f.emit_with_single_evaluation(of, chosen)
 
 
 @emit_expression.register
 def _emit_record_class_test(e: n.IsRecord, f: FunctionBuilder) -> str:
     tag, of = f.codec.tags[e.record], emit_expression(e.of, f)
     if isinstance(e.of, n.Unwrap):  # None is not a record, as for Python's isinstance
-        return f.evaluate_once(of, lambda x: f"({x} is not None and {x}[0] == {tag})")
+        return f.emit_with_single_evaluation(of, lambda x: f"({x} is not None and {x}[0] == {tag})")
     if isinstance(e.of.sort, RecordSort):
-        return format_constant_test(of, e.of.sort == e.record)
+        return format_test_with_known_result(of, e.of.sort == e.record)
     return f"({of}[0] == {tag})"
 
 
@@ -248,6 +248,6 @@ def emit_key_index(key: n.Expr, sort: object, f: FunctionBuilder) -> str:
 
     if isinstance(key, n.Tuple):
         return row_major_index([emit_expression(x, f) for x in key.items])
-    return f.evaluate_once(
+    return f.emit_with_single_evaluation(
         emit_expression(key, f), lambda x: row_major_index([f"{x}[{i}]" for i in range(len(sizes))])
     )

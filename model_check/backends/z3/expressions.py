@@ -550,7 +550,7 @@ class ExpressionEncoder:
             case n.Op.ANY:
                 return self._encode_witness_exists(e, names, state)
             case n.Op.SET:
-                return self._encode_body_values(e, names, state)
+                return self._encode_set_of_body_values(e, names, state)
             case n.Op.LOOP:
                 name, first, rounds = split_loop_fold(e)
                 carried = self.encode(first, names, state)
@@ -579,7 +579,7 @@ class ExpressionEncoder:
             case _:
                 assert_never(e.op)
 
-    def _encode_body_values(self, e: n.Fold, names: Names, state: State) -> Cases:
+    def _encode_set_of_body_values(self, e: n.Fold, names: Names, state: State) -> Cases:
         """Return the set of the values that the body takes."""
         return self.values.merge_cases(
             (v, self.circuit.and_(c, d))
@@ -619,7 +619,7 @@ class ExpressionEncoder:
     def _encode_min_max(self, e: n.Fold, names: Names, state: State) -> Guarded:
         """Encode the minimum or maximum, or the default for an empty domain."""
         circuit = self.circuit
-        present = self._encode_body_values(e, names, state)
+        present = self._encode_set_of_body_values(e, names, state)
         result: Cases = {}
         none_better = TRUE
         for v in sorted(present, reverse=e.op is n.Op.MAX):

@@ -78,9 +78,9 @@ class SatSolver(ABC):
     def solve(self, *assumptions: Literal) -> SatAnswer:
         """Check whether the clauses are satisfiable under the assumptions."""
         self._encode_gates(assumptions)
-        return self._check_assumptions(assumptions)
+        return self._solve_under_assumptions(assumptions)
 
-    def prefer_false(self) -> None:  # noqa: B027  # Z3 does so anyway
+    def prefer_false_phase(self) -> None:  # noqa: B027  # Z3 does so anyway
         """Ask for models with few true inputs. Call it before clauses are added."""
 
     @abstractmethod
@@ -96,7 +96,7 @@ class SatSolver(ABC):
     def _add_raw_clauses(self, clauses: Sequence[Sequence[Literal]]) -> None: ...
 
     @abstractmethod
-    def _check_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer: ...
+    def _solve_under_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer: ...
 
 
 def create_solver(
@@ -135,7 +135,7 @@ class Z3Solver(SatSolver):
         text = "".join([numbers[x] if x >= 0 else "0\n" for c in clauses for x in (*c, -1)])
         self._solver.from_string(f"p cnf {len(self.circuit)} {len(clauses)}\n{text}")
 
-    def _check_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
+    def _solve_under_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
         self._assumed = assumptions
         if (room := self.circuit.remaining_bytes()) is not None:
             megabytes = (z3.Z3_get_estimated_alloc_size() + room) >> 20
@@ -192,7 +192,7 @@ class CadicalSolver(SatSolver):
         weakref.finalize(self, self._solver.delete)  # its own __del__ fails at interpreter exit
         self._model: list[int] = []
 
-    def prefer_false(self) -> None:
+    def prefer_false_phase(self) -> None:
         self._solver.configure({"phase": 0, "forcephase": 1})
 
     def _add_raw_clauses(self, clauses: Sequence[Sequence[Literal]]) -> None:
@@ -200,7 +200,7 @@ class CadicalSolver(SatSolver):
         for clause in clauses:
             add([-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in clause])
 
-    def _check_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
+    def _solve_under_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
         given = [-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions]
         unlimited = self.circuit.remaining_bytes() is None and self.circuit.deadline_s is None
         try:

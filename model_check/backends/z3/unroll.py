@@ -57,7 +57,7 @@ class Unrolling:
         self.evaluator = ActionEncoder(spec, codec, self.circuit, stops_early=True)
         self._sorts = {f.name: f.sort for f in spec.fields}
         self.layers: list[UnrolledStep] = [
-            self._initial_layer() if start is None else self._layer_from_state(start)
+            self._unroll_initial_step() if start is None else self._start_from_given_state(start)
         ]
 
     @property
@@ -65,17 +65,17 @@ class Unrolling:
         """The state after all layers."""
         return self.layers[-1].state
 
-    def _initial_layer(self) -> UnrolledStep:
+    def _unroll_initial_step(self) -> UnrolledStep:
         """Build the initial layer. One initial state is selected, unless ``init`` raises an
         error."""
         outcomes = self.evaluator.initial_outcomes()
         named = [("init", o) for o in outcomes]
-        layer = self._build_layer(named, None)
+        layer = self._step_from_action_outcomes(named, None)
         if layer.choices or layer.mistake == FALSE:
             self.solver.add_clauses([[c.selector for c in layer.choices]])
         return layer
 
-    def _layer_from_state(self, values: Sequence[Value]) -> UnrolledStep:
+    def _start_from_given_state(self, values: Sequence[Value]) -> UnrolledStep:
         constant = self.evaluator.values.constant
         state = {f.name: constant(f.sort, v) for f, v in zip(self.spec.fields, values, strict=True)}
         return UnrolledStep((), state, FALSE)
@@ -91,7 +91,7 @@ class Unrolling:
             for a in self.spec.actions
             for o in self.evaluator.action_outcomes(a, before)
         ]
-        layer = self._build_layer(outcomes, before)
+        layer = self._step_from_action_outcomes(outcomes, before)
         self.layers.append(layer)
         return layer
 
@@ -138,7 +138,7 @@ class Unrolling:
         self.evaluator.mistakes[:] = before
         return dict.fromkeys(left, TRUE) if len(left) == 1 else left
 
-    def _build_layer(
+    def _step_from_action_outcomes(
         self, outcomes: list[tuple[str, ActionOutcome]], before: State | None
     ) -> UnrolledStep:
         mistake = self.evaluator.take_error_literal()

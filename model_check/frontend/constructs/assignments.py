@@ -11,7 +11,7 @@ from ....spec.lang.values import Set
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
-from ..aliasing import find_live_alias, is_mutable_set, is_tracked_binding
+from ..aliasing import are_aliases_of_binding_tracked, find_live_alias, is_mutable_set
 from ..builders import fresh_variable, make_assertion, make_int_literal, tuple_items
 from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
 from ..context import InPlaceChange, MethodContext, Missing, getattr_static
@@ -19,18 +19,23 @@ from ..dispatch import (
     conditional_branches,
     register_statement,
     translate_expression,
-    translate_operand,
+    translate_value_or_condition,
 )
 from ..local_type_inference import infer_from_assignment
-from ..local_uses import MUTATING, has_independent_bindings, is_bound_once, is_mutated_through_name
+from ..local_uses import (
+    MUTATING,
+    has_single_reaching_definitions,
+    is_bound_once,
+    is_mutated_through_name,
+)
 from ..places import ELEMENT, make_reference
 from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_part_sorts
 from ..scope import LocalBinding, Scope
-from ..truthiness import result_variables
+from ..truthiness import possible_result_variables
 from . import networks
 from .calls import translate_map_comprehension
 from .collections import translate_map_key
-from .dicts import translate_from_keys
+from .dicts import translate_dict_fromkeys
 from .mutation import translate_in_place_operator, translate_item_or_attribute_assignment
 from .operators import SIGNS
 
@@ -56,7 +61,7 @@ def translate_assignment(m: MethodContext, node: ast.Assign, scope: Scope) -> li
                 each = f"`{places[0]} = {ast.unparse(value)}` and `{names[0]} = {places[0]}`"
             raise error.advised(f"write {each}, on separate lines")
         kept = fresh_variable(scope, "value", e.sort, m.span(value))
-        value, result = m.make_placeholder_node(kept, value), [n.Let(kept.name, e, span=kept.span)]
+        value, result = m.wrap_ir_in_ast_node(kept, value), [n.Let(kept.name, e, span=kept.span)]
     return result + [s for x in node.targets for s in _assign_to_target(m, x, value, scope, node)]
 
 
@@ -112,7 +117,7 @@ def _assign_to_target(
         case ast.Attribute(value=of, attr=name) if m.is_self(of, scope):
             _check_writable(m, name, target)
             write = m.write_field(name, _translate_field_value(m, name, value, scope), span)
-            _record_set_kind_mismatch(m, name, value, scope, span)
+            _note_set_frozenset_mismatch(m, name, value, scope, span)
             return [write]
         case ast.Subscript(
             value=ast.Attribute(value=of, attr=name) as field_node, slice=key_node
@@ -131,7 +136,7 @@ def _assign_to_target(
             )
             return [m.write_field(name, n.Put(field, key, entry, field.sort, span=span), span)]
         case ast.Attribute(value=of) | ast.Subscript(value=ast.Attribute(value=of)) if (
-            m.is_next_state(of, scope)
+            m.is_next_state_parameter(of, scope)
         ):
             raise m.make_error(Diagnostic.ASSIGN_TO_OTHER_STATE, target)
         case ast.Attribute() | ast.Subscript() if (
@@ -139,7 +144,7 @@ def _assign_to_target(
         ) is not None:
             return changes
         case ast.Attribute(value=of, attr=name):
-            raise _record_mutation_error(m, target, translate_expression(m, of, scope).sort, value)
+            raise _immutable_record_error(m, target, translate_expression(m, of, scope).sort, value)
         case ast.Tuple():
             return _unpack_tuple(m, target, value, scope, node)
         case ast.Subscript(value=of) if not isinstance(target.slice, ast.Slice):
@@ -151,7 +156,7 @@ def _assign_to_target(
             raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
 
 
-def _record_mutation_error(
+def _immutable_record_error(
     m: MethodContext, target: ast.Attribute, sort: ir.Sort, value: ast.expr
 ) -> SpecError:
     """Build error BP206, suggesting the new record to assign instead."""
@@ -212,7 +217,7 @@ def _translate_total_dict(
         case ast.DictComp():
             return translate_map_comprehension(m, value, sort, scope, value)
         case ast.Call(ast.Attribute(of, "fromkeys")) if m.resolve_object(of, scope) is dict:
-            if (result := translate_from_keys(m, value, scope, sort)).sort == sort:
+            if (result := translate_dict_fromkeys(m, value, scope, sort)).sort == sort:
                 return result
         case _:
             pass
@@ -220,7 +225,7 @@ def _translate_total_dict(
     raise m.make_error(Diagnostic.PARTIAL_MAP, value, key=sort.key, example=example)
 
 
-def _record_set_kind_mismatch(
+def _note_set_frozenset_mismatch(
     m: MethodContext, name: str, value: ast.expr, scope: Scope, at: Span
 ) -> None:
     """Record a frozenset assigned to a Set field, or the reverse. The next state has the declared
@@ -293,27 +298,29 @@ def assign_local(
         if expect is not None and declared != expect:
             raise m.type_change_error(target, name, expect, declared)
         expect = declared
-    if m.pure is None and not m.is_value_helper:
+    if m.pure is None and not m.is_in_value_returning_helper:
         _refuse_field_alias(m, value, scope, name)
     expects_sequence = isinstance(value, ast.IfExp) and isinstance(
         expect, ir.SeqSort
     )  # `(0, 1)` is a sequence
     is_typed = expect is not None and bool(mutable_part_sorts(expect))
-    e = translate_operand(m, value, scope, expect if expects_sequence or is_typed else None)
+    e = translate_value_or_condition(
+        m, value, scope, expect if expects_sequence or is_typed else None
+    )
     if (
         isinstance(e.sort, ir.SetSort)
         and is_mutable_set(value, scope)
         and _has_mutating_call(m, name)
     ):
-        e = translate_operand(
+        e = translate_value_or_condition(
             m, value, scope, m.declared.annotations.register_python_sort(MutableSetSort(e.sort.of))
         )
-    if (statements := _bind_reference(m, name, e, scope)) is not None:
+    if (statements := _bind_local_as_reference(m, name, e, scope)) is not None:
         return statements
     if not m.is_mutable_field(value, scope):
         m.require_immutable(e, value)
     if is_mutable_set(value, scope) and not is_mutable(strip_optional(e.sort)):
-        if not is_tracked_binding(m.node, name, value):
+        if not are_aliases_of_binding_tracked(m.node, name, value):
             advice = f"write `{name} = ...` as a statement of its own"
             raise m.unsupported_error(value, "this second name for a set", advice)
         scope.names.sets.add(name)
@@ -342,7 +349,9 @@ def _is_mutated_through_local(m: MethodContext, name: str, sort: ir.Sort) -> boo
     return is_mutable(strip_optional(sort)) and is_mutated_through_name(m, m.node, name)
 
 
-def _bind_reference(m: MethodContext, name: str, e: n.Expr, scope: Scope) -> list[n.Stmt] | None:
+def _bind_local_as_reference(
+    m: MethodContext, name: str, e: n.Expr, scope: Scope
+) -> list[n.Stmt] | None:
     """Make a local a name for the place ``e`` if that is possible; return the statements."""
     is_changed = _is_mutated_through_local(m, name, e.sort)
     if not (is_changed or is_mutable(e.sort)):
@@ -350,7 +359,7 @@ def _bind_reference(m: MethodContext, name: str, e: n.Expr, scope: Scope) -> lis
     if name in scope.locals or not is_bound_once(m.node, name):
         if not is_changed or name in m.parameters:
             return None
-        if not has_independent_bindings(m.node.body, name):
+        if not has_single_reaching_definitions(m.node.body, name):
             return None
         scope.locals.pop(name, None)  # nothing reads its earlier meaning any more
     statements: list[n.Stmt] = []
@@ -371,9 +380,11 @@ def _track_alias_and_truthiness(
         raise m.type_change_error(target, target.id, m.show_type(var), m.show_type(e))
     if m.mutable_field_kind(e) is not None and var.sort != e.sort:
         m.require_immutable(e, target)
-    m.used_as_value.update(x for x in result_variables(e) if x != var.name)
-    if m.is_truth_only(e):
-        if var.sort != ir.BOOL or (var.name in m.used_as_value and not m.is_truth_only(var)):
+    m.used_as_value.update(x for x in possible_result_variables(e) if x != var.name)
+    if m.is_usable_only_as_condition(e):
+        if var.sort != ir.BOOL or (
+            var.name in m.used_as_value and not m.is_usable_only_as_condition(var)
+        ):
             raise m.make_error(Diagnostic.NOT_A_TRUTH_VALUE, target)
         m.truth_only[var.name] = var
 
@@ -419,7 +430,7 @@ def _unpack_tuple(
     for x, item in zip(target.elts, items, strict=True):
         part = x.value if isinstance(x, ast.Starred) else x
         if not (isinstance(part, ast.Name) and part.id == "_" and not _reads_name(m, "_")):
-            result += _assign_to_target(m, part, m.make_placeholder_node(item, part), scope, node)
+            result += _assign_to_target(m, part, m.wrap_ir_in_ast_node(item, part), scope, node)
     return result
 
 

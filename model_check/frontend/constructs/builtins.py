@@ -15,8 +15,8 @@ from ..coercion import (
     is_ordered_domain,
     join_sorts,
     strip_narrowing,
-    unwrap_operand,
     unwrap_optional,
+    unwrap_with_none_check,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
 from ..dispatch import (
@@ -26,18 +26,18 @@ from ..dispatch import (
     translate_condition,
     translate_expression,
 )
-from ..narrowing import split_class_test
+from ..narrowing import split_isinstance_by_class
 from ..python_sorts import DictSort, ListSort, reinterpret_as_sort
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 from .collections import (
-    fold_elements,
+    make_fold_over_elements,
     translate_comprehension,
     translate_iterable,
     translate_set_elements,
 )
 from .names import make_set_of_whole_sort
-from .ordering import translate_extremum
+from .ordering import translate_min_max_by_key
 from .pair_quantifiers import translate_pair_quantifier
 
 __all__ = ["translate_as_set"]
@@ -76,7 +76,7 @@ def translate_min_max(
 ) -> n.Expr:
     name, span = _called_builtin_name(m, node, scope), m.span(node)
     if any(keyword.arg == "key" for keyword in node.keywords):
-        return translate_extremum(m, name, node, scope)
+        return translate_min_max_by_key(m, name, node, scope)
     for keyword in node.keywords:
         if keyword.arg != "default":
             raise m.make_error(Diagnostic.MIN_MAX, keyword.value, name=name)
@@ -85,12 +85,14 @@ def translate_min_max(
             e = translate_comprehension(m, FOLDS[name], argument, scope, node)
         case [argument]:
             collection = translate_iterable(m, argument, scope)
-            e = fold_elements(FOLDS[name], collection, element_sort_of(collection), scope, span)
+            e = make_fold_over_elements(
+                FOLDS[name], collection, element_sort_of(collection), scope, span
+            )
         case [_, _, *_] if not node.keywords:
-            parts = [unwrap_operand(translate_expression(m, a, scope)) for a in node.args]
+            parts = [unwrap_with_none_check(translate_expression(m, a, scope)) for a in node.args]
             result = parts[0]
             if isinstance(result.sort, ir.TupleSort | ir.RecordSort):
-                return translate_extremum(m, name, node, scope)
+                return translate_min_max_by_key(m, name, node, scope)
             if any(p.sort != result.sort for p in parts) or not is_ordered(result.sort):
                 raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
             for part in parts[1:]:
@@ -100,7 +102,7 @@ def translate_min_max(
             raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
     body = unwrap_optional(e.body, passed_on=True)
     if isinstance(body.sort, ir.TupleSort | ir.RecordSort):
-        return translate_extremum(m, name, node, scope)
+        return translate_min_max_by_key(m, name, node, scope)
     if not is_ordered(body.sort):
         raise m.make_error(Diagnostic.MIN_MAX, node, name=name)
     if not node.keywords:
@@ -125,7 +127,7 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
             return make_int_literal(len(numbers), m.span(node))
         case ast.Call(ast.Attribute(of, "keys" | "values" | "items"), [], []) if (
             not m.is_self(of, scope)
-            and not m.is_next_state(of, scope)
+            and not m.is_next_state_parameter(of, scope)
             and m.resolve_object(argument.func, scope) is Missing
             and isinstance((entries := translate_expression(m, of, scope)).sort, DictSort)
             and has_length(entries.sort)
@@ -133,7 +135,7 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
             argument = of
         case _:
             pass
-    e = unwrap_operand(translate_expression(m, argument, scope))
+    e = unwrap_with_none_check(translate_expression(m, argument, scope))
     if isinstance(e.sort, ir.SubsetSort):
         e = n.Members(e, ir.SetSort(e.sort.of), span=e.span)
     if isinstance(sort := e.sort, ir.TupleSort):
@@ -170,7 +172,7 @@ def refuse_range_as_value(
 def translate_isinstance(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    if split := split_class_test(m, node, scope):
+    if split := split_isinstance_by_class(m, node, scope):
         return translate_expression(m, split, scope)
     span = m.span(node)
     value, cls = m.expect_arguments(node, 2, "isinstance")
@@ -218,7 +220,7 @@ def translate_as_set(
         return replace(e, as_set=True)
     if isinstance(e.sort, ir.SetSort) and m.mutable_field_kind(e) is None:
         return e if type(e.sort) is ir.SetSort else reinterpret_as_sort(e, ir.SetSort(e.sort.of))
-    return fold_elements(n.Op.SET, e, ir.SetSort(element_sort_of(e)), scope, e.span)
+    return make_fold_over_elements(n.Op.SET, e, ir.SetSort(element_sort_of(e)), scope, e.span)
 
 
 @register_builtin("tuple")
@@ -242,4 +244,4 @@ def translate_tuple_call(
         return n.Slice(e, None, None, ir.SeqSort(e.sort.of), span=e.span)
     if isinstance(e.sort, ir.SeqSort):
         return e
-    return fold_elements(n.Op.SEQ, e, ir.SeqSort(element_sort_of(e)), scope, e.span)
+    return make_fold_over_elements(n.Op.SEQ, e, ir.SeqSort(element_sort_of(e)), scope, e.span)

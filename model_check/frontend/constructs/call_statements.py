@@ -13,7 +13,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import is_subsort
 from ..builders import make_assertion, make_int_literal
-from ..coercion import element_sort_of, guarded_cast, join_sorts, try_coerce
+from ..coercion import cast_with_type_test, element_sort_of, join_sorts, try_coerce
 from ..context import MethodContext
 from ..dispatch import (
     keyword_node,
@@ -22,10 +22,10 @@ from ..dispatch import (
     translate_expression,
     translate_immutable_value,
 )
-from ..functions import EarlyParameterChoice, resolve_super_method, translate_effect_call
+from ..functions import HoistedParameterChoice, resolve_super_method, translate_effect_call
 from ..narrowing import narrow_if_true
 from ..scope import LocalBinding, Scope
-from ..strict_evaluation import make_test_strict
+from ..strict_evaluation import make_type_test_evaluate_operand
 from . import networks
 from .calls import is_super
 from .collections import translate_iterable
@@ -48,7 +48,7 @@ def translate_expression_statement(m: MethodContext, node: ast.Expr, scope: Scop
                 )
             if m.is_self(of, scope):
                 return translate_effect_call(m, resolve_method(m, name, func), call, scope)
-            if m.is_next_state(of, scope):
+            if m.is_next_state_parameter(of, scope):
                 raise m.make_error(Diagnostic.ASSIGN_TO_OTHER_STATE, call)
             if name in STATE_OPERATIONS:
                 return _translate_field_update(m, of, name, call, scope)
@@ -59,7 +59,7 @@ def translate_expression_statement(m: MethodContext, node: ast.Expr, scope: Scop
 
 
 def _translate_require(m: MethodContext, call: ast.Call, scope: Scope) -> list[n.Stmt]:
-    if m.pure is not None or m.is_value_helper:
+    if m.pure is not None or m.is_in_value_returning_helper:
         raise m.make_error(Diagnostic.REQUIRE_IN_PROPERTY, call)
     (condition,) = m.expect_arguments(call, 1, "require")
     parts = conjuncts(condition)
@@ -96,9 +96,9 @@ def _translate_guard(m: MethodContext, condition: ast.expr, scope: Scope, at: Sp
     return _choose_parameter(m, name, scope.locals[name], domain, scope, condition, at)
 
 
-@register_statement(EarlyParameterChoice)
-def translate_early_parameter_choice(
-    m: MethodContext, node: EarlyParameterChoice, scope: Scope
+@register_statement(HoistedParameterChoice)
+def translate_hoisted_parameter_choice(
+    m: MethodContext, node: HoistedParameterChoice, scope: Scope
 ) -> list[n.Stmt]:
     domain, local = translate_iterable(m, node.domain, scope), scope.locals[node.name]
     return [_choose_parameter(m, node.name, local, domain, scope, node, m.span(node))]
@@ -150,7 +150,9 @@ def _translate_field_update(
 ) -> list[n.Stmt]:
     """Translate an in-place update of a field, such as ``self.f.add(x)``."""
     if not (isinstance(of, ast.Attribute) and m.is_self(of.value, scope)):
-        if isinstance(of, ast.Attribute | ast.Subscript) and not m.is_next_state(of.value, scope):
+        if isinstance(of, ast.Attribute | ast.Subscript) and not m.is_next_state_parameter(
+            of.value, scope
+        ):
             m.check_defined(of.value, scope)
         target, example = ast.unparse(of), f"self.f.{name}(x)"
         if isinstance(of, ast.Subscript) and len(call.args) == 1:
@@ -175,7 +177,7 @@ def _translate_field_update(
     if name not in has or not isinstance(sort, ir.SetSort | ir.BagSort):
         raise m.unknown_operation_error(m.show_type(field), name, call)
     given = translate_immutable_value(m, argument, scope) if name == "discard" else None
-    taken = None if given is None else guarded_cast(given, sort.of)
+    taken = None if given is None else cast_with_type_test(given, sort.of)
     test, element = taken or (
         None,
         _translate_added_or_removed_element(m, argument, sort.of, f"{kind}[{sort.of}]", scope),
@@ -184,7 +186,7 @@ def _translate_field_update(
     write = m.write_field(of.attr, value, m.span(call))
     if test is None or given is None:
         return [write]
-    return [n.Branch(make_test_strict(given, test), (write,), (), span=write.span)]
+    return [n.Branch(make_type_test_evaluate_operand(given, test), (write,), (), span=write.span)]
 
 
 def _translate_added_or_removed_element(

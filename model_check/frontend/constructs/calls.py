@@ -23,11 +23,11 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..advice import DEFAULT_DICT
 from ..coercion import (
+    cast_with_type_test,
     element_sort_of,
-    guarded_cast,
     int_literal,
     strip_optional,
-    unwrap_operand,
+    unwrap_with_none_check,
 )
 from ..constants import translate_python_constant
 from ..context import Callee, MethodContext, Missing, is_record_class, is_sort_or_enum
@@ -40,7 +40,7 @@ from ..dispatch import (
     translate_condition,
     translate_expression,
     translate_immutable_value,
-    translate_operand,
+    translate_value_or_condition,
 )
 from ..functions import resolve_super_method, translate_value_call
 from ..local_uses import METHODS
@@ -51,11 +51,11 @@ from ..python_sorts import (
     ListSort,
     MutableSetSort,
     NamedTupleSort,
-    NestedSetSort,
+    NonFieldSetSort,
     reinterpret_as_sort,
 )
 from ..scope import Scope
-from ..strict_evaluation import make_test_strict
+from ..strict_evaluation import make_type_test_evaluate_operand
 from .all_values import translate_all_values
 from .builtins import translate_as_set
 from .collections import translate_generators
@@ -66,8 +66,8 @@ from .containers import (
     translate_deque,
     translate_set_method,
 )
-from .dicts import copy_dict_or_set, expected_dict_sort, translate_dict_get, translate_from_keys
-from .division import translate_rounding
+from .dicts import copy_dict_or_set, expected_dict_sort, translate_dict_fromkeys, translate_dict_get
+from .division import translate_ceil_or_floor
 from .lists import translate_count_or_index
 from .names import resolve_method, resolve_record_member
 from .networks import deliverable_messages, resolve_network_field
@@ -112,8 +112,12 @@ def _translate_global_call(
     if value is implies:
         left, right = m.expect_arguments(node, 2, "implies")
         a = translate_condition(m, left, scope)
-        b = translate_operand(m, right, scope.with_narrowed(narrow_if_true(m, left, scope)))
-        return m.mark_truth_only(n.Implies(a, to_bool(m, b, right), span=m.span(node)), [b])
+        b = translate_value_or_condition(
+            m, right, scope.with_narrowed(narrow_if_true(m, left, scope))
+        )
+        return m.mark_usable_only_as_condition(
+            n.Implies(a, to_bool(m, b, right), span=m.span(node)), [b]
+        )
     if value is require:
         raise m.make_error(Diagnostic.NO_VALUE, node, name=name)
     if value is super:
@@ -122,15 +126,15 @@ def _translate_global_call(
     wanted = expect and strip_optional(expect)
     if (value is fill or value is Map) and isinstance(wanted, DictSort) and wanted.is_map:
         total = ir.MapSort(wanted.key, wanted.value)
-        made = _translate_field_constructor(m, value.__name__, node, scope, total)
+        made = _translate_collection_constructor(m, value.__name__, node, scope, total)
         return map_to_pairs(m, made, wanted, scope)
-    if value is Set and isinstance(wanted, NestedSetSort):
-        made = _translate_field_constructor(m, "Set", node, scope, ir.SetSort(wanted.of))
+    if value is Set and isinstance(wanted, NonFieldSetSort):
+        made = _translate_collection_constructor(m, "Set", node, scope, ir.SetSort(wanted.of))
         return reinterpret_as_sort(
             made if isinstance(made, n.SetOf) else copy_dict_or_set(made), wanted
         )
     if any(value is x for x in (fill, Map, Set, Bag, Network)):
-        result = _translate_field_constructor(m, value.__name__, node, scope, expect)
+        result = _translate_collection_constructor(m, value.__name__, node, scope, expect)
         _check_assigned_to_field(m, value.__name__, node)
         return result
     if is_record_class(value):
@@ -140,7 +144,7 @@ def _translate_global_call(
     if value is copy.deepcopy:
         return translate_deep_copy(m, node, scope)
     if value is math.ceil or value is math.floor:
-        return translate_rounding(m, node, scope)
+        return translate_ceil_or_floor(m, node, scope)
     for function, reader in (*READERS, (all_values, translate_all_values)):
         if value is function:
             return reader(m, node, scope)
@@ -198,7 +202,7 @@ def _default_field_values(
                 else (n.Seq if made in (list, deque) else n.SetOf)((), empty, span=at)
             )
         if value is not None:
-            yield f.name, m.make_placeholder_node(value, node)
+            yield f.name, m.wrap_ir_in_ast_node(value, node)
         elif default is not inspect.Parameter.empty:
             advice = f"give the value in the call: `{cls.__name__}({f.name}=...)`"
             with suppress(Exception):  # of the user's factory
@@ -247,10 +251,10 @@ def _translate_method_call(
     if is_super(m, of, scope):
         target = resolve_super_method(m, name, m.span(node))
         return translate_value_call(m, Callee(target), node, scope, m.reads_after)
-    if m.is_self(of, scope) or m.is_next_state(of, scope):
+    if m.is_self(of, scope) or m.is_next_state_parameter(of, scope):
         target = resolve_method(m, name, func)
         return translate_value_call(
-            m, Callee(target), node, scope, m.is_next_state(of, scope) or m.reads_after
+            m, Callee(target), node, scope, m.is_next_state_parameter(of, scope) or m.reads_after
         )
     cls = m.resolve_class(of, scope)
     if cls is not None and issubclass(cls, Sort) and name == "first":
@@ -263,7 +267,7 @@ def _translate_method_call(
     if is_record_class(named):
         return _translate_record_constructor(m, named, node, scope)
     if cls is dict and name == "fromkeys":
-        return translate_from_keys(m, node, scope, expected_dict_sort(m, node, expect))
+        return translate_dict_fromkeys(m, node, scope, expected_dict_sort(m, node, expect))
     function = m.resolve_object(func, scope)
     if any(function is x for x in LIBRARY_FUNCTIONS) or is_user_function(function):
         return _translate_global_call(m, ast.unparse(func), node, scope, expect)
@@ -272,7 +276,7 @@ def _translate_method_call(
     network = resolve_network_field(m, of, scope)
     if network is None:
         return _translate_read_only_method(
-            m, unwrap_operand(translate_expression(m, of, scope)), func, node, scope
+            m, unwrap_with_none_check(translate_expression(m, of, scope)), func, node, scope
         )
     shown = m.show_network_type(network[0])
     if name != "of":
@@ -319,18 +323,25 @@ def _translate_read_only_method(
             example = f"x = {ast.unparse(node)}` first, as a statement, and then use `x"
             raise m.make_error(Diagnostic.METHOD_ON_NON_FIELD, node, method=name, example=example)
         case ((ir.SetSort() | ir.BagSort()), "of") if m.mutable_field_kind(of) or isinstance(
-            of.sort, NestedSetSort
+            of.sort, NonFieldSetSort
         ):
             return _translate_class_filter(m, of, m.show_type(of), node, scope)
         case ir.BagSort(of=element), "count":
             (argument,) = m.expect_arguments(node, 1, "count")
             given = translate_immutable_value(m, argument, scope)
-            test, e = guarded_cast(given, element) or (None, m.coerce(given, element, argument))
+            test, e = cast_with_type_test(given, element) or (
+                None,
+                m.coerce(given, element, argument),
+            )
             count = n.Count(of, e, span=m.span(node))
             if test is None:
                 return count
             return n.If(
-                make_test_strict(given, test), count, int_literal(0, e), ir.INT, span=e.span
+                make_type_test_evaluate_operand(given, test),
+                count,
+                int_literal(0, e),
+                ir.INT,
+                span=e.span,
             )
         case _, "add" | "discard" | "remove" | "send" | "receive":
             example = f"self.f.{name}(x)"
@@ -352,7 +363,7 @@ def _translate_class_filter(
 
 
 # ------------------------------------------------------------------------------- whole fields
-def _translate_field_constructor(
+def _translate_collection_constructor(
     m: MethodContext, name: str, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     """Translate the constructor of a whole field: ``fill``, ``Map``, ``Set`` or ``Bag``."""
@@ -392,7 +403,7 @@ def _check_fill_keys(m: MethodContext, keys: ast.expr, sort: ir.MapSort, scope: 
         cls = m.resolve_class(part, scope)
         if not is_sort_or_enum(cls):
             raise m.key_type_error(part, sort.key, f"`{ast.unparse(part)}`")
-        found.append(m.declared.annotations.iterable_sort(cls))
+        found.append(m.declared.annotations.sort_of_iterable_class(cls))
     given = ir.TupleSort(tuple(found)) if isinstance(keys, ast.Tuple) else found[0]
     if given != sort.key:
         shown = str(given) if len(found) == 1 else ", ".join(map(str, found))

@@ -26,7 +26,7 @@ from ..coercion import (
     join_sorts,
     show_sort,
     try_coerce,
-    unwrap_operand,
+    unwrap_with_none_check,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
 from ..dict_encoding import has_key, make_dict_lookup, map_to_pairs, underlying_map
@@ -58,16 +58,16 @@ __all__ = [
     "bind_loop_target",
     "bind_target_names",
     "comprehension_scope",
-    "fold_elements",
     "iterable_to_generators",
     "iteration_to_collection",
+    "make_fold_over_elements",
     "require_element_sort",
     "translate_comprehension",
+    "translate_domain_and_element",
     "translate_filters",
     "translate_generators",
     "translate_index",
     "translate_iterable",
-    "translate_iteration",
     "translate_map_key",
     "translate_set_elements",
     "translate_slice_bounds",
@@ -156,7 +156,7 @@ def translate_subscript(
     m: MethodContext, node: ast.Subscript, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     span = m.span(node)
-    of = unwrap_operand(translate_expression(m, node.value, scope))
+    of = unwrap_with_none_check(translate_expression(m, node.value, scope))
     match of.sort, node.slice:
         case ir.SeqSort(of=sort), ast.Slice(None, None, ast.expr() as step) if (
             negative_literal(step) == 1 and sort != NEVER and not isinstance(of.sort, DequeSort)
@@ -253,7 +253,7 @@ def _refuse_negative_index(m: MethodContext, e: n.Expr, node: ast.AST) -> n.Expr
 # ----------------------------------------------------------------------------- comprehensions
 def translate_iterable(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
     """Translate an iterable to a collection of its elements; a set, if it has no order."""
-    return iteration_to_collection(translate_iteration(m, node, scope), scope)
+    return iteration_to_collection(translate_domain_and_element(m, node, scope), scope)
 
 
 def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
@@ -269,7 +269,7 @@ def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
     return n.Fold(n.Op.SET, value, each, ir.SetSort(value.sort), span=at)
 
 
-def translate_iteration(
+def translate_domain_and_element(
     m: MethodContext, node: ast.expr, scope: Scope, keep: Keep = lambda e: e
 ) -> TranslatedIterable:
     """Translate the iterable of a generator, a ``for`` loop or an ``in`` test."""
@@ -285,12 +285,12 @@ def translate_iteration(
             return translate(m, node, scope, keep)
         case ast.Call(ast.Attribute(of, "keys" | "values" | "items" as part), [], []) if (
             not m.is_self(of, scope)
-            and not m.is_next_state(of, scope)
+            and not m.is_next_state_parameter(of, scope)
             and m.resolve_object(node.func, scope) is Missing
         ):
-            entries = unwrap_operand(translate_expression(m, of, scope))
+            entries = unwrap_with_none_check(translate_expression(m, of, scope))
             if isinstance(entries.sort, DictSort | ir.MapSort):
-                return _iterate_over_entries(m, entries, part, node, scope)
+                return _iterate_over_dict_view(m, entries, part, node, scope)
         case ast.Name() if type(numbers := m.resolve_object(node, scope)) is range:
             if numbers.step != 1:
                 return _iterate_over_collection(
@@ -315,7 +315,7 @@ def translate_iteration(
     cls = m.resolve_class(node, scope)
     if is_sort_or_enum(cls):
         return _iterate_over_collection(make_set_of_whole_sort(m, cls, span))
-    e = unwrap_operand(translate_expression(m, node, scope))
+    e = unwrap_with_none_check(translate_expression(m, node, scope))
     match e.sort:
         case ir.SubsetSort(of=element):
             return _iterate_over_collection(n.Members(e, ir.SetSort(element), span=span))
@@ -324,7 +324,7 @@ def translate_iteration(
         case ir.TupleSort(items=[first, *rest]) if all(x == first for x in rest):
             return _iterate_over_collection(m.coerce(e, ir.SeqSort(first), node))
         case DictSort(is_map=False):
-            return _iterate_over_entries(m, e, "keys", node, scope)
+            return _iterate_over_dict_view(m, e, "keys", node, scope)
         case UnorderedListSort(of=element, row=row) if row != element:
             return TranslatedIterable(e, row, lambda x: (tuple_items(x) or (x,))[-1])
         case UnorderedListSort(row=row):
@@ -337,7 +337,7 @@ def _iterate_over_collection(collection: n.Expr) -> TranslatedIterable:
     return TranslatedIterable(collection, element_sort_of(collection))
 
 
-def _iterate_over_entries(
+def _iterate_over_dict_view(
     m: MethodContext, entries: n.Expr, part: str, node: ast.expr, scope: Scope
 ) -> TranslatedIterable:
     """Iterate over the keys, values or items of a dict or map. A state does not keep the order in
@@ -369,7 +369,7 @@ def iterable_to_generators(
     m: MethodContext, node: ast.expr, scope: Scope
 ) -> tuple[tuple[n.Generator, ...], n.Expr]:
     """Translate an iterable to a generator, and its element."""
-    found = translate_iteration(m, node, scope)
+    found = translate_domain_and_element(m, node, scope)
     x = fresh_variable(scope, "x", _require_known_sort(m, found, node), m.span(node))
     return (make_generator(x, found.domain),), found.element(x)
 
@@ -403,7 +403,9 @@ def require_element_sort(m: MethodContext, collection: n.Expr, node: ast.AST) ->
     return sort
 
 
-def fold_elements(op: n.Op, collection: n.Expr, sort: ir.Sort, scope: Scope, span: Span) -> n.Fold:
+def make_fold_over_elements(
+    op: n.Op, collection: n.Expr, sort: ir.Sort, scope: Scope, span: Span
+) -> n.Fold:
     """Build the comprehension ``op(x for x in collection)``."""
     name, element = scope.names.fresh("x"), element_sort_of(collection)
     generator = n.Generator(name, element, collection, None, span=span)
@@ -456,7 +458,7 @@ def translate_generators(
     for i, g in enumerate(written):
         if g.is_async:
             raise m.make_error(Diagnostic.COMPREHENSION_TARGET, g.target)
-        found = translate_iteration(m, g.iter, scope)
+        found = translate_domain_and_element(m, g.iter, scope)
         if i == 0:  # from here on the comprehension's variables shadow outer names, even if unbound
             scope = comprehension_scope(scope, written)
         domain, element = found.domain, _require_known_sort(m, found, g.iter)

@@ -23,7 +23,7 @@ from ..python_sorts import CounterSort, DequeSort
 from ..scope import Scope
 from ..shared_mutation import DEEP_COPY
 from .builtins import translate_as_set
-from .collections import translate_iteration
+from .collections import translate_domain_and_element
 from .lists import make_list, translate_ordered_iterable
 
 __all__ = [
@@ -67,13 +67,13 @@ def translate_counter(
         return n.SetOf((), use(sort), span=at)
     (argument,) = m.expect_arguments(node, 1, "Counter")
     is_display = isinstance(argument, ast.GeneratorExp | ast.ListComp)
-    source = None if is_display else translate_iteration(m, argument, scope)
+    source = None if is_display else translate_domain_and_element(m, argument, scope)
     if source and (source.keys_of or _may_be_none(m, argument, scope)):
         advice = "write `Counter(x for x in ...)`, or fill it in a loop"
         raise m.unsupported_error(argument, "a Counter of a mapping, or of None", advice)
 
     def count_each(items: n.Expr) -> n.Expr:
-        found = translate_iteration(m, m.make_placeholder_node(items, argument), scope)
+        found = translate_domain_and_element(m, m.wrap_ir_in_ast_node(items, argument), scope)
         x, y = (fresh_variable(scope, name, found.sort, at) for name in "xy")
         key = found.element(x)
         same = make_generator(y, found.domain, n.Eq(found.element(y), key, span=at))
@@ -108,8 +108,8 @@ def translate_set_method(
         advice = "write a set, `{... for ...}`: Python may stop the generator early"
         raise m.unsupported_error(argument, f"a generator in {func.attr}()", advice)
     a, b = (
-        m.make_placeholder_node(of, func.value),
-        m.make_placeholder_node(translate_as_set(m, argument, scope, None), node),
+        m.wrap_ir_in_ast_node(of, func.value),
+        m.wrap_ir_in_ast_node(translate_as_set(m, argument, scope, None), node),
     )
     written = ast.Compare(a, [op], [b]) if isinstance(op, ast.cmpop) else ast.BinOp(a, op, b)
     e = translate_expression(m, ast.copy_location(written, node), scope)

@@ -16,7 +16,7 @@ from ...ir import sorts as ir
 from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
 from ..advice import advise_on_unordered_loop
-from ..aliasing import is_mutable_set, record_set_locals
+from ..aliasing import is_mutable_set, note_locals_bound_to_sets
 from ..builders import fresh_variable, make_assertion, make_bool_literal, make_int_literal
 from ..coercion import is_ordered_domain, merge_narrowings
 from ..context import MethodContext
@@ -28,7 +28,7 @@ from ..dispatch import (
     translate_block,
     translate_condition,
     translate_expression,
-    translate_operand,
+    translate_value_or_condition,
 )
 from ..jumps import (
     Break,
@@ -43,9 +43,9 @@ from ..python_sorts import MutableSetSort
 from ..scope import Scope
 from ..signature_inference import RESULT, record_possible_sort
 from .collections import bind_loop_target
-from .lists import pair_order_error
-from .mutating_loops import refuse_changed_containers, translate_iterable
-from .pair_quantifiers import is_symmetric_search, iterate_over_pairs
+from .lists import unordered_combinations_error
+from .mutating_loops import refuse_changed_containers, translate_loop_iterable
+from .pair_quantifiers import ignores_order_within_pair, iterate_over_pairs
 
 __all__ = ["merge_branch_scopes"]
 
@@ -147,7 +147,7 @@ def _translate_for_without_else(
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
     before: list[n.Stmt] = []
     pairs = iterate_over_pairs(m, node.iter, scope)
-    found, containers = (pairs, []) if pairs else translate_iterable(m, node, scope, before)
+    found, containers = (pairs, []) if pairs else translate_loop_iterable(m, node, scope, before)
     m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
     gaps = m.skipped_statements
     kept = _defined_locals(m, scope)
@@ -163,9 +163,9 @@ def _translate_for_without_else(
     changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
     fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
     search = lower_search_loop_to_any(loop, fixed, scope) if exits else None
-    if pairs and not is_symmetric_search(search):
+    if pairs and not ignores_order_within_pair(search):
         assert isinstance(node.iter, ast.Call)
-        raise pair_order_error(m, node.iter)
+        raise unordered_combinations_error(m, node.iter)
     if search is not None:
         return [*before, search]
     if exits:
@@ -247,8 +247,8 @@ def _translate_loop(
 ) -> n.Loop:
     """Translate a loop whose body may still have jumps, and update the scope for what follows."""
     changed = {*_assigned_names(body), *_assigned_fields(m, body, scope)}
-    record_set_locals(node, scope)
-    scope.maybe_unassigned |= _names_captured_under_guard(body) & scope.locals.keys()
+    note_locals_bound_to_sets(node, scope)
+    scope.maybe_unassigned |= _guarded_case_capture_names(body) & scope.locals.keys()
     jumps = any(isinstance(x, ast.Break | ast.Continue) for s in body for x in ast.walk(s))
     for path in changed if jumps else ():  # an iteration may end anywhere
         scope.forget_narrowing(path)
@@ -301,19 +301,19 @@ def _translate_loop_body(
 
 def _assigned_names(body: list[ast.stmt]) -> set[str]:
     names = (x for s in body for x in ast.walk(s) if isinstance(x, ast.Name))
-    return {x.id for x in names if isinstance(x.ctx, ast.Store)} | _captured_names(body)
+    return {x.id for x in names if isinstance(x.ctx, ast.Store)} | _pattern_capture_names(body)
 
 
-def _captured_names(nodes: Iterable[ast.AST]) -> set[str]:
+def _pattern_capture_names(nodes: Iterable[ast.AST]) -> set[str]:
     """Return the names that patterns bind."""
     return {x.name for s in nodes for x in ast.walk(s) if isinstance(x, ast.MatchAs) and x.name}
 
 
-def _names_captured_under_guard(body: list[ast.stmt]) -> set[str]:
+def _guarded_case_capture_names(body: list[ast.stmt]) -> set[str]:
     """Return the names that guarded cases capture. Python binds them even if the guard then fails;
     the IR does not."""
     cases = (x for s in body for x in ast.walk(s) if isinstance(x, ast.match_case))
-    return _captured_names(case.pattern for case in cases if case.guard is not None)
+    return _pattern_capture_names(case.pattern for case in cases if case.guard is not None)
 
 
 def _assigned_fields(m: MethodContext, body: list[ast.stmt], scope: Scope) -> set[str]:
@@ -347,7 +347,7 @@ def translate_return(m: MethodContext, node: ast.Return, scope: Scope) -> list[n
     nothing = isinstance(node.value, ast.Constant) and node.value.value is None
     if node.value is not None and m.node.returns is None and not hasattr(m.method, "__kind__"):
         with nullcontext() if m.is_probe else suppress(SpecError):
-            sort = translate_operand(m, node.value, scope).sort
+            sort = translate_value_or_condition(m, node.value, scope).sort
             if isinstance(sort, ir.SetSort) and is_mutable_set(node.value, scope):
                 sort = MutableSetSort(sort.of)
             record_possible_sort(m.declared.annotations, m.method, RESULT, sort)
@@ -370,11 +370,11 @@ def _translate_return_value(
 ) -> n.Expr:
     """Translate a returned value. For a bool only the truth counts, so ``xs and ok`` is allowed."""
     if sort == ir.BOOL:
-        parts = [result := translate_operand(m, node, scope, sort)]
+        parts = [result := translate_value_or_condition(m, node, scope, sort)]
     elif m.pure == "leads_to" and isinstance(node, ast.Tuple) and len(node.elts) == 2:
-        parts = [translate_operand(m, x, scope, ir.BOOL) for x in node.elts]
+        parts = [translate_value_or_condition(m, x, scope, ir.BOOL) for x in node.elts]
         result = n.Tuple(tuple(parts), sort, span=m.span(node))
     else:
         return translate_expression(m, node, scope, sort)
-    m.returns_truth_only |= any(map(m.is_truth_only, parts))
+    m.returns_truth_only |= any(map(m.is_usable_only_as_condition, parts))
     return result

@@ -16,7 +16,7 @@ from ..builders import (
     tuple_items,
 )
 from ..coercion import (
-    guarded_cast,
+    cast_with_type_test,
     has_unknown_element_sort,
     is_ordered_domain,
     join_sorts,
@@ -34,13 +34,13 @@ from ..dispatch import (
 from ..python_sorts import DictSort, reinterpret_as_sort
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
-from .collections import translate_generators, translate_iteration
+from .collections import translate_domain_and_element, translate_generators
 
 __all__ = [
     "copy_dict_or_set",
     "expected_dict_sort",
+    "translate_dict_fromkeys",
     "translate_dict_get",
-    "translate_from_keys",
     "translate_key_membership",
 ]
 
@@ -168,12 +168,12 @@ def copy_dict_or_set(e: n.Expr) -> n.Expr:
     return n.UnionOf(e, n.SetOf((), e.sort, span=e.span), e.sort, span=e.span)
 
 
-def translate_from_keys(
+def translate_dict_fromkeys(
     m: MethodContext, node: ast.Call, scope: Scope, wanted: ir.MapSort | DictSort | None
 ) -> n.Expr:
     """Translate ``dict.fromkeys(keys, value)``, also as the value of a field with every key."""
     keys_node, value_node = m.expect_arguments(node, 2, "fromkeys")
-    keys, at = translate_iteration(m, keys_node, scope), m.span(node)
+    keys, at = translate_domain_and_element(m, keys_node, scope), m.span(node)
     value = translate_immutable_value(m, value_node, scope, wanted and wanted.value)
     m.refuse_repeated_mutable_object(value, value_node, "`{k: ... for k in ...}`")
     if isinstance(wanted, ir.MapSort) and keys.domain == n.All(wanted.key, ir.SetSort(wanted.key)):
@@ -200,7 +200,7 @@ def translate_key_membership(
     """Translate ``key in entries``. Return that test, and the key as it is where the test holds."""
     sort = entries.sort
     assert isinstance(sort, DictSort)
-    taken = None if has_unknown_element_sort(sort) else guarded_cast(key, sort.key)
+    taken = None if has_unknown_element_sort(sort) else cast_with_type_test(key, sort.key)
     if taken is None or join_sorts(key.sort, sort.key) is None or sort.is_map:
         raise m.make_error(
             Diagnostic.NEVER_MEMBER, node, element=key.sort, collection=sort

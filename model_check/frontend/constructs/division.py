@@ -19,7 +19,7 @@ from ..context import MethodContext
 from ..dispatch import translate_expression
 from ..scope import Scope
 
-__all__ = ["clear_denominator", "translate_rounding"]
+__all__ = ["clear_denominator", "translate_ceil_or_floor"]
 
 Fraction = tuple[n.Expr, int]
 """A numerator, and a positive denominator."""
@@ -46,7 +46,7 @@ def _is_small_integer(e: n.Expr) -> bool:
             return isinstance(e, n.Size) and not isinstance(e.of, n.Range)
 
 
-def _translate_operand(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
+def _translate_int_used_as_float(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
     """Translate an int that Python converts to a float, and record it if it may be rounded."""
     e = translate_expression(m, node, scope, ir.INT)
     if not _is_small_integer(e):
@@ -73,13 +73,13 @@ def _translate_fraction(m: MethodContext, node: ast.expr, scope: Scope) -> Fract
     """Translate one quotient, to which integers may be added."""
     assert isinstance(node, ast.BinOp)
     if isinstance(node.op, ast.Div):
-        divisor = _translate_operand(m, node.right, scope)
+        divisor = _translate_int_used_as_float(m, node.right, scope)
         if not isinstance(divisor, n.Literal) or int(divisor.value or 0) <= 0:
             advice = "divide by a positive number, or multiply the other side instead"
             raise m.unsupported_error(node.right, "this divisor of `/`", advice)
-        return _translate_operand(m, node.left, scope), int(divisor.value or 0)
+        return _translate_int_used_as_float(m, node.left, scope), int(divisor.value or 0)
     a, b, denominator = _translate_to_common_denominator(
-        m, node.left, node.right, scope, _translate_operand
+        m, node.left, node.right, scope, _translate_int_used_as_float
     )
     return (n.Add if isinstance(node.op, ast.Add) else n.Sub)(a, b, span=m.span(node)), denominator
 
@@ -121,10 +121,10 @@ def clear_denominator(
         return e if may_be_none else m.coerce(e, ir.INT, node)
 
     a, b, _ = _translate_to_common_denominator(m, left, right, scope, translate_other_side)
-    return m.make_placeholder_node(a, left), m.make_placeholder_node(b, right)
+    return m.wrap_ir_in_ast_node(a, left), m.wrap_ir_in_ast_node(b, right)
 
 
-def translate_rounding(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
+def translate_ceil_or_floor(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
     """Translate ``math.ceil`` or ``math.floor``."""
     (argument,), at = m.expect_arguments(node, 1, ast.unparse(node.func)), m.span(node)
     if not _has_true_division(argument):

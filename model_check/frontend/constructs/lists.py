@@ -29,21 +29,21 @@ from ..dispatch import (
     TranslatedIterable,
     register_builtin,
     register_expression,
-    register_iterator,
+    register_iterator_function,
     translate_expression,
     translate_immutable_value,
 )
 from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort, reinterpret_as_sort
 from ..scope import Scope
 from .builtins import translate_as_set
-from .collections import translate_iteration, translate_to_generators_and_element
+from .collections import translate_domain_and_element, translate_to_generators_and_element
 
 __all__ = [
     "iterate_by_index",
     "make_list",
-    "pair_order_error",
     "translate_count_or_index",
     "translate_ordered_iterable",
+    "unordered_combinations_error",
 ]
 
 
@@ -167,7 +167,7 @@ def _translate_to_length_and_lookup(
 ) -> tuple[n.Expr, Callable[[n.Expr], n.Expr]]:
     """Return the length of an ordered iterable, and a function that gives its element at an
     index."""
-    found = translate_iteration(m, node, scope, keep)
+    found = translate_domain_and_element(m, node, scope, keep)
     items, at = found.domain, m.span(node)
     if not is_ordered_domain(items):
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(items))
@@ -186,7 +186,7 @@ def iterate_by_index(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> Tra
     return TranslatedIterable(indices, ir.INT, element)
 
 
-@register_iterator(enumerate)
+@register_iterator_function(enumerate)
 def translate_enumerate(
     m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
 ) -> TranslatedIterable:
@@ -201,7 +201,7 @@ def translate_enumerate(
     return iterate_by_index(length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i)))
 
 
-@register_iterator(zip)
+@register_iterator_function(zip)
 def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) -> TranslatedIterable:
     match node.keywords:
         case [] | [ast.keyword("strict", ast.Constant(False))] if len(node.args) > 1:
@@ -215,7 +215,7 @@ def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) ->
     return iterate_by_index(length, lambda i: make_tuple(*(element(i) for _, element in parts)))
 
 
-@register_iterator(reversed)
+@register_iterator_function(reversed)
 def translate_reversed(
     m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
 ) -> TranslatedIterable:
@@ -230,7 +230,7 @@ def translate_reversed(
     return iterate_by_index(length, lambda i: element(n.Sub(last, i, span=i.span)))
 
 
-@register_iterator(range)
+@register_iterator_function(range)
 def translate_stepped_range(
     m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
 ) -> TranslatedIterable:
@@ -250,7 +250,7 @@ def translate_stepped_range(
     return iterate_by_index(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
 
 
-@register_iterator(itertools.combinations)
+@register_iterator_function(itertools.combinations)
 def translate_combinations(
     m: MethodContext, node: ast.Call, scope: Scope, keep: Keep
 ) -> TranslatedIterable:
@@ -258,8 +258,8 @@ def translate_combinations(
     source, size = m.expect_arguments(node, 2, "combinations")
     if not (isinstance(size, ast.Constant) and size.value == 2 and type(size.value) is int):
         raise m.unsupported_error(size, "a size other than 2", "write one `for` for each element")
-    if not is_ordered_domain(translate_iteration(m, source, scope).domain):
-        raise pair_order_error(m, node)
+    if not is_ordered_domain(translate_domain_and_element(m, source, scope).domain):
+        raise unordered_combinations_error(m, node)
     (length, element), at = (
         _translate_to_length_and_lookup(m, source, scope, lambda e: e),
         m.span(node),
@@ -276,7 +276,7 @@ def translate_combinations(
     )
 
 
-def pair_order_error(m: MethodContext, node: ast.Call) -> SpecError:
+def unordered_combinations_error(m: MethodContext, node: ast.Call) -> SpecError:
     """Build the error for a use of the pairs of a set that may depend on their order."""
     xs = ast.unparse(node.args[0])
     advice = (

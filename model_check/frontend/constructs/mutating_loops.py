@@ -19,13 +19,13 @@ from ..local_uses import is_mutated_through_name
 from ..places import make_reference, root_and_path, save_in_temporary
 from ..python_sorts import DictSort, ListSort, mutable_part_sorts
 from ..scope import Scope
-from .collections import translate_iteration
+from .collections import translate_domain_and_element
 from .lists import iterate_by_index
 
-__all__ = ["refuse_changed_containers", "translate_iterable"]
+__all__ = ["refuse_changed_containers", "translate_loop_iterable"]
 
 
-def translate_iterable(
+def translate_loop_iterable(
     m: MethodContext, node: ast.For, scope: Scope, before: list[n.Stmt]
 ) -> tuple[TranslatedIterable, list[n.Expr]]:
     """Translate the iterable of a loop, and add the statements that must precede it. Also return
@@ -47,7 +47,7 @@ def translate_iterable(
     def keep(e: n.Expr) -> n.Expr:
         return (refer_to(e) if is_changing else None) or save_in_temporary(m, e, scope, before)
 
-    found, at = translate_iteration(m, node.iter, scope, keep), m.span(node.iter)
+    found, at = translate_domain_and_element(m, node.iter, scope, keep), m.span(node.iter)
     if found.keys_of is not None:
         entry = f"{ast.unparse(node.iter).removesuffix('.keys()')}["
         is_changing = any(entry in ast.unparse(s) for s in node.body)

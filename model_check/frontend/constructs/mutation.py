@@ -16,7 +16,7 @@ from ..builders import (
     make_let_expression,
     reverse_sequence,
 )
-from ..coercion import filter_by_sort, guarded_cast, unwrap_optional
+from ..coercion import cast_with_type_test, filter_by_sort, unwrap_optional
 from ..context import MethodContext
 from ..dict_encoding import has_key, make_dict_lookup, underlying_map, with_entry, without_key
 from ..dispatch import (
@@ -28,7 +28,7 @@ from ..dispatch import (
 from ..local_uses import METHODS
 from ..places import (
     ELEMENT,
-    change_in_place,
+    lower_in_place_change,
     replace_record_field,
     replace_sequence_element,
     root_and_path,
@@ -45,7 +45,7 @@ from ..python_sorts import (
     mutable_part_sorts,
 )
 from ..scope import Scope
-from ..strict_evaluation import make_test_strict
+from ..strict_evaluation import make_type_test_evaluate_operand
 from .builtins import translate_as_set
 from .collections import translate_index, translate_map_key, translate_slice_bounds
 from .dicts import translate_dict_get, translate_key_membership
@@ -98,7 +98,9 @@ class _MutationBuilder:
     ) -> list[n.Stmt]:
         m, scope = self.m, self.scope
         return [
-            change_in_place(m, self.of, new, scope, self.node, stored=stored, replaces=replaces)
+            lower_in_place_change(
+                m, self.of, new, scope, self.node, stored=stored, replaces=replaces
+            )
         ]
 
     def translate_stored_value(self, node: ast.expr, sort: ir.Sort) -> n.Expr:
@@ -109,7 +111,7 @@ class _MutationBuilder:
         x = fresh_variable(self.scope, name, e.sort, e.span)
         return n.Let(x.name, e, span=e.span), x
 
-    def check_consumed_iterator(self, items: n.Expr, node: ast.expr) -> list[n.Stmt]:
+    def refuse_iterator_over_mutated_object(self, items: n.Expr, node: ast.expr) -> list[n.Stmt]:
         """Refuse an iterator that could see the change which consumes it. The statements read its
         locals again after the change, so that :mod:`..shared_mutation` checks them."""
         m, d, scope = self.m, self.m.declared, self.scope
@@ -214,7 +216,7 @@ def _translate_list_extend(c: _MutationBuilder, sort: ListSort, node: ast.expr) 
     )
     return c.assign_new_value(
         n.Concat(c.of, more, sort, span=c.at), more
-    ) + c.check_consumed_iterator(more, node)
+    ) + c.refuse_iterator_over_mutated_object(more, node)
 
 
 def _translate_set_mutation(
@@ -226,17 +228,19 @@ def _translate_set_mutation(
         return c.assign_new_value(n.With(of, x, sort, span=at), x)
     if name in ("discard", "remove"):
         given = translate_immutable_value(m, argument, c.scope)
-        taken = guarded_cast(given, sort.of) if name == "discard" else None
+        taken = cast_with_type_test(given, sort.of) if name == "discard" else None
         fits, x = taken or (None, m.coerce(given, sort.of, argument))
         removal = c.assign_new_value(n.Without(of, x, sort, span=at))
         if name == "remove":
             return [make_assertion(c.scope, n.In(x, of, span=at), at), *removal]
         if fits is None:
             return removal
-        test = make_let_expression(c.scope, of, lambda _: make_test_strict(given, fits))
+        test = make_let_expression(
+            c.scope, of, lambda _: make_type_test_evaluate_operand(given, fits)
+        )
         return [n.Branch(test, tuple(removal), (), span=at)]
     others = translate_as_set(m, argument, c.scope, None)
-    after = c.check_consumed_iterator(others, argument)
+    after = c.refuse_iterator_over_mutated_object(others, argument)
     if isinstance(argument, ast.GeneratorExp) and name == "intersection_update":
         advice = "write a set, `{... for ...}`: Python may stop the generator early"
         raise m.unsupported_error(argument, f"a generator in {name}()", advice)

@@ -82,7 +82,7 @@ def translate_name(
         if isinstance(local.expr, n.Var):
             return n.Var(local.expr.name, local.expr.sort, span=span)
         return local.expr
-    if m.is_self(node, scope) or m.is_next_state(node, scope):
+    if m.is_self(node, scope) or m.is_next_state_parameter(node, scope):
         raise m.make_error(Diagnostic.WHOLE_STATE, node, name=node.id)
     value = m.lookup_global(node.id)
     if value is Missing:
@@ -113,7 +113,7 @@ def _describe_object(value: Any) -> str:
 
 def make_set_of_whole_sort(m: MethodContext, cls: type[Any], span: Span) -> n.Expr:
     """Build the set of all elements of a sort or enumeration."""
-    of = m.declared.annotations.iterable_sort(cls)
+    of = m.declared.annotations.sort_of_iterable_class(cls)
     return n.All(of, ir.SetSort(of), span=span)
 
 
@@ -121,7 +121,7 @@ def make_set_of_whole_sort(m: MethodContext, cls: type[Any], span: Span) -> n.Ex
 def translate_attribute(
     m: MethodContext, node: ast.Attribute, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    if m.is_self(node.value, scope) or m.is_next_state(node.value, scope):
+    if m.is_self(node.value, scope) or m.is_next_state_parameter(node.value, scope):
         return _translate_self_attribute(m, node, scope)
     cls = m.resolve_class(node.value, scope)
     if cls is not None and issubclass(cls, Enum):
@@ -190,7 +190,7 @@ def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scop
     if node.attr in m.declared.network_of:
         raise m.make_error(Diagnostic.NETWORK_VALUE, node, name=node.attr)
     if node.attr in m.declared.fields:
-        field = m.read_field(node.attr, node, after=m.is_next_state(node.value, scope))
+        field = m.read_field(node.attr, node, after=m.is_next_state_parameter(node.value, scope))
         sort = m.declared.total_dicts.get(node.attr)
         return field if sort is None else map_to_pairs(m, field, sort, scope)
     value = getattr_static(m.declared.protocol, node.attr)
@@ -200,7 +200,7 @@ def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scop
         case _ if (constant := _translate_python_object(m, value, m.span(node))) is not None:
             return constant
         case _ if type(value) is property and is_user_function(value.fget):
-            after = m.is_next_state(node.value, scope) or m.reads_after
+            after = m.is_next_state_parameter(node.value, scope) or m.reads_after
             return translate_value_call(
                 m, Callee(value.fget), _wrap_in_call_node(node), scope, after
             )

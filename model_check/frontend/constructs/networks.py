@@ -31,7 +31,7 @@ def resolve_network_field(
     whether it is read in the state after the step. Otherwise return None."""
     match node:
         case ast.Attribute(value=of, attr=name) if name in m.declared.network_of:
-            after = m.is_next_state(of, scope)
+            after = m.is_next_state_parameter(of, scope)
             return (name, after) if after or m.is_self(of, scope) else None
         case _:
             return None

@@ -25,17 +25,17 @@ from ..builders import (
 )
 from ..coercion import (
     COLLECTIONS,
+    cast_with_type_test,
     element_sort_of,
     filter_by_sort,
-    guarded_cast,
     has_unknown_element_sort,
     join_sorts,
     show_sort,
     strip_narrowing,
     strip_optional,
     try_coerce,
-    unwrap_operand,
     unwrap_optional,
+    unwrap_with_none_check,
 )
 from ..context import MethodContext
 from ..dispatch import (
@@ -44,7 +44,7 @@ from ..dispatch import (
     to_bool,
     translate_condition,
     translate_expression,
-    translate_operand,
+    translate_value_or_condition,
 )
 from ..narrowing import narrow_by_test
 from ..python_sorts import (
@@ -57,10 +57,10 @@ from ..python_sorts import (
     reinterpret_as_sort,
 )
 from ..scope import Scope
-from ..strict_evaluation import force_evaluation, make_test_strict
+from ..strict_evaluation import force_evaluation, make_type_test_evaluate_operand
 from .collections import (
     iteration_to_collection,
-    translate_iteration,
+    translate_domain_and_element,
     translate_set_elements,
 )
 from .dicts import translate_key_membership
@@ -100,7 +100,7 @@ def translate_and_or(
     conjunction = isinstance(node.op, ast.And)
     operands, parts = [], []
     for value in node.values:
-        operands.append(translate_operand(m, value, scope))
+        operands.append(translate_value_or_condition(m, value, scope))
         parts.append(to_bool(m, operands[-1], value))
         facts = narrow_by_test(m, value, scope, conjunction)
         if facts is None:
@@ -108,12 +108,12 @@ def translate_and_or(
         scope = scope.with_narrowed(facts)
     result = (n.And if conjunction else n.Or)(tuple(parts), span=m.span(node))
     *first, last = operands
-    if last.sort == ir.BOOL and not m.is_truth_only(last):
+    if last.sort == ir.BOOL and not m.is_usable_only_as_condition(last):
         m.ends_in_bool[id(result)] = result
     # `(xs and b) or c` gives its first operand only if that is true, and then it is the bool `b`.
     dual = n.Or if conjunction else n.And
     first = [x for x in first if not (isinstance(x, dual) and id(x) in m.ends_in_bool)]
-    return m.mark_truth_only(result, [*first, last])
+    return m.mark_usable_only_as_condition(result, [*first, last])
 
 
 @register_expression(ast.UnaryOp)
@@ -148,7 +148,8 @@ def translate_conditional(
                 refuse_mutable_set(m, value, scope)
             parts.append(
                 m.require_immutable(
-                    translate_operand(m, value, scope.with_narrowed(facts), expect), value
+                    translate_value_or_condition(m, value, scope.with_narrowed(facts), expect),
+                    value,
                 )
             )
             m.used_as_value.update(x.name for x in parts if isinstance(x, n.Var))
@@ -158,7 +159,7 @@ def translate_conditional(
         raise m.make_error(Diagnostic.BRANCHES_DIFFER, node, left=then.sort, right=orelse.sort)
     then, orelse = m.coerce(then, sort, node), m.coerce(orelse, sort, node)
     result = n.If(test, then, orelse, sort, span=m.span(node))
-    return m.mark_truth_only(result, filter(m.is_truth_only, parts))
+    return m.mark_usable_only_as_condition(result, filter(m.is_usable_only_as_condition, parts))
 
 
 def _common_sequence_sort(*branches: n.Expr) -> ir.Sort | None:
@@ -307,7 +308,7 @@ def _refuse_membership_type_errors(
     if resolve_network_field(m, right, scope) is not None:
         refuse_mutable_set(m, node, scope)  # a set is unhashable
     elif is_mutable_set(node, scope) and not isinstance(right, ast.Tuple):
-        found = translate_iteration(m, right, scope)
+        found = translate_domain_and_element(m, right, scope)
         if (
             isinstance(found.domain.sort, ir.BagSort)
             or found.keys_of
@@ -327,7 +328,7 @@ def _refuse_unhashable(m: MethodContext, e: n.Expr, node: ast.AST) -> None:
         raise m.unsupported_error(node, f"looking for a {sort} in a set", "it cannot be hashed")
 
 
-def _complete_element_sort(
+def _fill_in_unknown_element_sort(
     m: MethodContext, collection: n.Expr, sought: ir.Sort, node: ast.expr
 ) -> n.Expr:
     """Give elements such as ``(1, None)`` or ``()`` the sort of the value that is sought."""
@@ -350,7 +351,7 @@ def _translate_membership(
     collection: n.Expr
     if written:
         collection = translate_set_elements(m, right, written, scope)
-    elif (iteration := translate_iteration(m, right, scope)).keys_of is not None:
+    elif (iteration := translate_domain_and_element(m, right, scope)).keys_of is not None:
         return translate_key_membership(m, iteration.keys_of, e, scope, node)[0]
     else:
         collection = iteration_to_collection(iteration, scope)
@@ -365,10 +366,12 @@ def _translate_membership(
         never = force_evaluation(collection, n.Literal(False, ir.BOOL, span=span))  # `in ()`
         return force_evaluation(e, never)
     if has_unknown_element_sort(element):
-        collection = _complete_element_sort(m, collection, e.sort, right)
+        collection = _fill_in_unknown_element_sort(m, collection, e.sort, right)
         element = element_sort_of(collection)
     taken = (
-        (None, e) if ir.records_of(e.sort) and ir.records_of(element) else guarded_cast(e, element)
+        (None, e)
+        if ir.records_of(e.sort) and ir.records_of(element)
+        else cast_with_type_test(e, element)
     )
     each = n.Var(f"each {element}", element, span=span)
     among = (n.Generator(each.name, element, collection, None, span=span),)
@@ -381,7 +384,7 @@ def _translate_membership(
         here = make_receivable_test(m, network[0], inside, right, span, after=network[1])
     if test is None:
         return here
-    test = make_test_strict(e, test)
+    test = make_type_test_evaluate_operand(e, test)
     if network is None and may_raise_error(collection):
         evaluated = n.Fold(
             n.Op.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
@@ -420,7 +423,7 @@ def translate_binary_operator(
     m: MethodContext, node: ast.BinOp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     sign = SIGNS[type(node.op)]
-    a = unwrap_operand(
+    a = unwrap_with_none_check(
         m.require_immutable_operand(translate_expression(m, node.left, scope), node.left, sign)
     )
     b = m.require_immutable_operand(translate_expression(m, node.right, scope), node.right, sign)
@@ -456,7 +459,7 @@ def _repeat_sequence(
 def _apply_operator(
     m: MethodContext, node: ast.BinOp, a: n.Expr, b: n.Expr, expect: ir.Sort | None
 ) -> n.Expr:
-    sign, b = SIGNS[type(node.op)], _as_frozenset(unwrap_operand(b))
+    sign, b = SIGNS[type(node.op)], _as_frozenset(unwrap_with_none_check(b))
     if isinstance(a.sort, ir.SeqSort | ir.SetSort):
         b = _coerce_right_operand(a, node.op, b, expect)
     b = unwrap_optional(b)

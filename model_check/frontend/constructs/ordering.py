@@ -31,8 +31,8 @@ from .collections import iterable_to_generators, translate_to_generators_and_ele
 __all__ = [
     "build_insertion_sort",
     "compare_lexicographically",
-    "translate_extremum",
-    "translate_tie_choice",
+    "translate_min_max_by_key",
+    "translate_nondeterministic_tie_break",
 ]  # fmt: skip
 
 Key = Callable[[n.Expr], n.Expr]
@@ -200,7 +200,7 @@ def build_insertion_sort(
 
 
 # --------------------------------------------------------------------------------- min and max
-def translate_extremum(m: MethodContext, name: str, node: ast.Call, scope: Scope) -> n.Expr:
+def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope: Scope) -> n.Expr:
     """Translate ``min`` or ``max`` of tuples, or by a key. The first of several best ones wins."""
     given, at = _parse_keyword_arguments(m, node, name, "key", "default"), m.span(node)
     if not node.args or (len(node.args) > 1 and "default" in given):
@@ -252,7 +252,7 @@ def translate_extremum(m: MethodContext, name: str, node: ast.Call, scope: Scope
     )
 
 
-def translate_tie_choice(
+def translate_nondeterministic_tie_break(
     m: MethodContext, node: ast.Call, scope: Scope
 ) -> tuple[list[n.Stmt], n.Expr] | None:
     """Translate a call whose result the action chooses among ties (see ``spec/lang/ties``), or

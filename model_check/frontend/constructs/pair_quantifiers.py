@@ -24,11 +24,11 @@ from .collections import (
     bind_target_names,
     comprehension_scope,
     translate_comprehension,
+    translate_domain_and_element,
     translate_filters,
-    translate_iteration,
 )  # fmt: skip
 
-__all__ = ["is_symmetric_search", "iterate_over_pairs", "translate_pair_quantifier"]
+__all__ = ["ignores_order_within_pair", "iterate_over_pairs", "translate_pair_quantifier"]
 
 COMMUTATIVE = (n.And, n.Or, n.Eq, n.Add, n.Mul, n.Min, n.Max, n.UnionOf, n.Intersect, n.SetOf)
 
@@ -41,7 +41,7 @@ def _match_unordered_combinations(
         case ast.Call(func, [source, ast.Constant(int(2))], []) if (
             m.resolve_object(func, scope) is itertools.combinations
         ):
-            found = translate_iteration(m, source, scope)
+            found = translate_domain_and_element(m, source, scope)
         case _:
             return None
     if is_ordered_domain(domain := found.domain):
@@ -53,7 +53,7 @@ def _match_unordered_combinations(
 
 def iterate_over_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> TranslatedIterable | None:
     """Iterate over the pairs of a set, each in both orders; return None for any other iterable.
-    The loop must pass :func:`is_symmetric_search`."""
+    The loop must pass :func:`ignores_order_within_pair`."""
     if (unordered := _match_unordered_combinations(m, node, scope)) is None:
         return None
     found, at = unordered[1], m.span(node)
@@ -72,7 +72,7 @@ def iterate_over_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> Transl
     )
 
 
-def is_symmetric_search(search: n.Stmt | None) -> bool:
+def ignores_order_within_pair(search: n.Stmt | None) -> bool:
     """Return whether a loop over pairs has become a search that ignores the order within a pair."""
     if not isinstance(search, n.Branch) or not isinstance(test := search.test, n.Fold):
         return False

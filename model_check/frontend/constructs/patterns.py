@@ -10,7 +10,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..aliasing import is_mutable_set, record_set_locals
+from ..aliasing import is_mutable_set, note_locals_bound_to_sets
 from ..coercion import join_sorts, narrow_to_sort, strip_optional, union_of_records, unwrap_optional
 from ..context import MethodContext, getattr_static, is_record_class
 from ..dispatch import (
@@ -56,7 +56,7 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
     rest = scope.fork()
     left = _enumerate_alternatives(subject.sort)
     for case in node.cases:
-        ruled_out = set(declared).difference(_record_alternatives(left or declared))
+        ruled_out = set(declared).difference(_record_sorts_among(left or declared))
         chosen = _remove_ruled_out_classes(m, case.pattern, ruled_out)
         if chosen is None:
             continue  # unreachable; mypy skips it too
@@ -89,7 +89,7 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
             subject = unwrap_optional(subject)
             if text is not None:
                 rest.narrowed[text] = subject.sort
-        records = _record_alternatives(left or ())
+        records = _record_sorts_among(left or ())
         others = [x for x in left or () if not isinstance(x, ir.RecordSort)]
         if text is not None and records and others in ([], [None]):
             known = union_of_records(records)
@@ -113,7 +113,7 @@ def _check_subject_aliasing(
     if any(_has_captures(case.pattern) for case in node.cases):
         m.require_immutable(subject, node.subject)
         if is_mutable_set(node.subject, scope):
-            record_set_locals(node, scope)
+            note_locals_bound_to_sets(node, scope)
 
 
 def _remove_ruled_out_classes(
@@ -327,7 +327,7 @@ def _enumerate_alternatives(sort: ir.Sort) -> list[Alternative] | None:
             return None
 
 
-def _record_alternatives(alternatives: Iterable[Alternative]) -> tuple[ir.RecordSort, ...]:
+def _record_sorts_among(alternatives: Iterable[Alternative]) -> tuple[ir.RecordSort, ...]:
     return tuple(x for x in alternatives if isinstance(x, ir.RecordSort))
 
 

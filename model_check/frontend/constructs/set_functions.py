@@ -15,7 +15,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir import walk
-from ..coercion import unwrap_operand
+from ..coercion import unwrap_with_none_check
 from ..context import MethodContext
 from ..dispatch import translate_expression
 from ..python_sorts import NamedTupleSort
@@ -160,7 +160,7 @@ def translate_function_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.
 def translate_dataclass_replace(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:
     """Translate ``dataclasses.replace(record, field=value)``."""
     old = (
-        unwrap_operand(translate_expression(m, node.args[0], scope))
+        unwrap_with_none_check(translate_expression(m, node.args[0], scope))
         if len(node.args) == 1
         else None
     )

@@ -24,8 +24,8 @@ from ..dispatch import PRELUDES, register_expression, translate_block, translate
 from ..functions import (
     has_effects,
     match_arguments,
+    note_argument_sorts_for_inference,
     read_signature,
-    record_argument_sorts,
     resolve_super_method,
 )
 from ..jumps import replace_jumps
@@ -37,7 +37,7 @@ from .assignments import assign_local
 from .calls import is_super
 from .mutation import Effect, translate_mutating_call
 from .names import resolve_record_member
-from .ordering import translate_tie_choice
+from .ordering import translate_nondeterministic_tie_break
 
 
 @register_expression(ast.NamedExpr)
@@ -143,7 +143,10 @@ def _translate_call_with_side_effect(
 ) -> Effect | None:
     """Translate a call that has a side effect; return None for any other."""
     func = node.func
-    if node.keywords and (choice := translate_tie_choice(m, node, scope)) is not None:
+    if (
+        node.keywords
+        and (choice := translate_nondeterministic_tie_break(m, node, scope)) is not None
+    ):
         return choice
     callee, receiver = None, None
     if is_user_function(function := m.resolve_object(func, scope)):
@@ -193,7 +196,7 @@ def _inline_helper_call(
     m: MethodContext, callee: Callee, receiver: ast.expr | None, node: ast.Call, scope: Scope
 ) -> Effect:
     d, at = m.declared, m.span(node)
-    record_argument_sorts(m, callee, node, scope, receiver)
+    note_argument_sorts_for_inference(m, callee, node, scope, receiver)
     inner = MethodContext(d, callee.function, pure=m.pure, after=m.reads_after, callee=callee)
     parameters, result = read_signature(inner)
     inner.result, inner.caller = result, m

@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
 from ...backends.fol import terms as t
-from ...backends.fol.execute import ActionCase
+from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.terms import Function, Term
 from ..proof_obligations import ProofObligation
 from ..queries import Query, QueryEncoder
@@ -101,7 +101,7 @@ class FormulaTranslator:
         self._parameters: dict[Function, Function] = {}
         self._done: dict[Term, int] = {}
 
-    def action_cases(self, cell: ProofObligation) -> list[ActionCase]:
+    def action_cases(self, cell: ProofObligation) -> list[SymbolicActionResult]:
         """Return the cases of an obligation's action."""
         with self._name_action_parameters(cell.action_label):
             return [] if cell.action is None else self.lowering.action_cases(cell.action)

@@ -22,7 +22,7 @@ from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.smtlib import format_term, format_with_sharing, quote_symbol
 from ...backends.fol.solver import BY_RELEVANCE, disable_malloc_trimming
 from ...backends.fol.terms import BOOL, Function, Term
-from ...backends.fol.triggers import mark_goal_lookups, split_quantifier_prefix
+from ...backends.fol.triggers import mark_goal_lookups_as_triggers, split_quantifier_prefix
 from ..queries import Query
 from .checker import TRUE
 from .formula_translation import FormulaTranslator
@@ -114,7 +114,9 @@ class QuantifierInstantiator:
                 for merged in t.conjuncts(lowering.hypothesis_for_solver(part)):
                     self._origins[merged, True] = part
             for part in t.conjuncts(question.goal):
-                looked = names.unfold(t.negate(mark_goal_lookups(part, names.lookups)), keep=True)
+                looked = names.unfold(
+                    t.negate(mark_goal_lookups_as_triggers(part, names.lookups)), keep=True
+                )
                 self._origins[t.negate(looked), False] = part
         return [f for _, f in problem]
 

@@ -255,7 +255,7 @@ class EncodedInstance:
         """Return a new solver whose models are the states in which the assumptions hold."""
         solver = create_solver(self.circuit, fastest_solver())
         if sparse:
-            solver.prefer_false()
+            solver.prefer_false_phase()
         solver.add_clauses([*self._free.clauses, [self.admissible]])
         return solver
 

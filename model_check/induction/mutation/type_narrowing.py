@@ -20,7 +20,7 @@ from ...ir.walk import (
     expressions_of,
     fields_read,
     map_children,
-    map_statement,
+    map_statement_expressions,
     statements_in,
     subexpressions,
     variable_names,
@@ -68,7 +68,7 @@ def retype_mutant(
         return inner
 
     def widen_block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
-        return tuple(map_statement(widen_equalities, s) for s in body)
+        return tuple(map_statement_expressions(widen_equalities, s) for s in body)
 
     wider = widen_block(made) if isinstance(made, tuple) else widen_equalities(made)
     return wider if len(unguarded_narrowings(wider)) <= most else None

@@ -9,8 +9,8 @@ from collections.abc import Callable, Mapping
 from functools import cache
 
 from ...backends.codec import Codec, Value
-from ...backends.prelude import sort_elements
-from ...backends.python.stateless_compiler import StatelessCompiler
+from ...backends.prelude import in_canonical_order
+from ...backends.python.stateless_compiler import StateFreeExpressionCompiler
 from ...ir import nodes as n
 from ...ir import walk
 
@@ -38,7 +38,7 @@ class StaticEvaluator:
     """Evaluates expressions without a state."""
 
     def __init__(self, spec: n.Spec, codec: Codec) -> None:
-        self._python = StatelessCompiler(spec, codec)
+        self._python = StateFreeExpressionCompiler(spec, codec)
         self._free: dict[int, tuple[n.Expr, frozenset[str] | None]] = {}
         self._functions: dict[int, Callable[..., Value]] = {}
         self._variables: dict[int, tuple[n.Expr, set[str]]] = {}
@@ -150,4 +150,4 @@ class StaticEvaluator:
 
 def sorted_elements(found: frozenset[Value]) -> list[Value]:
     """Return the elements of a set in a fixed order."""
-    return list(sort_elements(found))
+    return list(in_canonical_order(found))

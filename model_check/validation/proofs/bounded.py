@@ -144,7 +144,7 @@ class _CircuitValidator:
                 self._holds(p.name, state)
         for action in self.spec.actions:
             if only in (None, action.name):
-                self._add_action(sample, action)
+                self._add_action_steps_to_sample(sample, action)
                 self._add_symmetric_step(sample, action)
 
     def _new_sample(self, state: State) -> _SampledState:
@@ -162,12 +162,14 @@ class _CircuitValidator:
     def _state_literals(self, state: State) -> Iterator[Literal]:
         for field, value in zip(self.spec.fields, state, strict=True):
             try:
-                yield from _true_literals(field.sort, self.finite.before[field.name], value)
+                yield from _literals_encoding_value(
+                    field.sort, self.finite.before[field.name], value
+                )
             except KeyError:
                 what = f"{ENGINE} lacks a value of {field.name} that is within the limits"
                 raise self.reference.disagreement_error(what, field.span, state) from None
 
-    def _add_action(self, sample: _SampledState, action: n.Action) -> None:
+    def _add_action_steps_to_sample(self, sample: _SampledState, action: n.Action) -> None:
         """Run an action in plain Python, and select one of its steps in the circuit."""
         state, choices = sample.state, self._choices[action.name]
         try:
@@ -214,7 +216,7 @@ class _CircuitValidator:
             what = f"a step of {action.name} is enabled in plain Python, but not in {ENGINE}"
             raise self.reference.disagreement_error(what, action.span, sample.state)
         image = self._new_sample(self._permute_state(permutation, sample.state))
-        self._add_action(image, action)
+        self._add_action_steps_to_sample(image, action)
         found = image.steps[action.name]
         if isinstance(found, SpecError) or encoded not in self._compared_choices(image, action):
             return
@@ -338,7 +340,7 @@ class _CircuitValidator:
             )
 
 
-def _true_literals(sort: s.Sort, guarded: Guarded, value: Value) -> Sequence[Literal]:
+def _literals_encoding_value(sort: s.Sort, guarded: Guarded, value: Value) -> Sequence[Literal]:
     """Return the literals that are true where a part of a free state has this value.
 
     **Errors** KeyError if it cannot have the value.
@@ -353,7 +355,7 @@ def _true_literals(sort: s.Sort, guarded: Guarded, value: Value) -> Sequence[Lit
             return [guarded[x][copies] for x, copies in counts.items()]
         case s.MapSort():
             entries = zip(guarded, value, strict=True)
-            return [x for entry in entries for x in _true_literals(sort.value, *entry)]
+            return [x for entry in entries for x in _literals_encoding_value(sort.value, *entry)]
         case _:
             return [guarded[value]]
 

@@ -3,7 +3,7 @@
 Each term is compiled once into a closure. A quantifier is evaluated like a database query: its
 variables are bound by the rows of a relation, by integer bounds or by enumerating their sort, and
 each conjunct is tested as soon as its variables are bound. Nothing is approximated: a formula that
-would need all integers raises :class:`UndeterminedFormula`.
+would need all integers raises :class:`FormulaNotEvaluableError`.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from ...backends.fol.extrema import ExtremumDefinition
 from ...backends.fol.terms import Function, Term
 from ...backends.fol.values import as_term
 
-__all__ = ["Assignment", "FiniteStructure", "InconsistentEncoding", "UndeterminedFormula"]
+__all__ = ["Assignment", "FiniteStructure", "FormulaNotEvaluableError", "InconsistentEncoding"]
 
 Assignment = dict[Term, Any]
 """Values of the *unknowns*: variables, and the constants that stand for action parameters."""
@@ -47,7 +47,7 @@ FOUND = t.variable("found!", "")
 """The key under which an assignment stores the list of solutions."""
 
 
-class UndeterminedFormula(Exception):
+class FormulaNotEvaluableError(Exception):
     """A formula cannot be evaluated: an integer variable has no bounds, or it takes too long."""
 
 
@@ -93,12 +93,12 @@ class FiniteStructure:
         self._limit = self.work + MAX_WORK
 
     def evaluate(self, term: Term, given: Assignment) -> Any:
-        """Return the value of a term or formula. **Errors** UndeterminedFormula."""
+        """Return the value of a term or formula. **Errors** FormulaNotEvaluableError."""
         return self._compile(term)(given)
 
     def holds_on_samples(self, formula: Term, chance: random.Random) -> bool:
         """Evaluate a formula. If it is universal, try only a few values of its variables, with
-        integers from -1 on. **Errors** UndeterminedFormula."""
+        integers from -1 on. **Errors** FormulaNotEvaluableError."""
         if formula.op != "forall":
             return bool(self.evaluate(formula, {}))
         integers = range(-1, max([2, *self._carriers.values()]) + 1)
@@ -114,25 +114,27 @@ class FiniteStructure:
         self, formula: Term, wanted: Iterable[Term], given: Assignment
     ) -> list[Assignment]:
         """Return all extensions of ``given`` to the ``wanted`` unknowns that make the formula true.
-        **Errors** UndeterminedFormula."""
+        **Errors** FormulaNotEvaluableError."""
         key = (formula, tuple(wanted))
         if key not in self._queries:
-            self._queries[key] = self._compile_query(
+            self._queries[key] = self._compile_conjunctive_query(
                 list(key[1]), list(_conjuncts(formula)), _collect_solution
             )
         found: list[Assignment] = []
         self._queries[key]({**given, FOUND: found})
         return found
 
-    def free_unknowns(self, term: Term) -> frozenset[Term]:
+    def free_variables_and_parameters(self, term: Term) -> frozenset[Term]:
         """Return the free variables and parameter constants of a term."""
         found = self._unknowns.get(term)
         if found is None:
             found = frozenset({term} if _is_variable_or_parameter(term) else ())
-            found = found.union(*map(self.free_unknowns, term.args)).difference(term.binders)
+            found = found.union(*map(self.free_variables_and_parameters, term.args)).difference(
+                term.binders
+            )
             if term.function is not None and term.function in self._definitions:
                 variables, meaning = self._definitions[term.function]
-                found |= self.free_unknowns(meaning).difference(variables)
+                found |= self.free_variables_and_parameters(meaning).difference(variables)
             self._unknowns[term] = found
         return found
 
@@ -215,7 +217,7 @@ class FiniteStructure:
         return values[zlib.crc32(repr((function.name, row)).encode()) % len(values)]
 
     def _memoise(self, term: Term, compute: Compiled) -> Compiled:
-        unknowns, memo = tuple(self.free_unknowns(term)), self._memo
+        unknowns, memo = tuple(self.free_variables_and_parameters(term)), self._memo
 
         def look_up(given: Assignment) -> Any:
             key = (term, *[given[x] for x in unknowns])
@@ -229,30 +231,32 @@ class FiniteStructure:
     def _compile_quantifier(self, term: Term) -> Compiled:
         """Compile a quantifier; ``forall x. F`` is evaluated as ``not exists x. not F``."""
         universal, (body,) = term.op == "forall", term.args
-        variables = [x for x in term.binders if x in self.free_unknowns(body)]
+        variables = [x for x in term.binders if x in self.free_variables_and_parameters(body)]
         conjuncts = list(_conjuncts(t.negate(body) if universal else body))
-        search = self._compile_query(variables, conjuncts, _constant_closure(True))
+        search = self._compile_conjunctive_query(variables, conjuncts, _constant_closure(True))
         return lambda given: search(dict(given)) != universal
 
-    def _compile_query(
+    def _compile_conjunctive_query(
         self, unbound: list[Term], conjuncts: list[Term], finish: Compiled
     ) -> Compiled:
         """Compile a function that binds these unknowns in every way that satisfies the conjuncts,
         and calls ``finish`` on each until that returns true. It returns whether that happened."""
         conjuncts = [x for x in conjuncts if not self._is_solver_hint(x)]
-        ready = [x for x in conjuncts if self.free_unknowns(x).isdisjoint(unbound)]
+        ready = [x for x in conjuncts if self.free_variables_and_parameters(x).isdisjoint(unbound)]
         waiting = [x for x in conjuncts if x not in ready]
         tests = [self._compile(x) for x in ready]
         if not unbound:
             return _compile_connective([*tests, finish], decisive=False)
         variables, rows = self._choose_candidate_generator(unbound, waiting)
-        rest = self._compile_query([x for x in unbound if x not in variables], waiting, finish)
+        rest = self._compile_conjunctive_query(
+            [x for x in unbound if x not in variables], waiting, finish
+        )
 
         def bind(given: Assignment) -> bool:
             for row in rows(given):
                 self.work += 1
                 if self.work > self._limit:
-                    raise UndeterminedFormula
+                    raise FormulaNotEvaluableError
                 given.update(zip(variables, row, strict=True))
                 if rest(given):
                     return True
@@ -274,7 +278,7 @@ class FiniteStructure:
                 return [x], partial(self._enumerate_sort, x.sort)
             if (values := self._compile_integer_range(x, unbound, conjuncts)) is not None:
                 return [x], values
-        raise UndeterminedFormula
+        raise FormulaNotEvaluableError
 
     def _enumerate_sort(self, sort: str, _: Assignment) -> Iterable[tuple[Hashable]]:
         return zip(self.universe[sort])
@@ -284,7 +288,11 @@ class FiniteStructure:
     ) -> Compiled:
         assert atom.function is not None
         table, places = self.tables[atom.function], [atom.args.index(x) for x in variables]
-        fixed = [i for i, x in enumerate(atom.args) if self.free_unknowns(x).isdisjoint(unbound)]
+        fixed = [
+            i
+            for i, x in enumerate(atom.args)
+            if self.free_variables_and_parameters(x).isdisjoint(unbound)
+        ]
         keys = [self._compile(atom.args[i]) for i in fixed]
         name = (atom.function, *places, None, *fixed)
 
@@ -307,7 +315,7 @@ class FiniteStructure:
         for smaller, larger in (pair for part in conjuncts for pair in _implied_inequalities(part)):
             for side, other in ((smaller, larger), (larger, smaller)):
                 base, offset = _split_constant_offset(side)
-                if base is x and self.free_unknowns(other).isdisjoint(unbound):
+                if base is x and self.free_variables_and_parameters(other).isdisjoint(unbound):
                     bound = self._compile(t.add(other, t.int_literal(-offset)))
                     low, high = (low, high or bound) if side is smaller else (low or bound, high)
         if low is None or high is None:

@@ -16,7 +16,7 @@ from itertools import filterfalse, islice
 from ....spec.lang.errors import Span, SpecError
 from ...backends.codec import State
 from ...backends.fol import terms as t
-from ...backends.fol.execute import ActionCase
+from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.terms import Term
 from ...induction.proof_obligations import (
     ANY_STATE,
@@ -28,7 +28,7 @@ from ...induction.queries import Query, QueryEncoder, is_trivially_preserved
 from ...ir import nodes as n
 from ..disagreement import Disagreement
 from ..reference import Arguments, Outcome, PythonReference
-from .finite_structure import Assignment, InconsistentEncoding, UndeterminedFormula
+from .finite_structure import Assignment, FormulaNotEvaluableError, InconsistentEncoding
 from .rankings import RankingValidator
 from .state_encoding import StateEncoding
 
@@ -39,7 +39,7 @@ ENGINE = "the first-order formula"
 GOALS_PER_STEP = 4
 """After a step of each action, the goals of this many proof obligations are compared."""
 
-Step = tuple[ActionCase, Assignment, State]
+Step = tuple[SymbolicActionResult, Assignment, State]
 """A case of an action, the values of its parameter constants, and the state it leads to."""
 
 
@@ -87,7 +87,7 @@ class FormulaValidator:
     def _handle_evaluation_errors(self, span: Span | None) -> Iterator[None]:
         try:
             yield
-        except UndeterminedFormula:
+        except FormulaNotEvaluableError:
             self.undetermined += 1
         except InconsistentEncoding as error:
             what = f"in the first-order encoding, {error}"
@@ -119,7 +119,7 @@ class FormulaValidator:
             for axiom in axioms:
                 if (
                     axiom not in self._checked_axioms
-                    and not self.structure.free_unknowns(axiom)
+                    and not self.structure.free_variables_and_parameters(axiom)
                     and self.encoding.can_interpret(axiom)
                 ):
                     self._checked_axioms.add(axiom)
@@ -135,7 +135,7 @@ class FormulaValidator:
             with self._handle_evaluation_errors(p.span):
                 found = self.structure.evaluate(self._hypothesis(p.name), {})
                 expected = self._holds(p.name, self._state)
-                if expected != found and self._is_defined(None, p):
+                if expected != found and self._definedness_obligation_holds(None, p):
                     self._require_agreement(p, expected, found, "")
 
     def _hypothesis_formula(self, name: str) -> Term:
@@ -149,15 +149,19 @@ class FormulaValidator:
             what = f"{p.name}{where} is {expected} in plain Python, but {found} in {ENGINE}"
             raise self.reference.disagreement_error(what, p.span, self._state)
 
-    def _is_defined(self, action: n.Action | None, p: n.Property | None) -> bool:
+    def _definedness_obligation_holds(self, action: n.Action | None, p: n.Property | None) -> bool:
         """Return whether the definedness obligation of an action or invariant is true in the
         state."""
         cells = (c for c in self.conditions.obligations if c.part is ObligationKind.DEFINED)
         cell = next(c for c in cells if c.action is action and c.goal is p)
         for question in self.lowering.queries(cell, ()):
             for obligation in t.conjuncts(question.goal):
-                unknowns = self.structure.free_unknowns(obligation)
-                tags = (x for x in question.facts if unknowns & self.structure.free_unknowns(x))
+                unknowns = self.structure.free_variables_and_parameters(obligation)
+                tags = (
+                    x
+                    for x in question.facts
+                    if unknowns & self.structure.free_variables_and_parameters(x)
+                )
                 violated = t.conjunction((*tags, t.negate(obligation)))
                 if self.structure.find_solutions(violated, _sort_by_name(unknowns), {}):
                     return False
@@ -173,7 +177,7 @@ class FormulaValidator:
             except SpecError as error:
                 raise reference.python_only_error(error, ENGINE, None) from None
             if not complete:
-                raise UndeterminedFormula
+                raise FormulaNotEvaluableError
             steps = {step[2]: step for step in self._solve_for_action_steps(init).values()}
             for state in steps.keys() ^ set(expected):
                 what = f"a state is initial only in {ENGINE if state in steps else 'plain Python'}"
@@ -203,7 +207,7 @@ class FormulaValidator:
                 except SpecError as error:
                     raise self.reference.python_only_error(error, ENGINE, self._state) from None
             except (InconsistentEncoding, Disagreement):
-                if self._is_defined(action, None):
+                if self._definedness_obligation_holds(action, None):
                     raise
                 return None
             moving = [step for step in steps.values() if step[2] != self._state]
@@ -252,11 +256,14 @@ class FormulaValidator:
             ):
                 continue
             if not self.structure.evaluate(self._negated_goal(cell, case), given):
-                if cell.part is not ObligationKind.CONSECUTION or self._is_defined(None, p):
+                if (
+                    cell.part is not ObligationKind.CONSECUTION
+                    or self._definedness_obligation_holds(None, p)
+                ):
                     self._require_agreement(p, expected, True, f" after {action.name}")
 
     def _compare_refinements(
-        self, action: n.Action, case: ActionCase, given: Assignment, target: State | None
+        self, action: n.Action, case: SymbolicActionResult, given: Assignment, target: State | None
     ) -> None:
         """Check that a premise is false if plain Python finds that a step breaks its refinement,
         or without ``target``, that an initial state does."""
@@ -273,7 +280,7 @@ class FormulaValidator:
                     what = f"{cell.name} is False in plain Python, but not in {ENGINE}"
                     raise self.reference.disagreement_error(what, r.span, self._state)
 
-    def _negated_goal(self, cell: ProofObligation, case: ActionCase) -> Term:
+    def _negated_goal(self, cell: ProofObligation, case: SymbolicActionResult) -> Term:
         """Return the formula that the solver must refute for a case; false if it is not asked."""
         key = (cell.action_label, cell.part, cell.property_name)
         if key not in self._goals:

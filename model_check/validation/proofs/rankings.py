@@ -18,7 +18,7 @@ from ....spec.lang.errors import Span, SpecError
 from ....spec.lang.execute import Execution, Snapshot
 from ...backends.codec import State
 from ...backends.fol.evaluate import SymbolicEnvironment
-from ...backends.fol.execute import ActionCase
+from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.terms import Term
 from ...induction.proof_obligations import ANY_STATE, ProofObligation
 from ...induction.queries import QueryEncoder
@@ -137,7 +137,7 @@ class RankingValidator:
     """Compares the rankings of a proof in the state that ``encoding`` has loaded.
 
     ``negated_goal`` returns the formula that the solver must refute for one case of an obligation.
-    **Errors** Disagreement; UndeterminedFormula.
+    **Errors** Disagreement; FormulaNotEvaluableError.
     """
 
     def __init__(
@@ -145,7 +145,7 @@ class RankingValidator:
         lowering: QueryEncoder,
         encoding: StateEncoding,
         reference: PythonReference,
-        negated_goal: Callable[[ProofObligation, ActionCase], Term],
+        negated_goal: Callable[[ProofObligation, SymbolicActionResult], Term],
         chance: random.Random,
     ) -> None:
         self.lowering, self.encoding, self.reference = lowering, encoding, reference
@@ -156,7 +156,7 @@ class RankingValidator:
         )
         self._execution = Execution(reference.model, reference.codec.universe)
         self._formula = cache(self._encode_ranking_part)
-        self._cases: dict[int, ActionCase] = {}
+        self._cases: dict[int, SymbolicActionResult] = {}
         self._parts = {x.goal.name: self._list_ranking_parts(x) for x in self.conditions.rankings}
 
     def _list_ranking_parts(self, argument: RankingArgument) -> dict[str, tuple[n.Property, Any]]:
@@ -189,7 +189,7 @@ class RankingValidator:
     def compare_step(
         self,
         action: n.Action,
-        case: ActionCase,
+        case: SymbolicActionResult,
         given: Assignment,
         state: State,
         arguments: Values,

@@ -43,7 +43,7 @@ class StateEncoding:
             tag.name: codec.sort_size(sort)
             for sort in elements
             if self._signature.sort_name(sort) == t.INT
-            for tag in self._signature.tag_facts([(t.int_literal(0), sort)])
+            for tag in self._signature.trigger_tag_facts([(t.int_literal(0), sort)])
         }
         definitions = {} if lowering.definitions is None else lowering.definitions.meanings
         self.structure = FiniteStructure(definitions, carriers, lowering.evaluator.extrema.meanings)
@@ -54,7 +54,7 @@ class StateEncoding:
         self._literals: dict[tuple[str, Value], Term] = {}
         self._parts: dict[tuple[int, Hashable], tuple[object, Any]] = {}
         self._field_roots = {x.root for x in lowering.before.values() if isinstance(x, v.SetValue)}
-        self._field_elements: dict[v.BaseSet, frozenset[Value]] = {}
+        self._field_elements: dict[v.SetMembershipAndElements, frozenset[Value]] = {}
         """What the sets of the loaded state were read as. No parameter of a step changes that."""
         self._fixed = list(self._rigid_symbols())
 
@@ -106,7 +106,7 @@ class StateEncoding:
             except UnsupportedEncoding:
                 continue
             yield constant, declared, codec.constant_value(name, declared)
-        yield from self._sealed_records()
+        yield from self._abstracted_record_symbols()
 
     def _majority_symbols(
         self, majorities: MajorityEncoding
@@ -122,7 +122,7 @@ class StateEncoding:
                     element = v.as_term(self.to_symbolic(majorities.of, x))
                     yield relation(self._signature, element, majority), s.BOOL, True
 
-    def _sealed_records(self) -> Iterator[tuple[v.Value, s.Sort, Value]]:
+    def _abstracted_record_symbols(self) -> Iterator[tuple[v.Value, s.Sort, Value]]:
         seal = self._lowering.seal
         for record in seal.records:
             result = seal(n.Record(record, tuple(n.Var(*field) for field in record.fields)))
@@ -155,12 +155,12 @@ class StateEncoding:
                 self._define_symbol(length, len(value), given)
                 for i, x in enumerate(value):
                     self._store_value_in_structure(
-                        self._symbolic_entry(symbolic, s.INT, i), sort.of, x, given
+                        self._symbolic_map_entry(symbolic, s.INT, i), sort.of, x, given
                     )
             case v.MapValue(), s.MapSort():
                 for key, x in zip(self._codec.all_values(sort.key), value, strict=True):
                     self._store_value_in_structure(
-                        self._symbolic_entry(symbolic, sort.key, key), sort.value, x, given
+                        self._symbolic_map_entry(symbolic, sort.key, key), sort.value, x, given
                     )
             case v.SetValue(root), s.SetSort():
                 for x in value:
@@ -177,7 +177,7 @@ class StateEncoding:
                     self._store_value_in_structure(part, of, x, given)
 
     def _add_set_element(
-        self, root: v.BaseSet, sort: s.Sort, element: Value, given: Assignment
+        self, root: v.SetMembershipAndElements, sort: s.Sort, element: Value, given: Assignment
     ) -> None:
         """Add an element to a set: as a row of a relation, or as an object of its own sort."""
         if isinstance(sort, s.UnionSort):
@@ -249,7 +249,9 @@ class StateEncoding:
     def _record_sort_of(self, sort: s.Sort, value: Value) -> s.RecordSort:
         return next(r for r in s.records_of(sort) if self._tags[r.name] == value[0])
 
-    def _symbolic_entry(self, whole: v.SeqValue | v.MapValue, sort: s.Sort, key: Value) -> v.Value:
+    def _symbolic_map_entry(
+        self, whole: v.SeqValue | v.MapValue, sort: s.Sort, key: Value
+    ) -> v.Value:
         at: Callable[[Any], v.Value] = whole.at
         return self._memoise(whole, key, lambda: at(self.to_symbolic(sort, key)))
 
@@ -293,14 +295,15 @@ class StateEncoding:
                 )
             case v.SeqValue(length), s.SeqSort():
                 items = (
-                    self._symbolic_entry(symbolic, s.INT, i) for i in range(value(length, given))
+                    self._symbolic_map_entry(symbolic, s.INT, i)
+                    for i in range(value(length, given))
                 )
                 return tuple(self.read_value(x, sort.of, given) for x in items)
             case v.MapValue(), s.MapSort():
                 keys = self._codec.all_values(sort.key)
                 return tuple(
                     self.read_value(
-                        self._symbolic_entry(symbolic, sort.key, key),
+                        self._symbolic_map_entry(symbolic, sort.key, key),
                         sort.value,
                         given,
                         old and old[i],

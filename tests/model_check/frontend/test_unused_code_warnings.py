@@ -1,6 +1,6 @@
 """What is written and used nowhere is named; a method with the one that it may be meant for."""
 
-from ballotproof.model_check.frontend.unused_code_warnings import warn_of_unused
+from ballotproof.model_check.frontend.unused_code_warnings import warn_of_unused_code
 from ballotproof.spec.lang import Const, Map, Model, Protocol, Sort, action, fill, require
 from ballotproof.spec.raft.election import Election, Server
 
@@ -70,7 +70,9 @@ class Unmarked(Queue):
 
 
 def told(protocol: type[Protocol]) -> list[tuple[str, str]]:
-    return [(x.message, x.advice) for x in warn_of_unused(Model(name="any", protocol=protocol))]
+    return [
+        (x.message, x.advice) for x in warn_of_unused_code(Model(name="any", protocol=protocol))
+    ]
 
 
 def test_a_misspelt_name() -> None:
@@ -123,7 +125,7 @@ class Careless(Protocol):
 
 def test_fields_constants_and_sizes_without_use() -> None:
     model = Model(name="2 nodes", protocol=Careless, sizes={Node: 2}, constants={"limit": 1})
-    assert [x.message for x in warn_of_unused(model)] == [
+    assert [x.message for x in warn_of_unused_code(model)] == [
         "seen is never read",
         "limit is never read",
         "Careless does not use the sort Node",

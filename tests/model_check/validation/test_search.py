@@ -358,7 +358,7 @@ def test_native_liveness_with_wrong_truth_values():
             "right has different steps",
         ),
         (
-            "_build_layer",
+            "_step_from_action_outcomes",
             "UnrolledStep(choices, state,",
             "UnrolledStep(choices, before or state,",
             "different state",

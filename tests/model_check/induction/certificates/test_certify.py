@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.backends.fol.execute import ActionCase
+from ballotproof.model_check.backends.fol.execute import SymbolicActionResult
 from ballotproof.model_check.backends.fol.terms import FALSE
 from ballotproof.model_check.frontend.discover import shipped_proofs
 from ballotproof.model_check.induction.certificates import checker, produce, transition_system
@@ -117,7 +117,7 @@ def test_a_statement_that_disagrees_with_plain_python_is_not_certified(
     """The planted fault disables every action in the statement only."""
 
     class Disabled(QueryEncoder):
-        def action_cases(self, action: Action) -> list[ActionCase]:
+        def action_cases(self, action: Action) -> list[SymbolicActionResult]:
             return [replace(case, guard=FALSE) for case in super().action_cases(action)]
 
     monkeypatch.setattr(transition_system, "QueryEncoder", Disabled)
