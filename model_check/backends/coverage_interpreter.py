@@ -72,7 +72,7 @@ class InstrumentedInterpreter:
         bodies = [spec.init.body, *(a.body for a in spec.actions)]  # a restart calls on_restart
         for body in bodies:  # the list grows during iteration
             names = [e.function for e in subexpressions(body) if isinstance(e, n.Call)]
-            names += [s.function for s in statements_in(body) if isinstance(s, n.Perform)]
+            names += [s.function for s in statements_in(body) if isinstance(s, n.EffectCall)]
             new = [spec.function(name) for name in dict.fromkeys(names) if name not in called]
             called |= {f.name: f for f in new}
             bodies += [f.body for f in new]
@@ -145,7 +145,7 @@ class InstrumentedInterpreter:
             name = self._register_coverage_point(
                 CoveragePoint(x.span, sometimes[x.span] or inside, part=True)
             )
-            return n.Bind(name, TRUE, self._instrument_expression(x, x.span), x.sort, span=x.span)
+            return n.LetIn(name, TRUE, self._instrument_expression(x, x.span), x.sort, span=x.span)
 
         return map_children(instrument_child, e)
 
@@ -198,9 +198,9 @@ def _coverage_points_in_action(action: n.Action, spec: n.Spec) -> list[int]:
     bodies, called, marks = [action.body], set[str](), []
     for body in bodies:  # the list grows during iteration
         for x in (*statements_in(body), *subexpressions(body)):
-            if isinstance(x, n.Let | n.Bind) and x.value is TRUE:
+            if isinstance(x, n.Let | n.LetIn) and x.value is TRUE:
                 marks.append(int(x.name.removeprefix("mark_")))
-            elif isinstance(x, n.Call | n.Perform) and x.function not in called:
+            elif isinstance(x, n.Call | n.EffectCall) and x.function not in called:
                 called.add(x.function)
                 bodies.append(spec.function(x.function).body)
     return marks

@@ -58,8 +58,8 @@ def format_statements(
                 yield f"{_format_name(name)} ≔ {_format(value)}"
             case n.Assign(field, value):
                 place: n.Expr = n.Field(field, value.sort)
-                while isinstance(value, n.Put) and value.of == place:
-                    place, value = n.Get(place, value.key, value.value.sort), value.value
+                while isinstance(value, n.MapPut) and value.of == place:
+                    place, value = n.MapGet(place, value.key, value.value.sort), value.value
                 yield f"{_format(place)} ← {_format(value)}"
             case n.Branch(test, then, orelse):
                 yield f"if {_format(test)}:"
@@ -70,14 +70,16 @@ def format_statements(
             case n.Loop(name, _, domain, inner):
                 yield f"for each {_format_name(name)} ∈ {_format(domain)}:"
                 yield from (f"  {line}" for line in format_statements(inner, returned))
-            case n.Perform(function, args):
+            case n.EffectCall(function, args):
                 yield f"{_format_name(function)}({_format_list(args)})"
             case _:
                 assert_never(s)
 
 
 def _format_leads_to(pair: n.Expr) -> list[str]:
-    halves = pair.items if isinstance(pair, n.Tuple) else [n.Item(pair, i, BOOL) for i in (0, 1)]
+    halves = (
+        pair.items if isinstance(pair, n.Tuple) else [n.TupleItem(pair, i, BOOL) for i in (0, 1)]
+    )
     return [" ⤳ ".join(_format(half, IMPLIES + 1) for half in halves)]
 
 
@@ -93,7 +95,7 @@ def _wrap_expression(e: n.Expr, needed: int = SCOPE, prefix: str = "") -> list[s
 
 def _break_lines(e: n.Expr) -> Iterator[str]:
     match e:
-        case n.Fold(op=n.Op.ALL | n.Op.ANY):
+        case n.Fold(op=n.FoldOp.ALL | n.FoldOp.ANY):
             head, rest = _format_quantifier(e)
             yield head
             yield from (f"  {line}" for line in rest)
@@ -112,20 +114,20 @@ def _break_lines(e: n.Expr) -> Iterator[str]:
 
 def _format_quantifier(e: n.Fold) -> tuple[str, list[str]]:
     """Return the binder of ∀ or ∃, and the lines of its body."""
-    sign = "∀" if e.op is n.Op.ALL else "∃"
+    sign = "∀" if e.op is n.FoldOp.ALL else "∃"
     head = f"{sign} {_format_binders(e.generators)} :"
     given = [g.where for g in e.generators if g.where is not None]
     if not given:
         return head, _wrap_expression(e.body)
-    level = IMPLIES + 1 if len(given) == 1 and e.op is n.Op.ALL else AND
+    level = IMPLIES + 1 if len(given) == 1 and e.op is n.FoldOp.ALL else AND
     such = " ∧ ".join(_format(where, level) for where in given)
-    such += " ⇒" if e.op is n.Op.ALL else " ∧"
-    body = _format(e.body, IMPLIES if e.op is n.Op.ALL else AND)
+    such += " ⇒" if e.op is n.FoldOp.ALL else " ∧"
+    body = _format(e.body, IMPLIES if e.op is n.FoldOp.ALL else AND)
     if len(such) + len(body) < WIDTH:
         return head, [f"{such} {body}"]
     return head, [
         such,
-        *(f"  {x}" for x in _wrap_expression(e.body, SCOPE if e.op is n.Op.ALL else AND)),
+        *(f"  {x}" for x in _wrap_expression(e.body, SCOPE if e.op is n.FoldOp.ALL else AND)),
     ]
 
 
@@ -175,13 +177,13 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
     match e:
         case n.Literal():
             return _format_literal(e), ATOM
-        case n.First():
+        case n.LeastElement():
             return f"min {e.sort}", ATOM
         case n.Var():
             return _format_name(e.name), ATOM
         case n.Field() | n.Constant():
             return e.name, ATOM
-        case n.After():
+        case n.NextField():
             return f"{e.name}′", ATOM
         case n.Record():
             return f"{e.sort.name}({_format_list(e.args)})", ATOM
@@ -189,11 +191,11 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
             return f"{_format(e.of, ATOM)}.{e.name}", ATOM
         case n.IsRecord():
             return f"{_format(e.of, JOIN)} ∈ {e.record}", COMPARE
-        case n.As() | n.Some() | n.Unwrap() | n.Members():
+        case n.Cast() | n.Some() | n.Unwrap() | n.SubsetMembers():
             return _format_with_precedence(e.of)
         case n.Tuple():
             return f"({_format_list(e.items)})", ATOM
-        case n.Item():
+        case n.TupleItem():
             return f"{_format(e.of, ATOM)}.{e.index}", ATOM
         case n.IsNone():
             return f"{_format(e.of, JOIN)} = ⊥", COMPARE
@@ -236,48 +238,48 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
             return f"min({_format_list((e.left, e.right))})", ATOM
         case n.Max():
             return f"max({_format_list((e.left, e.right))})", ATOM
-        case n.Get():
+        case n.MapGet():
             key = _format_list(e.key.items) if isinstance(e.key, n.Tuple) else _format(e.key)
             return f"{_format(e.of, ATOM)}[{key}]", ATOM
-        case n.Put():
+        case n.MapPut():
             return (
                 f"{_format(e.of, ATOM)}[{_format(e.key)} ↦ {_format(e.value)}]",
                 ATOM,
             )
-        case n.Fill():
+        case n.ConstantMap():
             return f"[_ ↦ {_format(e.value)}]", ATOM
-        case n.MapOf():
+        case n.MapComprehension():
             return f"[{', '.join(e.names)} ↦ {_format(e.value)}]", ATOM
         case n.In():
             return (
                 f"{_format(e.of, JOIN)} ∈ {_format(e.collection, JOIN)}",
                 COMPARE,
             )
-        case n.With():
+        case n.WithElement():
             return (
                 f"{_format(e.collection, JOIN)} ∪ {{{_format(e.element)}}}",
                 JOIN,
             )
-        case n.Without():
+        case n.WithoutElement():
             return (
                 f"{_format(e.collection, JOIN)} ∖ {{{_format(e.element)}}}",
                 JOIN,
             )
-        case n.Count():
+        case n.BagCount():
             return f"count({_format_list((e.bag, e.element))})", ATOM
         case n.UnionOf():
             return _format_infix("∪", e, JOIN)
         case n.Intersect():
             return _format_infix("∩", e, JOIN)
-        case n.Minus():
+        case n.SetMinus():
             return _format_infix("∖", e, JOIN)
-        case n.Within():
+        case n.IsSubset():
             return _format_infix("⊆", e, COMPARE)
         case n.SetOf():
             return f"{{{_format_list(e.items)}}}" if e.items else "∅", ATOM
         case n.Size():
             return f"|{_format(e.of)}|", ATOM
-        case n.At():
+        case n.SeqItem():
             return f"{_format(e.of, ATOM)}[{_format(e.index)}]", ATOM
         case n.Slice():
             low = "0" if e.low is None else _format(e.low)
@@ -287,15 +289,15 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
             return _format_infix("∘", e, SUM)
         case n.Seq():
             return f"⟨{_format_list(e.items)}⟩", ATOM
-        case n.All():
+        case n.WholeSort():
             return str(e.of), ATOM
         case n.Range():
             return f"[{_format(e.low)}, {_format(e.high)})", ATOM
-        case n.Of():
+        case n.ClassFilter():
             return f"{e.record} ∩ {_format(e.collection, JOIN + 1)}", JOIN
         case n.Fold():
             return _format_fold(e)
-        case n.Bind():
+        case n.LetIn():
             return (
                 f"let {_format_name(e.name)} = {_format(e.value)} in {_format(e.body)}",
                 SCOPE,
@@ -320,7 +322,7 @@ def _format_negation(e: n.Expr) -> tuple[str, int]:
             return f"{_format(e.of, JOIN)} ≠ ⊥", COMPARE
         case n.IsRecord():
             return f"{_format(e.of, JOIN)} ∉ {e.record}", COMPARE
-        case n.Fold(op=n.Op.ANY):
+        case n.Fold(op=n.FoldOp.ANY):
             text, _ = _format_fold(e)
             return f"∄{text.removeprefix('∃')}", SCOPE
         case _:
@@ -331,21 +333,21 @@ def _format_fold(e: n.Fold) -> tuple[str, int]:
     such = "".join(f", {_format(g.where, AND)}" for g in e.generators if g.where is not None)
     over = _format_binders(e.generators) + such
     match e.op:
-        case n.Op.ALL | n.Op.ANY:
+        case n.FoldOp.ALL | n.FoldOp.ANY:
             head, rest = _format_quantifier(e)
             return f"{head} {' '.join(line.strip() for line in rest)}", SCOPE
-        case n.Op.SUM if isinstance(e.body, n.Literal) and e.body.value == 1:
+        case n.FoldOp.SUM if isinstance(e.body, n.Literal) and e.body.value == 1:
             return f"|{{{over}}}|", ATOM
-        case n.Op.LOOP:
+        case n.FoldOp.LOOP:
             return f"loop({_format(e.body)} : {over})", ATOM
-        case n.Op.SUM:
+        case n.FoldOp.SUM:
             return f"∑({_format(e.body)} : {over})", ATOM
-        case n.Op.MIN | n.Op.MAX:
+        case n.FoldOp.MIN | n.FoldOp.MAX:
             default = "" if e.default is None else f", or {_format(e.default)}"
             return f"{e.op.value}{{{_format(e.body)} : {over}}}{default}", ATOM
-        case n.Op.SET:
+        case n.FoldOp.SET:
             return f"{{{_format(e.body)} : {over}}}", ATOM
-        case n.Op.SEQ:
+        case n.FoldOp.SEQ:
             return f"⟨{_format(e.body)} : {over}⟩", ATOM
         case _:
             assert_never(e.op)

@@ -58,7 +58,7 @@ def tuple_items(e: n.Expr) -> tuple[n.Expr, ...] | None:
     if isinstance(e, n.Tuple):
         return e.items
     if isinstance(e.sort, ir.TupleSort):
-        return tuple(n.Item(e, i, x, span=e.span) for i, x in enumerate(e.sort.items))
+        return tuple(n.TupleItem(e, i, x, span=e.span) for i, x in enumerate(e.sort.items))
     if isinstance(e.sort, NamedTupleSort):
         return tuple(n.Attr(e, name, x, span=e.span) for name, x in e.sort.fields)
     return None
@@ -70,7 +70,7 @@ def make_let_expression(scope: Scope, value: n.Expr, use: Callable[[n.Expr], n.E
         return use(value)
     x = fresh_variable(scope, "value", value.sort, value.span)
     body = use(x)
-    return n.Bind(x.name, value, body, body.sort, span=body.span)
+    return n.LetIn(x.name, value, body, body.sort, span=body.span)
 
 
 def widen_to_sort(scope: Scope, e: n.Expr, sort: ir.Sort) -> n.Expr:
@@ -78,7 +78,7 @@ def widen_to_sort(scope: Scope, e: n.Expr, sort: ir.Sort) -> n.Expr:
     if e.sort == sort:
         return e
     x = fresh_variable(scope, "value", sort, e.span)
-    return n.Bind(x.name, e, x, sort, span=e.span)
+    return n.LetIn(x.name, e, x, sort, span=e.span)
 
 
 def wrap_in_option(e: n.Expr) -> n.Expr:
@@ -93,7 +93,7 @@ def unwrap_from_option(e: n.Expr, sort: ir.Sort) -> n.Expr:
     """Undo :func:`wrap_in_option` for a value of this sort; None is a run-time error."""
     assert isinstance(e.sort, ir.OptionSort)
     inner = n.Unwrap(e, e.sort.of, passed_on=True, span=e.span)
-    return n.Item(inner, 0, sort, span=e.span) if isinstance(sort, ir.OptionSort) else inner
+    return n.TupleItem(inner, 0, sort, span=e.span) if isinstance(sort, ir.OptionSort) else inner
 
 
 def fold_left(
@@ -102,7 +102,7 @@ def fold_left(
     """Build a loop whose value starts as ``first`` and is replaced by ``step`` in each round."""
     at, start = first.span, make_tuple(first)
     carried = fresh_variable(scope, "before", start.sort, at)
-    before = n.Item(carried, 0, first.sort, span=at)
+    before = n.TupleItem(carried, 0, first.sort, span=at)
     after = step(before)
     if rounds.where is not None:
         after = n.If(rounds.where, after, before, first.sort, span=at)
@@ -111,16 +111,18 @@ def fold_left(
         n.Generator(rounds.name, rounds.sort, rounds.domain, None, span=rounds.span),
     )
     loop = n.Fold(
-        n.Op.LOOP, n.Tuple((after,), start.sort, span=at), generators, start.sort, span=at
+        n.FoldOp.LOOP, n.Tuple((after,), start.sort, span=at), generators, start.sort, span=at
     )
-    return n.Item(loop, 0, first.sort, span=at)
+    return n.TupleItem(loop, 0, first.sort, span=at)
 
 
 def make_assertion(scope: Scope, test: n.Expr, span: Span) -> n.Stmt:
     """Build a statement that is a run-time error unless the test is true."""
     index = n.If(test, make_int_literal(0, span), make_int_literal(1, span), ir.INT, span=span)
     only = n.Seq((make_bool_literal(True, span),), ir.SeqSort(ir.BOOL), span=span)
-    return n.Let(scope.names.fresh("asserted"), n.At(only, index, ir.BOOL, span=span), span=span)
+    return n.Let(
+        scope.names.fresh("asserted"), n.SeqItem(only, index, ir.BOOL, span=span), span=span
+    )
 
 
 def reverse_sequence(items: n.Expr, scope: Scope) -> n.Expr:
@@ -128,11 +130,11 @@ def reverse_sequence(items: n.Expr, scope: Scope) -> n.Expr:
     assert isinstance(items.sort, ir.SeqSort)
     at, length = items.span, n.Size(items, span=items.span)
     i = fresh_variable(scope, "i", ir.INT, at)
-    x = n.At(
+    x = n.SeqItem(
         items,
         n.Sub(n.Sub(length, make_int_literal(1, at), span=at), i, span=at),
         items.sort.of,
         span=at,
     )
     indices = n.Range(make_int_literal(0, at), length, ir.SeqSort(ir.INT), span=at)
-    return n.Fold(n.Op.SEQ, x, (make_generator(i, indices),), items.sort, span=at)
+    return n.Fold(n.FoldOp.SEQ, x, (make_generator(i, indices),), items.sort, span=at)

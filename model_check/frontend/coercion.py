@@ -163,15 +163,15 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
             return n.Tuple(whole, sort, span=e.span) if len(whole) == len(parts) else None
         case n.SetOf() if isinstance(sort, ir.SetSort | ir.BagSort):
             return _coerce_items(e.items, sort.of, lambda xs: n.SetOf(xs, sort, span=e.span))
-        case n.Fold(op=n.Op.SET | n.Op.SEQ) if isinstance(sort, ir.SetSort | ir.SeqSort):
+        case n.Fold(op=n.FoldOp.SET | n.FoldOp.SEQ) if isinstance(sort, ir.SetSort | ir.SeqSort):
             body = try_coerce(e.body, sort.of)
             if body is not None and type(e.sort) is type(sort):
                 return n.Fold(e.op, body, e.generators, sort, span=e.span)
-        case n.Concat() | n.UnionOf() | n.Intersect() | n.Minus() | n.Slice() if isinstance(
+        case n.Concat() | n.UnionOf() | n.Intersect() | n.SetMinus() | n.Slice() if isinstance(
             sort, ir.OptionSort
         ):
             pass  # the result becomes optional, not the operands
-        case n.Concat() | n.UnionOf() | n.Intersect() | n.Minus() if has_unknown_element_sort(
+        case n.Concat() | n.UnionOf() | n.Intersect() | n.SetMinus() if has_unknown_element_sort(
             e.sort
         ):
             left, right = try_coerce(e.left, sort), try_coerce(e.right, sort)
@@ -208,7 +208,7 @@ def _coerce_elementwise(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | No
     if body is None:
         return None
     generator = n.Generator(name, of, e, None, span=e.span)
-    op = n.Op.SET if isinstance(sort, ir.SetSort) else n.Op.SEQ
+    op = n.FoldOp.SET if isinstance(sort, ir.SetSort) else n.FoldOp.SEQ
     return n.Fold(op, body, (generator,), sort, span=e.span)
 
 
@@ -268,7 +268,7 @@ def filter_by_sort(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
     if taken is None:
         return None
     generator = n.Generator(each.name, of, e, taken[0], span=e.span)
-    op = n.Op.SET if isinstance(sort, ir.SetSort) else n.Op.SEQ
+    op = n.FoldOp.SET if isinstance(sort, ir.SetSort) else n.FoldOp.SEQ
     return n.Fold(op, taken[1], (generator,), sort, span=e.span)
 
 
@@ -276,7 +276,7 @@ def _tuple_components(e: n.Expr) -> Items:
     assert isinstance(e.sort, ir.TupleSort)
     if isinstance(e, n.Tuple):
         return e.items
-    return tuple(n.Item(e, i, s, span=e.span) for i, s in enumerate(e.sort.items))
+    return tuple(n.TupleItem(e, i, s, span=e.span) for i, s in enumerate(e.sort.items))
 
 
 def _coerce_items(items: Items, sort: ir.Sort, make: Callable[[Items], n.Expr]) -> n.Expr | None:
@@ -308,13 +308,13 @@ def narrow_to_sort(e: n.Expr, sort: ir.Sort) -> n.Expr:
     if not isinstance(sort, ir.OptionSort):
         e = unwrap_optional(e)
     if isinstance(e.sort, ir.UnionSort) and sort != e.sort and is_subsort(sort, e.sort):
-        e = n.As(e, sort, span=e.span)
+        e = n.Cast(e, sort, span=e.span)
     return e
 
 
 def strip_narrowing(e: n.Expr) -> n.Expr:
     """Remove narrowing casts, so that a record has its declared sort again."""
-    while isinstance(e, n.As):
+    while isinstance(e, n.Cast):
         e = e.of
     return e
 
@@ -336,6 +336,6 @@ def element_sort_of(collection: n.Expr) -> ir.Sort:
 
 def is_ordered_domain(domain: n.Expr) -> bool:
     """Return whether a domain is ordered: a sequence, range, total order or enumeration."""
-    if isinstance(domain, n.All):
+    if isinstance(domain, n.WholeSort):
         return not domain.as_set and (isinstance(domain.of, ir.EnumSort) or is_ordered(domain.of))
     return isinstance(domain.sort, ir.SeqSort)

@@ -243,7 +243,7 @@ class MethodContext:
 
     def show_domain(self, domain: n.Expr) -> str:
         """Name what a loop or comprehension ranges over."""
-        return str(domain.of) if isinstance(domain, n.All) else self.show_type(domain)
+        return str(domain.of) if isinstance(domain, n.WholeSort) else self.show_type(domain)
 
     def require_hashable(self, sort: ir.Sort, node: ast.AST) -> ir.Sort:
         """Return the sort of the elements of a set. **Errors** BP340 if they are mutable."""
@@ -425,7 +425,7 @@ class MethodContext:
         if sort is None:
             raise self.undeclared_field_error(name, node)
         if after or self.reads_after:
-            return n.After(name, sort, span=self.span(node))
+            return n.NextField(name, sort, span=self.span(node))
         self.reads[name] = None
         return n.Field(name, sort, span=self.span(node))
 
@@ -455,7 +455,7 @@ class MethodContext:
         """Return the name of the field that ``e`` is or aliases, or None."""
         if isinstance(e, n.Var):
             return self.aliases.get(e.name)
-        return e.name if isinstance(e, n.Field | n.After) else None
+        return e.name if isinstance(e, n.Field | n.NextField) else None
 
     def is_mutable_field(self, node: ast.expr, scope: Scope) -> bool:
         """Return whether ``node`` is a mutable field ``self.f``, or a local alias of one."""

@@ -41,28 +41,32 @@ def map_to_pairs(m: MethodContext, e: n.Expr, sort: DictSort, scope: Scope) -> n
     """Convert a map to the set of its pairs. For a field or constant, that is a view."""
     at = replace(e.span)
     parts = sort.key.items if isinstance(sort.key, ir.TupleSort) else (sort.key,)
-    names = e.names if isinstance(e, n.MapOf) else [scope.names.fresh("key") for _ in parts]
+    names = (
+        e.names if isinstance(e, n.MapComprehension) else [scope.names.fresh("key") for _ in parts]
+    )
     keys = [n.Var(name, x, span=at) for name, x in zip(names, parts, strict=True)]
     key = make_tuple(*keys) if isinstance(sort.key, ir.TupleSort) else keys[0]
-    generators = tuple(make_generator(x, n.All(x.sort, ir.SetSort(x.sort), span=at)) for x in keys)
+    generators = tuple(
+        make_generator(x, n.WholeSort(x.sort, ir.SetSort(x.sort), span=at)) for x in keys
+    )
 
     def pairs_with(value: n.Expr) -> n.Expr:
         return n.Fold(
-            n.Op.SET, n.Tuple((key, value), sort.pair_sort, span=at), generators, sort, span=at
+            n.FoldOp.SET, n.Tuple((key, value), sort.pair_sort, span=at), generators, sort, span=at
         )
 
-    if isinstance(e, n.MapOf):
+    if isinstance(e, n.MapComprehension):
         return pairs_with(e.value)
-    if isinstance(e, n.Fill):
+    if isinstance(e, n.ConstantMap):
         return make_let_expression(scope, e.value, pairs_with)
     m.declared.views[id(at)] = at
-    return pairs_with(n.Get(e, key, sort.value, span=at))
+    return pairs_with(n.MapGet(e, key, sort.value, span=at))
 
 
 def underlying_map(d: ProtocolContext, e: n.Expr) -> n.Expr | None:
     """Return the map that an expression is, or of which it is a view; otherwise None."""
     match e:
-        case n.Fold(body=n.Tuple(items=[_, n.Get(of=of)])) if id(e.span) in d.views:
+        case n.Fold(body=n.Tuple(items=[_, n.MapGet(of=of)])) if id(e.span) in d.views:
             return of
         case _:
             return e if isinstance(e.sort, ir.MapSort) else None
@@ -75,7 +79,7 @@ def _fresh_key_value_variable(
     sort = entries.sort
     assert isinstance(sort, DictSort)
     pair = fresh_variable(scope, "entry", sort.pair_sort, at)
-    return pair, n.Item(pair, 0, sort.key, span=at), n.Item(pair, 1, sort.value, span=at)
+    return pair, n.TupleItem(pair, 0, sort.key, span=at), n.TupleItem(pair, 1, sort.value, span=at)
 
 
 def has_key(m: MethodContext, entries: n.Expr, key: n.Expr, scope: Scope, at: Span) -> n.Expr:
@@ -85,7 +89,7 @@ def has_key(m: MethodContext, entries: n.Expr, key: n.Expr, scope: Scope, at: Sp
     pair, its, _ = _fresh_key_value_variable(entries, scope, at)
     each = (make_generator(pair, entries),)
     return make_let_expression(
-        scope, key, lambda k: n.Fold(n.Op.ANY, n.Eq(its, k, span=at), each, ir.BOOL, span=at)
+        scope, key, lambda k: n.Fold(n.FoldOp.ANY, n.Eq(its, k, span=at), each, ir.BOOL, span=at)
     )
 
 
@@ -96,13 +100,15 @@ def make_dict_lookup(
     sort = entries.sort
     assert isinstance(sort, DictSort | ir.MapSort)
     if (total := underlying_map(m.declared, entries)) is not None:
-        return n.Get(total, key, sort.value, span=at)
+        return n.MapGet(total, key, sort.value, span=at)
     given, wanted = n.Var("entries", sort, span=at), n.Var("key", sort.key, span=at)
     pair, its, value = _fresh_key_value_variable(given, Scope({}, type(scope.names)()), at)
     is_it = n.Eq(its, wanted, span=at)
     body: tuple[n.Stmt, ...]
     if ir.is_ordered(sort.value):  # a maximum has a first-order form, and a loop has none
-        only = n.Fold(n.Op.MAX, value, (make_generator(pair, given, is_it),), sort.value, span=at)
+        only = n.Fold(
+            n.FoldOp.MAX, value, (make_generator(pair, given, is_it),), sort.value, span=at
+        )
         body = (n.Return(only, span=at),)
     else:
         found = n.Var("found", wrap_in_option(value).sort, span=at)
@@ -129,12 +135,14 @@ def rewrite_dicts_as_maps(d: ProtocolContext, loop: n.Loop) -> tuple[n.Stmt, ...
 
     def rewrite(e: n.Expr) -> n.Expr:
         match e:
-            case n.With(n.Fold(generators=[g]), n.Tuple(items=[key, value]), DictSort() as sort):
+            case n.WithElement(
+                n.Fold(generators=[g]), n.Tuple(items=[key, value]), DictSort() as sort
+            ):
                 total = ir.MapSort(sort.key, sort.value)
-                return n.Put(rewrite(g.domain), rewrite(key), rewrite(value), total, span=e.span)
+                return n.MapPut(rewrite(g.domain), rewrite(key), rewrite(value), total, span=e.span)
             case n.Call() if given := match_dict_lookup(d, e):
-                return n.Get(rewrite(given[0]), rewrite(given[1]), e.sort, span=e.span)
-            case n.Item(n.Var(name=loop.name), i) if isinstance(loop.domain.sort, DictSort):
+                return n.MapGet(rewrite(given[0]), rewrite(given[1]), e.sort, span=e.span)
+            case n.TupleItem(n.Var(name=loop.name), i) if isinstance(loop.domain.sort, DictSort):
                 opaque = n.Unwrap(e, e.sort, span=e.span)  # the value is no part of the key
                 return opaque if i else n.Var(loop.name, e.sort, span=e.span)
             case n.Field() if e.name not in d.network_of:  # a send shares its reads on purpose
@@ -149,13 +157,13 @@ def without_key(entries: n.Expr, key: n.Expr, scope: Scope, at: Span) -> n.Expr:
     """Build the set of pairs without the one for this key, which need not be there."""
     pair, its, _ = _fresh_key_value_variable(entries, scope, at)
     others = make_generator(pair, entries, n.Not(n.Eq(its, key, span=at), span=at))
-    return n.Fold(n.Op.SET, pair, (others,), entries.sort, span=at)
+    return n.Fold(n.FoldOp.SET, pair, (others,), entries.sort, span=at)
 
 
 def with_entry(entries: n.Expr, key: n.Expr, value: n.Expr, scope: Scope, at: Span) -> n.Expr:
     """Build the map, or the set of pairs, in which this key has this value."""
     if isinstance(sort := entries.sort, ir.MapSort):
-        return n.Put(entries, key, value, sort, span=at)
+        return n.MapPut(entries, key, value, sort, span=at)
     assert isinstance(sort, DictSort)
     pair = n.Tuple((key, value), sort.pair_sort, span=at)
-    return n.With(without_key(entries, key, scope, at), pair, sort, span=at)
+    return n.WithElement(without_key(entries, key, scope, at), pair, sort, span=at)

@@ -169,7 +169,7 @@ def translate_value_or_condition(
     if expect and isinstance(wanted, MutableSetSort) and is_mutable_set(node, scope):
         return m.coerce(_translate_as_mutable_set(m, node, scope, wanted), expect, node)
     e = translate_without_narrowing(m, node, scope, expect)
-    if isinstance(wanted, DictSort) and isinstance(e, n.Field | n.After) and wanted.is_map:
+    if isinstance(wanted, DictSort) and isinstance(e, n.Field | n.NextField) and wanted.is_map:
         if e.sort == ir.MapSort(wanted.key, wanted.value):
             e = map_to_pairs(m, e, wanted, scope)
     known = scope.narrowed.get(dotted_path(node) or "")

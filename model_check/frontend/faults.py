@@ -90,7 +90,7 @@ def make_restart_action(
         n.Assign("restarts", n.Add(counter, one, span=span), span=span),
     )
     if (hook := restart_hook(d.protocol)) is not None:
-        body += (n.Perform(translate_helper(d, hook).name, (node,), span=span_of(hook)),)
+        body += (n.EffectCall(translate_helper(d, hook).name, (node,), span=span_of(hook)),)
     d.declarations.append(n.FieldDecl("restarts", ir.INT))
     start = replace(
         init, body=_add_statement_on_every_path(init.body, n.Assign("restarts", zero, span=span))
@@ -127,23 +127,23 @@ def _reset_node_entries(
     # A value that depends on locals or parameters of init() is not known at a restart.
     alone = initial is not None and not (variable_names(initial).difference(bound_names(initial)))
     match _avoid_capture(node, initial) if initial is not None and alone else None:
-        case n.Fill(value=value):
+        case n.ConstantMap(value=value):
             names: tuple[str, ...] = ()
-        case n.MapOf(names=names, value=value):
+        case n.MapComprehension(names=names, value=value):
             pass
         case _:
             raise Diagnostic.VOLATILE_INIT.error(span, name=declaration.name)
     keys = sort.key.items if isinstance(sort.key, ir.TupleSort) else (sort.key,)
     if len(keys) == 1:
-        bound = n.Bind(names[0], node, value, value.sort) if names else value
-        return n.Put(field, node, bound, sort, span=span)
+        bound = n.LetIn(names[0], node, value, value.sort) if names else value
+        return n.MapPut(field, node, bound, sort, span=span)
     names = names or tuple(
         map(NameAllocator(set(bound_names(value))).fresh, (f"k{i}" for i in range(len(keys))))
     )
     own_key = tuple(n.Var(x, k) for x, k in zip(names, keys, strict=True))
-    old = n.Get(field, n.Tuple(own_key, sort.key), sort.value, span=span)
+    old = n.MapGet(field, n.Tuple(own_key, sort.key), sort.value, span=span)
     own = n.Eq(own_key[0], node, span=span)
-    return n.MapOf(names, n.If(own, value, old, sort.value), sort, span=span)
+    return n.MapComprehension(names, n.If(own, value, old, sort.value), sort, span=span)
 
 
 def _find_initial_value(d: ProtocolContext, field: str, body: tuple[n.Stmt, ...]) -> n.Expr | None:
@@ -157,7 +157,7 @@ def _find_initial_value(d: ProtocolContext, field: str, body: tuple[n.Stmt, ...]
                 asked = [x for x in subexpressions(s.value) if isinstance(x, n.Call)]
                 on_state = fields_read(s.value) or any(d.functions[c.function].reads for c in asked)
                 return None if on_state else s.value
-            case n.Perform() if field in d.functions[s.function].writes:
+            case n.EffectCall() if field in d.functions[s.function].writes:
                 return _find_initial_value(d, field, d.functions[s.function].body)
             case n.Branch() | n.Loop() if field in _fields_assigned(d, s):
                 return None
@@ -168,7 +168,7 @@ def _find_initial_value(d: ProtocolContext, field: str, body: tuple[n.Stmt, ...]
 
 def _fields_assigned(d: ProtocolContext, s: n.Stmt) -> set[str]:
     """Return the fields that a statement may assign, also through helpers."""
-    performed = [x for x in statements_in((s,)) if isinstance(x, n.Perform)]
+    performed = [x for x in statements_in((s,)) if isinstance(x, n.EffectCall)]
     return fields_written((s,)).union(*(d.functions[p.function].writes for p in performed))
 
 

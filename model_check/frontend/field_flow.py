@@ -64,7 +64,7 @@ class _FieldFlowAnalysis:
                 case n.Loop():
                     once = self.analyse_block(s.body, now, returned)
                     now = self.analyse_block(s.body, now | once, returned) | now
-                case n.Perform():
+                case n.EffectCall():
                     now = self.analyse_function(self.d.functions[s.function].body, now)
                 case n.Return():
                     returned.append(now)

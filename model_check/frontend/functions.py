@@ -127,7 +127,7 @@ def translate_effect_call(
                         scope.rebind(argument.id, LocalBinding(local.expr))
     args = _translate_arguments(m, Callee(target), function, node, scope)
     m.forget_narrowing(function.writes, scope)  # the call invalidates the narrowing of these fields
-    return [n.Perform(function.name, args, span=m.span(node))]
+    return [n.EffectCall(function.name, args, span=m.span(node))]
 
 
 def note_argument_sorts_for_inference(
@@ -284,7 +284,7 @@ def _recursion_limit_stub(d: ProtocolContext, key: str, callee: Callee, at: Span
     given = tuple(
         (p.name, p.sort) for p in translate_parameters(m, Scope({}, NameAllocator()), draws=False)
     )
-    nothing = n.At(
+    nothing = n.SeqItem(
         n.Seq((), ir.SeqSort(result), span=at), n.Literal(0, ir.INT, span=at), result, span=at
     )
     return n.Function(key, given, (n.Return(nothing, span=at),), result, (), (), span=at)

@@ -124,7 +124,7 @@ def lower_search_loop_to_any(loop: n.Loop, kept: set[str], scope: Scope) -> n.St
         if isinstance(s, n.Let) and s.name not in kept:
             name = scope.names.fresh(s.name)
             body = reaches_exit(rest, {**names, s.name: name})
-            return body and n.Bind(
+            return body and n.LetIn(
                 name, rename_variables(s.value, names), body, ir.BOOL, span=s.span
             )
         if not isinstance(s, n.Branch):
@@ -142,4 +142,4 @@ def lower_search_loop_to_any(loop: n.Loop, kept: set[str], scope: Scope) -> n.St
         return None
     each = n.Generator(loop.name, loop.sort, loop.domain, None, span=at)
     leave = exits[0][:-1] if isinstance(exits[0][-1], Break) else exits[0]
-    return n.Branch(n.Fold(n.Op.ANY, test, (each,), ir.BOOL, span=at), leave, (), span=at)
+    return n.Branch(n.Fold(n.FoldOp.ANY, test, (each,), ir.BOOL, span=at), leave, (), span=at)

@@ -40,7 +40,7 @@ def find_order_dependence(
     assigns: dict[str, list[n.Assign]] = {}
     for node in statements_in(body):
         match node:
-            case n.Perform() if function(node.function).writes:
+            case n.EffectCall() if function(node.function).writes:
                 return f"{node.function}() changes the state"
             case n.Assign():
                 assigns.setdefault(node.field, []).append(node)
@@ -86,7 +86,7 @@ def _fields_read_by_effect_calls(
     body: tuple[n.Stmt, ...], function: Callable[[str], n.Function]
 ) -> set[str]:
     """Return the fields that are read by helpers called for their effect."""
-    performed = (s.function for s in statements_in(body) if isinstance(s, n.Perform))
+    performed = (s.function for s in statements_in(body) if isinstance(s, n.EffectCall))
     return {field for name in performed for field in function(name).reads}
 
 
@@ -96,13 +96,13 @@ def _classify_write(field: str, write: n.Assign, name: str, varying: set[str]) -
     ``varying`` are the variables that differ between iterations; ``name`` is the loop variable.
     """
     match write.value:
-        case n.Put(of=n.Field(name=f), key=key, value=value) if f == field:
+        case n.MapPut(of=n.Field(name=f), key=key, value=value) if f == field:
             own = _classify_injective_key(key, name)
             if own is not None:
                 return f"entry {own}"
             if not _is_loop_variant(value, varying):
                 return f"constant {value!r}"
-            old = n.Get(write.value.of, key, value.sort)
+            old = n.MapGet(write.value.of, key, value.sort)
             return _classify_commutative_update(value, lambda e: e == old)
         case value if not _is_loop_variant(value, varying):
             return f"constant {value!r}"
@@ -115,9 +115,9 @@ def _classify_write(field: str, write: n.Assign, name: str, varying: set[str]) -
 def _classify_commutative_update(value: n.Expr, is_old: Callable[[n.Expr], bool]) -> str | None:
     """Classify an update of the old value if it is commutative, or return None."""
     match value:
-        case n.With(collection=old) | n.UnionOf(left=old) if is_old(old):
+        case n.WithElement(collection=old) | n.UnionOf(left=old) if is_old(old):
             return "with"
-        case n.Without(collection=old) | n.Minus(left=old) if is_old(old):
+        case n.WithoutElement(collection=old) | n.SetMinus(left=old) if is_old(old):
             return "without"
         case n.Add(left=old) | n.Sub(left=old) if is_old(old):
             return "sum"
@@ -149,7 +149,7 @@ def _classify_key_of_tuple_components(key: n.Tuple, name: str) -> str | None:
     order = []
     for item in key.items:
         match item:
-            case n.Item(of=n.Var(name=x, sort=TupleSort(items=parts))) if x == name:
+            case n.TupleItem(of=n.Var(name=x, sort=TupleSort(items=parts))) if x == name:
                 order.append(item.index)
                 if set(order) == set(range(len(parts))):
                     return f"parts {order}"
@@ -171,18 +171,18 @@ def _read_modify_write_ids(field: str, writes: list[n.Assign]) -> set[int]:
     ``self.f.add(...)``."""
     found = set()
     for write in writes:
-        put = write.value if isinstance(write.value, n.Put) else None
+        put = write.value if isinstance(write.value, n.MapPut) else None
         if put is not None:
             found.add(id(put.of))
         match write.value if put is None else put.value:
             case (
-                n.With(collection=old) | n.Without(collection=old) | n.UnionOf(left=old)
-                | n.Minus(left=old) | n.Add(left=old) | n.Sub(left=old) | n.Min(left=old)
-                | n.Max(left=old)
+                n.WithElement(collection=old) | n.WithoutElement(collection=old)
+                | n.UnionOf(left=old) | n.SetMinus(left=old) | n.Add(left=old) | n.Sub(left=old)
+                | n.Min(left=old) | n.Max(left=old)
             ):  # fmt: skip
                 if put is None:
                     found.add(id(old))
-                elif isinstance(old, n.Get) and old.key == put.key:
+                elif isinstance(old, n.MapGet) and old.key == put.key:
                     found.add(id(old.of))
             case _:
                 pass
@@ -195,12 +195,12 @@ def _reads_only_own_entry(
     """Return whether every other read of the map is of the iteration's own entry."""
     if form is None or not form.startswith("entry"):
         return False
-    keys = [w.value.key for w in writes if isinstance(w.value, n.Put)]
+    keys = [w.value.key for w in writes if isinstance(w.value, n.MapPut)]
     own = _read_modify_write_ids(field, writes)
     entries = {
         id(x.of)
         for x in subexpressions(body)
-        if isinstance(x, n.Get)
+        if isinstance(x, n.MapGet)
         and isinstance(x.of, n.Field)
         and x.of.name == field
         and x.key in keys

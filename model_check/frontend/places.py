@@ -58,11 +58,11 @@ PINNED = "pinned_value"
 def _split_last_selector(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | None] | None:
     """Return what ``e`` selects a part of, and the step; None if it selects nothing."""
     match e:
-        case n.Get() | n.At() | n.Item():
+        case n.MapGet() | n.SeqItem() | n.TupleItem():
             return e.of, ELEMENT
         case n.Attr() if isinstance(e.of.sort, ir.RecordSort):
             return e.of, e.name
-        case n.Unwrap() | n.As():
+        case n.Unwrap() | n.Cast():
             return e.of, None
         case n.If(then=n.Some(of=of), orelse=n.Literal(value=None)) if is_mutable(of.sort):
             return (of, None) if e.sort == ir.OptionSort(of.sort) else None  # as from `.get(key)`
@@ -130,16 +130,16 @@ def _rebuild_with_replaced_part(
 ) -> n.Expr:
     """Build the value of which ``part`` selects a part, with ``new`` in its stead."""
     match part:
-        case n.Get():
+        case n.MapGet():
             return with_entry(part.of, part.key, new, scope, at)
         case n.Call():
             return with_entry(part.args[0], part.args[1], new, scope, at)
-        case n.At():
+        case n.SeqItem():
             return replace_sequence_element(part.of, part.index, new, at)
         case n.Attr():
             return replace_record_field(part.of, part.name, new, at)
-        case n.Item(of=of) if isinstance(of.sort, ir.TupleSort):
-            old = (n.Item(of, i, x, span=at) for i, x in enumerate(of.sort.items))
+        case n.TupleItem(of=of) if isinstance(of.sort, ir.TupleSort):
+            old = (n.TupleItem(of, i, x, span=at) for i, x in enumerate(of.sort.items))
             return n.Tuple(
                 tuple(new if x.index == part.index else x for x in old), of.sort, span=at
             )
@@ -176,7 +176,7 @@ def save_in_temporary(
     """Return an expression that keeps the present value of ``e``; add the statement it needs."""
 
     def is_constant(x: n.Expr) -> bool:
-        if isinstance(x, n.Item | n.Attr | n.Tuple):
+        if isinstance(x, n.TupleItem | n.Attr | n.Tuple):
             return all(map(is_constant, x.items if isinstance(x, n.Tuple) else [x.of]))
         return isinstance(x, n.Literal | n.Var) and not _is_assignable(m, x, scope)
 
@@ -267,19 +267,19 @@ def _rebuild_place_with_saved_keys(
 
             then = replace(some, of=_rebuild_place_with_saved_keys(some.of, root, pin_if_there))
             return replace(e, test=is_there, then=then)
-        case n.Get():
+        case n.MapGet():
             return replace(e, of=_rebuild_place_with_saved_keys(e.of, root, pin), key=pin(e.key))
-        case n.At():
+        case n.SeqItem():
             return replace(
                 e, of=_rebuild_place_with_saved_keys(e.of, root, pin), index=pin(e.index)
             )
-        case n.Item() | n.Attr() | n.Unwrap() | n.As():
+        case n.TupleItem() | n.Attr() | n.Unwrap() | n.Cast():
             return replace(e, of=_rebuild_place_with_saved_keys(e.of, root, pin))
         case n.Call():
             return replace(
                 e, args=(_rebuild_place_with_saved_keys(e.args[0], root, pin), pin(e.args[1]))
             )
-        case n.Fold(body=n.Tuple(items=[key, n.Get() as entry]) as pair):  # a view
+        case n.Fold(body=n.Tuple(items=[key, n.MapGet() as entry]) as pair):  # a view
             return replace(e, body=replace(pair, items=(key, replace(entry, of=root))))
         case _:
             return root

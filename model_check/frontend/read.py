@@ -174,7 +174,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     if d.model.restarts:
         init, crash = make_restart_action(d, init, actions)
         actions.append(crash)
-        steps.append(tuple(s for s in crash.body if isinstance(s, n.Perform)))  # on_restart
+        steps.append(tuple(s for s in crash.body if isinstance(s, n.EffectCall)))  # on_restart
     if not d.errors:
         mappings = [
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements

@@ -55,7 +55,7 @@ TWICE = "in two places"
 ITERATED = "the loop"
 DEEP_COPY = "deep copy"
 """The name of a bound variable whose value consists of new objects."""
-COPYING = (n.Slice, n.Concat, n.UnionOf, n.Intersect, n.Minus, n.With, n.Without)
+COPYING = (n.Slice, n.Concat, n.UnionOf, n.Intersect, n.SetMinus, n.WithElement, n.WithoutElement)
 
 
 @dataclass
@@ -189,7 +189,7 @@ class _SharingAnalysis:
                     heap.merge_from(other)
                 case n.Loop():
                     heap = self.analyse_loop(s, values[0], heap)
-                case n.Perform():
+                case n.EffectCall():
                     heap, _ = self.analyse_call(s, values, heap, self.boundary)
                 case n.Return():
                     self.result = self.result.union(*values)
@@ -221,7 +221,7 @@ class _SharingAnalysis:
 
     def analyse_call(
         self,
-        call: n.Call | n.Perform,
+        call: n.Call | n.EffectCall,
         values: list[Objects],
         heap: _AbstractHeap,
         boundary: Frame | None,
@@ -292,7 +292,7 @@ class _SharingAnalysis:
         }
 
     # ------------------------------------------------------------------------- expressions
-    def heap_key_of_local_or_field(self, e: n.Var | n.Field | n.After | n.Constant) -> Holder:
+    def heap_key_of_local_or_field(self, e: n.Var | n.Field | n.NextField | n.Constant) -> Holder:
         return (self.frame if isinstance(e, n.Var) else None), e.name
 
     def check_stale_reads(self, s: n.Stmt, heap: _AbstractHeap) -> None:
@@ -318,21 +318,21 @@ class _SharingAnalysis:
                 found: Objects = frozenset()
             case n.Var() if e.name in bound:
                 found = bound[e.name]
-            case n.Var() | n.Field() | n.After() | n.Constant():
+            case n.Var() | n.Field() | n.NextField() | n.Constant():
                 found = heap.objects_of(self.heap_key_of_local_or_field(e))
-            case n.Bind() if e.name.startswith(DEEP_COPY):  # shared among themselves as before
+            case n.LetIn() if e.name.startswith(DEEP_COPY):  # shared among themselves as before
                 found = frozenset(x for x in self.objects_in(e.value, heap, bound) if x[0] == TWICE)
-            case n.Bind():
+            case n.LetIn():
                 value = self.objects_in(e.value, heap, bound) | _fresh_objects(id(e), e.value.sort)
                 found = self.objects_in(e.body, heap, {**bound, e.name: value})
             case n.Fold() if (total := underlying_map(self.d, e)) is not None:
                 found = self.objects_in(total, heap, bound)
             case n.Fold():
                 found = self.objects_in_fold(e, heap, bound)
-            case n.Fill() | n.MapOf():
+            case n.ConstantMap() | n.MapComprehension():
                 found = self.objects_in(e.value, heap, bound)
                 found |= _mark_as_held_twice(
-                    _fresh_objects(TWICE, e.value.sort) if isinstance(e, n.Fill) else found
+                    _fresh_objects(TWICE, e.value.sort) if isinstance(e, n.ConstantMap) else found
                 )
             case _:
                 parts = [self.objects_in(x, heap, bound) for x in children(e)]
@@ -362,7 +362,7 @@ class _SharingAnalysis:
         found = self.objects_in(e.body, heap, bound)
         if e.default is not None:
             found |= self.objects_in(e.default, heap, bound)
-        if e.op is n.Op.LOOP:  # without a round, its value is the initial one
+        if e.op is n.FoldOp.LOOP:  # without a round, its value is the initial one
             found |= bound[e.generators[0].name]
         is_filter = isinstance(e.body, n.Var) and [e.body.name] == [g.name for g in e.generators]
         return found if is_filter else found | _mark_as_held_twice(found)

@@ -9,7 +9,7 @@ from .coercion import has_unknown_element_sort, strip_optional
 
 __all__ = ["force_evaluation", "make_type_test_evaluate_operand"]
 
-STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.Minus)
+STRICT = (n.Tuple, n.Seq, n.SetOf, n.Some, n.Concat, n.UnionOf, n.Intersect, n.SetMinus)
 
 
 def make_type_test_evaluate_operand(e: n.Expr, test: n.Expr) -> n.Expr:
@@ -30,5 +30,5 @@ def force_evaluation(operand: n.Expr, result: n.Expr) -> n.Expr:
             true = n.Literal(True, ir.BOOL, span=operand.span)
             then, orelse = (force_evaluation(x, true) for x in (operand.then, operand.orelse))
             operand = n.If(operand.test, then, orelse, ir.BOOL, span=operand.span)
-    inner = sum(isinstance(x, n.Bind) for x in subexpressions(result))  # names are bound once
-    return n.Bind(f"unused {inner}", operand, result, result.sort, span=result.span)
+    inner = sum(isinstance(x, n.LetIn) for x in subexpressions(result))  # names are bound once
+    return n.LetIn(f"unused {inner}", operand, result, result.sort, span=result.span)

@@ -40,7 +40,7 @@ def refuse_tie_breaks_that_decide_enabledness(
             continue
         # The statement after the choice requires that no element is better.
         rest = statements_in(action.body[action.body.index(choice) + 2 :])
-        may_block = any(isinstance(x, n.Require | n.Choose | n.Perform) for x in rest)
+        may_block = any(isinstance(x, n.Require | n.Choose | n.EffectCall) for x in rest)
         if action.name in fair or (deadlock and may_block):
             where = "in a fair action" if action.name in fair else "that could hide a deadlock"
             what = f"a choice among ties {where}"

@@ -261,7 +261,9 @@ class ReachabilityChecker:
         grow = growing_set_fields(self.spec)
         for f, v in zip(self.spec.fields, state, strict=True):
             if f.name in grow and isinstance(f.sort, SetSort):
-                within = n.Within(n.Field(f.name, f.sort), value_expression(self.codec, f.sort, v))
+                within = n.IsSubset(
+                    n.Field(f.name, f.sort), value_expression(self.codec, f.sort, v)
+                )
                 yield n.Property(
                     f"no_more_{f.name}", n.PropertyKind.CONSTRAINT, (n.Return(within),)
                 )

@@ -24,10 +24,10 @@ Variables = Mapping[str, n.Var]
 NONE: Variables = {}
 
 
-def quantify(op: n.Op, variables: Iterable[n.Var], body: n.Expr) -> n.Expr:
+def quantify(op: n.FoldOp, variables: Iterable[n.Var], body: n.Expr) -> n.Expr:
     """Quantify a formula with ALL or ANY over the whole sort of each variable."""
     generators = tuple(
-        n.Generator(x.name, x.sort, n.All(x.sort, SetSort(x.sort)), None) for x in variables
+        n.Generator(x.name, x.sort, n.WholeSort(x.sort, SetSort(x.sort)), None) for x in variables
     )
     return n.Fold(op, body, generators, BOOL) if generators else body
 
@@ -35,14 +35,14 @@ def quantify(op: n.Op, variables: Iterable[n.Var], body: n.Expr) -> n.Expr:
 def in_next_state(e: n.Expr) -> n.Expr:
     """Return an expression that reads the state after the step, and not the one before."""
     if isinstance(e, n.Field):
-        return n.After(e.name, e.sort, span=e.span)
+        return n.NextField(e.name, e.sort, span=e.span)
     return walk.map_children(in_next_state, e)
 
 
 def wrap_in_let(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
     """Put local definitions in front of a formula."""
     for x, value in reversed(bound):
-        body = n.Bind(x.name, value, body, BOOL)
+        body = n.LetIn(x.name, value, body, BOOL)
     return body
 
 
@@ -80,11 +80,11 @@ class FormulaBuilder:
                     return replace(e, name=scope[e.name])
                 case n.Field() if e.name in fields:
                     return fields[e.name]
-                case n.Bind():
+                case n.LetIn():
                     inner = extend(scope, [e.name])
                     value, body = copy(e.value, scope), copy(e.body, inner)
                     return replace(e, name=inner[e.name], value=value, body=body)
-                case n.MapOf():
+                case n.MapComprehension():
                     inner = extend(scope, e.names)
                     names = tuple(inner[x] for x in e.names)
                     return replace(e, names=names, value=copy(e.value, inner))
@@ -107,7 +107,7 @@ class FormulaBuilder:
 
     def quantify_over_steps(
         self,
-        op: n.Op,
+        op: n.FoldOp,
         action: n.Action,
         body: Callable[[Variables], n.Expr],
         given: Variables = NONE,
@@ -129,7 +129,7 @@ class FormulaBuilder:
         def has_these_values(_: Variables, fields: Variables) -> n.Expr:
             return n.And(tuple(n.Eq(n.Field(f.name, f.sort), fields[f.name]) for f in spec.fields))
 
-        return self._execute_symbolically(n.Op.ANY, spec.init, {}, has_these_values)
+        return self._execute_symbolically(n.FoldOp.ANY, spec.init, {}, has_these_values)
 
     def transition_formula(
         self, action: n.Action, given: Variables, old: Variables, new: Variables
@@ -140,11 +140,11 @@ class FormulaBuilder:
         def has_these_values(_: Variables, fields: Variables) -> n.Expr:
             return n.And(tuple(n.Eq(new[name], fields[name]) for name in new))
 
-        return self._execute_symbolically(n.Op.ANY, action, given, has_these_values, old)
+        return self._execute_symbolically(n.FoldOp.ANY, action, given, has_these_values, old)
 
     def _execute_symbolically(
         self,
-        op: n.Op,
+        op: n.FoldOp,
         action: n.Action,
         given: Variables,
         finish: Callable[[Variables, Variables], n.Expr],
@@ -156,7 +156,7 @@ class FormulaBuilder:
         arguments = {**given, **{p.name: self.fresh_variable(p.name, p.sort) for p in chosen}}
 
         def guard(condition: n.Expr, rest: n.Expr) -> n.Expr:
-            return n.And((condition, rest)) if op is n.Op.ANY else n.Implies(condition, rest)
+            return n.And((condition, rest)) if op is n.FoldOp.ANY else n.Implies(condition, rest)
 
         def run(block: tuple[n.Stmt, ...], names: Variables, fields: Variables) -> n.Expr:
             if not block:
@@ -175,11 +175,11 @@ class FormulaBuilder:
                 case n.Let():
                     x = self.fresh_variable(s.name, s.value.sort)
                     value = self.instantiate(s.value, names, fields)
-                    return n.Bind(x.name, value, run(rest, {**names, s.name: x}, fields), BOOL)
+                    return n.LetIn(x.name, value, run(rest, {**names, s.name: x}, fields), BOOL)
                 case n.Assign():
                     x = self.fresh_variable(s.field, s.value.sort)
                     value = self.instantiate(s.value, names, fields)
-                    return n.Bind(x.name, value, run(rest, names, {**fields, s.field: x}), BOOL)
+                    return n.LetIn(x.name, value, run(rest, names, {**fields, s.field: x}), BOOL)
                 case n.Branch() if start and _only_assigns([s]):
                     bound, names, fields = self._join_branches(s, names, fields)
                     return wrap_in_let(bound, run(rest, names, fields))
@@ -229,7 +229,7 @@ class FormulaBuilder:
                 names = {**names, x.name: made}
             else:
                 fields = {**fields, x.field: made}
-            return n.Bind(made.name, value, value_after(rest, of, names, fields), of.sort)
+            return n.LetIn(made.name, value, value_after(rest, of, names, fields), of.sort)
 
         inside = list(walk.statements_in([s]))
         defined = {*names, *_always_assigned([s])}
@@ -255,11 +255,11 @@ class FormulaBuilder:
         """Rewrite ``for x in Sort: self.f[..., x] = e`` as one assignment to each map. Return None
         for any other loop, and for one that reads a field that it writes."""
         written = walk.fields_written(loop.body)
-        if not isinstance(loop.domain, n.All) or len(written) != len(loop.body):
+        if not isinstance(loop.domain, n.WholeSort) or len(written) != len(loop.body):
             return None
         made, x = [], n.Var(loop.name, loop.sort)
         for s in loop.body:
-            if not (isinstance(s, n.Assign) and isinstance(put := s.value, n.Put)):
+            if not (isinstance(s, n.Assign) and isinstance(put := s.value, n.MapPut)):
                 return None
             parts = put.key.items if isinstance(put.key, n.Tuple) else (put.key,)
             reads = walk.fields_read(put.key) | walk.fields_read(put.value)
@@ -271,6 +271,10 @@ class FormulaBuilder:
             ]
             is_written = n.And(tuple(map(n.Eq, keys, parts)))
             key = n.Tuple(tuple(keys), put.key.sort) if isinstance(put.key, n.Tuple) else x
-            value = n.If(is_written, put.value, n.Get(put.of, key, put.value.sort), put.value.sort)
-            made.append(replace(s, value=n.MapOf(tuple(k.name for k in keys), value, put.sort)))
+            value = n.If(
+                is_written, put.value, n.MapGet(put.of, key, put.value.sort), put.value.sort
+            )
+            made.append(
+                replace(s, value=n.MapComprehension(tuple(k.name for k in keys), value, put.sort))
+            )
         return made

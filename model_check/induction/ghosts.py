@@ -214,12 +214,12 @@ def _alpha_normalise(body: Block, names: Mapping[str, str] | None = None) -> Blo
 
     def rename_in_expression(e: n.Expr) -> n.Expr:
         match e := walk.map_children(rename_in_expression, e):
-            case n.Var() | n.Bind():
+            case n.Var() | n.LetIn():
                 return replace(e, name=canonical_name(e.name))
             case n.Fold():
                 generators = tuple(replace(g, name=canonical_name(g.name)) for g in e.generators)
                 return replace(e, generators=generators)
-            case n.MapOf():
+            case n.MapComprehension():
                 return replace(e, names=tuple(map(canonical_name, e.names)))
             case _:
                 return e

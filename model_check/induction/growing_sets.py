@@ -28,13 +28,13 @@ def _is_superset_of_field(field: str, e: n.Expr) -> bool:
     match e:
         case n.Field():
             return e.name == field
-        case n.With():
+        case n.WithElement():
             return _is_superset_of_field(field, e.collection)
         case n.UnionOf():
             return _is_superset_of_field(field, e.left) or _is_superset_of_field(field, e.right)
         case n.If():
             return _is_superset_of_field(field, e.then) and _is_superset_of_field(field, e.orelse)
-        case n.Bind():
+        case n.LetIn():
             return _is_superset_of_field(field, e.body)
         case _:
             return False

@@ -102,7 +102,7 @@ class _MonotonicityAnalysis:
                         yield s.domain
                     scope |= self.directions_of_assigned_locals(s, scope)
                     yield from self.analyse_block(s.body, scope)
-                case n.Perform() | n.Return():
+                case n.EffectCall() | n.Return():
                     raise AssertionError("helpers must be inlined first")
 
     def directions_of_assigned_locals(
@@ -153,7 +153,7 @@ class _MonotonicityAnalysis:
             return self.direction_of(x, scope)
 
         match e:
-            case n.Field() | n.After():
+            case n.Field() | n.NextField():
                 return ChangeDirection(rises=True) if e.name in self.networks else NONE
             case n.Var():
                 return scope.get(e.name, NONE)
@@ -163,25 +163,25 @@ class _MonotonicityAnalysis:
                 return self.short_circuit_direction(e.parts, scope, until=isinstance(e, n.Or))
             case n.Implies() if direction(e.left).falls and walk.may_raise_error(e.right):
                 return BOTH
-            case n.Implies() | n.Lt() | n.Le() | n.Within():
+            case n.Implies() | n.Lt() | n.Le() | n.IsSubset():
                 return -direction(e.left) | direction(e.right)
-            case n.Sub() | n.Minus():
+            case n.Sub() | n.SetMinus():
                 return direction(e.left) | -direction(e.right)
             case n.Add() | n.UnionOf() | n.Intersect() | n.Min() | n.Max():
                 return direction(e.left) | direction(e.right)
-            case n.Of() | n.Members():
+            case n.ClassFilter() | n.SubsetMembers():
                 return self.direction_of_operand(
-                    e, e.collection if isinstance(e, n.Of) else e.of, scope
+                    e, e.collection if isinstance(e, n.ClassFilter) else e.of, scope
                 )
-            case n.In() | n.With():
+            case n.In() | n.WithElement():
                 return self.direction_of_operand(e, e.collection, scope)
-            case n.Without():
+            case n.WithoutElement():
                 return self.direction_of_operand(e, e.collection, scope)
             case n.Size():
                 return direction(e.of)
             case n.If() if not direction(e.test):
                 return direction(e.then) | direction(e.orelse)
-            case n.Bind():
+            case n.LetIn():
                 bound = direction(e.value)
                 if _may_fail_without_message(e.value, bound):
                     return BOTH
@@ -232,15 +232,15 @@ class _MonotonicityAnalysis:
             return BOTH
         body = self.direction_of(e.body, inner)
         match e.op:
-            case n.Op.ANY:
+            case n.FoldOp.ANY:
                 return bindings | body
-            case n.Op.ALL:
+            case n.FoldOp.ALL:
                 return -bindings | body
-            case n.Op.SET if not body:
+            case n.FoldOp.SET if not body:
                 return bindings
-            case n.Op.SUM if isinstance(e.body, n.Literal) and (e.body.value or 0) >= 0:
+            case n.FoldOp.SUM if isinstance(e.body, n.Literal) and (e.body.value or 0) >= 0:
                 return bindings
-            case n.Op.SUM if not bindings:
+            case n.FoldOp.SUM if not bindings:
                 return body
             case _:
                 return BOTH if bindings or body else NONE

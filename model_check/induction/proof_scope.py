@@ -328,13 +328,17 @@ def _can_distinguish_elements(e: n.Expr) -> bool:
     they bound no sort.
     """
     if isinstance(e, n.Fold):
-        return e.op not in (n.Op.ALL, n.Op.ANY)
-    return not isinstance(e, n.Var | n.All | n.Members | n.In | n.Not | n.And | n.Or | n.Implies)
+        return e.op not in (n.FoldOp.ALL, n.FoldOp.ANY)
+    return not isinstance(
+        e, n.Var | n.WholeSort | n.SubsetMembers | n.In | n.Not | n.And | n.Or | n.Implies
+    )
 
 
 def _is_instance_parameter(e: n.Expr) -> bool:
     """Return whether an expression is a constant or a quorum system, which an instance chooses."""
-    return isinstance(e, n.Constant) or (isinstance(e, n.All) and isinstance(e.of, SubsetSort))
+    return isinstance(e, n.Constant) or (
+        isinstance(e, n.WholeSort) and isinstance(e.of, SubsetSort)
+    )
 
 
 def _assumptions_hold_at_size(

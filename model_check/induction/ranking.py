@@ -112,7 +112,7 @@ class RankingFormulas:
             )
         some_helps = n.Or(tuple(map(self.is_helpful, argument.helpful)))
         # The model checker evaluates the whole property in every state, so it must be defined.
-        progress = n.Bind(
+        progress = n.LetIn(
             "#", self._instantiate_property(), n.Implies(self.is_waiting(), some_helps), BOOL
         )
         yield self._make_premise(PremiseKind.CAN_PROGRESS, progress, rank, ANY_STATE)
@@ -123,7 +123,7 @@ class RankingFormulas:
         yield self._make_premise(PremiseKind.RANK_NEVER_RISES, never_rises, rank)
         for helpful in argument.helpful:
             kept = self._quantify_helpful(
-                n.Op.ALL, helpful, partial(self._is_helpful_after_step, helpful)
+                n.FoldOp.ALL, helpful, partial(self._is_helpful_after_step, helpful)
             )
             stays = self._require_while_waiting(n.Or((self.compare_ranks(strictly=True), kept)))
             yield self._make_premise(
@@ -153,7 +153,7 @@ class RankingFormulas:
         closed = n.Property(
             "_".join(words),
             n.PropertyKind.STEP_INVARIANT,
-            (n.Return(quantify(n.Op.ALL, self.parameters, formula)),),
+            (n.Return(quantify(n.FoldOp.ALL, self.parameters, formula)),),
             doc="\n".join(x.doc for x in cited),
             parameters=() if action is None else action.parameters,
             span=source.span,
@@ -195,7 +195,7 @@ class RankingFormulas:
     def premise(self) -> n.Expr:
         """P: the states from which the conclusion must follow."""
         if self.goal.kind is n.PropertyKind.LEADS_TO:
-            return n.Item(self._instantiate_property(), 0, BOOL)
+            return n.TupleItem(self._instantiate_property(), 0, BOOL)
         is_eventually = self.goal.kind is n.PropertyKind.EVENTUALLY
         return self.builder.initial_state_formula(self.spec) if is_eventually else TRUE
 
@@ -203,7 +203,7 @@ class RankingFormulas:
         """Q: what must come true."""
         is_pair = self.goal.kind is n.PropertyKind.LEADS_TO
         return (
-            n.Item(self._instantiate_property(), 1, BOOL)
+            n.TupleItem(self._instantiate_property(), 1, BOOL)
             if is_pair
             else self._instantiate_property()
         )
@@ -221,26 +221,26 @@ class RankingFormulas:
     # ------------------------------------------------------------------------ helpful actions
     def is_helpful(self, helpful: HelpfulAction) -> n.Expr:
         """H(x) holds for some x."""
-        return self._quantify_helpful(n.Op.ANY, helpful, lambda _: TRUE)
+        return self._quantify_helpful(n.FoldOp.ANY, helpful, lambda _: TRUE)
 
     def _quantify_helpful(
-        self, op: n.Op, helpful: HelpfulAction, body: Callable[[Sequence[n.Var]], n.Expr]
+        self, op: n.FoldOp, helpful: HelpfulAction, body: Callable[[Sequence[n.Var]], n.Expr]
     ) -> n.Expr:
         """Say ``body`` of ALL or ANY of the x with H(x)."""
 
         def of_step(arguments: Variables) -> n.Expr:
             each = [arguments[x] for x in helpful.fairness.each]
             parts = self._instantiate_method(helpful.condition, each), body(each)
-            return n.And(parts) if op is n.Op.ANY else n.Implies(*parts)
+            return n.And(parts) if op is n.FoldOp.ANY else n.Implies(*parts)
 
         cases = tuple(self.builder.quantify_over_steps(op, a, of_step) for a in helpful.actions)
-        return n.Or(cases) if op is n.Op.ANY else n.And(cases)
+        return n.Or(cases) if op is n.FoldOp.ANY else n.And(cases)
 
     def _is_helpful_after_step(self, helpful: HelpfulAction, each: Sequence[n.Var]) -> n.Expr:
         """H(x) holds after the step."""
         given = dict(zip(helpful.fairness.each, each, strict=True))
         enabled = (
-            self.builder.quantify_over_steps(n.Op.ANY, a, lambda _: TRUE, given)
+            self.builder.quantify_over_steps(n.FoldOp.ANY, a, lambda _: TRUE, given)
             for a in helpful.actions
         )
         return in_next_state(
@@ -252,14 +252,14 @@ class RankingFormulas:
         """The rank falls in the step, or without ``strictly``, it does not rise."""
         further = self.argument.rank.parameters[len(self.parameters) :]
 
-        def compare_all(op: n.Op, *, strictly: bool) -> n.Expr:
+        def compare_all(op: n.FoldOp, *, strictly: bool) -> n.Expr:
             point = [self.builder.fresh_variable(p.name, p.sort) for p in further]
             return quantify(op, point, self._compare_lexicographically(point, strictly=strictly))
 
         if not strictly:
-            return compare_all(n.Op.ALL, strictly=False)
-        falls = compare_all(n.Op.ANY, strictly=True)
-        return n.And((compare_all(n.Op.ALL, strictly=False), falls)) if further else falls
+            return compare_all(n.FoldOp.ALL, strictly=False)
+        falls = compare_all(n.FoldOp.ANY, strictly=True)
+        return n.And((compare_all(n.FoldOp.ALL, strictly=False), falls)) if further else falls
 
     def _compare_lexicographically(self, point: Sequence[n.Var], *, strictly: bool) -> n.Expr:
         """Compare the ranks lexicographically, for one value of the further parameters."""
@@ -270,10 +270,10 @@ class RankingFormulas:
         for a, b in reversed(list(pairs)):
             at_most, below = _compare_rank_component(a, b, a.sort)
             result = n.And((at_most, n.Or((below, result))))
-        result = n.Bind(
+        result = n.LetIn(
             new.name, in_next_state(self._instantiate_method(rank, point)), result, BOOL
         )
-        return n.Bind(old.name, self._instantiate_method(rank, point), result, BOOL)
+        return n.LetIn(old.name, self._instantiate_method(rank, point), result, BOOL)
 
 
 def _rank_components(rank: n.Expr) -> list[n.Expr]:
@@ -281,7 +281,9 @@ def _rank_components(rank: n.Expr) -> list[n.Expr]:
     if not isinstance(rank.sort, TupleSort):
         return [rank]
     return [
-        x for i, of in enumerate(rank.sort.items) for x in _rank_components(n.Item(rank, i, of))
+        x
+        for i, of in enumerate(rank.sort.items)
+        for x in _rank_components(n.TupleItem(rank, i, of))
     ]
 
 
@@ -291,4 +293,4 @@ def _compare_rank_component(new: n.Expr, old: n.Expr, sort: Sort) -> tuple[n.Exp
         return n.Implies(new, old), n.And((old, n.Not(new)))
     if sort == INT:
         return n.Le(new, old), n.And((n.Lt(new, old), n.Lt(n.Literal(0, INT), old)))
-    return n.Within(new, old), n.Not(n.Within(old, new))
+    return n.IsSubset(new, old), n.Not(n.IsSubset(old, new))

@@ -210,9 +210,11 @@ class _ForwardSimulation:
         bound = [(whole, in_next_state(self.builder.instantiate(witness.value, own | free)))]
         for i, p in enumerate(supplied):
             given[p.name] = self.builder.fresh_variable(p.name, p.sort)
-            bound.append((given[p.name], n.Item(whole, i, p.sort) if len(supplied) > 1 else whole))
+            bound.append(
+                (given[p.name], n.TupleItem(whole, i, p.sort) if len(supplied) > 1 else whole)
+            )
         step = self.builder.transition_formula(action, given, old, new)
-        return quantify(n.Op.ANY, free.values(), wrap_in_let(bound, step))
+        return quantify(n.FoldOp.ANY, free.values(), wrap_in_let(bound, step))
 
     def witness_parameters(self, action: n.Action, witness: InlinedMethod) -> Sequence[n.Parameter]:
         """Return the last parameters of an abstract action, whose values a witness returns."""

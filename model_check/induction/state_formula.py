@@ -84,14 +84,14 @@ def _equality_conjuncts(codec: Codec, e: n.Expr, v: Value) -> Iterator[n.Expr]:
         case MapSort() as sort:
             keys = codec.all_values(sort.key)
             for key, entry in zip(keys, v, strict=True):
-                place = n.Get(e, value_expression(codec, sort.key, key), sort.value)
+                place = n.MapGet(e, value_expression(codec, sort.key, key), sort.value)
                 yield from _equality_conjuncts(codec, place, entry)
         case SetSort() as sort:
             yield from (n.In(value_expression(codec, sort.of, x), e) for x in _sorted_elements(v))
             yield n.Eq(n.Size(e), n.Literal(len(v), INT))
         case BagSort() as sort:
             for x, copies in _sorted_elements(v):
-                count = n.Count(e, value_expression(codec, sort.of, x))
+                count = n.BagCount(e, value_expression(codec, sort.of, x))
                 yield n.Eq(count, n.Literal(copies, INT))
             yield n.Eq(n.Size(e), n.Literal(sum(copies for _, copies in v), INT))
         case _:

@@ -14,31 +14,32 @@ Grammar (``e`` expression, ``s`` statement, ``x`` name; brackets mean a tuple of
         | Assign(field, e)                            the whole field takes a new value
         | Branch(e, [s], [s])
         | Loop(x, e, [s])                             for each element of a finite domain
-        | Perform(function, [e])                      a helper called for its effect
+        | EffectCall(function, [e])                   a helper called for its effect
         | Return(e?)
 
-    e ::= Literal(bool | int | enum index | None) | First(sort)
-        | Var(x) | Field(x) | After(x) | Constant(x)  After: the field in the state after a step
-        | Record(sort, [e]) | Attr(e, x) | IsRecord(e, sort) | As(e, sort)
-        | Tuple([e]) | Item(e, i)
+    e ::= Literal(bool | int | enum index | None) | LeastElement(sort)
+        | Var(x) | Field(x) | NextField(x) | Constant(x)                  NextField: after a step
+        | Record(sort, [e]) | Attr(e, x) | IsRecord(e, sort) | Cast(e, sort)
+        | Tuple([e]) | TupleItem(e, i)
         | Some(e) | Unwrap(e) | IsNone(e)             Unwrap of None is an error at run time
         | Not(e) | And([e]) | Or([e]) | Implies(e, e) | If(e, e, e)       left to right, lazily
         | Eq(e, e) | Lt(e, e) | Le(e, e)
         | Add(e, e) | Sub(e, e) | Mul(e, e) | Div(e, e) | Mod(e, e)       int; by 0 is an error
         | Min(e, e) | Max(e, e)                       of any order
-        | Get(map, key) | Put(map, key, e) | Fill(e) | MapOf([x], e)
-        | In(e, coll) | With(coll, e) | Without(coll, e) | Count(bag, e)  coll: set, bag, sequence
-        | UnionOf(e, e) | Intersect(e, e) | Minus(e, e) | Within(e, e) | SetOf([e])
-        | Size(e) | At(seq, e) | Slice(seq, e?, e?) | Concat(seq, seq) | Seq([e])
-        | All(sort) | Range(e, e) | Members(subset) | Of(coll, record)    finite domains
+        | MapGet(map, key) | MapPut(map, key, e) | ConstantMap(e) | MapComprehension([x], e)
+        | In(e, coll) | WithElement(coll, e) | WithoutElement(coll, e)      coll: set, bag, sequence
+        | BagCount(bag, e) | UnionOf(e, e) | Intersect(e, e) | SetMinus(e, e) | IsSubset(e, e)
+        | SetOf([e]) | Size(e) | SeqItem(seq, e) | Slice(seq, e?, e?) | Concat(seq, seq) | Seq([e])
+        | WholeSort(sort) | Range(e, e) | SubsetMembers(subset) | ClassFilter(coll, record)
         | Fold(op, e, [Generator], default?)          op: all any sum min max set seq
-        | Bind(x, e, e)                               let x = e in e
+        | LetIn(x, e, e)                              let x = e in e
         | Call(function, [e])                         a helper called for its value
 
     Generator ::= x in e, where e                     later generators see earlier names
 
 Actions, properties and functions are closed: their variables are their parameters, their locals and
-those bound by Fold, MapOf, Loop and Bind. A name is bound once on each path, except by Let.
+those bound by Fold, MapComprehension, Loop and LetIn. A name is bound once on each path, except by
+Let.
 """
 
 from __future__ import annotations
@@ -55,68 +56,66 @@ __all__ = [
     "NOWHERE",
     "Action",
     "Add",
-    "After",
-    "All",
     "And",
     "AnyExpr",
-    "As",
     "Assign",
-    "At",
     "Attr",
-    "Bind",
+    "BagCount",
     "Branch",
     "Call",
+    "Cast",
     "Choose",
+    "ClassFilter",
     "Concat",
     "Constant",
-    "Count",
+    "ConstantMap",
     "Div",
+    "EffectCall",
     "Eq",
     "Expr",
     "Field",
     "FieldDecl",
-    "Fill",
-    "First",
     "Fold",
+    "FoldOp",
     "Function",
     "Generator",
-    "Get",
     "If",
     "Implies",
     "In",
     "Intersect",
     "IsNone",
     "IsRecord",
-    "Item",
+    "IsSubset",
     "Le",
+    "LeastElement",
     "Let",
+    "LetIn",
     "Literal",
     "Loop",
     "Lt",
-    "MapOf",
+    "MapComprehension",
+    "MapGet",
+    "MapPut",
     "Max",
-    "Members",
     "Min",
-    "Minus",
     "Mod",
     "Mul",
     "Network",
+    "NextField",
     "Not",
-    "Of",
-    "Op",
     "Or",
     "Parameter",
-    "Perform",
     "Persistence",
     "Property",
     "PropertyKind",
-    "Put",
     "Range",
     "Record",
     "Refinement",
     "Require",
     "Return",
     "Seq",
+    "SeqItem",
+    "SetMinus",
     "SetOf",
     "Size",
     "Slice",
@@ -124,13 +123,15 @@ __all__ = [
     "Spec",
     "Stmt",
     "Sub",
+    "SubsetMembers",
     "Tuple",
+    "TupleItem",
     "UnionOf",
     "Unwrap",
     "Var",
-    "With",
-    "Within",
-    "Without",
+    "WholeSort",
+    "WithElement",
+    "WithoutElement",
 ]  # fmt: skip
 
 NOWHERE = Span("<built>", 0, 0, 0, 0)
@@ -169,7 +170,7 @@ class Literal(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class First(Expr):
+class LeastElement(Expr):
     """The least element of a total order."""
 
     sort: ElementSort  # pyright: ignore[reportIncompatibleVariableOverride]  # frozen
@@ -190,7 +191,7 @@ class Field(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class After(Expr):
+class NextField(Expr):
     """A state field after the step; in step invariants only."""
 
     name: str
@@ -226,7 +227,7 @@ class IsRecord(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class As(Expr):
+class Cast(Expr):
     """A union value known to be this record (after a test, as mypy narrows)."""
 
     of: Expr
@@ -240,7 +241,7 @@ class Tuple(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class Item(Expr):
+class TupleItem(Expr):
     of: Expr
     index: int
     sort: Sort
@@ -352,14 +353,14 @@ class Max(Binary):
 
 
 @dataclass(frozen=True, slots=True)
-class Get(Expr):
+class MapGet(Expr):
     of: Expr
     key: Expr
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Put(Expr):
+class MapPut(Expr):
     """The map with one entry replaced."""
 
     of: Expr
@@ -369,7 +370,7 @@ class Put(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class Fill(Expr):
+class ConstantMap(Expr):
     """The map with the same value at every key."""
 
     value: Expr
@@ -377,7 +378,7 @@ class Fill(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class MapOf(Expr):
+class MapComprehension(Expr):
     """The map with ``value`` at the key ``names`` (several for a tuple key)."""
 
     names: tuple[str, ...]
@@ -395,7 +396,7 @@ class In(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class With(Expr):
+class WithElement(Expr):
     """A set with the element, or a bag with one more copy."""
 
     collection: Expr
@@ -404,7 +405,7 @@ class With(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class Without(Expr):
+class WithoutElement(Expr):
     """A set without the element, or a bag with one copy less (which must be there)."""
 
     collection: Expr
@@ -413,7 +414,7 @@ class Without(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class Count(Expr):
+class BagCount(Expr):
     bag: Expr
     element: Expr
     sort: Sort = INT
@@ -430,12 +431,12 @@ class Intersect(Binary):
 
 
 @dataclass(frozen=True, slots=True)
-class Minus(Binary):
+class SetMinus(Binary):
     sort: Sort
 
 
 @dataclass(frozen=True, slots=True)
-class Within(Binary):
+class IsSubset(Binary):
     """Subset or equal."""
 
     sort: Sort = BOOL
@@ -456,7 +457,7 @@ class Size(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class At(Expr):
+class SeqItem(Expr):
     """An element of a sequence, 0-based. An index out of range is an error at run time."""
 
     of: Expr
@@ -486,7 +487,7 @@ class Seq(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class All(Expr):
+class WholeSort(Expr):
     """All elements of a sort; ``sort`` is the set of them."""
 
     of: Sort
@@ -505,17 +506,17 @@ class Range(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class Members(Expr):
+class SubsetMembers(Expr):
     """The set of the members of a subset element (a quorum)."""
 
     of: Expr
     sort: Sort
     as_set: bool = field(default=False, compare=False)
-    """As for :class:`All`."""
+    """As for :class:`WholeSort`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Of(Expr):
+class ClassFilter(Expr):
     """The distinct elements of a set or bag of records that are of this record class."""
 
     collection: Expr
@@ -523,7 +524,7 @@ class Of(Expr):
     sort: Sort
 
 
-class Op(Enum):
+class FoldOp(Enum):
     """How a Fold reduces the values of its body, over all bindings of its generators."""
 
     ALL = "all"
@@ -552,7 +553,7 @@ class Fold(Expr):
     """A comprehension. ``default`` is the value of MIN and MAX over an empty domain, if one is
     given."""
 
-    op: Op
+    op: FoldOp
     body: Expr
     generators: tuple[Generator, ...]
     sort: Sort
@@ -560,7 +561,7 @@ class Fold(Expr):
 
 
 @dataclass(frozen=True, slots=True)
-class Bind(Expr):
+class LetIn(Expr):
     name: str
     value: Expr
     body: Expr
@@ -577,11 +578,12 @@ class Call(Expr):
 
 
 AnyExpr = (
-    Literal | First | Var | Field | After | Constant | Record | Attr | IsRecord | As | Tuple | Item
-    | Some | Unwrap | IsNone | Not | And | Or | Implies | If | Eq | Lt | Le | Add | Sub | Mul | Div
-    | Mod | Min | Max | Get | Put | Fill | MapOf | In | With | Without | Count | UnionOf | Intersect
-    | Minus | Within | SetOf | Size | At | Slice | Concat | Seq | All | Range | Members | Of | Fold
-    | Bind | Call
+    Literal | LeastElement | Var | Field | NextField | Constant | Record | Attr | IsRecord | Cast
+    | Tuple | TupleItem | Some | Unwrap | IsNone | Not | And | Or | Implies | If | Eq | Lt | Le
+    | Add | Sub | Mul | Div | Mod | Min | Max | MapGet | MapPut | ConstantMap | MapComprehension
+    | In | WithElement | WithoutElement | BagCount | UnionOf | Intersect | SetMinus | IsSubset
+    | SetOf | Size | SeqItem | Slice | Concat | Seq | WholeSort | Range | SubsetMembers
+    | ClassFilter | Fold | LetIn | Call
 )  # fmt: skip
 """The union of all expression classes, for exhaustiveness checks of a ``match``."""
 
@@ -616,7 +618,7 @@ class Let(Node):
 
 @dataclass(frozen=True, slots=True)
 class Assign(Node):
-    """Give a field a new value; ``self.f[k] = v`` is ``Assign(f, Put(Field(f), k, v))``."""
+    """Give a field a new value; ``self.f[k] = v`` is ``Assign(f, MapPut(Field(f), k, v))``."""
 
     field: str
     value: Expr
@@ -640,7 +642,7 @@ class Loop(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class Perform(Node):
+class EffectCall(Node):
     """A helper called for its effect; expanded by the pass ``inline_effects``."""
 
     function: str
@@ -652,7 +654,7 @@ class Return(Node):
     value: Expr | None
 
 
-Stmt = Require | Choose | Let | Assign | Branch | Loop | Perform | Return
+Stmt = Require | Choose | Let | Assign | Branch | Loop | EffectCall | Return
 
 
 # ------------------------------------------------------------------------------ declarations

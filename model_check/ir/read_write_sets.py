@@ -36,24 +36,24 @@ def split_field_by_record_class(name: str, sort: Sort) -> tuple[Component, ...]:
 
 def components_read(e: n.Expr, *, after: bool = False) -> set[Component]:
     """Return the components that an expression reads, before the step or ``after`` it."""
-    wanted = n.After if after else n.Field
+    wanted = n.NextField if after else n.Field
     found: set[Component] = set()
     work: list[n.Expr] = [e]
     while work:
         x = work.pop()
         match x:
-            case n.Of(collection=n.Field() | n.After() as f, record=record):
+            case n.ClassFilter(collection=n.Field() | n.NextField() as f, record=record):
                 if isinstance(f, wanted) and len(split_field_by_record_class(f.name, f.sort)) > 1:
                     found.add((f.name, record.name))
                     continue
-            case n.In(of=of, collection=n.Field() | n.After() as f) if isinstance(
+            case n.In(of=of, collection=n.Field() | n.NextField() as f) if isinstance(
                 of.sort, RecordSort
             ):
                 if isinstance(f, wanted) and len(split_field_by_record_class(f.name, f.sort)) > 1:
                     found.add((f.name, of.sort.name))
                     work.append(of)
                     continue
-            case n.Field() | n.After():
+            case n.Field() | n.NextField():
                 if isinstance(x, wanted):
                     found.update(split_field_by_record_class(x.name, x.sort))
                 continue
@@ -72,7 +72,9 @@ def components_written(spec: n.Spec, action: n.Action) -> set[Component]:
             continue
         value = s.value
         records = []
-        while isinstance(value, n.With | n.Without) and isinstance(value.element.sort, RecordSort):
+        while isinstance(value, n.WithElement | n.WithoutElement) and isinstance(
+            value.element.sort, RecordSort
+        ):
             records.append(value.element.sort.name)
             value = value.collection
         all_of = split_field_by_record_class(s.field, spec.field(s.field).sort)

@@ -114,7 +114,9 @@ def _ambiguous_names(root: n.Expr | Iterable[n.Stmt], bound: Iterable[str] = ())
     body = root if isinstance(root, n.Node) else tuple(root)
     locals_ = walk.variable_names(body).union(walk.bound_names(body), bound)
     state = {
-        e.name for e in walk.subexpressions(body) if isinstance(e, n.Field | n.After | n.Constant)
+        e.name
+        for e in walk.subexpressions(body)
+        if isinstance(e, n.Field | n.NextField | n.Constant)
     }
     return frozenset(locals_ & state)
 
@@ -148,7 +150,7 @@ class _Printer:
             case n.Loop():
                 head = f"for {s.name}: {s.sort} in {self.format_expression(s.domain)}:"
                 return [head, *_indent_lines(self.format_block(s.body))]
-            case n.Perform():
+            case n.EffectCall():
                 return [f"do {s.function}({self.format_list(s.args)})"]
             case n.Return():
                 return (
@@ -160,7 +162,7 @@ class _Printer:
     def format_assignment(self, s: n.Assign) -> str:
         name = self.qualify_name(s.field)
         v = s.value
-        if isinstance(v, n.Put) and isinstance(v.of, n.Field) and v.of.name == s.field:
+        if isinstance(v, n.MapPut) and isinstance(v.of, n.Field) and v.of.name == s.field:
             return f"{name}[{self.format_key(v.key)}] := {self.format_expression(v.value)}"
         return f"{name} := {self.format_expression(v)}"
 
@@ -202,13 +204,13 @@ class _Printer:
         match e:
             case n.Literal():
                 return _format_literal(e), ATOM
-            case n.First():
+            case n.LeastElement():
                 return f"first({e.sort})", ATOM
             case n.Var():
                 return e.name, ATOM
             case n.Field() | n.Constant():
                 return self.qualify_name(e.name), ATOM
-            case n.After():
+            case n.NextField():
                 return f"{self.qualify_name(e.name)}'", ATOM
             case n.Record():
                 return f"{e.sort.name}({self.format_list(e.args)})", ATOM
@@ -216,11 +218,11 @@ class _Printer:
                 return f"{self.format_expression(e.of, ATOM)}.{e.name}", ATOM
             case n.IsRecord():
                 return f"{self.format_expression(e.of, COMPARE + 1)} is {e.record}", COMPARE
-            case n.As():
+            case n.Cast():
                 return f"({self.format_expression(e.of, CAST)} as {e.sort})", ATOM
             case n.Tuple():
                 return f"({self.format_list(e.items)}{',' * (len(e.items) == 1)})", ATOM
-            case n.Item():
+            case n.TupleItem():
                 return f"{self.format_expression(e.of, ATOM)}.{e.index}", ATOM
             case n.Some():
                 return f"some({self.format_expression(e.of)})", ATOM
@@ -266,37 +268,37 @@ class _Printer:
                 return f"min({self.format_list((e.left, e.right))})", ATOM
             case n.Max():
                 return f"max({self.format_list((e.left, e.right))})", ATOM
-            case n.Get():
+            case n.MapGet():
                 return f"{self.format_expression(e.of, ATOM)}[{self.format_key(e.key)}]", ATOM
-            case n.Put():
+            case n.MapPut():
                 of, value = self.format_expression(e.of, ATOM), self.format_expression(e.value)
                 return f"{of}[{self.format_key(e.key)} := {value}]", ATOM
-            case n.Fill():
+            case n.ConstantMap():
                 keys = e.sort.key if isinstance(e.sort, MapSort) else e.sort
                 return f"fill({keys}, {self.format_expression(e.value)})", ATOM
-            case n.MapOf():
+            case n.MapComprehension():
                 return self.format_map_comprehension(e), ATOM
             case n.In():
                 return self.format_infix("in", e.of, e.collection, COMPARE)
-            case n.With():
+            case n.WithElement():
                 return self.format_infix("with", e.collection, e.element, UPDATE)
-            case n.Without():
+            case n.WithoutElement():
                 return self.format_infix("without", e.collection, e.element, UPDATE)
-            case n.Count():
+            case n.BagCount():
                 return f"count({self.format_list((e.bag, e.element))})", ATOM
             case n.UnionOf():
                 return self.format_infix("|", e.left, e.right, BITS)
             case n.Intersect():
                 return self.format_infix("&", e.left, e.right, BITS)
-            case n.Minus():
+            case n.SetMinus():
                 return self.format_infix("minus", e.left, e.right, BITS)
-            case n.Within():
+            case n.IsSubset():
                 return self.format_infix("within", e.left, e.right, COMPARE)
             case n.SetOf():
                 return f"{{{self.format_list(e.items)}}}", ATOM
             case n.Size():
                 return f"len({self.format_expression(e.of)})", ATOM
-            case n.At():
+            case n.SeqItem():
                 return (
                     f"{self.format_expression(e.of, ATOM)}[{self.format_expression(e.index)}]",
                     ATOM,
@@ -309,17 +311,17 @@ class _Printer:
                 return self.format_infix("++", e.left, e.right, SUM)
             case n.Seq():
                 return f"[{self.format_list(e.items)}]", ATOM
-            case n.All():
+            case n.WholeSort():
                 return str(e.of), ATOM
             case n.Range():
                 return f"range({self.format_list((e.low, e.high))})", ATOM
-            case n.Members():
+            case n.SubsetMembers():
                 return f"members({self.format_expression(e.of)})", ATOM
-            case n.Of():
+            case n.ClassFilter():
                 return f"{self.format_expression(e.collection, ATOM)}.of({e.record})", ATOM
             case n.Fold():
                 return self.format_fold(e), ATOM
-            case n.Bind():
+            case n.LetIn():
                 value = self.format_expression(e.value, CONDITIONAL)
                 return f"let {e.name} = {value} in {self.format_expression(e.body)}", LET
             case n.Call():
@@ -341,7 +343,7 @@ class _Printer:
             case _:
                 return f"not {self.format_expression(e, NOT)}", NOT
 
-    def format_map_comprehension(self, e: n.MapOf) -> str:
+    def format_map_comprehension(self, e: n.MapComprehension) -> str:
         assert isinstance(e.sort, MapSort)
         sorts = e.sort.key.items if isinstance(e.sort.key, TupleSort) else (e.sort.key,)
         over = " ".join(f"for {x} in {s}" for x, s in zip(e.names, sorts, strict=True))
@@ -351,9 +353,9 @@ class _Printer:
         over = " ".join(map(self.format_generator, e.generators))
         inside = f"{self.format_expression(e.body, CONDITIONAL)} {over}".rstrip()
         match e.op:
-            case n.Op.SET:
+            case n.FoldOp.SET:
                 return f"{{{inside}}}"
-            case n.Op.SEQ:
+            case n.FoldOp.SEQ:
                 return f"[{inside}]"
             case _:
                 default = (

@@ -93,10 +93,10 @@ def rename_variables(e: n.Expr, renaming: Mapping[str, str]) -> n.Expr:
                 replace(g, name=renaming.get(g.name, g.name)) for g in result.generators
             )
             return replace(result, generators=generators)
-        case n.MapOf():
+        case n.MapComprehension():
             value = rename_variables(e.value, renaming)
             return replace(e, names=tuple(renaming.get(x, x) for x in e.names), value=value)
-        case n.Bind():
+        case n.LetIn():
             value, body = rename_variables(e.value, renaming), rename_variables(e.body, renaming)
             return replace(e, name=renaming.get(e.name, e.name), value=value, body=body)
         case _:
@@ -126,7 +126,7 @@ def expressions_of(s: n.Stmt) -> tuple[n.Expr, ...]:
             return (s.value,)
         case n.Branch():
             return (s.test,)
-        case n.Perform():
+        case n.EffectCall():
             return s.args
         case n.Return():
             return () if s.value is None else (s.value,)
@@ -149,7 +149,7 @@ def map_statement_expressions(f: Callable[[n.Expr], n.Expr], s: n.Stmt) -> n.Stm
             return replace(
                 s, domain=f(s.domain), body=tuple(map_statement_expressions(f, x) for x in s.body)
             )
-        case n.Perform():
+        case n.EffectCall():
             return replace(s, args=tuple(map(f, s.args)))
         case n.Return():
             return s if s.value is None else replace(s, value=f(s.value))
@@ -221,10 +221,10 @@ def subexpressions(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
 
 def may_raise_error(e: n.Expr) -> bool:
     """Return whether an expression has a part that is an error for some values, or a call."""
-    partial = (n.At, n.Slice, n.Unwrap, n.As, n.Div, n.Mod, n.Call)
+    partial = (n.SeqItem, n.Slice, n.Unwrap, n.Cast, n.Div, n.Mod, n.Call)
     return any(
         isinstance(x, partial)
-        or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
+        or (isinstance(x, n.Fold) and x.op in (n.FoldOp.MIN, n.FoldOp.MAX) and x.default is None)
         for x in subexpressions(e)
     )
 
@@ -252,9 +252,9 @@ def bound_names(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
         match e:
             case n.Fold():
                 found += [g.name for g in e.generators]
-            case n.MapOf():
+            case n.MapComprehension():
                 found += e.names
-            case n.Bind():
+            case n.LetIn():
                 found.append(e.name)
             case _:
                 pass

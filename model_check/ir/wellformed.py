@@ -37,13 +37,14 @@ from .sorts import (
 from .walk import children, subexpressions
 
 __all__ = ["LoweringStage", "always_returns", "check_wellformed"]
+Leaf = n.Field | n.NextField | n.Constant | n.Literal | n.LeastElement | n.WholeSort
 
 
 class LoweringStage(Enum):
     """How far a specification has been lowered by the passes."""
 
     READ = "read"  # the output of the front end
-    EFFECTS_INLINED = "effects inlined"  # actions are flat: no Perform, no Return
+    EFFECTS_INLINED = "effects inlined"  # actions are flat: no EffectCall, no Return
     INLINED = "inlined"  # no Call either: helpers are gone, properties are one expression
 
 
@@ -216,7 +217,7 @@ class _Verifier:
                 inner = b.nested()
                 inner.scope[s.name] = s.sort
                 self.check_block(s.body, inner)
-            case n.Perform():
+            case n.EffectCall():
                 self.check_perform(s, b)
             case n.Return():
                 self.check_return(s, b)
@@ -237,7 +238,7 @@ class _Verifier:
         b.waiting.pop(s.name, None)
         b.scope[s.name] = s.sort
 
-    def check_perform(self, s: n.Perform, b: _BlockContext) -> None:
+    def check_perform(self, s: n.EffectCall, b: _BlockContext) -> None:
         self.require(self.stage is LoweringStage.READ, s, "a helper call was not inlined")
         self.require(b.effects, s, "a property or helper with a value performs a helper")
         f = self.function_named(s.function, s)
@@ -258,7 +259,7 @@ class _Verifier:
         return {
             e.name
             for s in f.body
-            if isinstance(s, n.Perform)
+            if isinstance(s, n.EffectCall)
             for e in s.args
             if isinstance(e, n.Var)
         }
@@ -301,9 +302,9 @@ class _Verifier:
         match e:
             case n.Fold():
                 self.check_fold(e, scope)
-            case n.MapOf():
+            case n.MapComprehension():
                 self.check_map_comprehension(e, scope)
-            case n.Bind():
+            case n.LetIn():
                 self.check_expression(e.value, scope)
                 self.require_unbound(e.name, scope, e)
                 self.check_expression(e.body, {**scope, e.name: e.value.sort})
@@ -313,7 +314,7 @@ class _Verifier:
                 # A record may be used as the union that a helper expects.
                 bound = scope[e.name]
                 self.require(is_subsort(bound, e.sort), e, f"{e.name} is of sort {bound}")
-            case n.Field() | n.After() | n.Constant() | n.Literal() | n.First() | n.All():
+            case _ if isinstance(e, Leaf):
                 self.check_leaf(e)
             case _:
                 self.check_operation(e, scope)
@@ -332,29 +333,29 @@ class _Verifier:
         if e.default is not None:
             self.check_expression(e.default, scope)
             self.require_sort(e.default, e.sort, e)
-            self.require(e.op in (n.Op.MIN, n.Op.MAX), e, "a default that is never taken")
+            self.require(e.op in (n.FoldOp.MIN, n.FoldOp.MAX), e, "a default that is never taken")
         match e.op:
-            case n.Op.ALL | n.Op.ANY:
+            case n.FoldOp.ALL | n.FoldOp.ANY:
                 self.require_sort(e.body, BOOL, e)
                 self.require(e.sort == BOOL, e, "not a bool")
-            case n.Op.LOOP:
+            case n.FoldOp.LOOP:
                 self.require_sort(e.body, e.sort, e)
-            case n.Op.SUM:
+            case n.FoldOp.SUM:
                 self.require_sort(e.body, INT, e)
                 self.require(e.sort == INT, e, "not an int")
-            case n.Op.MIN | n.Op.MAX:
+            case n.FoldOp.MIN | n.FoldOp.MAX:
                 self.require_sort(e.body, e.sort, e)
                 present = e.sort.of if isinstance(e.sort, OptionSort) else e.sort
                 self.require(is_ordered(present), e, f"{e.sort} has no order")
-            case n.Op.SET | n.Op.SEQ:
-                wanted = SetSort if e.op is n.Op.SET else SeqSort
+            case n.FoldOp.SET | n.FoldOp.SEQ:
+                wanted = SetSort if e.op is n.FoldOp.SET else SeqSort
                 if not isinstance(e.sort, wanted):
                     self.fail(e, f"sort {e.sort}")
                 self.require_sort(e.body, e.sort.of, e)
             case _:
                 assert_never(e.op)
 
-    def check_map_comprehension(self, e: n.MapOf, scope: Scope) -> None:
+    def check_map_comprehension(self, e: n.MapComprehension, scope: Scope) -> None:
         if not isinstance(e.sort, MapSort):
             self.fail(e, f"sort {e.sort}")
         keys = _key_sorts(e.sort)
@@ -366,20 +367,20 @@ class _Verifier:
         self.check_expression(e.value, inner)
         self.require_sort(e.value, e.sort.value, e)
 
-    def check_leaf(self, e: n.Field | n.After | n.Constant | n.Literal | n.First | n.All) -> None:
+    def check_leaf(self, e: Leaf) -> None:
         match e:
-            case n.Field() | n.After():
+            case n.Field() | n.NextField():
                 self.require(e.name in self.declared, e, f"no field {e.name}")
                 self.require(self.declared[e.name] == e.sort, e, f"is a {self.declared[e.name]}")
-                if isinstance(e, n.After):
+                if isinstance(e, n.NextField):
                     self.require(self.after_allowed, e, "no state after a step here")
             case n.Constant():
                 self.require((e.name, e.sort) in self.spec.constants, e, f"no constant {e.name}")
             case n.Literal():
                 self.check_literal(e)
-            case n.First():
+            case n.LeastElement():
                 self.require(e.sort.ordered, e, f"{e.sort} has no first element")
-            case n.All():
+            case n.WholeSort():
                 self.require(e.sort == SetSort(e.of), e, f"sort {e.sort}")
                 self.require(_is_enumerable(e.of), e, f"{e.of} is not finite")
             case _:
@@ -426,7 +427,7 @@ class _Verifier:
         if f.name not in self.reads_after:
             self.reads_after[f.name] = False
             self.reads_after[f.name] = any(
-                isinstance(e, n.After)
+                isinstance(e, n.NextField)
                 or (
                     isinstance(e, n.Call)
                     and self.reads_next_state(self.function_named(e.function, e))
@@ -458,14 +459,14 @@ class _Verifier:
                     e.record in self.require_record_expression(e.of, e), e, f"is never {e.record}"
                 )
                 return BOOL
-            case n.As():
+            case n.Cast():
                 known = self.require_record_expression(e.of, e)
                 wanted = self.require_record_sort(e.sort, e)
                 self.require(all(r in known for r in wanted), e, f"is never {e.sort}")
                 return e.sort
             case n.Tuple():
                 return TupleSort(tuple(x.sort for x in e.items))
-            case n.Item():
+            case n.TupleItem():
                 if not isinstance(e.of.sort, TupleSort):
                     self.fail(e, f"{e.of.sort} is not a tuple")
                 self.require(0 <= e.index < len(e.of.sort.items), e, "no such item")
@@ -510,9 +511,9 @@ class _Verifier:
                 self.require(e.left.sort == e.right.sort, e, f"{e.left.sort} and {e.right.sort}")
                 self.require(is_ordered(e.left.sort), e, f"{e.left.sort} has no order")
                 return e.left.sort
-            case n.Get() | n.Put():
+            case n.MapGet() | n.MapPut():
                 return self.check_map_access(e)
-            case n.Fill():
+            case n.ConstantMap():
                 if not isinstance(e.sort, MapSort):
                     self.fail(e, f"sort {e.sort}")
                 self.require_sort(e.value, e.sort.value, e)
@@ -523,25 +524,25 @@ class _Verifier:
                     _are_comparable(e.of.sort, element), e, f"{e.of.sort} is never {element}"
                 )
                 return BOOL
-            case n.With() | n.Without():
+            case n.WithElement() | n.WithoutElement():
                 if not isinstance(e.sort, SetSort | BagSort):
                     self.fail(e, f"sort {e.sort}")
                 self.require(_are_comparable(e.element.sort, e.sort.of), e, f"{e.element.sort}")
-                if isinstance(e, n.With):
+                if isinstance(e, n.WithElement):
                     self.require_sort(e.element, e.sort.of, e)
                 return e.collection.sort
-            case n.Count():
+            case n.BagCount():
                 self.require(isinstance(e.bag.sort, BagSort), e, f"{e.bag.sort} is not a bag")
                 return INT
             case n.UnionOf():
                 self.require(isinstance(e.sort, SetSort), e, f"sort {e.sort}")
                 self.require_sort(e.right, e.sort, e)
                 return e.left.sort
-            case n.Intersect() | n.Minus() | n.Within():
+            case n.Intersect() | n.SetMinus() | n.IsSubset():
                 self.require(isinstance(e.left.sort, SetSort), e, f"{e.left.sort} is not a set")
                 x, y = self.element_sort(e.left, e), self.element_sort(e.right, e)
                 self.require(_are_comparable(x, y), e, f"{x} is never {y}")
-                return BOOL if isinstance(e, n.Within) else e.left.sort
+                return BOOL if isinstance(e, n.IsSubset) else e.left.sort
             case n.SetOf() | n.Seq():
                 if not isinstance(e.sort, SetSort | BagSort | SeqSort):
                     self.fail(e, f"sort {e.sort}")
@@ -551,7 +552,7 @@ class _Verifier:
             case n.Size():
                 self.element_sort(e.of, e)
                 return INT
-            case n.At():
+            case n.SeqItem():
                 self.require_sort(e.index, INT, e)
                 self.require(isinstance(e.of.sort, SeqSort), e, f"{e.of.sort} is not a sequence")
                 return self.element_sort(e.of, e)
@@ -569,11 +570,11 @@ class _Verifier:
                 self.require_sort(e.low, INT, e)
                 self.require_sort(e.high, INT, e)
                 return SeqSort(INT)
-            case n.Members():
+            case n.SubsetMembers():
                 if not isinstance(e.of.sort, SubsetSort):
                     self.fail(e, f"{e.of.sort} has no members")
                 return SetSort(e.of.sort.of)
-            case n.Of():
+            case n.ClassFilter():
                 self.require(
                     isinstance(e.collection.sort, SetSort | BagSort), e, "not a set or bag"
                 )
@@ -584,8 +585,8 @@ class _Verifier:
                 )
                 return SetSort(e.record)
             case (
-                n.Var() | n.Field() | n.After() | n.Constant() | n.Literal() | n.First() | n.All()
-                | n.Fold() | n.MapOf() | n.Bind() | n.Call()
+                n.Var() | n.Field() | n.NextField() | n.Constant() | n.Literal() | n.LeastElement()
+                | n.WholeSort() | n.Fold() | n.MapComprehension() | n.LetIn() | n.Call()
             ):  # fmt: skip
                 return e.sort
             case _:
@@ -602,11 +603,11 @@ class _Verifier:
     def require_record_sort(self, sort: Sort, node: n.Node) -> tuple[RecordSort, ...]:
         return records_of(sort) or self.fail(node, f"{sort} is not a record")
 
-    def check_map_access(self, e: n.Get | n.Put) -> Sort:
+    def check_map_access(self, e: n.MapGet | n.MapPut) -> Sort:
         if not isinstance(e.of.sort, MapSort):
             self.fail(e, f"{e.of.sort} is not a map")
         self.require_sort(e.key, e.of.sort.key, e)
-        if isinstance(e, n.Get):
+        if isinstance(e, n.MapGet):
             return e.of.sort.value
         self.require_sort(e.value, e.of.sort.value, e)
         return e.of.sort
@@ -687,7 +688,7 @@ def _are_comparable(a: Sort, b: Sort) -> bool:
 def _format_node(node: n.Node) -> str:
     match node:
         case (
-            n.Require() | n.Choose() | n.Let() | n.Assign() | n.Branch() | n.Loop() | n.Perform()
+            n.Require() | n.Choose() | n.Let() | n.Assign() | n.Branch() | n.Loop() | n.EffectCall()
             | n.Return()
         ):  # fmt: skip
             return show_stmt(node).split("\n")[0]

@@ -43,9 +43,9 @@ def find_abstractable_records(
             found.difference_update(x.records)
         elif isinstance(x, n.Attr | n.IsRecord):
             found.difference_update([x.of.sort])
-        elif isinstance(x, n.As):
+        elif isinstance(x, n.Cast):
             found.difference_update([x.of.sort, x.sort])
-        elif isinstance(x, n.Of):
+        elif isinstance(x, n.ClassFilter):
             found.difference_update([x.record, getattr(x.collection.sort, "of", None)])
         work += x if isinstance(x, tuple) else [getattr(x, name) for name in _attribute_names(x)]
     return frozenset(found)
@@ -109,7 +109,7 @@ def _abstract_constructor(
         if not keys:
             return n.Constant(name, sort)
         key = n.Tuple(keys, TupleSort(tuple(k.sort for k in keys)))
-        return n.Get(n.Constant(name, MapSort(key.sort, sort)), key, sort)
+        return n.MapGet(n.Constant(name, MapSort(key.sort, sort)), key, sort)
     part, *others = rest
     if not isinstance(part.sort, OptionSort):
         return _abstract_constructor(f"{name}+", sort, (*keys, part), others)

@@ -34,7 +34,7 @@ def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
     """Inline every helper that is called for its value.
 
     **In** a specification after :func:`~.inline_effects.inline_effects`. **Out** no helper and no
-    Call; a property is one Return, in which locals are Bind, branches If and loops Fold. With
+    Call; a property is one Return, in which locals are LetIn, branches If and loops Fold. With
     ``sparing``, calls remain where inlining would make the code very large, and their helpers are
     one Return too. **Keeps** the meaning of actions and properties, their premises, single
     evaluation of arguments, and spans.
@@ -153,7 +153,7 @@ class _Inliner:
         match e:
             case n.Call():
                 return self.inline_calls_in_premise(self.inline_call(e, e.args))
-            case n.Fold(op=n.Op.ALL) | n.Bind():
+            case n.Fold(op=n.FoldOp.ALL) | n.LetIn():
                 return replace(e, body=self.inline_calls_in_premise(e.body))
             case n.Implies():
                 return replace(e, right=self.inline_calls_in_premise(e.right))
@@ -187,7 +187,7 @@ class _Inliner:
                 if e.function not in self.helpers.spared:
                     self.helpers.spared.append(e.function)
                 return replace(e, args=args)
-            case n.IsRecord() | n.As():
+            case n.IsRecord() | n.Cast():
                 return replace(
                     e,
                     of=self.widen_to_declared_sort(
@@ -196,10 +196,10 @@ class _Inliner:
                 )
             case n.Fold():
                 return self.inline_fold(e, meaning)
-            case n.MapOf():
+            case n.MapComprehension():
                 inner, names = self.freshen_names(meaning, e.names)
                 return replace(e, names=names, value=self.inline_expression(e.value, inner))
-            case n.Bind():
+            case n.LetIn():
                 value = self.inline_expression(e.value, meaning)
                 inner, (name,) = self.freshen_names(meaning, (e.name,))
                 return replace(
@@ -213,7 +213,7 @@ class _Inliner:
         if e.sort == sort:
             return e
         name = self.names.fresh("record")
-        return n.Bind(name, e, n.Var(name, sort, span=e.span), sort, span=e.span)
+        return n.LetIn(name, e, n.Var(name, sort, span=e.span), sort, span=e.span)
 
     def freshen_names(
         self, meaning: Substitution, names: tuple[str, ...]
@@ -241,7 +241,7 @@ class _Inliner:
         meaning: dict[str, n.Expr] = {}
         given: list[tuple[str, n.Expr]] = []
         for (parameter, _), argument in zip(function.parameters, args, strict=True):
-            if isinstance(argument, n.Var | n.Literal | n.First | n.Constant):
+            if isinstance(argument, n.Var | n.Literal | n.LeastElement | n.Constant):
                 meaning[parameter] = argument
             else:
                 name = self.names.fresh(parameter)
@@ -250,7 +250,7 @@ class _Inliner:
         assert function.result is not None
         result = self.block_to_expression(function.body, meaning, function.result)
         for name, argument in reversed(given):
-            result = n.Bind(name, argument, result, result.sort, span=e.span)
+            result = n.LetIn(name, argument, result, result.sort, span=e.span)
         return result
 
     # -------------------------------------------------------------------------- statements
@@ -278,7 +278,7 @@ class _Inliner:
         name = self.names.fresh(s.name)
         var = n.Var(name, value.sort, span=s.span)
         body = self.block_to_expression(rest, {**meaning, s.name: var}, result)
-        return n.Bind(name, value, body, body.sort, span=s.span)
+        return n.LetIn(name, value, body, body.sort, span=s.span)
 
     def branch_to_expression(
         self, s: n.Branch, rest: Block, meaning: Substitution, result: Sort
@@ -319,7 +319,7 @@ class _Inliner:
             after[name] = n.Var(fresh, value.sort, span=s.span)
         built = self.block_to_expression(rest, after, result)
         for name, value in reversed(given):
-            built = n.Bind(name, value, built, built.sort, span=s.span)
+            built = n.LetIn(name, value, built, built.sort, span=s.span)
         return built
 
     def evaluate_for_errors(self, body: Block, meaning: Substitution, s: n.Stmt) -> n.Expr:
@@ -340,7 +340,7 @@ class _Inliner:
 
         def unpack_accumulator(whole: str) -> Substitution:
             var = n.Var(whole, sort, span=at)
-            return {x: n.Item(var, i, kept[x], span=at) for i, x in enumerate(kept)}
+            return {x: n.TupleItem(var, i, kept[x], span=at) for i, x in enumerate(kept)}
 
         if kept:
             now = n.Tuple(tuple(n.Var(x, kept[x], span=at) for x in kept), sort, span=at)
@@ -348,13 +348,13 @@ class _Inliner:
             carried = n.Generator(before, sort, first, None, span=at)
             block = (*s.body, n.Return(now, span=at))
             body = self.block_to_expression(block, {**inner, **unpack_accumulator(before)}, sort)
-            built = n.Fold(n.Op.LOOP, body, (carried, rounds), sort, span=at)
+            built = n.Fold(n.FoldOp.LOOP, body, (carried, rounds), sort, span=at)
         else:
             built = n.Fold(
-                n.Op.ALL, self.evaluate_for_errors(s.body, inner, s), (rounds,), BOOL, span=at
+                n.FoldOp.ALL, self.evaluate_for_errors(s.body, inner, s), (rounds,), BOOL, span=at
             )
         value = self.block_to_expression(rest, {**meaning, **unpack_accumulator(after)}, result)
-        return n.Bind(after, built, value, value.sort, span=at)
+        return n.LetIn(after, built, value, value.sort, span=at)
 
 
 def _reassigned_locals(body: Block, meaning: Substitution) -> dict[str, Sort]:
@@ -394,7 +394,7 @@ def _definitely_assigned(body: Block) -> set[str]:
 def _simplify_trivial_let(e: n.Expr) -> n.Expr:
     """Simplify ``let x = e in x`` to ``e``."""
     match e:
-        case n.Bind(body=n.Var(name=name)) if name == e.name:
+        case n.LetIn(body=n.Var(name=name)) if name == e.name:
             return e.value
         case _:
             return e

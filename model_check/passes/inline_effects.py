@@ -1,4 +1,4 @@
-"""Inline helpers with side effects: replace each ``Perform`` by the helper's statements."""
+"""Inline helpers with side effects: replace each ``EffectCall`` by the helper's statements."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Renaming = Mapping[str, str]
 def inline_effects(spec: n.Spec) -> n.Spec:
     """Inline every helper that is called for its effect.
 
-    **In** any specification from the front end. **Out** actions without Perform and without Return:
+    **In** any specification from the front end. **Out** actions without EffectCall or Return:
     the statements after a branch that returns move into its other paths, and these helpers are
     removed. **Keeps** the meaning of every action, its parameters, the order of its statements, and
     spans.
@@ -107,7 +107,7 @@ class _EffectInliner:
                     self.inline_block(s.body, renaming),
                 )
                 return (replace(s, name=name, domain=domain, body=body),)
-            case n.Perform():
+            case n.EffectCall():
                 return self.inline_call(s, renaming)
             case n.Return():
                 return ()
@@ -122,7 +122,7 @@ class _EffectInliner:
         var = n.Var(name, s.sort, span=s.span)
         return n.Require(n.In(var, domain, span=s.span), span=s.span)
 
-    def inline_call(self, s: n.Perform, renaming: Renaming) -> Block:
+    def inline_call(self, s: n.EffectCall, renaming: Renaming) -> Block:
         function = self.functions[s.function]
         reassigned = {x.name for x in walk.statements_in(function.body) if isinstance(x, n.Let)}
         inner: dict[str, str] = {}

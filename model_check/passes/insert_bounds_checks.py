@@ -45,21 +45,22 @@ def insert_bounds_checks(spec: n.Spec, model: Model) -> n.Spec:
             case s.MapSort():
                 keys = sort.key.items if isinstance(sort.key, s.TupleSort) else (sort.key,)
                 gs, xs = zip(
-                    *(fresh_generator(n.All(k, s.SetSort(k)), k) for k in keys), strict=True
+                    *(fresh_generator(n.WholeSort(k, s.SetSort(k)), k) for k in keys), strict=True
                 )
                 key = n.Tuple(xs, sort.key) if isinstance(sort.key, s.TupleSort) else xs[0]
-                return _for_all(gs, within_bounds(n.Get(e, key, sort.value)))
+                return _for_all(gs, within_bounds(n.MapGet(e, key, sort.value)))
             case s.OptionSort():
                 return _implication(n.Not(n.IsNone(e)), within_bounds(n.Unwrap(e, sort.of)))
             case s.TupleSort():
                 return _conjunction(
-                    within_bounds(n.Item(e, i, of)) for i, of in enumerate(sort.items)
+                    within_bounds(n.TupleItem(e, i, of)) for i, of in enumerate(sort.items)
                 )
             case s.RecordSort():
                 return _conjunction(within_bounds(n.Attr(e, name, of)) for name, of in sort.fields)
             case s.UnionSort():
                 return _conjunction(
-                    _implication(n.IsRecord(e, r), within_bounds(n.As(e, r))) for r in sort.records
+                    _implication(n.IsRecord(e, r), within_bounds(n.Cast(e, r)))
+                    for r in sort.records
                 )
             case _:
                 return TRUE
@@ -89,4 +90,4 @@ def _implication(test: n.Expr, claim: n.Expr) -> n.Expr:
 
 
 def _for_all(generators: tuple[n.Generator, ...], claim: n.Expr) -> n.Expr:
-    return claim if claim is TRUE else n.Fold(n.Op.ALL, claim, generators, s.BOOL)
+    return claim if claim is TRUE else n.Fold(n.FoldOp.ALL, claim, generators, s.BOOL)

@@ -15,7 +15,7 @@ def lift_fields_to_parameters(spec: n.Spec) -> n.Spec:
     """Make each helper a function of its arguments alone.
 
     **In** a specification after :func:`~.inline.inline`, which may have left some helpers. **Out**
-    no Field or After in a helper: each is an extra parameter. **Keeps** the meaning; spans.
+    no Field or NextField in a helper: each is an extra parameter. **Keeps** the meaning; spans.
     """
     refinements = tuple(
         replace(r, abstract=lift_fields_to_parameters(r.abstract)) for r in spec.refinements
@@ -30,7 +30,7 @@ def lift_fields_to_parameters(spec: n.Spec) -> n.Spec:
         for e in walk.subexpressions(spec.function(name).body):
             if isinstance(e, n.Call):
                 found |= fields_read_by(e.function)
-            elif isinstance(e, n.Field | n.After):
+            elif isinstance(e, n.Field | n.NextField):
                 found[_parameter_name(e)] = e
         return found
 
@@ -50,11 +50,11 @@ def lift_fields_to_parameters(spec: n.Spec) -> n.Spec:
     return replace(result, functions=tuple(map(add_field_parameters, result.functions)))
 
 
-def _parameter_name(e: n.Field | n.After) -> str:
+def _parameter_name(e: n.Field | n.NextField) -> str:
     return f"{'self' if isinstance(e, n.Field) else 'after'}.{e.name}"
 
 
 def _replace_fields_by_parameters(e: n.Expr) -> n.Expr:
-    if isinstance(e, n.Field | n.After):
+    if isinstance(e, n.Field | n.NextField):
         return n.Var(_parameter_name(e), e.sort, span=e.span)
     return walk.map_children(_replace_fields_by_parameters, e)

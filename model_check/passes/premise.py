@@ -22,7 +22,7 @@ def premise_of(e: n.Expr) -> n.Expr | None:
     An invariant whose premise is false in every reachable state holds vacuously.
     """
     match e:
-        case n.Fold(op=n.Op.ALL):
+        case n.Fold(op=n.FoldOp.ALL):
             return _premise_of_forall(e)
         case n.Implies():
             inner = premise_of(e.right)
@@ -30,7 +30,7 @@ def premise_of(e: n.Expr) -> n.Expr | None:
         case n.And():
             found = [p for p in map(premise_of, e.parts) if p is not None]
             return n.Or(tuple(found), span=e.span) if found else None
-        case n.Bind():
+        case n.LetIn():
             inner = premise_of(e.body)
             return None if inner is None else replace(e, body=inner, sort=BOOL)
         case n.If():
@@ -44,13 +44,13 @@ def _premise_of_forall(e: n.Fold) -> n.Expr | None:
     if inner is None and not any(map(_may_be_empty, e.generators)):
         return None
     body = n.Literal(True, BOOL, span=e.span) if inner is None else inner
-    return replace(e, op=n.Op.ANY, body=body)
+    return replace(e, op=n.FoldOp.ANY, body=body)
 
 
 def _may_be_empty(g: n.Generator) -> bool:
     """Return whether a generator can be empty: it has a filter, or its domain can be empty."""
     return g.where is not None or (
-        not isinstance(g.domain, n.All | n.Members) and not _is_constant_range(g)
+        not isinstance(g.domain, n.WholeSort | n.SubsetMembers) and not _is_constant_range(g)
     )
 
 
@@ -75,8 +75,8 @@ def _premise_of_conditional(e: n.If) -> n.Expr | None:
 
 def _negate(e: n.Expr) -> n.Expr:
     """Negate a condition, so that an existential quantifier becomes a universal one."""
-    if isinstance(e, n.Fold) and e.op is n.Op.ANY:
-        return replace(e, op=n.Op.ALL, body=_negate(e.body))
+    if isinstance(e, n.Fold) and e.op is n.FoldOp.ANY:
+        return replace(e, op=n.FoldOp.ALL, body=_negate(e.body))
     return e.of if isinstance(e, n.Not) else n.Not(e, span=e.span)
 
 

@@ -113,7 +113,7 @@ def fallible_quantifiers(body: Block) -> Iterator[n.Fold]:
     for e in walk.subexpressions(body):
         if (
             isinstance(e, n.Fold)
-            and e.op in (n.Op.ALL, n.Op.ANY)
+            and e.op in (n.FoldOp.ALL, n.FoldOp.ANY)
             and _may_raise_for_some_elements(e)
         ):
             if not all(isinstance(g.domain.sort, s.SeqSort) for g in e.generators):
@@ -132,7 +132,7 @@ def order_dependent_spans(spec: n.Spec) -> list[Span]:
     bodies += [f.body for f in spec.functions] + [p.body for p in spec.properties]
     loops = (x for body in bodies for x in walk.statements_in(body))
     folds = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
-    quantifiers = (e for e in folds if e.op in (n.Op.ALL, n.Op.ANY))
+    quantifiers = (e for e in folds if e.op in (n.FoldOp.ALL, n.FoldOp.ANY))
     found = [x.span for x in loops if _is_order_dependent_loop(x, _is_over_set)]
     found += [e.span for e in quantifiers if _rewrite_quantifier_as_count(e, _is_over_set) is not e]
     found += [at for r in spec.refinements for at in order_dependent_spans(r.abstract)]
@@ -150,8 +150,8 @@ def _make_quantifiers_strict(
     quantifier that stops early has found a violation, and may stay as it is."""
     rewrite = partial(_make_quantifiers_strict, unordered)
     match e:
-        case n.Fold(op=n.Op.ALL | n.Op.ANY):
-            exhaustive = required is (e.op is n.Op.ALL)
+        case n.Fold(op=n.FoldOp.ALL | n.FoldOp.ANY):
+            exhaustive = required is (e.op is n.FoldOp.ALL)
             rewritten = walk.map_children(lambda x: x if x is e.body else rewrite(x), e)
             assert isinstance(rewritten, n.Fold)
             rewritten = replace(rewritten, body=rewrite(e.body, required if exhaustive else None))
@@ -167,7 +167,7 @@ def _make_quantifiers_strict(
         case n.If() if required is not None:
             then, orelse = rewrite(e.then, required), rewrite(e.orelse, required)
             return replace(e, test=rewrite(e.test), then=then, orelse=orelse)
-        case n.Bind() if required is not None:
+        case n.LetIn() if required is not None:
             return replace(e, value=rewrite(e.value), body=rewrite(e.body, required))
         case _:
             return walk.map_children(rewrite, e)
@@ -185,9 +185,9 @@ def _rewrite_quantifier_as_count(e: n.Fold, unordered: Unordered) -> n.Expr:
     )
     if not unordered(first):
         return replace(e, generators=(first,), body=body)
-    exists = e.op is n.Op.ANY
+    exists = e.op is n.FoldOp.ANY
     witness = n.If(body, ONE, ZERO, s.INT) if exists else n.If(body, ZERO, ONE, s.INT)
-    some = n.Lt(ZERO, n.Fold(n.Op.SUM, witness, (first,), s.INT, span=e.span), span=e.span)
+    some = n.Lt(ZERO, n.Fold(n.FoldOp.SUM, witness, (first,), s.INT, span=e.span), span=e.span)
     return some if exists else n.Not(some, span=e.span)
 
 
@@ -256,7 +256,9 @@ def _guards_to_branches(
 def _is_bag_capacity_guard(guard: n.Require, following: n.Stmt) -> bool:
     """Return whether a guard tests the capacity of the bag that the next statement adds to."""
     match guard.condition, following:
-        case n.Lt(left=n.Size(of=tested)), n.Assign(value=n.With(collection=n.Field() as bag)):
+        case n.Lt(left=n.Size(of=tested)), n.Assign(
+            value=n.WithElement(collection=n.Field() as bag)
+        ):
             return tested == bag
         case _:
             return False
@@ -273,7 +275,7 @@ def _loop_may_raise(loop: n.Loop) -> bool:
 
 def _is_over_set(g: n.Generator | n.Loop) -> bool:
     """Return whether Python defines no order for a generator."""
-    if isinstance(g.domain, n.All | n.Members):
+    if isinstance(g.domain, n.WholeSort | n.SubsetMembers):
         return g.domain.as_set
     return isinstance(g.domain.sort, s.SetSort | s.BagSort)
 
@@ -284,7 +286,9 @@ def _is_over_set_or_permutable(g: n.Generator | n.Loop) -> bool:
 
 def _has_permutation_dependent_order(g: n.Generator | n.Loop) -> bool:
     """Return whether a generator has a fixed order, which a permutation of elements changes."""
-    in_order = isinstance(g.domain, n.All | n.Members) or isinstance(g.domain.sort, s.SubsetSort)
+    in_order = isinstance(g.domain, n.WholeSort | n.SubsetMembers) or isinstance(
+        g.domain.sort, s.SubsetSort
+    )
     element = g.sort.of if isinstance(g.sort, s.SubsetSort) else g.sort
     return in_order and isinstance(element, s.ElementSort) and not element.ordered
 
@@ -303,13 +307,16 @@ def _may_raise(e: n.Expr, known: frozenset[Fact]) -> bool:
     match e:
         case n.Unwrap() if (n.IsNone(e.of), False) not in known:
             return True
-        case n.As(sort=s.RecordSort() as record) if (n.IsRecord(e.of, record), True) in known:
+        case n.Cast(sort=s.RecordSort() as record) if (n.IsRecord(e.of, record), True) in known:
             return _may_raise(e.of, known)
-        case n.As() | n.At() | n.Slice() | n.Div() | n.Mod() | n.Call():
+        case n.Cast() | n.SeqItem() | n.Slice() | n.Div() | n.Mod() | n.Call():
             return True
-        case n.Without(sort=s.BagSort()) | n.Fold(op=n.Op.MIN | n.Op.MAX, default=None):
+        case (
+            n.WithoutElement(sort=s.BagSort())
+            | n.Fold(op=n.FoldOp.MIN | n.FoldOp.MAX, default=None)
+        ):
             return True
-        case n.Fold(op=n.Op.MIN | n.Op.MAX) if isinstance(e.body.sort, s.OptionSort):
+        case n.Fold(op=n.FoldOp.MIN | n.FoldOp.MAX) if isinstance(e.body.sort, s.OptionSort):
             return True
         case n.And() | n.Or():
             for part in e.parts:

@@ -219,4 +219,4 @@ def test_the_examples_leave_nothing_out() -> None:
         for part in (one.init, *one.actions, *one.properties):
             nodes = [*statements_in(part.body), *subexpressions(part.body)]
             met |= {*map(type, nodes), *(x.op for x in nodes if isinstance(x, n.Fold))}
-    assert {*get_args(n.AnyExpr), *get_args(n.Stmt), *n.Op} - met == set()
+    assert {*get_args(n.AnyExpr), *get_args(n.Stmt), *n.FoldOp} - met == set()

@@ -45,7 +45,7 @@ SEED = 2014
 SOAK = 20_000
 """What `make test-nightly` draws, other ones each time."""
 
-RARE = {n.Bind}
+RARE = {n.LetIn}
 """Nodes that the front end makes of a few specifications only."""
 
 
@@ -132,7 +132,7 @@ def _kinds(spec: n.Spec) -> dict[str, bool]:
     claimed = {name for p in spec.properties for name in fields_read(p.body)}
     return {
         "computed indices": any(
-            isinstance(x, n.At) and not isinstance(x.index, n.Literal | n.Max) for x in nodes
+            isinstance(x, n.SeqItem) and not isinstance(x.index, n.Literal | n.Max) for x in nodes
         ),
         "ints below zero": any(isinstance(x, n.Literal) and x.value == -1 for x in nodes),
         "divisions": any(isinstance(x, n.Div | n.Mod) for x in nodes),
@@ -142,9 +142,9 @@ def _kinds(spec: n.Spec) -> dict[str, bool]:
         "equal values of two types": len({r.fields for r in spec.records}) < len(spec.records),
         "networks read by claims": any(name.startswith("network") for name in claimed),
         "quorums over changing sets": any(
-            isinstance(x, n.Within | n.Intersect)
+            isinstance(x, n.IsSubset | n.Intersect)
             and fields_read(x)
-            and any(isinstance(y, n.Members) for y in subexpressions(x))
+            and any(isinstance(y, n.SubsetMembers) for y in subexpressions(x))
             for x in nodes
         ),
     }

@@ -53,12 +53,12 @@ def attr(of: n.Expr, name: str) -> n.Attr:
 def every(name: str, domain: n.Expr, body: n.Expr, where: n.Expr | None = None) -> n.Fold:
     """``all(body for name in domain if where)``."""
     sort: Any = domain.sort
-    return n.Fold(n.Op.ALL, body, (n.Generator(name, sort.of, domain, where),), BOOL)
+    return n.Fold(n.FoldOp.ALL, body, (n.Generator(name, sort.of, domain, where),), BOOL)
 
 
 def some(name: str, domain: n.Expr, body: n.Expr, where: n.Expr | None = None) -> n.Fold:
     """``any(body for name in domain if where)``."""
-    return replace(every(name, domain, body, where), op=n.Op.ANY)
+    return replace(every(name, domain, body, where), op=n.FoldOp.ANY)
 
 
 def add(count: int) -> n.Assign:
@@ -68,7 +68,7 @@ def add(count: int) -> n.Assign:
 
 def send(message: n.Expr) -> n.Assign:
     """``self.sent.add(message)``."""
-    return n.Assign("sent", n.With(SENT, message, SENT.sort))
+    return n.Assign("sent", n.WithElement(SENT, message, SENT.sort))
 
 
 def action(name: str, *body: n.Stmt, parameters: tuple[n.Parameter, ...] = ()) -> n.Action:
@@ -77,7 +77,7 @@ def action(name: str, *body: n.Stmt, parameters: tuple[n.Parameter, ...] = ()) -
 
 INIT = action(
     "init",
-    n.Assign("promised", n.Fill(n.Literal(None, OptionSort(BALLOT)), PROMISED.sort)),
+    n.Assign("promised", n.ConstantMap(n.Literal(None, OptionSort(BALLOT)), PROMISED.sort)),
     n.Assign("sent", n.SetOf((), SENT.sort)),
     n.Assign("count", lit(0)),
     n.Assign("log", n.Seq((), LOG.sort)),

@@ -51,17 +51,17 @@ def match_set_size(e: n.Expr) -> n.Expr | None:
     match e:
         case n.Size() if not isinstance(e.of.sort, SeqSort):
             return e.of
-        case n.Bind() if (inner := match_set_size(e.body)) is not None:
+        case n.LetIn() if (inner := match_set_size(e.body)) is not None:
             return replace(e, body=inner, sort=inner.sort)
-        case n.Fold(n.Op.SUM, n.If(test, n.Literal(1) as one, n.Literal(0)), (*outer, last)):
+        case n.Fold(n.FoldOp.SUM, n.If(test, n.Literal(1) as one, n.Literal(0)), (*outer, last)):
             last = replace(last, where=test if last.where is None else n.And((last.where, test)))
             return match_set_size(replace(e, body=one, generators=(*outer, last)))
-        case n.Fold(n.Op.SUM, n.Literal(1), over) if all(
+        case n.Fold(n.FoldOp.SUM, n.Literal(1), over) if all(
             isinstance(g.domain, n.Range) or not isinstance(g.domain.sort, SeqSort) for g in over
         ):
             sort = TupleSort(tuple(g.sort for g in over))
             names = n.Tuple(tuple(n.Var(g.name, g.sort) for g in over), sort)
-            return replace(e, op=n.Op.SET, body=names, sort=SetSort(sort))
+            return replace(e, op=n.FoldOp.SET, body=names, sort=SetSort(sort))
         case _:
             return None
 
@@ -80,17 +80,19 @@ def _reduce_to_element_set(counted: n.Expr) -> n.Expr | None:
     match counted:
         case n.Expr(sort=SetSort(ElementSort())):
             return counted
-        case n.Bind():
+        case n.LetIn():
             inner = _reduce_to_element_set(counted.body)
             return None if inner is None else replace(counted, body=inner, sort=inner.sort)
-        case n.Fold(n.Op.SET, n.Tuple((only,))):
+        case n.Fold(n.FoldOp.SET, n.Tuple((only,))):
             return _reduce_to_element_set(replace(counted, body=only, sort=SetSort(only.sort)))
-        case n.Fold(n.Op.SET, n.Var(name), (g,)) if name == g.name:
+        case n.Fold(n.FoldOp.SET, n.Var(name), (g,)) if name == g.name:
             part = _find_unconstrained_component(g)
             return None if part is None else replace(counted, body=part, sort=SetSort(part.sort))
         case n.Expr(sort=SetSort(of)) if not isinstance(counted, n.Fold):
             g = n.Generator("counted record", of, counted, None)
-            return _reduce_to_element_set(n.Fold(n.Op.SET, n.Var(g.name, of), (g,), counted.sort))
+            return _reduce_to_element_set(
+                n.Fold(n.FoldOp.SET, n.Var(g.name, of), (g,), counted.sort)
+            )
         case _:
             return None
 
@@ -102,12 +104,12 @@ def _find_unconstrained_component(g: n.Generator) -> n.Expr | None:
     whole: n.Expr = n.Var(g.name, g.sort)
     for test in tests:
         if isinstance(test, n.IsRecord) and test.of == whole and whole.sort != test.record:
-            whole = n.As(whole, test.record)
+            whole = n.Cast(whole, test.record)
     parts: list[n.Expr] = []
     if isinstance(whole.sort, RecordSort):
         parts = [n.Attr(whole, name, sort) for name, sort in whole.sort.fields]
     elif isinstance(whole.sort, TupleSort):
-        parts = [n.Item(whole, i, sort) for i, sort in enumerate(whole.sort.items)]
+        parts = [n.TupleItem(whole, i, sort) for i, sort in enumerate(whole.sort.items)]
     fixed = [
         side.of if isinstance(side, n.Some) else side
         for test in tests

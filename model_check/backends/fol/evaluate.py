@@ -136,7 +136,7 @@ class SymbolicEvaluator:
         match e:
             case n.Literal():
                 return self._evaluate_literal(e)
-            case n.First():
+            case n.LeastElement():
                 return self.signature.least_element(e.sort)
             case n.Var():
                 if e.name not in env.names:
@@ -146,7 +146,7 @@ class SymbolicEvaluator:
                 return env.names[e.name]
             case n.Field():
                 return env.fields[e.name]
-            case n.After():
+            case n.NextField():
                 if env.after is None:
                     raise InternalError(f"{e.span}: no state after a step here")
                 return env.after[e.name]
@@ -158,11 +158,11 @@ class SymbolicEvaluator:
                 return self._evaluate_attribute(e, env)
             case n.IsRecord():
                 return _record_class_test_formula(self.evaluate(e.of, env), e.record)
-            case n.As():
+            case n.Cast():
                 return self._narrow_union(self.evaluate(e.of, env), e.sort)
             case n.Tuple():
                 return TupleValue(tuple(self.evaluate(x, env) for x in e.items))
-            case n.Item():
+            case n.TupleItem():
                 whole = self.evaluate(e.of, env)
                 assert isinstance(whole, TupleValue)
                 return whole.parts[e.index]
@@ -196,16 +196,16 @@ class SymbolicEvaluator:
                 first = self.signature.less_or_equal(e.left.sort, left, right)
                 low, high = (left, right) if isinstance(e, n.Min) else (right, left)
                 return t.ite(first, low, high)
-            case n.Get() | n.Put() | n.Fill() | n.MapOf():
+            case n.MapGet() | n.MapPut() | n.ConstantMap() | n.MapComprehension():
                 return self._evaluate_map_operation(e, env)
             case n.In():
                 return self.membership_formula(self.evaluate(e.of, env), e.collection, env)
             case (
-                n.With() | n.Without() | n.UnionOf() | n.Intersect() | n.Minus() | n.SetOf()
-                | n.Of() | n.All() | n.Members()
+                n.WithElement() | n.WithoutElement() | n.UnionOf() | n.Intersect() | n.SetMinus()
+                | n.SetOf() | n.ClassFilter() | n.WholeSort() | n.SubsetMembers()
             ):  # fmt: skip
                 return self._evaluate_set_operation(e, env)
-            case n.Within():
+            case n.IsSubset():
                 return subset_formula(
                     self.evaluate_set(e.left, env), self.evaluate_set(e.right, env)
                 )
@@ -213,13 +213,13 @@ class SymbolicEvaluator:
                 if isinstance(e.of.sort, SeqSort):
                     return self.evaluate_sequence(e.of, env).length
                 self.raise_unsupported(e, f"the number of elements of a set, unless {COUNTABLE}")
-            case n.At() | n.Slice() | n.Concat() | n.Seq() | n.Range():
+            case n.SeqItem() | n.Slice() | n.Concat() | n.Seq() | n.Range():
                 return self._evaluate_sequence_operation(e, env)
             case n.Fold():
                 return self._evaluate_fold(e, env)
-            case n.Bind():
+            case n.LetIn():
                 return self.evaluate(e.body, env.with_binding(e.name, self.evaluate(e.value, env)))
-            case n.Count():
+            case n.BagCount():
                 self.raise_unsupported(e, "counting in a bag")
             case n.Call():
                 raise InternalError(f"{e.span}: a helper call was not inlined")
@@ -364,20 +364,20 @@ class SymbolicEvaluator:
 
     # ---------------------------------------------------------------------------------- maps
     def _evaluate_map_operation(
-        self, e: n.Get | n.Put | n.Fill | n.MapOf, env: SymbolicEnvironment
+        self, e: n.MapGet | n.MapPut | n.ConstantMap | n.MapComprehension, env: SymbolicEnvironment
     ) -> Value:
         match e:
-            case n.Get():
+            case n.MapGet():
                 of = self._evaluate_as_map(e.of, env)
                 return of.at(self.evaluate(e.key, env))
-            case n.Put():
+            case n.MapPut():
                 of = self._evaluate_as_map(e.of, env)
                 key, value = self.evaluate(e.key, env), self.evaluate(e.value, env)
                 return MapValue(lambda k: ite_value(values_equal(k, key), value, of.at(k)))
-            case n.Fill():
+            case n.ConstantMap():
                 filled = self.evaluate(e.value, env)
                 return MapValue(lambda _: filled)
-            case n.MapOf():
+            case n.MapComprehension():
                 return self._evaluate_map_comprehension(e, env)
             case _:
                 assert_never(e)
@@ -387,7 +387,7 @@ class SymbolicEvaluator:
         assert isinstance(result, MapValue)
         return result
 
-    def _evaluate_map_comprehension(self, e: n.MapOf, env: SymbolicEnvironment) -> Value:
+    def _evaluate_map_comprehension(self, e: n.MapComprehension, env: SymbolicEnvironment) -> Value:
         def entry_at(key: Value) -> Value:
             parts = key.parts if isinstance(key, TupleValue) and len(e.names) > 1 else (key,)
             names = dict(zip(e.names, parts, strict=True))
@@ -409,15 +409,15 @@ class SymbolicEvaluator:
 
     def _evaluate_set_operation(
         self,
-        e: n.With | n.Without | n.UnionOf | n.Intersect | n.Minus | n.SetOf | n.Of | n.All
-        | n.Members,
+        e: n.WithElement | n.WithoutElement | n.UnionOf | n.Intersect | n.SetMinus | n.SetOf
+        | n.ClassFilter | n.WholeSort | n.SubsetMembers,
         env: SymbolicEnvironment,
     ) -> Value:  # fmt: skip
         match e:
-            case n.With():
+            case n.WithElement():
                 old = self.evaluate_set(e.collection, env)
                 return SetValue(old.root, (*old.added, (t.TRUE, self.evaluate(e.element, env))))
-            case n.Without():
+            case n.WithoutElement():
                 return self._remove_element(
                     self.evaluate_set(e.collection, env), self.evaluate(e.element, env)
                 )
@@ -428,10 +428,10 @@ class SymbolicEvaluator:
             case n.Intersect():
                 left, right = self.evaluate_set(e.left, env), self.evaluate_set(e.right, env)
                 return filter_set(left, lambda v: set_contains(right, v))
-            case n.Minus():
+            case n.SetMinus():
                 left, right = self.evaluate_set(e.left, env), self.evaluate_set(e.right, env)
                 return filter_set(left, lambda v: t.negate(set_contains(right, v)))
-            case n.Of():
+            case n.ClassFilter():
                 record, collection = e.record, self.evaluate_set(e.collection, env)
                 return SetValue(
                     SetMembershipAndElements(
@@ -443,14 +443,14 @@ class SymbolicEvaluator:
                         ),
                     )
                 )
-            case n.All():
+            case n.WholeSort():
                 of = e.of
                 return SetValue(
                     SetMembershipAndElements(
                         lambda _: t.TRUE, lambda: self.signature.families_of_sort(of)
                     )
                 )
-            case n.Members():
+            case n.SubsetMembers():
                 return SetValue(self._quorum_members(as_term(self.evaluate(e.of, env)), e.of.sort))
             case _:
                 assert_never(e)
@@ -536,10 +536,10 @@ class SymbolicEvaluator:
         return result
 
     def _evaluate_sequence_operation(
-        self, e: n.At | n.Slice | n.Concat | n.Seq | n.Range, env: SymbolicEnvironment
+        self, e: n.SeqItem | n.Slice | n.Concat | n.Seq | n.Range, env: SymbolicEnvironment
     ) -> Value:
         match e:
-            case n.At():
+            case n.SeqItem():
                 of, i = self.evaluate_sequence(e.of, env), as_term(self.evaluate(e.index, env))
                 inside = (t.compare("<=", t.int_literal(0), i), t.compare("<", i, of.length))
                 self.add_definedness_obligation(t.conjunction(inside), e)
@@ -602,25 +602,25 @@ class SymbolicEvaluator:
     # ------------------------------------------------------------------------ comprehensions
     def _evaluate_fold(self, e: n.Fold, env: SymbolicEnvironment) -> Value:
         match e.op:
-            case n.Op.ALL:
+            case n.FoldOp.ALL:
                 return self.encode_quantifier(e, e.generators, env)
-            case n.Op.ANY:
+            case n.FoldOp.ANY:
                 return self._abbreviate_existential(
                     e, self.encode_quantifier(e, e.generators, env), env
                 )
-            case n.Op.SET:
+            case n.FoldOp.SET:
                 return self._evaluate_set_comprehension(e, env)
-            case n.Op.LOOP:
+            case n.FoldOp.LOOP:
                 what = (
                     "a local that a loop changes, `max` or `min` of tuples or by a key, "
                     "or a lookup in a dict that may lack keys"
                 )
                 self.raise_unsupported(e, what)
-            case n.Op.SUM:
+            case n.FoldOp.SUM:
                 self.raise_unsupported(e, f"a sum, unless it is a count and {COUNTABLE}")
-            case n.Op.MIN | n.Op.MAX:
+            case n.FoldOp.MIN | n.FoldOp.MAX:
                 return self._evaluate_extremum(e, env)
-            case n.Op.SEQ:
+            case n.FoldOp.SEQ:
                 self.raise_unsupported(e, "a sequence comprehension")
             case _:
                 assert_never(e.op)
@@ -639,7 +639,7 @@ class SymbolicEvaluator:
             for f, inner in self.symbolic_iterations(e.generators, env)
         ]
         unfold = self.definitions.unfold_everywhere if self.definitions else lambda x: x
-        encode = partial(self.extrema.encode, families, e.body.sort, greatest=e.op is n.Op.MAX)
+        encode = partial(self.extrema.encode, families, e.body.sort, greatest=e.op is n.FoldOp.MAX)
         if isinstance(e.default, n.Literal) and e.sort == INT:
             return encode(unfold, default=as_term(self.evaluate(e.default, env)))[1]
         some, found = encode(unfold)
@@ -656,7 +656,7 @@ class SymbolicEvaluator:
             return self.evaluate_formula(e.body, env)
         g, rest = generators[0], generators[1:]
         result = []
-        quantifier = t.forall if e.op is n.Op.ALL else t.exists
+        quantifier = t.forall if e.op is n.FoldOp.ALL else t.exists
         for f in self.element_families(g.domain, env, g.sort):
             inner = env.with_binding(g.name, f.value)
             with self.extend_path_condition(f.guard, f.binders, f.patterns):
@@ -664,7 +664,7 @@ class SymbolicEvaluator:
                 with self.extend_path_condition(where):
                     body = self.encode_quantifier(e, rest, inner)
             result.append(quantifier(f.binders, t.conjunction((f.guard, where)), body, f.patterns))
-        return t.conjunction(result) if e.op is n.Op.ALL else t.disjunction(result)
+        return t.conjunction(result) if e.op is n.FoldOp.ALL else t.disjunction(result)
 
     def _abbreviate_existential(self, e: n.Fold, found: Term, env: SymbolicEnvironment) -> Term:
         """Replace the formula of an ``any`` by its name, if formulas are being named."""

@@ -204,7 +204,7 @@ class _SymbolicExecutor:
                 return self.execute_branch(s, run, path)
             case n.Loop():
                 return self.execute_loop(s, run, path)
-            case n.Choose() | n.Perform() | n.Return():
+            case n.Choose() | n.EffectCall() | n.Return():
                 raise InternalError(f"{s.span}: a statement was not inlined")
             case _:
                 assert_never(s)
@@ -256,17 +256,17 @@ class _SymbolicExecutor:
             own = None
             if isinstance(x, n.Assign):
                 match x.value:
-                    case n.Put(of=n.Field(name=name), key=key) if name == x.field:
+                    case n.MapPut(of=n.Field(name=name), key=key) if name == x.field:
                         if keys.setdefault(name, key) != key:
                             self.ev.raise_unsupported(
                                 x, "a loop that changes one map at two different keys"
                             )
                         own, reads = (name, key) if once else None, [key, x.value.value]
                     case (
-                        n.With(n.Field(name=name), e)
-                        | n.Without(n.Field(name=name), e)
+                        n.WithElement(n.Field(name=name), e)
+                        | n.WithoutElement(n.Field(name=name), e)
                         | n.UnionOf(n.Field(name=name), e)
-                        | n.Minus(n.Field(name=name), e)
+                        | n.SetMinus(n.Field(name=name), e)
                     ) if name == x.field:
                         self.check_updates_commute(s, x.field)
                         reads = [e]
@@ -287,7 +287,7 @@ class _SymbolicExecutor:
         """Refuse a loop in which one iteration may add to a set what another removes."""
         inside = walk.statements_in((s,))
         updates = [x.value for x in inside if isinstance(x, n.Assign) and x.field == field]
-        if len({isinstance(x, n.Without | n.Minus) for x in updates}) > 1:
+        if len({isinstance(x, n.WithoutElement | n.SetMinus) for x in updates}) > 1:
             self.ev.raise_unsupported(s, "a loop that both adds to a set and removes from it")
 
     def check_reads_of_written_fields(
@@ -297,7 +297,7 @@ class _SymbolicExecutor:
         while work:
             x = work.pop()
             match x:
-                case n.Get(of=n.Field(name=name), key=key) if (
+                case n.MapGet(of=n.Field(name=name), key=key) if (
                     own == (name, key) and name not in written
                 ):
                     work.append(key)
@@ -321,7 +321,7 @@ class _SymbolicExecutor:
                         )
             case n.Loop():
                 yield from self.paths_to_effects_in_block(s.body, (*steps, s), env)
-            case n.Let() | n.Choose() | n.Perform() | n.Return():
+            case n.Let() | n.Choose() | n.EffectCall() | n.Return():
                 raise InternalError(f"{s.span}: not here")
             case _:
                 assert_never(s)
@@ -436,10 +436,10 @@ class _SymbolicExecutor:
         self, steps: tuple[_Step, ...], s: n.Assign, old: Value, env: SymbolicEnvironment
     ) -> Value:
         match s.value:
-            case n.Put():
+            case n.MapPut():
                 assert isinstance(old, MapValue)
                 return self.map_after_loop(steps, s.value, old, env)
-            case n.With() | n.Without():
+            case n.WithElement() | n.WithoutElement():
                 element = s.value.element
 
                 def single_elements() -> list[ElementFamily]:
@@ -449,7 +449,7 @@ class _SymbolicExecutor:
                     ]
 
                 return self.set_after_loop(old, single_elements, s.value)
-            case n.UnionOf() | n.Minus():
+            case n.UnionOf() | n.SetMinus():
                 right = s.value.right
 
                 def united_elements() -> list[ElementFamily]:
@@ -469,12 +469,12 @@ class _SymbolicExecutor:
         """Return a set with the elements of all iterations, or without them."""
         assert isinstance(old, SetValue)
         changed = self.ev.make_lazy_set(elements)
-        if isinstance(update, n.Without | n.Minus):
+        if isinstance(update, n.WithoutElement | n.SetMinus):
             return filter_set(old, lambda v: t.negate(set_contains(changed, v)))
         return set_union(old, changed)
 
     def map_after_loop(
-        self, steps: tuple[_Step, ...], e: n.Put, old: MapValue, env: SymbolicEnvironment
+        self, steps: tuple[_Step, ...], e: n.MapPut, old: MapValue, env: SymbolicEnvironment
     ) -> Value:
         """Return the map with the entries that the loop writes. The key determines the
         iteration."""
@@ -522,14 +522,14 @@ class _SymbolicExecutor:
         """Build the formula that a value is in the loop's domain."""
         return (
             t.TRUE
-            if isinstance(s.domain, n.All)
+            if isinstance(s.domain, n.WholeSort)
             else self.ev.membership_formula(value, s.domain, env)
         )
 
 
 def _has_distinct_iterations(s: n.Stmt) -> bool:
     """Return whether no two iterations of a loop have the same element."""
-    if not isinstance(s, n.Loop) or isinstance(s.domain, n.All | n.Range):
+    if not isinstance(s, n.Loop) or isinstance(s.domain, n.WholeSort | n.Range):
         return True
     return not isinstance(s.domain.sort, SeqSort | BagSort)
 

@@ -74,7 +74,7 @@ class ThresholdToQuorumRewriter:
         return result
 
     def _rewrite(self, e: n.Expr) -> n.Expr:
-        if isinstance(e, n.Bind) and _is_error_free_count(e.value):
+        if isinstance(e, n.LetIn) and _is_error_free_count(e.value):
             if {e.name, *_free_names(e.value)}.isdisjoint(walk.bound_names(e.body)):
                 return self._rewrite(_substitute(e.name, e.value, e.body))
         e = walk.map_children(self._rewrite, e)
@@ -106,19 +106,19 @@ def _make_quorum_subset_test(sort: SubsetSort, counted: n.Expr) -> n.Expr:
     quantifiers, so that it must be defined for all its elements."""
     whole, quorum = n.Var("counted set", counted.sort), n.Var("counted quorum", sort)
     member = n.Var("counted member", sort.of)
-    members = n.Generator(member.name, sort.of, n.Members(quorum, SetSort(sort.of)), None)
-    inside = n.Fold(n.Op.ALL, n.In(member, whole), (members,), BOOL)
-    quorums = n.Generator(quorum.name, sort, n.All(sort, SetSort(sort)), None)
-    some = n.Fold(n.Op.ANY, inside, (quorums,), BOOL, span=counted.span)
-    return n.Bind(whole.name, counted, some, BOOL, span=counted.span)
+    members = n.Generator(member.name, sort.of, n.SubsetMembers(quorum, SetSort(sort.of)), None)
+    inside = n.Fold(n.FoldOp.ALL, n.In(member, whole), (members,), BOOL)
+    quorums = n.Generator(quorum.name, sort, n.WholeSort(sort, SetSort(sort)), None)
+    some = n.Fold(n.FoldOp.ANY, inside, (quorums,), BOOL, span=counted.span)
+    return n.LetIn(whole.name, counted, some, BOOL, span=counted.span)
 
 
 # --------------------------------------------------------------------------------------- counts
 def _is_set_size(e: n.Expr) -> bool:
-    if isinstance(e, n.Bind):  # a helper with an argument
+    if isinstance(e, n.LetIn):  # a helper with an argument
         return _is_set_size(e.body)
     return (isinstance(e, n.Size) and isinstance(e.of.sort, SetSort)) or (
-        isinstance(e, n.Fold) and e.op is n.Op.SUM
+        isinstance(e, n.Fold) and e.op is n.FoldOp.SUM
     )
 
 
@@ -138,10 +138,10 @@ def _set_size_operands(e: n.Expr) -> Iterator[n.Expr]:
 
 def _is_whole_sort(counted: n.Expr | None) -> bool:
     match counted:
-        case n.Fold(n.Op.SET, n.Var(name), (n.Generator(bound, _, domain, None),)):
+        case n.Fold(n.FoldOp.SET, n.Var(name), (n.Generator(bound, _, domain, None),)):
             return name == bound and _is_whole_sort(domain)
         case _:
-            return isinstance(counted, n.All)
+            return isinstance(counted, n.WholeSort)
 
 
 def _is_error_free_count(e: n.Expr) -> bool:

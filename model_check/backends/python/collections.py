@@ -49,15 +49,15 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
             x, lambda x: format_connective("or", [_format_in_test(x, name, bag) for name in names])
         )
     match c:
-        case n.Of(collection=inner, record=record) if records_of(e.of.sort) == (record,):
+        case n.ClassFilter(collection=inner, record=record) if records_of(e.of.sort) == (record,):
             return emit_expression(n.In(e.of, inner, span=e.span), f)
         case n.Range():
             return f"({x} in range({emit_expression(c.low, f)}, {emit_expression(c.high, f)}))"
-        case n.All() if not isinstance(e.of.sort, OptionSort):
+        case n.WholeSort() if not isinstance(e.of.sort, OptionSort):
             return format_test_with_known_result(x, True)
         case n.SetOf() if c.items and not bag:
             return f"({x} in {format_tuple([emit_expression(i, f) for i in c.items])})"
-        case n.Members() | n.Fold(op=n.Op.SET):
+        case n.SubsetMembers() | n.Fold(op=n.FoldOp.SET):
             return f"({x} in {emit_iterable(c, f).text})"
         case _ if isinstance(c.sort, SubsetSort):
             return f"({x} in {emit_iterable(c, f).text})"
@@ -70,7 +70,7 @@ def _format_in_test(x: str, collection: str, bag: bool) -> str:
 
 
 @emit_expression.register
-def _emit_bag_count(e: n.Count, f: FunctionBuilder) -> str:
+def _emit_bag_count(e: n.BagCount, f: FunctionBuilder) -> str:
     split, x = f.cells_of_split_field(e.bag), emit_expression(e.element, f)
     names = (
         [emit_expression(e.bag, f)]
@@ -93,7 +93,7 @@ def _emit_size(e: n.Size, f: FunctionBuilder) -> str:
     if split is not None:
         return f"({' + '.join(f'len({name})' for name in split.cell_variables())})"
     match e.of:
-        case n.All():
+        case n.WholeSort():
             return str(f.codec.sort_size(e.of.of))
         case _:
             return f"len({emit_iterable(e.of, f).text})"
@@ -101,17 +101,19 @@ def _emit_size(e: n.Size, f: FunctionBuilder) -> str:
 
 # --------------------------------------------------------------------------- sets and bags
 @emit_expression.register
-def _emit_with_or_without_element(e: n.With | n.Without, f: FunctionBuilder) -> str:
+def _emit_with_or_without_element(e: n.WithElement | n.WithoutElement, f: FunctionBuilder) -> str:
     text = emit_expression(e.collection, f)
     return emit_add_or_remove(e, text, emit_expression(e.element, f), f)
 
 
-def emit_add_or_remove(e: n.With | n.Without, text: str, x: str, f: FunctionBuilder) -> str:
+def emit_add_or_remove(
+    e: n.WithElement | n.WithoutElement, text: str, x: str, f: FunctionBuilder
+) -> str:
     """Emit one set or bag with ``x`` added or removed."""
     if isinstance(e.sort, BagSort):
-        operation = "bag_add" if isinstance(e, n.With) else "bag_remove"
+        operation = "bag_add" if isinstance(e, n.WithElement) else "bag_remove"
     else:
-        operation = "add" if isinstance(e, n.With) else "discard"
+        operation = "add" if isinstance(e, n.WithElement) else "discard"
     return f"{f.module.memo_table(operation)}[{text}, {x}]"
 
 
@@ -124,19 +126,19 @@ def _emit_set_literal(e: n.SetOf, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _emit_whole_sort(e: n.All, f: FunctionBuilder) -> str:
+def _emit_whole_sort(e: n.WholeSort, f: FunctionBuilder) -> str:
     values = f"frozenset({f.codec.all_values(e.of)!r})"
     return f.module.define_table(("all", e.of), f"ALL_{e.of}".upper(), values)
 
 
 @emit_expression.register
-def _emit_subset_members(e: n.Members, f: FunctionBuilder) -> str:
+def _emit_subset_members(e: n.SubsetMembers, f: FunctionBuilder) -> str:
     assert isinstance(e.of.sort, SubsetSort)
     return f"{f.module.subset_member_sets_table(e.of.sort)}[{emit_expression(e.of, f)}]"
 
 
 @emit_expression.register
-def _emit_elements_of_class(e: n.Of, f: FunctionBuilder) -> str:
+def _emit_elements_of_class(e: n.ClassFilter, f: FunctionBuilder) -> str:
     domain = emit_iterable(e, f)
     if f.cells_of_split_field(e.collection) is not None and not domain.pairs:
         return domain.text
@@ -145,7 +147,7 @@ def _emit_elements_of_class(e: n.Of, f: FunctionBuilder) -> str:
 
 # -------------------------------------------------------------------------------- sequences
 @emit_expression.register
-def _emit_sequence_lookup(e: n.At, f: FunctionBuilder) -> str:
+def _emit_sequence_lookup(e: n.SeqItem, f: FunctionBuilder) -> str:
     return f"{emit_expression(e.of, f)}[{_emit_checked_index(e.index, f)}]"
 
 
@@ -191,19 +193,19 @@ def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
     if split is not None:
         return EmittedIterable(f"({', '.join(f'*{x}' for x in split.cell_variables())},)", bag)
     match e:
-        case n.All():
+        case n.WholeSort():
             return EmittedIterable(emit_all_values(e.of, f))
         case n.Range():
             return EmittedIterable(
                 f"range({emit_expression(e.low, f)}, {emit_expression(e.high, f)})"
             )
-        case n.Members():
+        case n.SubsetMembers():
             return emit_iterable(e.of, f)
-        case n.Of():
+        case n.ClassFilter():
             return _emit_class_filter(e, f)
-        case n.Fold(op=n.Op.SET):
+        case n.Fold(op=n.FoldOp.SET):
             return EmittedIterable(f"{{{emit_comprehension(e, f)}}}")
-        case n.Fold(op=n.Op.SEQ):
+        case n.Fold(op=n.FoldOp.SEQ):
             return EmittedIterable(f"[{emit_comprehension(e, f)}]")
         case _ if isinstance(e.sort, SubsetSort):
             return EmittedIterable(
@@ -213,7 +215,7 @@ def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
             return EmittedIterable(emit_expression(e, f), bag)
 
 
-def _emit_class_filter(e: n.Of, f: FunctionBuilder) -> EmittedIterable:
+def _emit_class_filter(e: n.ClassFilter, f: FunctionBuilder) -> EmittedIterable:
     """Emit the iterable of the elements of one record class."""
     bag = isinstance(e.collection.sort, BagSort)
     split = f.cells_of_split_field(e.collection)
@@ -232,12 +234,12 @@ def _emit_class_filter(e: n.Of, f: FunctionBuilder) -> EmittedIterable:
 @emit_expression.register
 def _emit_fold(e: n.Fold, f: FunctionBuilder) -> str:
     match e.op:
-        case n.Op.ALL | n.Op.ANY if is_emptiness_test(e):
+        case n.FoldOp.ALL | n.FoldOp.ANY if is_emptiness_test(e):
             domain = emit_iterable(e.generators[0].domain, f).text
-            return f"(len({domain}) {'>' if e.op is n.Op.ANY else '=='} 0)"
-        case n.Op.ALL | n.Op.ANY:
+            return f"(len({domain}) {'>' if e.op is n.FoldOp.ANY else '=='} 0)"
+        case n.FoldOp.ALL | n.FoldOp.ANY:
             return f"{e.op.value}({emit_comprehension(e, f)})"
-        case n.Op.LOOP:
+        case n.FoldOp.LOOP:
             name, first, rounds = walk.split_loop_fold(e)
             start, over = emit_expression(first, f), emit_iterable(rounds.domain, f)
             elements = f"[x for {over.loop_target('x')} in {over.text}]"
@@ -245,33 +247,33 @@ def _emit_fold(e: n.Fold, f: FunctionBuilder) -> str:
                 parameters = f"{f.bind_local(name)}, {f.bind_local(rounds.name)}"
                 step = f"lambda {parameters}: {emit_expression(e.body, f)}"
             return f"reduce({step}, {elements}, {start})"
-        case n.Op.SUM:
+        case n.FoldOp.SUM:
             return f"sum([{emit_comprehension(e, f)}])"
-        case n.Op.MIN | n.Op.MAX:
+        case n.FoldOp.MIN | n.FoldOp.MAX:
             default = "" if e.default is None else f", default={emit_expression(e.default, f)}"
             return f"{e.op.value}([{emit_comprehension(e, f)}]{default})"
-        case n.Op.SET:
+        case n.FoldOp.SET:
             return f"frozenset({emit_iterable(e, f).text})"
-        case n.Op.SEQ:
+        case n.FoldOp.SEQ:
             return f"tuple({emit_iterable(e, f).text})"
 
 
 @emit_expression.register
-def _emit_map_comprehension(e: n.MapOf, f: FunctionBuilder) -> str:
+def _emit_map_comprehension(e: n.MapComprehension, f: FunctionBuilder) -> str:
     assert isinstance(e.sort, MapSort)
     keys = e.sort.key.items if isinstance(e.sort.key, TupleSort) else (e.sort.key,)
     generators = tuple(
-        n.Generator(name, sort, n.All(sort, SetSort(sort)), None)
+        n.Generator(name, sort, n.WholeSort(sort, SetSort(sort)), None)
         for name, sort in zip(e.names, keys, strict=True)
     )
-    listed = n.Fold(n.Op.SEQ, e.value, generators, SeqSort(e.value.sort), span=e.span)
+    listed = n.Fold(n.FoldOp.SEQ, e.value, generators, SeqSort(e.value.sort), span=e.span)
     return emit_expression(listed, f)
 
 
 def is_emptiness_test(e: n.Fold) -> bool:
     """Return whether a quantifier only tests for emptiness: ``any(True for _ in votes)``."""
     (g, *rest) = e.generators
-    value = e.op is n.Op.ANY
+    value = e.op is n.FoldOp.ANY
     return not rest and g.where is None and isinstance(e.body, n.Literal) and e.body.value is value
 
 
@@ -311,7 +313,7 @@ def hoist_filters(generators: Sequence[n.Generator]) -> list[n.Generator]:
         moved = []
         while (
             parts
-            and isinstance(result[i].domain, n.All)
+            and isinstance(result[i].domain, n.WholeSort)
             and result[i].name not in walk.variable_names(parts[0])
         ):
             moved.append(parts.pop(0))

@@ -37,10 +37,10 @@ def emit_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailureCode) -> None:
             _emit_disjunction_guard(list(e.parts), f, fail)
         case n.Implies():
             _emit_disjunction_guard([n.Not(e.left, span=e.span), e.right], f, fail)
-        case n.Bind():
+        case n.LetIn():
             f.write_line(f"{f.bind_local(e.name)} = {emit_expression(e.value, f)}")
             emit_guard(e.body, f, fail)
-        case n.Fold(op=n.Op.ALL):
+        case n.Fold(op=n.FoldOp.ALL):
             _emit_forall_guard(e, f, fail)
         case n.Fold():
             _emit_exists_guard(e, f, fail)
@@ -50,7 +50,7 @@ def emit_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailureCode) -> None:
 
 def emit_return(e: n.Expr, f: FunctionBuilder) -> None:
     """Emit ``return e``."""
-    while isinstance(e, n.Bind):
+    while isinstance(e, n.LetIn):
         f.write_line(f"{f.bind_local(e.name)} = {emit_expression(e.value, f)}")
         e = e.body
     if e.sort == BOOL and _has_quantifier_loop(e):
@@ -63,9 +63,9 @@ def emit_return(e: n.Expr, f: FunctionBuilder) -> None:
 def _has_quantifier_loop(e: n.Expr) -> bool:
     """Return whether a condition contains a quantifier that can be emitted as a loop."""
     match e:
-        case n.Fold(op=n.Op.ALL):
+        case n.Fold(op=n.FoldOp.ALL):
             return not is_emptiness_test(e)
-        case n.Fold(op=n.Op.ANY):
+        case n.Fold(op=n.FoldOp.ANY):
             return not is_emptiness_test(e) and len(e.generators) == 1  # ``break`` leaves one loop
         case n.And() | n.Or():
             return any(map(_has_quantifier_loop, e.parts))
@@ -73,7 +73,7 @@ def _has_quantifier_loop(e: n.Expr) -> bool:
             return _has_quantifier_loop(e.left) or _has_quantifier_loop(e.right)
         case n.Not():
             return _has_quantifier_loop(e.of)
-        case n.Bind():
+        case n.LetIn():
             return _has_quantifier_loop(e.body)
         case _:
             return False

@@ -231,7 +231,7 @@ class FunctionBuilder:
 
     def cells_of_split_field(self, e: n.Expr) -> FieldSplitByClass | None:
         """Return the cells of a Set or Bag field that is split by class, and otherwise None."""
-        if not isinstance(e, n.Field | n.After) or not self.module.cells.is_split(e.name):
+        if not isinstance(e, n.Field | n.NextField) or not self.module.cells.is_split(e.name):
             return None
         named = self.read_cell if isinstance(e, n.Field) else self.read_next_state_cell
         return FieldSplitByClass(self.module.cells.of_field[e.name], named)
@@ -283,7 +283,7 @@ class FunctionBuilder:
         """Return the cells that an assignment can change."""
         cells = self.module.cells.of_field[s.field]
         value = s.value
-        if len(cells) == 1 or not isinstance(value, n.With | n.Without):
+        if len(cells) == 1 or not isinstance(value, n.WithElement | n.WithoutElement):
             return [c.number for c in cells]
         if not (isinstance(value.collection, n.Field) and value.collection.name == s.field):
             return [c.number for c in cells]

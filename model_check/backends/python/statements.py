@@ -103,7 +103,7 @@ def emit_statement(s: n.Stmt, f: FunctionBuilder) -> None:
         case n.Return():
             assert s.value is not None
             emit_return(s.value, f)
-        case n.Perform():
+        case n.EffectCall():
             raise InternalError(f"{s.span}: `{show_stmt(s)}` was not inlined")
         case _:
             assert_never(s)
@@ -231,7 +231,7 @@ def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) ->
     if split is not None and split.records == [c.record for c in cells]:
         return split.cell_variables()
     match e:
-        case n.With() | n.Without():
+        case n.WithElement() | n.WithoutElement():
             texts = _emit_value_for_each_cell(e.collection, field_name, f)
             changed = records_of(e.element.sort)
             x = emit_expression(e.element, f)
@@ -246,7 +246,7 @@ def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) ->
             return texts
         case n.SetOf(items=()):
             return ["frozenset()"] * len(cells)
-        case n.UnionOf() | n.Minus():
+        case n.UnionOf() | n.SetMinus():
             return _emit_union_or_difference(e, field_name, f)
         case _:
             whole = f.assign_temporary(emit_expression(e, f), "value")
@@ -254,7 +254,7 @@ def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) ->
 
 
 def _emit_union_or_difference(
-    e: n.UnionOf | n.Minus, field_name: str, f: FunctionBuilder
+    e: n.UnionOf | n.SetMinus, field_name: str, f: FunctionBuilder
 ) -> list[str]:
     """Emit a union or difference cell by cell, skipping cells that the right side cannot affect."""
     left = _emit_value_for_each_cell(e.left, field_name, f)

@@ -20,7 +20,7 @@ def _emit_literal(e: n.Literal, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _emit_least_element(e: n.First, f: FunctionBuilder) -> str:
+def _emit_least_element(e: n.LeastElement, f: FunctionBuilder) -> str:
     return "0"
 
 
@@ -30,7 +30,7 @@ def _emit_variable(e: n.Var, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _emit_field(e: n.Field | n.After, f: FunctionBuilder) -> str:
+def _emit_field(e: n.Field | n.NextField, f: FunctionBuilder) -> str:
     cells = f.module.cells.of_field[e.name]
     names = list(map(f.read_cell if isinstance(e, n.Field) else f.read_next_state_cell, cells))
     return f"({' | '.join(names)})" if len(names) > 1 else names[0]
@@ -42,7 +42,7 @@ def _emit_constant(e: n.Constant, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _emit_let_expression(e: n.Bind, f: FunctionBuilder) -> str:
+def _emit_let_expression(e: n.LetIn, f: FunctionBuilder) -> str:
     value = emit_expression(e.value, f)
     with f.scope():
         name = f.bind_local(e.name)
@@ -108,8 +108,8 @@ def push_negation(e: n.Expr) -> n.Expr:
             return e.of
         case n.Literal(value=bool()):
             return replace(e, value=not e.value)
-        case n.Fold(op=n.Op.ALL | n.Op.ANY):
-            other = n.Op.ANY if e.op is n.Op.ALL else n.Op.ALL
+        case n.Fold(op=n.FoldOp.ALL | n.FoldOp.ANY):
+            other = n.FoldOp.ANY if e.op is n.FoldOp.ALL else n.FoldOp.ALL
             return replace(e, op=other, body=push_negation(e.body))
         case _:
             return n.Not(e, span=e.span)
@@ -118,7 +118,7 @@ def push_negation(e: n.Expr) -> n.Expr:
 # ---------------------------------------------------------------------------------- numbers
 _OPERATORS = {
     n.Lt: "<", n.Le: "<=", n.Add: "+", n.Concat: "+", n.Sub: "-", n.Mul: "*",
-    n.Div: "//", n.Mod: "%", n.UnionOf: "|", n.Intersect: "&", n.Minus: "-", n.Within: "<=",
+    n.Div: "//", n.Mod: "%", n.UnionOf: "|", n.Intersect: "&", n.SetMinus: "-", n.IsSubset: "<=",
 }  # fmt: skip
 
 
@@ -134,13 +134,13 @@ def _emit_binary_operator(
     | n.Mod
     | n.UnionOf
     | n.Intersect
-    | n.Minus
-    | n.Within,
+    | n.SetMinus
+    | n.IsSubset,
     f: FunctionBuilder,
 ) -> str:
     left = emit_expression(e.left, f)
     sums = isinstance(e, n.Add | n.Sub) and isinstance(e.left, n.Add | n.Sub)
-    if sums or (type(e.left) is type(e) and not isinstance(e, n.Lt | n.Le | n.Within)):
+    if sums or (type(e.left) is type(e) and not isinstance(e, n.Lt | n.Le | n.IsSubset)):
         left = left[1:-1]  # a chain needs one pair of brackets
     return f"({left} {_OPERATORS[type(e)]} {emit_expression(e.right, f)})"
 
@@ -190,9 +190,9 @@ def _emit_record_class_test(e: n.IsRecord, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _emit_cast(e: n.As | n.Some | n.Unwrap, f: FunctionBuilder) -> str:
+def _emit_cast(e: n.Cast | n.Some | n.Unwrap, f: FunctionBuilder) -> str:
     if f.unguarded and not isinstance(e, n.Some):
-        tags = tuple(f.codec.tags[r] for r in records_of(e.sort)) if isinstance(e, n.As) else ()
+        tags = tuple(f.codec.tags[r] for r in records_of(e.sort)) if isinstance(e, n.Cast) else ()
         return f"check_narrowing({emit_expression(e.of, f)}, {tags})"
     if isinstance(e, n.Unwrap) and e.passed_on:
         at = e.span.file, e.span.line, e.span.column, e.span.end_line, e.span.end_column
@@ -206,7 +206,7 @@ def _emit_tuple_or_sequence(e: n.Tuple | n.Seq, f: FunctionBuilder) -> str:
 
 
 @emit_expression.register
-def _emit_tuple_item(e: n.Item, f: FunctionBuilder) -> str:
+def _emit_tuple_item(e: n.TupleItem, f: FunctionBuilder) -> str:
     return f"{emit_expression(e.of, f)}[{e.index}]"
 
 
@@ -217,18 +217,18 @@ def _emit_none_test(e: n.IsNone, f: FunctionBuilder) -> str:
 
 # ------------------------------------------------------------------------------------- maps
 @emit_expression.register
-def _emit_map_lookup(e: n.Get, f: FunctionBuilder) -> str:
+def _emit_map_lookup(e: n.MapGet, f: FunctionBuilder) -> str:
     return f"{emit_expression(e.of, f)}[{emit_key_index(e.key, e.of.sort, f)}]"
 
 
 @emit_expression.register
-def _emit_map_update(e: n.Put, f: FunctionBuilder) -> str:
+def _emit_map_update(e: n.MapPut, f: FunctionBuilder) -> str:
     of, key = emit_expression(e.of, f), emit_key_index(e.key, e.of.sort, f)
     return f"{f.module.memo_table('put')}[{of}, {key}, {emit_expression(e.value, f)}]"
 
 
 @emit_expression.register
-def _emit_constant_map(e: n.Fill, f: FunctionBuilder) -> str:
+def _emit_constant_map(e: n.ConstantMap, f: FunctionBuilder) -> str:
     assert isinstance(e.sort, MapSort)
     return f"({emit_expression(e.value, f)},) * {f.codec.sort_size(e.sort.key)}"
 

@@ -173,7 +173,7 @@ class ActionEncoder(ExpressionEncoder):
                         there, s.body, bound, names, state, enabled
                     )
                 return enabled, names, state
-            case n.Choose() | n.Perform() | n.Return():
+            case n.Choose() | n.EffectCall() | n.Return():
                 raise InternalError(f"{type(s).__name__} is not expected here")
             case _:
                 assert_never(s)

@@ -39,7 +39,7 @@ class InputAnalysis(dict[int, ExpressionInputs]):
         bound = _bound_names(e)
         names = [*bound, e.name] if isinstance(e, n.Var) else [*bound]
         fields = [e.name] if isinstance(e, n.Field) else []
-        after = [e.name] if isinstance(e, n.After) else []
+        after = [e.name] if isinstance(e, n.NextField) else []
         form = _node_signature(e)
         for part in walk.children(e):
             inner = self.inputs_of(part)
@@ -58,9 +58,9 @@ def _bound_names(e: n.Expr) -> Sequence[str]:
     match e:
         case n.Fold():
             return [g.name for g in e.generators]
-        case n.MapOf():
+        case n.MapComprehension():
             return e.names
-        case n.Bind():
+        case n.LetIn():
             return [e.name]
         case _:
             return ()
@@ -69,9 +69,9 @@ def _bound_names(e: n.Expr) -> Sequence[str]:
 def _node_signature(e: n.Expr) -> list[object]:
     """Return a node's own attributes, without its children, variable names and span."""
     match e:
-        case n.Var() | n.Bind():
+        case n.Var() | n.LetIn():
             return [type(e), e.sort]
-        case n.MapOf():
+        case n.MapComprehension():
             return [type(e), e.sort, len(e.names)]
         case n.Fold():
             return [type(e), e.sort, e.op, tuple((g.sort, g.where is None) for g in e.generators)]

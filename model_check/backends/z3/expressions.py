@@ -45,7 +45,7 @@ OPERATORS: dict[type[n.Expr], Callable[[Value, Value], Value]] = {
     n.Concat: add, n.Eq: eq, n.Lt: lt, n.Le: le,
 }  # fmt: skip
 
-SIMPLE = {n.Literal, n.First, n.Field, n.After}
+SIMPLE = {n.Literal, n.LeastElement, n.Field, n.NextField}
 """The nodes that are faster to evaluate than to memoise."""
 
 
@@ -139,18 +139,18 @@ class ExpressionEncoder:
         match e:
             case n.Literal():
                 return values.constant(e.sort, e.value)
-            case n.First():
+            case n.LeastElement():
                 return values.constant(e.sort, 0)
             case n.Var():
                 return names[e.name]
             case n.Field():
                 return state[e.name]
-            case n.After():
+            case n.NextField():
                 assert self._after is not None
                 return self._after[e.name]
             case n.Fold():
                 return self._encode_fold(e, names, state)
-            case n.Bind():
+            case n.LetIn():
                 bound = {**names, e.name: self.encode(e.value, names, state)}
                 return self.encode(e.body, bound, state)
             case n.Constant():
@@ -166,7 +166,7 @@ class ExpressionEncoder:
                 tag = self.codec.tags[e.record]
                 found = self.encode_as_cases(e.of, names, state)
                 return circuit.or_all(c for v, c in found.items() if v[0] == tag)
-            case n.As():  # other classes may have fields of the same name, and of other sorts
+            case n.Cast():  # other classes may have fields of the same name, and of other sorts
                 tags = {self.codec.tags[r] for r in records_of(e.sort)}
                 return {
                     v: c
@@ -175,7 +175,7 @@ class ExpressionEncoder:
                 }
             case n.Some():
                 return self.encode_as_cases(e.of, names, state)
-            case n.Item():
+            case n.TupleItem():
                 found = self.encode_as_cases(e.of, names, state)
                 return values.from_cases(e.sort, values.map_cases(found, lambda v: v[e.index]))
             case n.Unwrap():
@@ -223,12 +223,12 @@ class ExpressionEncoder:
                     self.record_error(y.get(0, FALSE))
                     y = {v: c for v, c in y.items() if v != 0}
                 return values.map_case_pairs(x, y, OPERATORS[type(e)])
-            case n.Get():
+            case n.MapGet():
                 assert isinstance(e.of.sort, MapSort)
                 entries = self.encode(e.of, names, state)
                 keys = self._encode_key_index(e.key, e.of.sort, names, state) if entries else {}
                 return values.mux([(c, entries[i]) for i, c in keys.items()], e.sort)
-            case n.Put():
+            case n.MapPut():
                 assert isinstance(e.sort, MapSort)
                 entries = list(self.encode(e.of, names, state))
                 keys = self._encode_key_index(e.key, e.sort, names, state) if entries else {}
@@ -236,17 +236,17 @@ class ExpressionEncoder:
                 for i, c in keys.items():
                     entries[i] = values.ite(c, value, entries[i], e.sort.value)
                 return tuple(entries)
-            case n.Fill():
+            case n.ConstantMap():
                 assert isinstance(e.sort, MapSort)
                 value = self._encode_as_sort(e.value, e.sort.value, names, state)
                 return (value,) * len(self.codec.all_values(e.sort.key))
-            case n.MapOf():
+            case n.MapComprehension():
                 return self._encode_map_comprehension(e, names, state)
             case n.In():
                 return self._encode_membership(e, names, state)
-            case n.With() | n.Without():
+            case n.WithElement() | n.WithoutElement():
                 return self._encode_add_or_remove(e, names, state)
-            case n.Count():
+            case n.BagCount():
                 return self._encode_bag_count(e, names, state)
             case n.UnionOf():
                 left, right = self.encode(e.left, names, state), self.encode(e.right, names, state)
@@ -257,12 +257,12 @@ class ExpressionEncoder:
             case n.Intersect():
                 left, right = self.encode(e.left, names, state), self.encode(e.right, names, state)
                 return {x: circuit.and_(c, right[x]) for x, c in left.items() if x in right}
-            case n.Minus():
+            case n.SetMinus():
                 left, right = self.encode(e.left, names, state), self.encode(e.right, names, state)
                 return {
                     x: circuit.and_(c, circuit.negate(right.get(x, FALSE))) for x, c in left.items()
                 }
-            case n.Within():
+            case n.IsSubset():
                 left, right = self.encode(e.left, names, state), self.encode(e.right, names, state)
                 return circuit.and_all(
                     circuit.or_(circuit.negate(c), right.get(x, FALSE)) for x, c in left.items()
@@ -271,13 +271,13 @@ class ExpressionEncoder:
                 return self._encode_set_literal(e, names, state)
             case n.Size():
                 return self._encode_size(e, names, state)
-            case n.At():
+            case n.SeqItem():
                 return self._encode_sequence_lookup(e, names, state)
             case n.Slice():
                 return self._encode_slice(e, names, state)
             case n.Seq():
                 return self._encode_tuple((), e.items, names, state)
-            case n.All():
+            case n.WholeSort():
                 return dict.fromkeys(self.codec.all_values(e.of), TRUE)
             case n.Range():
                 x, y = (
@@ -285,14 +285,14 @@ class ExpressionEncoder:
                     self.encode_as_cases(e.high, names, state),
                 )
                 return values.map_case_pairs(x, y, lambda v, w: tuple(range(v, w)))
-            case n.Members():
+            case n.SubsetMembers():
                 assert isinstance(e.of.sort, SubsetSort)
                 members = self.codec.subset_members(e.of.sort)
                 found = self.encode_as_cases(e.of, names, state)
                 return values.from_cases(
                     e.sort, values.map_cases(found, lambda v: frozenset(members[v]))
                 )
-            case n.Of():
+            case n.ClassFilter():
                 tag = self.codec.tags[e.record]
                 return {
                     x: c
@@ -386,7 +386,9 @@ class ExpressionEncoder:
         found = self.encode_as_cases(e, names, state)
         return self.values.map_cases(found, lambda v: self.codec.key_index(sort.key, v))
 
-    def _encode_map_comprehension(self, e: n.MapOf, names: Names, state: State) -> Guarded:
+    def _encode_map_comprehension(
+        self, e: n.MapComprehension, names: Names, state: State
+    ) -> Guarded:
         assert isinstance(e.sort, MapSort)
         sorts = getattr(e.sort.key, "items", (e.sort.key,))
         entries = []
@@ -414,12 +416,14 @@ class ExpressionEncoder:
             case _:
                 return self.values.relation_literal(x, held, lambda v, s: v in s)
 
-    def _encode_add_or_remove(self, e: n.With | n.Without, names: Names, state: State) -> Guarded:
+    def _encode_add_or_remove(
+        self, e: n.WithElement | n.WithoutElement, names: Names, state: State
+    ) -> Guarded:
         """Encode adding an element to, or removing it from, a set or bag."""
         circuit = self.circuit
         held = dict(self.encode(e.collection, names, state))
         x = self.encode_as_cases(e.element, names, state)
-        adds = isinstance(e, n.With)
+        adds = isinstance(e, n.WithElement)
         if isinstance(e.sort, SetSort):
             for v, c in x.items():
                 old = held.get(v, FALSE)
@@ -433,7 +437,7 @@ class ExpressionEncoder:
             held[v] = self.values.ite(c, changed, old, INT)
         return held
 
-    def _encode_bag_count(self, e: n.Count, names: Names, state: State) -> Cases:
+    def _encode_bag_count(self, e: n.BagCount, names: Names, state: State) -> Cases:
         held = self.encode(e.bag, names, state)
         x = self.encode_as_cases(e.element, names, state)
         zero: Cases = {0: TRUE}
@@ -473,7 +477,7 @@ class ExpressionEncoder:
             case _:
                 return self.values.map_cases(held, len)
 
-    def _encode_sequence_lookup(self, e: n.At, names: Names, state: State) -> Guarded:
+    def _encode_sequence_lookup(self, e: n.SeqItem, names: Names, state: State) -> Guarded:
         s, i = self.encode_as_cases(e.of, names, state), self.encode_as_cases(e.index, names, state)
         parts: dict[Value, list[Literal]] = {}
         for v, k, lit in self.values.case_pairs(s, i):
@@ -509,7 +513,7 @@ class ExpressionEncoder:
         held = self.encode(domain, names, state)
         match domain.sort:
             case SetSort():
-                order = sorted(held) if isinstance(domain, n.Members) else held
+                order = sorted(held) if isinstance(domain, n.SubsetMembers) else held
                 yield from [(v, held[v]) for v in order if held[v] != FALSE]
             case BagSort():
                 no = self.circuit.negate
@@ -545,27 +549,27 @@ class ExpressionEncoder:
     def _encode_fold(self, e: n.Fold, names: Names, state: State) -> Guarded:
         circuit = self.circuit
         match e.op:
-            case n.Op.ALL:
+            case n.FoldOp.ALL:
                 return circuit.negate(self._encode_witness_exists(e, names, state))
-            case n.Op.ANY:
+            case n.FoldOp.ANY:
                 return self._encode_witness_exists(e, names, state)
-            case n.Op.SET:
+            case n.FoldOp.SET:
                 return self._encode_set_of_body_values(e, names, state)
-            case n.Op.LOOP:
+            case n.FoldOp.LOOP:
                 name, first, rounds = split_loop_fold(e)
                 carried = self.encode(first, names, state)
                 for bound, c in self.guarded_bindings((rounds,), names, state):
                     after = self.encode(e.body, {**bound, name: carried}, state)
                     carried = self.values.ite(c, after, carried, e.sort)
                 return carried
-            case n.Op.SUM:
+            case n.FoldOp.SUM:
                 total: Cases = {0: TRUE}
                 for bound, c in self.guarded_bindings(e.generators, names, state):
                     value = self.encode_as_cases(e.body, bound, state)
                     part = self.values.ite(c, value, {0: TRUE}, INT)
                     total = self.values.map_case_pairs(total, part, add)
                 return total
-            case n.Op.SEQ:
+            case n.FoldOp.SEQ:
                 result: Cases = {(): TRUE}
                 for bound, c in self.guarded_bindings(e.generators, names, state):
                     value = self.values.map_cases(
@@ -574,7 +578,7 @@ class ExpressionEncoder:
                     part = self.values.ite(c, value, {(): TRUE}, SeqSort(INT))
                     result = self.values.map_case_pairs(result, part, add)
                 return result
-            case n.Op.MIN | n.Op.MAX:
+            case n.FoldOp.MIN | n.FoldOp.MAX:
                 return self._encode_min_max(e, names, state)
             case _:
                 assert_never(e.op)
@@ -593,7 +597,7 @@ class ExpressionEncoder:
         fixed = all(has_fixed_order(g, symmetric=not self.stops_early) for g in e.generators)
         in_order = fixed and all(
             isinstance(g.domain.sort, SeqSort)
-            or (self.stops_early and isinstance(g.domain, n.All | n.Members))
+            or (self.stops_early and isinstance(g.domain, n.WholeSort | n.SubsetMembers))
             for g in e.generators
         )
         found: list[Literal] = []
@@ -610,7 +614,7 @@ class ExpressionEncoder:
         for bound, c in self.guarded_bindings(e.generators, names, state):
             true = self.encode(e.body, bound, state)
             counted = guard_errors_by_short_circuit(counted)
-            found.append(circuit.and_(c, true if e.op is n.Op.ANY else circuit.negate(true)))
+            found.append(circuit.and_(c, true if e.op is n.FoldOp.ANY else circuit.negate(true)))
             if fixed and found[-1] == TRUE:  # in another order, the rest would come first
                 break
         guard_errors_by_short_circuit(counted)
@@ -622,7 +626,7 @@ class ExpressionEncoder:
         present = self._encode_set_of_body_values(e, names, state)
         result: Cases = {}
         none_better = TRUE
-        for v in sorted(present, reverse=e.op is n.Op.MAX):
+        for v in sorted(present, reverse=e.op is n.FoldOp.MAX):
             result[v] = circuit.and_(none_better, present[v])
             none_better = circuit.and_(none_better, circuit.negate(present[v]))
         if e.default is None:

@@ -236,7 +236,9 @@ class ActionWriter:
         changes = list(self.updates_of_iteration(loop.body, scope.bind(**{loop.name: made}), ()))
         twins = list(self.updates_of_iteration(loop.body, scope.bind(**{loop.name: other}), ()))
         over = (
-            None if isinstance(loop.domain, n.All) else self.w.write_element_set(loop.domain, scope)
+            None
+            if isinstance(loop.domain, n.WholeSort)
+            else self.w.write_element_set(loop.domain, scope)
         )
         for change, twin in zip(changes, twins, strict=True):
             before = scope.fields.get(change.field, change.field)
@@ -267,11 +269,11 @@ class ActionWriter:
                     asked = self.w.write(test, scope)
                     yield from self.updates_of_iteration(then, scope, (*tests, asked))
                     yield from self.updates_of_iteration(orelse, scope, (*tests, f"~{asked}"))
-                case n.Assign(field, n.Put(n.Field(), key, value)):
+                case n.Assign(field, n.MapPut(n.Field(), key, value)):
                     if (read - {field}) & changed:
                         raise Unsupported("cannot export a loop that reads a field it has changed")
                     yield _LoopUpdate(field, key, value, scope, tests)
-                case n.Assign(field, n.With(n.Field(), element)):
+                case n.Assign(field, n.WithElement(n.Field(), element)):
                     yield _LoopUpdate(field, None, element, scope, tests)
                 case _:
                     raise Unsupported("can only export loops that set map entries or add to sets")
@@ -340,7 +342,7 @@ def has_independent_iterations(loop: n.Loop, scope: Scope) -> bool:
     for x in inside:
         if (
             isinstance(x, n.Assign)
-            and isinstance(x.value, n.With)
+            and isinstance(x.value, n.WithElement)
             and isinstance(x.value.sort, BagSort)
         ):
             parts = (

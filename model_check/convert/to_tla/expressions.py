@@ -153,13 +153,13 @@ class ExpressionWriter:
         match e:
             case n.Literal(value, sort):
                 return self.write_literal(value, sort)
-            case n.First():
+            case n.LeastElement():
                 return "0"
             case n.Var(name):
                 return scope.locals[name]
             case n.Field(name):
                 return scope.fields.get(name, name)
-            case n.After(name):
+            case n.NextField(name):
                 return f"{name}'"
             case n.Constant(name):
                 return self.names.constants[name]
@@ -172,11 +172,11 @@ class ExpressionWriter:
                 return f"{self.write(of, scope)}.{name}"
             case n.IsRecord(of, record):
                 return f'({self.write(of, scope)}.type = "{record.name}")'
-            case n.As(of) | n.Some(of) | n.Unwrap(of) | n.Members(of):
+            case n.Cast(of) | n.Some(of) | n.Unwrap(of) | n.SubsetMembers(of):
                 return self.write(of, scope)
             case n.Tuple(items) | n.Seq(items):
                 return "<<" + ", ".join(self.write(i, scope) for i in items) + ">>"
-            case n.Item(of, index):
+            case n.TupleItem(of, index):
                 return f"{self.write(of, scope)}[{index + 1}]"
             case n.IsNone(of):
                 return f"({self.write(of, scope)} = {NOTHING})"
@@ -231,31 +231,31 @@ class ExpressionWriter:
                     self.write(left, scope),
                     self.write(right, scope),
                 )
-            case n.Get(of, key):
+            case n.MapGet(of, key):
                 return f"{self.write(of, scope)}[{self.write_key(key, scope)}]"
-            case n.Put():
+            case n.MapPut():
                 return self.write_except(e, scope)
-            case n.Fill(value, sort):
+            case n.ConstantMap(value, sort):
                 assert isinstance(sort, MapSort)
                 over = self.write_sort(sort.key)
                 return f"[{self.fresh_name('k', scope)} \\in {over} |-> {self.write(value, scope)}]"
-            case n.MapOf(names, value, sort):
+            case n.MapComprehension(names, value, sort):
                 return self.write_map_comprehension(names, value, sort, scope)
             case n.In(of, collection):
                 return f"({self.write(of, scope)} \\in {self.write_element_set(collection, scope)})"
-            case n.With(collection, element):
+            case n.WithElement(collection, element):
                 return self.write_add_or_remove("\\cup", "(+)", collection, element, scope)
-            case n.Without(collection, element):
+            case n.WithoutElement(collection, element):
                 return self.write_add_or_remove("\\", "(-)", collection, element, scope)
-            case n.Count(bag, element):
+            case n.BagCount(bag, element):
                 return f"CopiesIn({self.write(element, scope)}, {self.write(bag, scope)})"
             case n.UnionOf(left, right):
                 return self.write_infix(" \\cup ", (left, right), scope)
             case n.Intersect(left, right):
                 return self.write_infix(" \\cap ", (left, right), scope)
-            case n.Minus(left, right):
+            case n.SetMinus(left, right):
                 return self.write_infix(" \\ ", (left, right), scope)
-            case n.Within(left, right):
+            case n.IsSubset(left, right):
                 return self.write_infix(" \\subseteq ", (left, right), scope)
             case n.SetOf(items, BagSort()):
                 inner = ", ".join(self.write(i, scope) for i in items)
@@ -264,7 +264,7 @@ class ExpressionWriter:
                 return "{" + ", ".join(self.write(i, scope) for i in items) + "}"
             case n.Size(of):
                 return self.write_size(of, scope)
-            case n.At(of, index):
+            case n.SeqItem(of, index):
                 return f"{self.write(of, scope)}[{self.plus_one(index, scope)}]"
             case n.Slice(of, low, high):
                 text = self.write(of, scope)
@@ -273,17 +273,17 @@ class ExpressionWriter:
                 return self.call_helper("Slice", text, first, last)
             case n.Concat(left, right):
                 return self.write_infix(" \\o ", (left, right), scope)
-            case n.All(of):
+            case n.WholeSort(of):
                 return self.write_sort(of)
             case n.Range(low, high):
                 return f"({self.write(low, scope)}..{self.minus_one(high, scope)})"
-            case n.Of(collection, record):
+            case n.ClassFilter(collection, record):
                 name = self.fresh_name("m", scope)
                 over = self.write_element_set(collection, scope)
                 return f'{{{name} \\in {over} : {name}.type = "{record.name}"}}'
             case n.Fold():
                 return self.write_fold(e, scope)
-            case n.Bind(name, value, body):
+            case n.LetIn(name, value, body):
                 made = self.fresh_name(name, scope)
                 self.soft.add(made)
                 inner = self.write(body, scope.bind(**{name: made}))
@@ -312,7 +312,7 @@ class ExpressionWriter:
             return ", ".join(self.write(i, scope) for i in key.items)
         return self.write(key, scope)
 
-    def write_except(self, e: n.Put, scope: Scope) -> str:
+    def write_except(self, e: n.MapPut, scope: Scope) -> str:
         """Write a map update as an EXCEPT. Of several updates to one entry, the last one wins."""
         entry = f"![{self.write_key(e.key, scope)}] = {self.write(e.value, scope)}"
         return f"[{self.write(e.of, scope)} EXCEPT {entry}]"
@@ -363,24 +363,24 @@ class ExpressionWriter:
     # ----------------------------------------------------------------------------- quantifiers
     def write_fold(self, e: n.Fold, scope: Scope) -> str:
         match e.op:
-            case n.Op.ALL:
+            case n.FoldOp.ALL:
                 return self.write_quantifier("\\A", " => ", e, scope)
-            case n.Op.ANY:
+            case n.FoldOp.ANY:
                 return self.write_quantifier("\\E", " /\\ ", e, scope)
-            case n.Op.SET:
+            case n.FoldOp.SET:
                 return self.write_set_comprehension(e.body, e.generators, scope)
-            case n.Op.MIN | n.Op.MAX:
+            case n.FoldOp.MIN | n.FoldOp.MAX:
                 values = self.write_set_comprehension(e.body, e.generators, scope)
-                name = "Least" if e.op is n.Op.MIN else "Greatest"
+                name = "Least" if e.op is n.FoldOp.MIN else "Greatest"
                 found = self.call_helper(name, values)
                 if e.default is None:
                     return found
                 return f"(IF {values} = {{}} THEN {self.write(e.default, scope)} ELSE {found})"
-            case n.Op.LOOP:
+            case n.FoldOp.LOOP:
                 raise InternalError(f"{e.span}: helpers are exported as they are written")
-            case n.Op.SUM:
+            case n.FoldOp.SUM:
                 return self.write_sum(e, scope)
-            case n.Op.SEQ:
+            case n.FoldOp.SEQ:
                 return self.write_sequence_comprehension(e, scope)
 
     def write_quantifier(self, sign: str, link: str, e: n.Fold, scope: Scope) -> str:
@@ -475,7 +475,7 @@ class ExpressionWriter:
             at = self.fresh_name("i", scope)
             low, high = (self.write(x, scope.bind(**{f"#{at}": at})) for x in (e.low, e.high))
             return f"[{at} \\in 1..({high} - {low}) |-> {low} + {at} - 1]"
-        if isinstance(e, n.All) and isinstance(e.of, EnumSort):
+        if isinstance(e, n.WholeSort) and isinstance(e.of, EnumSort):
             return f"<<{self.write_sort(e.of)[1:-1]}>>"
         return (
             self.write(e, scope)

@@ -85,7 +85,7 @@ class _AllValuesBuilder:
             sets = (self.values_of_union_member(part, sort) for part in parts)
             return reduce(lambda a, b: n.UnionOf(a, b, ir.SetSort(sort), span=at), sets)
         if kind is not str and isinstance(sort, ir.ElementSort | ir.SubsetSort | ir.EnumSort):
-            return n.All(sort, ir.SetSort(sort), span=at)
+            return n.WholeSort(sort, ir.SetSort(sort), span=at)
         if origin is frozenset:
             return build_subsets(
                 self.m, self.node, self.values_of(parts[0]), self.sort_of(parts[0])
@@ -113,7 +113,9 @@ class _AllValuesBuilder:
         item = make(tuple(x for x, _ in loops))
         if not loops:
             return n.SetOf((item,), ir.SetSort(sort), span=self.at)
-        return n.Fold(n.Op.SET, item, tuple(g for _, g in loops), ir.SetSort(sort), span=self.at)
+        return n.Fold(
+            n.FoldOp.SET, item, tuple(g for _, g in loops), ir.SetSort(sort), span=self.at
+        )
 
     def sequences(self, of: Any, sort: ir.SeqSort, max_length: n.Expr) -> n.Expr:
         at = self.at
@@ -124,7 +126,7 @@ class _AllValuesBuilder:
         row, rows = self.fresh_generator(
             sort, build_sequences(self.m, self.node, self.values_of(of), sort, length)
         )
-        return n.Fold(n.Op.SET, row, (lengths, rows), ir.SetSort(sort), span=at)
+        return n.Fold(n.FoldOp.SET, row, (lengths, rows), ir.SetSort(sort), span=at)
 
     def fresh_generator(self, sort: ir.Sort, domain: n.Expr) -> tuple[n.Var, n.Generator]:
         name = self.scope.names.fresh("part")

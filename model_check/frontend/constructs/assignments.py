@@ -134,7 +134,7 @@ def _assign_to_target(
             m.declared.changes[id(span)] = InPlaceChange(
                 span, changed, str(field.sort), field, (), ELEMENT, (entry,)
             )
-            return [m.write_field(name, n.Put(field, key, entry, field.sort, span=span), span)]
+            return [m.write_field(name, n.MapPut(field, key, entry, field.sort, span=span), span)]
         case ast.Attribute(value=of) | ast.Subscript(value=ast.Attribute(value=of)) if (
             m.is_next_state_parameter(of, scope)
         ):
@@ -456,7 +456,7 @@ def _split_sequence_for_unpacking(
             rest = m.declared.annotations.register_python_sort(ListSort(of))
             return n.Slice(whole, make_int_literal(i, at), from_end(count - i - 1), rest, span=at)
         index = make_int_literal(i, at) if star is None or i < star else from_end(count - i)
-        return n.At(whole, index, of, span=at)
+        return n.SeqItem(whole, index, of, span=at)
 
     if star is None:
         return n.Eq(size, make_int_literal(count, at), span=at), tuple(map(item, range(count)))

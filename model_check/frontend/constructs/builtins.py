@@ -42,7 +42,13 @@ from .pair_quantifiers import translate_pair_quantifier
 
 __all__ = ["translate_as_set"]
 
-FOLDS = {"all": n.Op.ALL, "any": n.Op.ANY, "sum": n.Op.SUM, "min": n.Op.MIN, "max": n.Op.MAX}
+FOLDS = {
+    "all": n.FoldOp.ALL,
+    "any": n.FoldOp.ANY,
+    "sum": n.FoldOp.SUM,
+    "min": n.FoldOp.MIN,
+    "max": n.FoldOp.MAX,
+}
 
 
 def _called_builtin_name(m: MethodContext, node: ast.Call, scope: Scope) -> str:
@@ -137,7 +143,7 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
             pass
     e = unwrap_with_none_check(translate_expression(m, argument, scope))
     if isinstance(e.sort, ir.SubsetSort):
-        e = n.Members(e, ir.SetSort(e.sort.of), span=e.span)
+        e = n.SubsetMembers(e, ir.SetSort(e.sort.of), span=e.span)
     if isinstance(sort := e.sort, ir.TupleSort):
         e = replace(e, passed_on=True) if isinstance(e, n.Unwrap) else e
         return force_evaluation(e, make_int_literal(len(sort.items), m.span(node)))
@@ -209,18 +215,18 @@ def translate_as_set(
     """Translate an iterable to the set of its elements, as ``frozenset(node)`` does."""
     if isinstance(node, ast.GeneratorExp):
         inner = expect.of if isinstance(expect, ir.SetSort) else None
-        return translate_comprehension(m, n.Op.SET, node, scope, node, inner)
+        return translate_comprehension(m, n.FoldOp.SET, node, scope, node, inner)
     if isinstance(node, ast.Tuple | ast.List) and node.elts:
         result = translate_set_elements(m, node, node.elts, scope, expect)
         m.require_hashable(element_sort_of(result), node)
         return result
     e = translate_iterable(m, node, scope)
     m.require_hashable(element_sort_of(e), node)
-    if isinstance(e, n.All | n.Members):
+    if isinstance(e, n.WholeSort | n.SubsetMembers):
         return replace(e, as_set=True)
     if isinstance(e.sort, ir.SetSort) and m.mutable_field_kind(e) is None:
         return e if type(e.sort) is ir.SetSort else reinterpret_as_sort(e, ir.SetSort(e.sort.of))
-    return make_fold_over_elements(n.Op.SET, e, ir.SetSort(element_sort_of(e)), scope, e.span)
+    return make_fold_over_elements(n.FoldOp.SET, e, ir.SetSort(element_sort_of(e)), scope, e.span)
 
 
 @register_builtin("tuple")
@@ -230,7 +236,7 @@ def translate_tuple_call(
     """Translate ``tuple(... for x in ...)``, which needs ordered domains."""
     (argument,) = m.expect_arguments(node, 1, "tuple")
     if isinstance(argument, ast.GeneratorExp):
-        result = translate_comprehension(m, n.Op.SEQ, argument, scope, node)
+        result = translate_comprehension(m, n.FoldOp.SEQ, argument, scope, node)
         places = [g.iter for g in argument.generators]
         domains = [(g.domain, at) for g, at in zip(result.generators, places, strict=True)]
         e: n.Expr = result
@@ -244,4 +250,4 @@ def translate_tuple_call(
         return n.Slice(e, None, None, ir.SeqSort(e.sort.of), span=e.span)
     if isinstance(e.sort, ir.SeqSort):
         return e
-    return make_fold_over_elements(n.Op.SEQ, e, ir.SeqSort(element_sort_of(e)), scope, e.span)
+    return make_fold_over_elements(n.FoldOp.SEQ, e, ir.SeqSort(element_sort_of(e)), scope, e.span)

@@ -182,7 +182,9 @@ def _translate_field_update(
         None,
         _translate_added_or_removed_element(m, argument, sort.of, f"{kind}[{sort.of}]", scope),
     )
-    value = (n.With if name == "add" else n.Without)(field, element, sort, span=m.span(call))
+    value = (n.WithElement if name == "add" else n.WithoutElement)(
+        field, element, sort, span=m.span(call)
+    )
     write = m.write_field(of.attr, value, m.span(call))
     if test is None or given is None:
         return [write]

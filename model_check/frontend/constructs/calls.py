@@ -261,7 +261,7 @@ def _translate_method_call(
         m.expect_arguments(node, 0, "first")
         sort = m.declared.annotations.element_sort(cls)
         if isinstance(sort, ir.ElementSort) and sort.ordered:
-            return n.First(sort, span=m.span(node))
+            return n.LeastElement(sort, span=m.span(node))
         raise m.no_ordering_error(node, str(sort))
     named = m.resolve_class(func, scope)
     if is_record_class(named):
@@ -333,7 +333,7 @@ def _translate_read_only_method(
                 None,
                 m.coerce(given, element, argument),
             )
-            count = n.Count(of, e, span=m.span(node))
+            count = n.BagCount(of, e, span=m.span(node))
             if test is None:
                 return count
             return n.If(
@@ -359,7 +359,7 @@ def _translate_class_filter(
     record = m.resolve_record(argument, scope, name=".of()", example=example)
     if record not in ir.records_of(element_sort_of(of)):
         raise m.make_error(Diagnostic.NEVER_MEMBER, argument, element=record, collection=shown)
-    return n.Of(of, record, ir.SetSort(record), span=m.span(node))
+    return n.ClassFilter(of, record, ir.SetSort(record), span=m.span(node))
 
 
 # ------------------------------------------------------------------------------- whole fields
@@ -373,7 +373,9 @@ def _translate_collection_constructor(
             raise m.make_error(Diagnostic.KEYWORD_ARGUMENTS, node.keywords[0].value, name=name)
         case "fill", [keys, value], ir.MapSort():
             _check_fill_keys(m, keys, expect, scope)
-            return n.Fill(translate_expression(m, value, scope, expect.value), expect, span=span)
+            return n.ConstantMap(
+                translate_expression(m, value, scope, expect.value), expect, span=span
+            )
         case "Map", [ast.DictComp() as comprehension], ir.MapSort():
             return translate_map_comprehension(m, comprehension, expect, scope, node)
         case "Map", [ast.Dict() as written], _:
@@ -418,7 +420,7 @@ def translate_map_comprehension(
     key = translate_expression(m, comp.key, inner)
     parts = key.items if isinstance(key, n.Tuple) else (key,)
     names = tuple(p.name for p in parts if isinstance(p, n.Var))
-    over = {g.name: g.sort for g in result if isinstance(g.domain, n.All) and g.where is None}
+    over = {g.name: g.sort for g in result if isinstance(g.domain, n.WholeSort) and g.where is None}
     each_once = len(set(names)) == len(parts) == len(result) and key.sort == sort.key
     if not each_once or tuple(over.get(x) for x in names) != wanted:
         letters = "abcdefgh"[: len(wanted)]
@@ -426,7 +428,7 @@ def translate_map_comprehension(
         keys = f"({', '.join(letters)})" if len(wanted) > 1 else letters
         example = f"Map({{{keys}: ... {shown}}})"
         raise m.make_error(Diagnostic.PARTIAL_MAP, comp, key=sort.key, example=example)
-    return n.MapOf(
+    return n.MapComprehension(
         names, translate_expression(m, comp.value, inner, sort.value), sort, span=m.span(node)
     )
 

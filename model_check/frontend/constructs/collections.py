@@ -173,12 +173,12 @@ def translate_subscript(
         case ((ir.MapSort() | DictSort() as sort), key) if not has_unknown_element_sort(sort):
             return make_dict_lookup(m, of, translate_map_key(m, key, sort, scope), scope, span)
         case ir.SeqSort(of=sort), index if sort != NEVER:
-            return n.At(of, translate_index(m, of, index, scope), sort, span=span)
+            return n.SeqItem(of, translate_index(m, of, index, scope), sort, span=span)
         case _, index if (
             i := _resolve_literal_index(index, len(tuple_items(of) or ()))
         ) is not None:
             if isinstance(of.sort, ir.TupleSort):
-                return n.Item(of, i, of.sort.items[i], span=span)
+                return n.TupleItem(of, i, of.sort.items[i], span=span)
             return (tuple_items(of) or ())[i]
         case ir.TupleSort(items=items), part:
             text, last = ast.unparse(part), len(items) - 1
@@ -265,8 +265,8 @@ def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
     x = fresh_variable(scope, "x", found.sort, at)
     value, each = found.element(x), (make_generator(x, domain),)
     if is_ordered_domain(domain):
-        return n.Fold(n.Op.SEQ, value, each, ir.SeqSort(value.sort), span=at)
-    return n.Fold(n.Op.SET, value, each, ir.SetSort(value.sort), span=at)
+        return n.Fold(n.FoldOp.SEQ, value, each, ir.SeqSort(value.sort), span=at)
+    return n.Fold(n.FoldOp.SET, value, each, ir.SetSort(value.sort), span=at)
 
 
 def translate_domain_and_element(
@@ -318,7 +318,7 @@ def translate_domain_and_element(
     e = unwrap_with_none_check(translate_expression(m, node, scope))
     match e.sort:
         case ir.SubsetSort(of=element):
-            return _iterate_over_collection(n.Members(e, ir.SetSort(element), span=span))
+            return _iterate_over_collection(n.SubsetMembers(e, ir.SetSort(element), span=span))
         case ir.SetSort() | ir.BagSort() | ir.SeqSort():
             return _iterate_over_collection(e)
         case ir.TupleSort(items=[first, *rest]) if all(x == first for x in rest):
@@ -353,9 +353,9 @@ def _iterate_over_dict_view(
         return key if part == "keys" else value if part == "values" else make_tuple(key, value)
 
     if total is not None and not isinstance(sort.key, ir.TupleSort):
-        keys = n.All(sort.key, ir.SetSort(sort.key), as_set=True, span=at)
+        keys = n.WholeSort(sort.key, ir.SetSort(sort.key), as_set=True, span=at)
         return TranslatedIterable(
-            keys, sort.key, lambda k: select(k, n.Get(total, k, sort.value, span=at)), keys_of
+            keys, sort.key, lambda k: select(k, n.MapGet(total, k, sort.value, span=at)), keys_of
         )
     pairs = DictSort(sort.key, sort.value)
     if isinstance(sort, ir.MapSort):
@@ -404,7 +404,7 @@ def require_element_sort(m: MethodContext, collection: n.Expr, node: ast.AST) ->
 
 
 def make_fold_over_elements(
-    op: n.Op, collection: n.Expr, sort: ir.Sort, scope: Scope, span: Span
+    op: n.FoldOp, collection: n.Expr, sort: ir.Sort, scope: Scope, span: Span
 ) -> n.Fold:
     """Build the comprehension ``op(x for x in collection)``."""
     name, element = scope.names.fresh("x"), element_sort_of(collection)
@@ -417,12 +417,12 @@ def translate_set_comprehension(
     m: MethodContext, node: ast.SetComp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     inner = expect.of if isinstance(expect, ir.SetSort) else None
-    return translate_comprehension(m, n.Op.SET, node, scope, node, inner)
+    return translate_comprehension(m, n.FoldOp.SET, node, scope, node, inner)
 
 
 def translate_comprehension(
     m: MethodContext,
-    op: n.Op,
+    op: n.FoldOp,
     comprehension: ast.GeneratorExp | ast.SetComp,
     scope: Scope,
     node: ast.AST,
@@ -431,9 +431,9 @@ def translate_comprehension(
     """Translate a comprehension that ``op`` reduces. ``inner`` is the expected element sort."""
     result, scope = translate_generators(m, comprehension.generators, scope)
     span, body = m.span(node), comprehension.elt
-    if op in (n.Op.ALL, n.Op.ANY):
+    if op in (n.FoldOp.ALL, n.FoldOp.ANY):
         return n.Fold(op, translate_condition(m, body, scope), result, ir.BOOL, span=span)
-    if op is n.Op.SUM:
+    if op is n.FoldOp.SUM:
         e = translate_expression(m, body, scope)
         if e.sort == ir.BOOL:
             one, zero = n.Literal(1, ir.INT, span=span), n.Literal(0, ir.INT, span=span)
@@ -443,9 +443,9 @@ def translate_comprehension(
         return n.Fold(op, e, result, ir.INT, span=span)
     e = translate_immutable_value(m, body, scope, inner)
     sort = e.sort
-    if op is n.Op.SET:
+    if op is n.FoldOp.SET:
         sort = ir.SetSort(m.require_hashable(inner or e.sort, body))
-    elif op is n.Op.SEQ:
+    elif op is n.FoldOp.SEQ:
         sort = ir.SeqSort(e.sort)
     return n.Fold(op, e, result, sort, span=span)
 

@@ -77,9 +77,11 @@ def translate_counter(
         x, y = (fresh_variable(scope, name, found.sort, at) for name in "xy")
         key = found.element(x)
         same = make_generator(y, found.domain, n.Eq(found.element(y), key, span=at))
-        pair = make_tuple(key, n.Fold(n.Op.SUM, make_int_literal(1, at), (same,), ir.INT, span=at))
+        pair = make_tuple(
+            key, n.Fold(n.FoldOp.SUM, make_int_literal(1, at), (same,), ir.INT, span=at)
+        )
         sort = use(CounterSort(m.require_hashable(key.sort, argument), ir.INT))
-        return n.Fold(n.Op.SET, pair, (make_generator(x, found.domain),), sort, span=at)
+        return n.Fold(n.FoldOp.SET, pair, (make_generator(x, found.domain),), sort, span=at)
 
     return make_let_expression(scope, make_list(m, argument, scope, None), count_each)
 
@@ -96,7 +98,7 @@ def translate_deep_copy(m: MethodContext, node: ast.Call, scope: Scope) -> n.Exp
     if has_unknown_element_sort(e.sort):
         return e
     x = fresh_variable(scope, DEEP_COPY, e.sort, m.span(node))
-    return n.Bind(x.name, e, x, e.sort, span=x.span)
+    return n.LetIn(x.name, e, x, e.sort, span=x.span)
 
 
 def translate_set_method(

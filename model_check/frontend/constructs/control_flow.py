@@ -219,7 +219,7 @@ def translate_while(m: MethodContext, node: ast.While, scope: Scope) -> list[n.S
 def _make_failing_return(sort: ir.Sort, at: Span) -> n.Stmt:
     """Build a ``return`` that is a run-time error."""
     nothing = n.Seq((), ir.SeqSort(sort), span=at)
-    return n.Return(n.At(nothing, make_int_literal(0, at), sort, span=at), span=at)
+    return n.Return(n.SeqItem(nothing, make_int_literal(0, at), sort, span=at), span=at)
 
 
 @register_statement(ast.Raise)

@@ -113,12 +113,12 @@ def translate_dict_comprehension(
         if x not in parts and key != x and not all(item in parts for item in items):
             if all(is_ordered_domain(x.domain) for x in generators):
                 pair = n.Tuple((key, value), sort.pair_sort, span=at)
-                pairs = n.Fold(n.Op.SEQ, pair, generators, ir.SeqSort(sort.pair_sort), span=at)
+                pairs = n.Fold(n.FoldOp.SEQ, pair, generators, ir.SeqSort(sort.pair_sort), span=at)
                 return _dict_from_ordered_pairs(pairs, sort, scope)
             advice = "use the variables of the comprehension as its key, or fill the dict in a loop"
             raise m.unsupported_error(node.key, "a key that may occur twice", advice)
     return n.Fold(
-        n.Op.SET, n.Tuple((key, value), sort.pair_sort, span=at), generators, sort, span=at
+        n.FoldOp.SET, n.Tuple((key, value), sort.pair_sort, span=at), generators, sort, span=at
     )
 
 
@@ -131,11 +131,13 @@ def _dict_from_ordered_pairs(pairs: n.Expr, sort: DictSort, scope: Scope) -> n.E
         indices = n.Range(
             make_int_literal(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at
         )
-        a, b = (n.At(items, x, sort.pair_sort, span=at) for x in (i, j))
-        same = n.Eq(n.Item(a, 0, sort.key, span=at), n.Item(b, 0, sort.key, span=at), span=at)
+        a, b = (n.SeqItem(items, x, sort.pair_sort, span=at) for x in (i, j))
+        same = n.Eq(
+            n.TupleItem(a, 0, sort.key, span=at), n.TupleItem(b, 0, sort.key, span=at), span=at
+        )
         later = make_generator(j, indices, n.Lt(i, j, span=at))
-        is_last = n.Not(n.Fold(n.Op.ANY, same, (later,), ir.BOOL, span=at), span=at)
-        return n.Fold(n.Op.SET, a, (make_generator(i, indices, is_last),), sort, span=at)
+        is_last = n.Not(n.Fold(n.FoldOp.ANY, same, (later,), ir.BOOL, span=at), span=at)
+        return n.Fold(n.FoldOp.SET, a, (make_generator(i, indices, is_last),), sort, span=at)
 
     return make_let_expression(scope, pairs, last_of_each)
 
@@ -176,8 +178,10 @@ def translate_dict_fromkeys(
     keys, at = translate_domain_and_element(m, keys_node, scope), m.span(node)
     value = translate_immutable_value(m, value_node, scope, wanted and wanted.value)
     m.refuse_repeated_mutable_object(value, value_node, "`{k: ... for k in ...}`")
-    if isinstance(wanted, ir.MapSort) and keys.domain == n.All(wanted.key, ir.SetSort(wanted.key)):
-        return n.Fill(value, wanted, span=at)
+    if isinstance(wanted, ir.MapSort) and keys.domain == n.WholeSort(
+        wanted.key, ir.SetSort(wanted.key)
+    ):
+        return n.ConstantMap(value, wanted, span=at)
     x = fresh_variable(scope, "key", keys.sort, at)
     sort, each = (
         _infer_dict_sort(m, node, keys.element(x), value),
@@ -189,7 +193,11 @@ def translate_dict_fromkeys(
         scope,
         value,
         lambda v: n.Fold(
-            n.Op.SET, n.Tuple((keys.element(x), v), sort.pair_sort, span=at), each, sort, span=at
+            n.FoldOp.SET,
+            n.Tuple((keys.element(x), v), sort.pair_sort, span=at),
+            each,
+            sort,
+            span=at,
         ),
     )
 

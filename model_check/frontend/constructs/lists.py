@@ -102,7 +102,7 @@ def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | N
                 ir.SeqSort(sort.of),
             ):
                 return n.Slice(whole, None, None, sort, span=at)
-        return n.Fold(n.Op.SEQ, value, generators, sort, span=at)
+        return n.Fold(n.FoldOp.SEQ, value, generators, sort, span=at)
     repeats = any(
         isinstance(g.domain.sort, ir.SeqSort) and not isinstance(g.domain, n.Range)
         for g in generators
@@ -112,7 +112,9 @@ def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | N
         error = m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
         raise error.advised(None if inner is None else advise_on_unordered_list(inner))
     row = value if [value] == variables else make_tuple(*variables, value)
-    return n.Fold(n.Op.SET, row, generators, use(UnorderedListSort(value.sort, row.sort)), span=at)
+    return n.Fold(
+        n.FoldOp.SET, row, generators, use(UnorderedListSort(value.sort, row.sort)), span=at
+    )
 
 
 def translate_ordered_iterable(
@@ -123,7 +125,7 @@ def translate_ordered_iterable(
         display = ast.copy_location(ast.List(node.elts, ast.Load()), node)
         return translate_list_display(m, display, scope, inner and ListSort(inner))
     result = make_list(m, node, scope, inner)
-    if isinstance(result, n.Fold) and result.op is n.Op.SET:
+    if isinstance(result, n.Fold) and result.op is n.FoldOp.SET:
         unordered = next(g.domain for g in result.generators if not is_ordered_domain(g.domain))
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
     return result
@@ -171,11 +173,11 @@ def _translate_to_length_and_lookup(
     items, at = found.domain, m.span(node)
     if not is_ordered_domain(items):
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(items))
-    if isinstance(items, n.All):
+    if isinstance(items, n.WholeSort):
         x = fresh_variable(scope, "x", found.sort, at)
-        items = n.Fold(n.Op.SEQ, x, (make_generator(x, items),), ir.SeqSort(x.sort), span=at)
+        items = n.Fold(n.FoldOp.SEQ, x, (make_generator(x, items),), ir.SeqSort(x.sort), span=at)
     kept = keep(items)
-    return n.Size(kept, span=at), lambda i: found.element(n.At(kept, i, found.sort, span=at))
+    return n.Size(kept, span=at), lambda i: found.element(n.SeqItem(kept, i, found.sort, span=at))
 
 
 def iterate_by_index(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> TranslatedIterable:
@@ -272,7 +274,7 @@ def translate_combinations(
     )
     pair = make_tuple(element(i), element(j))
     return TranslatedIterable(
-        n.Fold(n.Op.SEQ, pair, both, ir.SeqSort(pair.sort), span=at), pair.sort
+        n.Fold(n.FoldOp.SEQ, pair, both, ir.SeqSort(pair.sort), span=at), pair.sort
     )
 
 
@@ -344,10 +346,10 @@ def translate_count_or_index(
         raise m.make_error(Diagnostic.EXPECTED, argument, expected=of, found=given.sort)
     i = fresh_variable(scope, "i", ir.INT, at)
     indices = n.Range(make_int_literal(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
-    op, body = (n.Op.SUM, make_int_literal(1, at)) if name == "count" else (n.Op.MIN, i)
+    op, body = (n.FoldOp.SUM, make_int_literal(1, at)) if name == "count" else (n.FoldOp.MIN, i)
 
     def search(x: n.Expr) -> n.Expr:
-        found = make_generator(i, indices, n.Eq(n.At(items, i, of, span=at), x, span=at))
+        found = make_generator(i, indices, n.Eq(n.SeqItem(items, i, of, span=at), x, span=at))
         return n.Fold(op, body, (found,), ir.INT, span=at)
 
     return make_let_expression(scope, m.coerce(given, of, argument), search)

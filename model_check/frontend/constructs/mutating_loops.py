@@ -56,12 +56,12 @@ def translate_loop_iterable(
     if isinstance(sort := place.sort, ListSort):
         of = sort.of
         return iterate_by_index(
-            n.Size(place, span=at), lambda i: n.At(place, i, of, span=at)
+            n.Size(place, span=at), lambda i: n.SeqItem(place, i, of, span=at)
         ), containers
     assert isinstance(sort, DictSort)
     pair = fresh_variable(scope, "entry", sort.pair_sort, at)
-    key = n.Item(pair, 0, sort.key, span=at)
-    keys = n.Fold(n.Op.SET, key, (make_generator(pair, place),), ir.SetSort(sort.key), span=at)
+    key = n.TupleItem(pair, 0, sort.key, span=at)
+    keys = n.Fold(n.FoldOp.SET, key, (make_generator(pair, place),), ir.SetSort(sort.key), span=at)
 
     def element(k: n.Expr) -> n.Expr:
         return found.element(make_tuple(k, make_dict_lookup(m, place, k, scope, at)))
@@ -81,7 +81,7 @@ def refuse_changed_containers(
                 change = d.changes.get(id(s.span))
                 is_safe = change is not None and change.path != path
             else:
-                is_safe = not isinstance(s, n.Perform) or (
+                is_safe = not isinstance(s, n.EffectCall) or (
                     root.name not in d.functions[s.function].writes
                 )
             if not is_safe:

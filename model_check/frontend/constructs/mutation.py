@@ -124,7 +124,7 @@ class _MutationBuilder:
             advice = "write a `for` loop, or `list(...)` around it if it must not see the change"
             raise m.unsupported_error(node, "an iterator that reads what it changes", advice)
         bound = {g.name for x in parts if isinstance(x, n.Fold) for g in x.generators}
-        bound |= {x.name for x in parts if isinstance(x, n.Bind)}
+        bound |= {x.name for x in parts if isinstance(x, n.LetIn)}
         free = {x.name: x for x in parts if isinstance(x, n.Var) and x.name not in bound}
         return [
             self.evaluate_into_local(x, "read")[0]
@@ -143,7 +143,7 @@ class _MutationBuilder:
     def remove_at(self, index: n.Expr) -> Effect:
         assert isinstance(self.of.sort, ListSort)
         first, x = self.evaluate_into_local(
-            n.At(self.of, index, self.of.sort.of, span=self.at), "removed"
+            n.SeqItem(self.of, index, self.of.sort.of, span=self.at), "removed"
         )
         rest = self.splice(index, n.Add(index, make_int_literal(1, self.at), span=self.at))
         return [first, *self.assign_new_value(rest, replaces=ELEMENT)], x
@@ -225,12 +225,12 @@ def _translate_set_mutation(
     m, of, at, frozen = c.m, c.of, c.at, ir.SetSort(sort.of)
     if name == "add":
         x = c.translate_stored_value(argument, sort.of)
-        return c.assign_new_value(n.With(of, x, sort, span=at), x)
+        return c.assign_new_value(n.WithElement(of, x, sort, span=at), x)
     if name in ("discard", "remove"):
         given = translate_immutable_value(m, argument, c.scope)
         taken = cast_with_type_test(given, sort.of) if name == "discard" else None
         fits, x = taken or (None, m.coerce(given, sort.of, argument))
-        removal = c.assign_new_value(n.Without(of, x, sort, span=at))
+        removal = c.assign_new_value(n.WithoutElement(of, x, sort, span=at))
         if name == "remove":
             return [make_assertion(c.scope, n.In(x, of, span=at), at), *removal]
         if fits is None:
@@ -252,7 +252,7 @@ def _translate_set_mutation(
     others = m.coerce(others, frozen, argument)
     return (
         c.assign_new_value(
-            (n.Minus if name == "difference_update" else n.Intersect)(of, others, sort, span=at)
+            (n.SetMinus if name == "difference_update" else n.Intersect)(of, others, sort, span=at)
         )
         + after
     )
@@ -266,9 +266,9 @@ def _translate_dict_mutation(
         more = c.translate_stored_value(m.expect_arguments(node, 1, name)[0], sort)
         first, new = c.evaluate_into_local(more, "more")
         pair = fresh_variable(scope, "entry", sort.pair_sort, at)
-        replaced = has_key(m, new, n.Item(pair, 0, sort.key, span=at), scope, at)
+        replaced = has_key(m, new, n.TupleItem(pair, 0, sort.key, span=at), scope, at)
         kept = n.Fold(
-            n.Op.SET, pair, (make_generator(pair, of, n.Not(replaced, span=at)),), sort, span=at
+            n.FoldOp.SET, pair, (make_generator(pair, of, n.Not(replaced, span=at)),), sort, span=at
         )
         return [
             first,
@@ -382,7 +382,7 @@ def translate_item_or_attribute_assignment(
     index, x = translate_index(m, of, target.slice, scope), c.translate_stored_value(value, sort.of)
     new = make_let_expression(
         scope,
-        n.At(of, index, sort.of, span=at),
+        n.SeqItem(of, index, sort.of, span=at),
         lambda _: replace_sequence_element(of, index, x, at),
     )
     return c.assign_new_value(new, x, replaces=ELEMENT)

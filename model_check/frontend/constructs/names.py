@@ -114,7 +114,7 @@ def _describe_object(value: Any) -> str:
 def make_set_of_whole_sort(m: MethodContext, cls: type[Any], span: Span) -> n.Expr:
     """Build the set of all elements of a sort or enumeration."""
     of = m.declared.annotations.sort_of_iterable_class(cls)
-    return n.All(of, ir.SetSort(of), span=span)
+    return n.WholeSort(of, ir.SetSort(of), span=span)
 
 
 @register_expression(ast.Attribute)

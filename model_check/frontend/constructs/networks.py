@@ -49,15 +49,15 @@ def deliverable_messages(
     assert isinstance(field.sort.key, ir.TupleSort)
     source, dest = field.sort.key.items
     ends = (n.Var("_source", source), n.Var("_dest", dest))
-    queue = n.Get(field, n.Tuple(ends, field.sort.key, span=span), field.sort.value, span=span)
+    queue = n.MapGet(field, n.Tuple(ends, field.sort.key, span=span), field.sort.value, span=span)
     head = _queue_head(queue)
     generators = (
-        n.Generator("_source", source, n.All(source, ir.SetSort(source)), None, span=span),
+        n.Generator("_source", source, n.WholeSort(source, ir.SetSort(source)), None, span=span),
         n.Generator(
-            "_dest", dest, n.All(dest, ir.SetSort(dest)), make_nonempty_test(queue), span=span
+            "_dest", dest, n.WholeSort(dest, ir.SetSort(dest)), make_nonempty_test(queue), span=span
         ),
     )
-    return n.Fold(n.Op.SET, head, generators, ir.SetSort(head.sort), span=span)
+    return n.Fold(n.FoldOp.SET, head, generators, ir.SetSort(head.sort), span=span)
 
 
 def make_receivable_test(
@@ -81,17 +81,17 @@ def make_receivable_test(
 
 def _channel_queue(
     m: MethodContext, field: n.Expr, message: n.Expr, node: ast.AST, span: Span
-) -> n.Get:
+) -> n.MapGet:
     """Build the lookup of the FIFO queue that carries a message."""
     assert isinstance(field.sort, ir.MapSort)
     ends = tuple(access_record_field(m, message, end, node) for end in ("source", "dest"))
     pair = n.Tuple(ends, field.sort.key, span=m.span(node))
-    return n.Get(field, pair, field.sort.value, span=span)
+    return n.MapGet(field, pair, field.sort.value, span=span)
 
 
 def _queue_head(queue: n.Expr) -> n.Expr:
     assert isinstance(queue.sort, ir.SeqSort)
-    return n.At(queue, int_literal(0, queue), queue.sort.of, span=queue.span)
+    return n.SeqItem(queue, int_literal(0, queue), queue.sort.of, span=queue.span)
 
 
 def translate_send(
@@ -114,10 +114,10 @@ def translate_send(
         queue = _channel_queue(m, field, message, node, span)
         room = n.Size(queue, span=span)
         longer = n.Concat(queue, n.Seq((message,), queue.sort, span=span), queue.sort, span=span)
-        value = n.Put(field, queue.key, longer, field.sort, span=span)
+        value = n.MapPut(field, queue.key, longer, field.sort, span=span)
     else:
         room = n.Size(field, span=span)
-        value = n.With(field, message, field.sort, span=span)
+        value = n.WithElement(field, message, field.sort, span=span)
     if capacity is not None:
         result.append(n.Require(n.Lt(room, int_literal(capacity, value), span=span), span=span))
     return [*result, m.write_field(network, value, span)]
@@ -131,12 +131,18 @@ def remove_message(m: MethodContext, network: str, message: n.Expr, node: ast.AS
         case n.Network.SET:
             return []
         case n.Network.BAG:
-            return [m.write_field(network, n.Without(field, message, field.sort, span=span), span)]
+            return [
+                m.write_field(
+                    network, n.WithoutElement(field, message, field.sort, span=span), span
+                )
+            ]
         case n.Network.FIFO:
             queue = _channel_queue(m, field, message, node, span)
             rest = n.Slice(queue, int_literal(1, queue), None, queue.sort, span=span)
             return [
-                m.write_field(network, n.Put(field, queue.key, rest, field.sort, span=span), span)
+                m.write_field(
+                    network, n.MapPut(field, queue.key, rest, field.sort, span=span), span
+                )
             ]
 
 
@@ -144,5 +150,5 @@ def empty_network(sort: ir.Sort, span: Span) -> n.Expr:
     """Build the value of a network with no messages in flight."""
     if isinstance(sort, ir.MapSort):
         assert isinstance(sort.value, ir.SeqSort)
-        return n.Fill(n.Seq((), sort.value, span=span), sort, span=span)
+        return n.ConstantMap(n.Seq((), sort.value, span=span), sort, span=span)
     return n.SetOf((), sort, span=span)

@@ -88,7 +88,7 @@ BINARY_OPERATORS: dict[tuple[type[ast.operator], type[ir.Sort]], Callable[..., n
     (ast.Add, DequeSort): n.Concat,
     (ast.BitOr, ir.SetSort): n.UnionOf,
     (ast.BitAnd, ir.SetSort): n.Intersect,
-    (ast.Sub, ir.SetSort): n.Minus,
+    (ast.Sub, ir.SetSort): n.SetMinus,
 }
 
 
@@ -232,7 +232,7 @@ def _translate_order_comparison(
             raise m.no_ordering_error(node, show_sort(a.sort), show_sort(b.sort))
         a, b = m.coerce(a, sort, left_node), m.coerce(b, sort, right_node)
         make: Callable[..., n.Expr] = (
-            n.Within if isinstance(op, ast.LtE | ast.GtE) else _make_proper_subset_test
+            n.IsSubset if isinstance(op, ast.LtE | ast.GtE) else _make_proper_subset_test
         )
     else:
         a, b = unwrap_optional(a), unwrap_optional(b)
@@ -256,7 +256,7 @@ def _as_frozenset(e: n.Expr) -> n.Expr:
 
 def _make_proper_subset_test(a: n.Expr, b: n.Expr, span: Span) -> n.Expr:
     differ = n.Not(n.Eq(a, b, span=span), span=span)
-    return n.And((n.Within(a, b, span=span), differ), span=span)
+    return n.And((n.IsSubset(a, b, span=span), differ), span=span)
 
 
 def make_is_none_test(e: n.Expr) -> n.Expr:
@@ -376,7 +376,9 @@ def _translate_membership(
     each = n.Var(f"each {element}", element, span=span)
     among = (n.Generator(each.name, element, collection, None, span=span),)
     if taken is None:  # the sorts have no common value
-        found = n.Fold(n.Op.ANY, make_equality_test(m, e, each, node), among, ir.BOOL, span=span)
+        found = n.Fold(
+            n.FoldOp.ANY, make_equality_test(m, e, each, node), among, ir.BOOL, span=span
+        )
         return force_evaluation(e, found)
     test, inside = taken
     here: n.Expr = n.In(inside, collection, span=span)
@@ -387,7 +389,7 @@ def _translate_membership(
     test = make_type_test_evaluate_operand(e, test)
     if network is None and may_raise_error(collection):
         evaluated = n.Fold(
-            n.Op.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
+            n.FoldOp.ANY, n.Literal(False, ir.BOOL, span=span), among, ir.BOOL, span=span
         )
         # The collection's errors occur either way.
         return n.If(test, here, evaluated, ir.BOOL, span=span)
@@ -452,7 +454,7 @@ def _repeat_sequence(
         n.Range(make_int_literal(0, at), count, ir.SeqSort(ir.INT), span=at),
     )
     return make_let_expression(
-        scope, items.items[0], lambda x: n.Fold(n.Op.SEQ, x, (times,), items.sort, span=at)
+        scope, items.items[0], lambda x: n.Fold(n.FoldOp.SEQ, x, (times,), items.sort, span=at)
     )
 
 

@@ -137,7 +137,7 @@ def _iterable_to_single_generator(
         raise m.unsupported_error(node, "several `for` over a set here", "give it a list: `[...]`")
     x = fresh_variable(scope, "x", value.sort, at)
     return (
-        make_generator(x, n.Fold(n.Op.SEQ, value, generators, ir.SeqSort(x.sort), span=at)),
+        make_generator(x, n.Fold(n.FoldOp.SEQ, value, generators, ir.SeqSort(x.sort), span=at)),
         x,
         ordered,
     )
@@ -182,7 +182,7 @@ def build_insertion_sort(
             pair = (key_of(y), key) if descending else (key, key_of(y))
             later = _make_less_than_test(m, *pair, scope, node)
             each = make_generator(y, done, later if after else n.Not(later, span=at))
-            return n.Fold(n.Op.SEQ, y, (each,), sort, span=at)
+            return n.Fold(n.FoldOp.SEQ, y, (each,), sort, span=at)
 
         start = n.Concat(part(after=False), n.Seq((x,), sort, span=at), sort, span=at)
         return n.Concat(start, part(after=True), sort, span=at)
@@ -225,16 +225,16 @@ def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope:
 
     def step(best: n.Expr) -> n.Expr:
         keys = [
-            n.Item(e, 1, entry.items[1].sort, span=at)
+            n.TupleItem(e, 1, entry.items[1].sort, span=at)
             for e in (unwrap_from_option(best, entry.sort), new)
         ]
         a, b = keys if name == "max" else reversed(keys)
         wins = n.Or((n.IsNone(best, span=at), _make_less_than_test(m, a, b, scope, node)), span=at)
         kept = n.If(wins, wrap_in_option(new), best, sort, span=at)
-        return n.Bind(x.name, value, n.Bind(new.name, entry, kept, sort, span=at), sort, span=at)
+        return n.LetIn(x.name, value, n.LetIn(new.name, entry, kept, sort, span=at), sort, span=at)
 
     def element_of(best: n.Expr) -> n.Expr:
-        return n.Item(unwrap_from_option(best, entry.sort), 0, value.sort, span=at)
+        return n.TupleItem(unwrap_from_option(best, entry.sort), 0, value.sort, span=at)
 
     found = fold_left(scope, n.Literal(None, sort, span=at), rounds, step)
     if "default" not in given:
@@ -283,7 +283,7 @@ def translate_nondeterministic_tie_break(
     keys = key_of(unwrap_from_option(best, sort) if tie.has_default else best), key_of(other)
     a, b = keys if m.resolve_object(node.func, scope) is max else reversed(keys)
     beaten = n.Fold(
-        n.Op.ANY,
+        n.FoldOp.ANY,
         _make_less_than_test(m, a, b, scope, node),
         (make_generator(other, values),),
         ir.BOOL,
@@ -292,7 +292,7 @@ def translate_nondeterministic_tie_break(
     # Python evaluates every key, and raises an error if there is no element.
     each = make_let_expression(scope, key_of(any_), lambda _: make_int_literal(0, at))
     checked = n.Fold(
-        n.Op.SUM if tie.has_default else n.Op.MAX,
+        n.FoldOp.SUM if tie.has_default else n.FoldOp.MAX,
         each,
         (make_generator(any_, values),),
         ir.INT,
@@ -302,13 +302,13 @@ def translate_nondeterministic_tie_break(
     if tie.has_default:
         optional = ir.SetSort(result)
         some = n.Fold(
-            n.Op.SET, wrap_in_option(any_), (make_generator(any_, values),), optional, span=at
+            n.FoldOp.SET, wrap_in_option(any_), (make_generator(any_, values),), optional, span=at
         )
         none = n.SetOf((n.Literal(None, result, span=at),), optional, span=at)
         domain = n.If(make_nonempty_test(values), some, none, optional, span=at)
     m.choices.append(n.Parameter(tie.name, result, drawn=True, span=at))
     return [
-        n.Let(values.name, n.Fold(n.Op.SET, value, (rounds,), values.sort, span=at), span=at),
+        n.Let(values.name, n.Fold(n.FoldOp.SET, value, (rounds,), values.sort, span=at), span=at),
         n.Let(scope.names.fresh("checked"), checked, span=at),
         n.Choose(best.name, result, domain, span=at),
         n.Require(n.Not(beaten, span=at), span=at),

@@ -46,7 +46,7 @@ def _match_unordered_combinations(
             return None
     if is_ordered_domain(domain := found.domain):
         return None
-    if isinstance(domain, n.All | n.Members):
+    if isinstance(domain, n.WholeSort | n.SubsetMembers):
         domain = dataclasses.replace(domain, as_set=True)
     return source, found._replace(domain=domain)
 
@@ -65,10 +65,10 @@ def iterate_over_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> Transl
     pair = make_tuple(a, b)
 
     def element(x: n.Expr) -> n.Expr:
-        return make_tuple(*(found.element(n.Item(x, i, found.sort, span=at)) for i in (0, 1)))
+        return make_tuple(*(found.element(n.TupleItem(x, i, found.sort, span=at)) for i in (0, 1)))
 
     return TranslatedIterable(
-        n.Fold(n.Op.SET, pair, both, ir.SetSort(pair.sort), span=at), pair.sort, element
+        n.Fold(n.FoldOp.SET, pair, both, ir.SetSort(pair.sort), span=at), pair.sort, element
     )
 
 
@@ -84,7 +84,7 @@ def ignores_order_within_pair(search: n.Stmt | None) -> bool:
 
 
 def translate_pair_quantifier(
-    m: MethodContext, op: n.Op, node: ast.GeneratorExp, scope: Scope
+    m: MethodContext, op: n.FoldOp, node: ast.GeneratorExp, scope: Scope
 ) -> n.Expr | None:
     """Translate a quantifier that begins with the pairs of a set; return None for any other."""
     first, *rest = node.generators
@@ -126,9 +126,9 @@ def _canonical_expression_text(e: Any, names: Mapping[str, str]) -> str:
             return f"({', '.join(_canonical_expression_text(x, names) for x in e)})"
         case n.Var():
             return names.get(e.name, f"${e.name}")
-        case n.Item(n.Var(name), index) if f"{name}[{index}]" in names:
+        case n.TupleItem(n.Var(name), index) if f"{name}[{index}]" in names:
             return names[f"{name}[{index}]"]
-        case n.Bind():
+        case n.LetIn():
             return _canonical_expression_text(
                 e.body, {**names, e.name: _canonical_expression_text(e.value, names)}
             )

@@ -267,7 +267,7 @@ def _translate_or_pattern(
 
 
 def _cast_to_record(e: n.Expr, record: ir.RecordSort | None) -> n.Expr:
-    return e if record in (None, e.sort) else n.As(e, record, span=e.span)
+    return e if record in (None, e.sort) else n.Cast(e, record, span=e.span)
 
 
 def _translate_class_pattern(

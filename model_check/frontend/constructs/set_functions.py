@@ -80,11 +80,11 @@ def translate_unique_element(m: MethodContext, node: ast.Call, scope: Scope) -> 
     nothing, others = n.Literal(None, sort), n.Sub(n.Size(values), n.Literal(1, ir.INT))
     alone = n.Seq((n.Literal(True, ir.BOOL),), ir.SeqSort(ir.BOOL))  # any index but 0 is an error
     found = n.Unwrap(
-        n.If(n.At(alone, others, ir.BOOL), n.Var("made", sort), nothing, sort), item.sort
+        n.If(n.SeqItem(alone, others, ir.BOOL), n.Var("made", sort), nothing, sort), item.sort
     )
     loop = _generator_over(x, values), n.Some(item, sort)
     return _generate_loop_helper(
-        m, node, {values: e}, nothing, loop, n.Item(found, 0, of) if boxed else found
+        m, node, {values: e}, nothing, loop, n.TupleItem(found, 0, of) if boxed else found
     )
 
 
@@ -98,7 +98,7 @@ def build_subsets(m: MethodContext, node: ast.Call, e: n.Expr, of: ir.Sort) -> n
     values, x, part = n.Var("values", e.sort), n.Var("x", of), n.Var("part", e.sort)
     result = n.Var("made", ir.SetSort(e.sort))
     larger = n.Fold(
-        n.Op.SET, n.With(part, x, e.sort), (_generator_over(part, result),), result.sort
+        n.FoldOp.SET, n.WithElement(part, x, e.sort), (_generator_over(part, result),), result.sort
     )
     first = n.SetOf((n.SetOf((), e.sort),), result.sort)
     loop = _generator_over(x, values), n.UnionOf(result, larger, result.sort)
@@ -127,7 +127,7 @@ def build_sequences(
     loop = (
         places,
         n.Fold(
-            n.Op.SET,
+            n.FoldOp.SET,
             longer,
             (_generator_over(part, result), _generator_over(x, values)),
             result.sort,
@@ -151,7 +151,7 @@ def translate_function_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.
     choice = _generator_over(part, result), _generator_over(x, values)
     loop = (
         _generator_over(key, keys),
-        n.Fold(n.Op.SET, n.With(part, pair, part.sort), choice, result.sort),
+        n.Fold(n.FoldOp.SET, n.WithElement(part, pair, part.sort), choice, result.sort),
     )
     first = n.SetOf((n.SetOf((), part.sort),), result.sort)
     return _generate_loop_helper(m, node, {keys: a, values: b}, first, loop, result)
@@ -183,7 +183,7 @@ def replace_fields(m: MethodContext, old: n.Expr, node: ast.Call, scope: Scope) 
                 Diagnostic.NO_FIELD, given, type=sort, name=given.arg or "**", advice=advice
             )
         parts[given.arg] = translate_expression(m, given.value, scope, sort.field(given.arg))
-    return n.Bind(name.name, old, n.Record(sort, tuple(parts.values()), span=at), sort, span=at)
+    return n.LetIn(name.name, old, n.Record(sort, tuple(parts.values()), span=at), sort, span=at)
 
 
 READERS: tuple[tuple[object, Callable[[MethodContext, ast.Call, Scope], n.Expr]], ...] = (

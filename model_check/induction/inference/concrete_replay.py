@@ -147,7 +147,7 @@ def explain_failed_replay(found: SampledViolationError) -> str:
     spec = instance.spec
     methods = spec.actions if claim == DEFINED else [p for p in spec.properties if p.name == claim]
     folds = (e for x in methods for e in subexpressions(x.body) if isinstance(e, n.Fold))
-    if any(e.op in (n.Op.ALL, n.Op.ANY) and may_raise_error(e) for e in folds):
+    if any(e.op in (n.FoldOp.ALL, n.FoldOp.ANY) and may_raise_error(e) for e in folds):
         return (
             f"in {subject}, the condition of `all` or `any` raises an error for an element after "
             "the one that decides it; a proof covers every order, so guard the condition"

@@ -115,9 +115,9 @@ def _read_parameters_from_fields(e: n.Expr) -> n.Expr:
     e = walk.map_children(_read_parameters_from_fields, e)
     if isinstance(e, n.Constant):
         return n.Field(e.name, e.sort)
-    if isinstance(e, n.Members) and isinstance(e.of.sort, s.SubsetSort):
+    if isinstance(e, n.SubsetMembers) and isinstance(e.of.sort, s.SubsetSort):
         field = quorum_members_field(e.of.sort)
-        return n.Get(n.Field(field.name, field.sort), e.of, e.sort)
+        return n.MapGet(n.Field(field.name, field.sort), e.of, e.sort)
     return e
 
 

@@ -92,6 +92,6 @@ def _integer_and_length_limits(conditions: VerificationConditions) -> tuple[int,
     numbers = [e.value or 0 for e in expressions if isinstance(e, n.Literal) and e.sort == s.INT]
     given = [m.integers[0] for m in conditions.proof.instances if m.integers is not None]
     low = max(-2, min(0, *numbers, *given, 0))
-    if any(isinstance(e.sort, s.SeqSort) for e in expressions if isinstance(e, n.Field | n.Get)):
+    if any(isinstance(e.sort, s.SeqSort) for e in expressions if isinstance(e, n.Field | n.MapGet)):
         return low, 2, 2
     return low, min(MAX_INTEGER, max(3, *numbers, 0) + 1), 2

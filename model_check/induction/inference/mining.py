@@ -33,9 +33,9 @@ SIMPLE, COMPLEX = 4, 7
 
 OPERATORS: Mapping[type[n.Expr], str] = {
     n.Eq: "==", n.Lt: "<", n.Le: "<=", n.Add: "+", n.Sub: "-", n.Mul: "*", n.Div: "//",
-    n.UnionOf: "|", n.Intersect: "&", n.Minus: "-", n.Within: "<=", n.Concat: "+", n.Mod: "%",
+    n.UnionOf: "|", n.Intersect: "&", n.SetMinus: "-", n.IsSubset: "<=", n.Concat: "+", n.Mod: "%",
 }  # fmt: skip
-FOLDS = {n.Op.ALL: "all", n.Op.ANY: "any", n.Op.SUM: "sum", n.Op.SET: "frozenset"}
+FOLDS = {n.FoldOp.ALL: "all", n.FoldOp.ANY: "any", n.FoldOp.SUM: "sum", n.FoldOp.SET: "frozenset"}
 
 
 class _NotPrintableError(Exception):
@@ -82,7 +82,7 @@ def _called_helpers(spec: n.Spec, bodies: Iterable[tuple[n.Stmt, ...]]) -> list[
     work = list(bodies)
     for body in work:
         calls = [e.function for e in walk.subexpressions(body) if isinstance(e, n.Call)]
-        calls += [x.function for x in walk.statements_in(body) if isinstance(x, n.Perform)]
+        calls += [x.function for x in walk.statements_in(body) if isinstance(x, n.EffectCall)]
         for name in calls:
             if name not in found:
                 found[name] = spec.function(name)
@@ -98,7 +98,9 @@ def _helper_node_count(spec: n.Spec, f: n.Function) -> int:
 def _is_quantified(e: n.Expr) -> bool:
     """Return whether a formula is a quantifier, an inclusion, or a comparison of a count."""
     is_comparison = isinstance(e, n.Lt | n.Le | n.Eq)
-    return isinstance(e, n.Fold | n.Within) or (is_comparison and bool(_counting_subexpressions(e)))
+    return isinstance(e, n.Fold | n.IsSubset) or (
+        is_comparison and bool(_counting_subexpressions(e))
+    )
 
 
 def _tests_emptiness(e: n.Lt | n.Le) -> bool:
@@ -113,7 +115,7 @@ def _inline_count_definitions(e: n.Expr, definitions: Mapping[str, n.Expr]) -> n
         rest = {name: x for name, x in definitions.items() if name != e.name}
         value = _inline_count_definitions(definitions[e.name], rest)
         if _counting_subexpressions(value) or any(
-            isinstance(x, n.All) for x in walk.subexpressions(value)
+            isinstance(x, n.WholeSort) for x in walk.subexpressions(value)
         ):
             return value
     return e
@@ -125,10 +127,10 @@ def _counting_subexpressions(e: n.Expr) -> list[n.Expr]:
     if isinstance(e, n.Call):
         return [e] if e.sort == s.INT and e.args else []
     if isinstance(e, n.Size):
-        return [e] if isinstance(e.of.sort, s.SetSort) and not isinstance(e.of, n.All) else []
+        return [e] if isinstance(e.of.sort, s.SetSort) and not isinstance(e.of, n.WholeSort) else []
     if isinstance(e, n.Binary):
         return [*_counting_subexpressions(e.left), *_counting_subexpressions(e.right)]
-    return [e] if isinstance(e, n.Fold) and e.op is n.Op.SUM else []
+    return [e] if isinstance(e, n.Fold) and e.op is n.FoldOp.SUM else []
 
 
 def _formula_predicates(
@@ -193,17 +195,21 @@ class _PredicatePrinter:
         """Take apart a test of a quorum or a count: return its text with ``@`` for the condition on
         a member, the member's name and sort, and the condition."""
         match e:
-            case n.Within(left=n.Members(of=quorum, sort=s.SetSort(of=sort))):
+            case n.IsSubset(left=n.SubsetMembers(of=quorum, sort=s.SetSort(of=sort))):
                 frame = f"all(@ for n_ in {self.format(quorum, frozenset())})"
                 return frame, "n_", sort, f"n_ in {self.format(e.right, frozenset())}"
-            case n.Fold(n.Op.ALL, body, (n.Generator(name, sort, n.Members(of=quorum), None),)):
+            case n.Fold(
+                n.FoldOp.ALL, body, (n.Generator(name, sort, n.SubsetMembers(of=quorum), None),)
+            ):
                 frame = f"all(@ for {name} in {self.format(quorum, frozenset())})"
                 return frame, name, sort, self.format(body, frozenset({name}))
             case n.Lt() | n.Le() if len(
                 counts := _counting_subexpressions(e)
             ) == 1 and not _tests_emptiness(e):
                 match counts[0].of if isinstance(counts[0], n.Size) else counts[0]:
-                    case n.Fold(generators=(n.Generator(name, sort, n.All(), n.Expr() as test),)):
+                    case n.Fold(
+                        generators=(n.Generator(name, sort, n.WholeSort(), n.Expr() as test),)
+                    ):
                         condition = self.format(test, frozenset({name}))
                         frame = self.format(e, frozenset()).replace(f" if {condition}", " if @")
                         return frame, name, sort, condition
@@ -215,7 +221,7 @@ class _PredicatePrinter:
     def format(self, e: n.Expr, bound: frozenset[str]) -> str:
         """Print an expression under quantifiers that bind the names ``bound``."""
         names = walk.variable_names(e)
-        is_term = isinstance(e, n.Var | n.Attr | n.Item | n.Get | n.Unwrap)
+        is_term = isinstance(e, n.Var | n.Attr | n.TupleItem | n.MapGet | n.Unwrap)
         if is_term and isinstance(e.sort, VARIABLE_SORTS) and names and not names & bound:
             if e not in self.arguments:
                 self.arguments.append(e)
@@ -248,13 +254,13 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
             return f"{name}.{members[index]}"
         case n.Literal():
             return str(e.value)
-        case n.First():
+        case n.LeastElement():
             return f"{e.sort}.first()"
         case n.Field() | n.Constant():
             return f"self.{e.name}"
-        case n.All():
+        case n.WholeSort():
             return str(e.of)
-        case n.Some() | n.Unwrap() | n.As() | n.Members():
+        case n.Some() | n.Unwrap() | n.Cast() | n.SubsetMembers():
             return listed
         case n.Record():
             return f"{e.sort.name}({listed})"
@@ -266,11 +272,11 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
             return f"frozenset({{{listed}}})"
         case n.Attr():
             return f"{listed}.{e.name}"
-        case n.Item():
+        case n.TupleItem():
             return f"{listed}[{e.index}]"
-        case n.Get() | n.At():
+        case n.MapGet() | n.SeqItem():
             return f"{parts[0]}[{parts[1]}]"
-        case n.Of():
+        case n.ClassFilter():
             return f"{listed}.of({e.record})"
         case n.IsRecord():
             return f"isinstance({listed}, {e.record})"
@@ -292,7 +298,7 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
             return f"len({listed})"
         case n.Range():
             return f"range({listed})"
-        case n.Within(left=n.Members()):
+        case n.IsSubset(left=n.SubsetMembers()):
             return f"all(n_ in {parts[1]} for n_ in {parts[0]})"
         case n.Lt() | n.Le() if _counting_subexpressions(e.right) and not _counting_subexpressions(
             e.left

@@ -56,7 +56,10 @@ class PredicateVocabulary:
         self.sorts = [x for x in within if isinstance(x, s.ElementSort | s.SubsetSort | s.IntSort)]
         bodies = [a.body for a in (spec.init, *spec.actions)]
         with_first: set[s.Sort] = {
-            e.sort for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.First)
+            e.sort
+            for body in bodies
+            for e in walk.subexpressions(body)
+            if isinstance(e, n.LeastElement)
         }
         self._relations = field_predicates(spec)
         progress = [p for p in self._relations if p.is_progress and len(p.sorts) == 2]

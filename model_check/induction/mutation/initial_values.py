@@ -50,9 +50,9 @@ ParameterisedValue = tuple[n.Expr, tuple[n.Parameter, ...]]
 
 def _alternative_values(e: n.Expr) -> Iterator[ParameterisedValue]:
     match e:
-        case n.Fill():
+        case n.ConstantMap():
             yield from ((replace(e, value=v), chosen) for v, chosen in _alternative_values(e.value))
-        case n.MapOf():
+        case n.MapComprehension():
             yield from ((replace(e, value=v), chosen) for v, chosen in _alternative_values(e.value))
         case n.Literal(value=bool(value), sort=BoolSort()):
             yield replace(e, value=not value), ()
@@ -62,7 +62,7 @@ def _alternative_values(e: n.Expr) -> Iterator[ParameterisedValue]:
             yield from (
                 (n.Some(v, sort, span=e.span), c) for v, c in _arbitrary_values(of, "chosen")
             )
-        case n.Literal(sort=EnumSort() as sort) | n.First(sort=sort):
+        case n.Literal(sort=EnumSort() as sort) | n.LeastElement(sort=sort):
             yield from _arbitrary_values(sort, "chosen")
         case n.SetOf(items=(), sort=SetSort(of=of) | BagSort(of=of) as sort):
             yield from (

@@ -83,7 +83,7 @@ def _deletion_kind(s: n.Stmt) -> MutationKind | None:
 
 def _is_send(s: n.Assign) -> bool:
     """Return whether an assignment adds a record to a set, which is how messages are sent."""
-    if not isinstance(s.value, n.With) or not isinstance(s.value.sort, SetSort):
+    if not isinstance(s.value, n.WithElement) or not isinstance(s.value.sort, SetSort):
         return False
     return isinstance(s.value.sort.of, RecordSort | UnionSort)
 
@@ -111,7 +111,7 @@ def _mutate_statement(s: n.Stmt) -> Iterator[MutatedNode[n.Stmt]]:
                 yield MutatedNode(replace(s, then=b.made), b.kind, b.what, b.span, b.spot)
             for b in mutate_block(s.orelse):
                 yield MutatedNode(replace(s, orelse=b.made), b.kind, b.what, b.span, b.spot)
-        case n.Return() | n.Perform():
+        case n.Return() | n.EffectCall():
             pass
 
 
@@ -245,13 +245,13 @@ def drop_each_conjunct(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
                 for a in drop_each_conjunct(part):
                     inside = (*e.parts[:i], a.made, *e.parts[i + 1 :])
                     yield MutatedNode(replace(e, parts=inside), a.kind, a.what, a.span)
-        case n.Fold(op=n.Op.ALL):
+        case n.Fold(op=n.FoldOp.ALL):
             yield from _drop_conjuncts_inside(e.body, lambda body: replace(e, body=body), e.span)
         case n.Implies():
             yield from _drop_conjuncts_inside(
                 e.right, lambda right: replace(e, right=right), e.span
             )
-        case n.Bind():
+        case n.LetIn():
             yield from _drop_conjuncts_inside(e.body, lambda body: replace(e, body=body), e.span)
         case _:
             pass

@@ -41,7 +41,7 @@ def without_ghosts(conditions: VerificationConditions, ghosts: frozenset[str]) -
     )
     blocks = [a.body for a in (made.init, *made.actions)] + [p.body for p in made.properties]
     read = (e for block in blocks for e in walk.subexpressions(block))
-    if any(isinstance(e, n.Field | n.After) and e.name in ghosts for e in read):
+    if any(isinstance(e, n.Field | n.NextField) and e.name in ghosts for e in read):
         return plain
     return made
 
@@ -54,7 +54,7 @@ def keep_last_message_only(spec: n.Spec) -> n.Spec | None:
 
     def overwrite_on_send(s: n.Stmt) -> n.Stmt:
         match s:
-            case n.Assign(value=n.With(element=m, sort=sort)) if s.field in networks:
+            case n.Assign(value=n.WithElement(element=m, sort=sort)) if s.field in networks:
                 return replace(s, value=n.SetOf((m,), sort, span=s.value.span))
             case _:
                 return s

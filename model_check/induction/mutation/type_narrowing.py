@@ -142,7 +142,7 @@ class _NarrowingAnalysis:
                 self.visit_expression(e.test, known)
                 self.visit_expression(e.then, known | facts_implied_by(e.test, truth=True))
                 self.visit_expression(e.orelse, known | facts_implied_by(e.test, truth=False))
-            case n.Bind():
+            case n.LetIn():
                 self.visit_expression(e.value, known)
                 self.visit_expression(
                     e.body, _facts_after_assignment(known, e.name, _bound_variable(e), e.value)
@@ -185,7 +185,7 @@ def facts_implied_by(e: n.Expr, *, truth: bool) -> Facts:
             return facts_implied_by(e.left, truth=False) & (
                 before | facts_implied_by(e.right, truth=True)
             )
-        case n.Bind():
+        case n.LetIn():
             return frozenset(
                 f for f in facts_implied_by(e.body, truth=truth) if not _mentions_name(f, e.name)
             )
@@ -208,7 +208,7 @@ def _is_narrowing_justified(e: n.Expr, known: Facts) -> bool:
     match e:
         case n.Unwrap():
             return isinstance(e.of, n.Some) or (n.IsNone(e.of), False) in known
-        case n.As():
+        case n.Cast():
             left = [r for r in records_of(e.of.sort) if r not in records_of(e.sort)]
             if any((n.IsRecord(e.of, r), True) in known for r in records_of(e.sort)):
                 return True
@@ -241,7 +241,7 @@ def _mentions_name(fact: tuple[n.IsNone | n.IsRecord, bool], name: str) -> bool:
     return name in variable_names(fact[0]) or name in fields_read(fact[0])
 
 
-def _bound_variable(e: n.Bind) -> n.Var:
+def _bound_variable(e: n.LetIn) -> n.Var:
     return next(
         (x for x in subexpressions(e.body) if isinstance(x, n.Var) and x.name == e.name),
         n.Var(e.name, e.value.sort),

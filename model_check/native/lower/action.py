@@ -192,7 +192,7 @@ class SuccessorWriter(ExpressionWriter):
                 self.write_if_statement(s, rest, done)
             case n.Loop():
                 self.write_for_loop(s, rest, done)
-            case n.Perform() | n.Return():
+            case n.EffectCall() | n.Return():
                 raise InternalError(f"{s.span}: a statement that was to be expanded")
             case _:
                 assert_never(s)
@@ -657,7 +657,7 @@ def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
         if isinstance(s, n.Let):
             meaning.setdefault(s.name, s.value)
     for e in walk.subexpressions(body):
-        if isinstance(e, n.Bind):
+        if isinstance(e, n.LetIn):
             meaning.setdefault(e.name, e.value)
 
     def record_fields_in(e: n.Expr, depth: int = 0) -> Iterator[str]:
@@ -666,7 +666,7 @@ def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
                 yield attribute
             case n.Var(name=x) if x in meaning and depth < 8:
                 yield from record_fields_in(meaning[x], depth + 1)
-            case n.Item(of=n.Var(name=x), index=i) if x in meaning and depth < 8:
+            case n.TupleItem(of=n.Var(name=x), index=i) if x in meaning and depth < 8:
                 value = meaning[x]
                 if isinstance(value, n.Tuple):
                     yield from record_fields_in(value.items[i], depth + 1)
@@ -678,7 +678,7 @@ def fields_used_as_map_keys(name: str, body: Iterable[n.Stmt]) -> set[str]:
 
     found: set[str] = set()
     for e in walk.subexpressions(body):
-        if isinstance(e, n.Get | n.Put):
+        if isinstance(e, n.MapGet | n.MapPut):
             found.update(record_fields_in(e.key))
     return found
 

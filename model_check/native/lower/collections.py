@@ -143,7 +143,7 @@ def subset_to_member_set(f: StateFunctionWriter, subset: Val) -> RuntimeValue:
     return RuntimeValue(shape, tuple(t.table_entry(x, scalar_term(f, subset)) for x in tables))
 
 
-def lower_class_filter(f: StateFunctionWriter, e: n.Of) -> Val:
+def lower_class_filter(f: StateFunctionWriter, e: n.ClassFilter) -> Val:
     """Lower the selection of the elements of one record class."""
     collection = materialise(f, f.lower_expression(e.collection))
     assert isinstance(e.sort, SetSort)
@@ -164,7 +164,7 @@ def lower_class_filter(f: StateFunctionWriter, e: n.Of) -> Val:
     raise InternalError(f"{collection.sort} is no set")
 
 
-def lower_bag_count(f: StateFunctionWriter, e: n.Count) -> Val:
+def lower_bag_count(f: StateFunctionWriter, e: n.BagCount) -> Val:
     bag = materialise(f, f.lower_expression(e.bag))
     assert isinstance(bag.shape, SortedListShape)
     code, placed = try_encode_list_element(f, bag.shape, f.lower_expression(e.element))
@@ -177,7 +177,7 @@ def lower_bag_count(f: StateFunctionWriter, e: n.Count) -> Val:
     return checked_int_value(f, total, 0, bag.shape.room)
 
 
-def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.Minus) -> Val:
+def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.SetMinus) -> Val:
     left, right = f.lower_expression(e.left), f.lower_expression(e.right)
     if (
         isinstance(left, RuntimeValue)
@@ -188,7 +188,7 @@ def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.M
             for x in right.items:
                 left = with_element(f, left, x)
             return left
-        if isinstance(e, n.Minus):
+        if isinstance(e, n.SetMinus):
             for x in right.items:
                 left = without_element(f, left, x)
             return left
@@ -209,7 +209,10 @@ def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.M
 
 
 def combine_same_shape_sets(
-    f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.Minus, a: RuntimeValue, b: RuntimeValue
+    f: StateFunctionWriter,
+    e: n.UnionOf | n.Intersect | n.SetMinus,
+    a: RuntimeValue,
+    b: RuntimeValue,
 ) -> RuntimeValue:
     """Lower a union, intersection or difference of sets of one class and shape."""
     shape = a.shape
@@ -228,13 +231,13 @@ def combine_same_shape_sets(
                 lanes.append(t.bitwise_or(one, other))
             case n.Intersect():
                 lanes.append(t.bitwise_and(one, other))
-            case n.Minus():
+            case n.SetMinus():
                 whole = f.assign_to_local_if_large(one, 4)
                 lanes.append(t.subtract(whole, t.bitwise_and(whole, other)))
     return RuntimeValue(shape, tuple(lanes))
 
 
-def lower_subset_test(f: StateFunctionWriter, e: n.Within) -> Term:
+def lower_subset_test(f: StateFunctionWriter, e: n.IsSubset) -> Term:
     left, right = f.lower_expression(e.left), f.lower_expression(e.right)
     if isinstance(left, CollectionLiteral):
         return t.conjunction(is_in_collection(f, right, x) for x in left.items)
@@ -289,7 +292,7 @@ def lower_size(f: StateFunctionWriter, e: n.Size) -> Val:
     return checked_int_value(f, total, 0, collection_capacity(whole))
 
 
-def lower_sequence_index(f: StateFunctionWriter, e: n.At) -> Val:
+def lower_sequence_index(f: StateFunctionWriter, e: n.SeqItem) -> Val:
     v, i = f.lower_expression(e.of), f.lower_expression(e.index)
     low, _ = interval_of(i)
     if isinstance(v, CollectionLiteral) and isinstance(i, StaticValue) and i.is_constant:
@@ -298,7 +301,7 @@ def lower_sequence_index(f: StateFunctionWriter, e: n.At) -> Val:
             return unreachable_placeholder(f, e.sort)
         return v.items[i.value]
     sequence = materialise_sequence(f, v)
-    if isinstance(e.of, n.Field | n.Var | n.Get):
+    if isinstance(e.of, n.Field | n.Var | n.MapGet):
         sequence = RuntimeValue(
             sequence.shape, tuple(map(f.assign_to_local_if_large, sequence.lanes))
         )

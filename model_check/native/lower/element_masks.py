@@ -98,10 +98,10 @@ def conjuncts(f: StateFunctionWriter, parts: Iterable[n.Expr]) -> Iterator[tuple
             case n.Not(of=n.Implies(left=left, right=right)):
                 work.append((f.static.interned_negation(right), env))
                 work.append((left, env))
-            case n.Not(of=n.Bind() as bind):
+            case n.Not(of=n.LetIn() as bind):
                 body = f.static.interned_negation(bind.body)
                 work.append((replace(bind, body=body, sort=BOOL), env))
-            case n.Bind():
+            case n.LetIn():
                 before = f.env
                 f.env = env
                 value = f.try_evaluate_statically(e.value)
@@ -163,7 +163,7 @@ def field_lane_aligned_with_element(
     match asked.collection:
         case n.Field(name=name):
             held = f.fields.get(name)
-        case n.After(name=name):
+        case n.NextField(name=name):
             held = f.after.get(name)
         case _:
             return None

@@ -102,13 +102,13 @@ class ExpressionWriter(StateFunctionWriter):
         match e:
             case n.Fold():
                 return lower_fold(self, e)
-            case n.Literal() | n.First() | n.Constant() | n.All():
+            case n.Literal() | n.LeastElement() | n.Constant() | n.WholeSort():
                 raise InternalError(f"{e.span}: a constant was not evaluated at compile time")
             case n.Var():
                 return self.env[e.name]
             case n.Field():
                 return self.fields[e.name]
-            case n.After():
+            case n.NextField():
                 return self.after[e.name]
             case n.Record():
                 return ProductValue(e.sort, tuple(map(self.lower_expression, e.args)))
@@ -119,9 +119,9 @@ class ExpressionWriter(StateFunctionWriter):
                 return lower_attribute(self, e)
             case n.IsRecord():
                 return bool_value(is_record_class(self, self.lower_expression(e.of), e.record))
-            case n.As():
+            case n.Cast():
                 return lower_downcast(self, e)
-            case n.Item():
+            case n.TupleItem():
                 return record_or_tuple_parts(self.lower_expression(e.of))[e.index]
             case n.Some():
                 assert isinstance(e.sort, OptionSort)
@@ -168,45 +168,45 @@ class ExpressionWriter(StateFunctionWriter):
                 return lower_arithmetic(self, e)
             case n.Div() | n.Mod():
                 return lower_division(self, e)
-            case n.Get():
+            case n.MapGet():
                 assert isinstance(e.of.sort, MapSort)
                 m = self.lower_expression(e.of)
                 return map_entry_at(
                     self, m, map_key_index(self, e.of.sort, self.lower_expression(e.key))
                 )
-            case n.Put():
+            case n.MapPut():
                 assert isinstance(e.sort, MapSort)
                 m = self.lower_expression(e.of)
                 number = map_key_index(self, e.sort, self.lower_expression(e.key))
                 return with_map_entry(self, m, number, self.lower_expression(e.value))
-            case n.Fill():
+            case n.ConstantMap():
                 assert isinstance(e.sort, MapSort)
                 v = self.assign_large_parts_to_locals(self.lower_expression(e.value))
                 return MapValue(e.sort, (v,) * self.codec.sort_size(e.sort.key))
-            case n.MapOf():
+            case n.MapComprehension():
                 return lower_map_comprehension(self, e)
             case n.In():
                 return bool_value(
                     self.memoise_condition(e, partial(lower_membership, self, e.collection, e.of))
                 )
-            case n.With():
+            case n.WithElement():
                 collection = materialise(self, self.lower_expression(e.collection))
                 return with_element(self, collection, self.lower_expression(e.element))
-            case n.Without():
+            case n.WithoutElement():
                 collection = materialise(self, self.lower_expression(e.collection))
                 return without_element(self, collection, self.lower_expression(e.element))
-            case n.Count():
+            case n.BagCount():
                 return lower_bag_count(self, e)
-            case n.UnionOf() | n.Intersect() | n.Minus():
+            case n.UnionOf() | n.Intersect() | n.SetMinus():
                 return lower_set_operation(self, e)
-            case n.Within():
+            case n.IsSubset():
                 return bool_value(lower_subset_test(self, e))
             case n.SetOf() | n.Seq():
                 assert isinstance(e.sort, SetSort | BagSort | SeqSort)
                 return CollectionLiteral(e.sort, tuple(map(self.lower_expression, e.items)))
             case n.Size():
                 return lower_size(self, e)
-            case n.At():
+            case n.SeqItem():
                 return lower_sequence_index(self, e)
             case n.Slice():
                 return lower_slice(self, e)
@@ -214,13 +214,13 @@ class ExpressionWriter(StateFunctionWriter):
                 assert isinstance(e.sort, SeqSort)
                 a, b = self.lower_expression(e.left), self.lower_expression(e.right)
                 return lower_concatenation(self, a, b, e.sort, None)
-            case n.Members():
+            case n.SubsetMembers():
                 return subset_to_member_set(self, self.lower_expression(e.of))
-            case n.Of():
+            case n.ClassFilter():
                 return lower_class_filter(self, e)
             case n.Range():
                 return lower_range(self, e)
-            case n.Bind():
+            case n.LetIn():
                 return lower_let(self, e)
             case n.Call():
                 return lower_helper_call(
@@ -233,18 +233,18 @@ class ExpressionWriter(StateFunctionWriter):
 def lower_membership(f: StateFunctionWriter, collection: n.Expr, of: n.Expr) -> Term:
     """Return the condition that an element is in a collection."""
     match collection:
-        case n.All() if not can_fail(of):
+        case n.WholeSort() if not can_fail(of):
             return TRUE
         case n.Range():
             number = f.lower_scalar(of)
             low, high = f.lower_scalar(collection.low), f.lower_scalar(collection.high)
             return t.conjunction((t.less_equal(low, number), t.less(number, high)))
-        case n.Of():
+        case n.ClassFilter():
             record = collection.record
             x = f.assign_large_parts_to_locals(f.lower_expression(of))
             inside = is_in_collection(f, f.lower_expression(collection.collection), x)
             return t.conjunction((is_record_class(f, x, record), inside))
-        case n.Fold(op=n.Op.SET) if not can_fail(collection):  # as not all of it is evaluated
+        case n.Fold(op=n.FoldOp.SET) if not can_fail(collection):  # as not all of it is evaluated
             name = f"{collection.generators[0].name}!"
             before = f.env
             f.env = {**before, name: f.assign_large_parts_to_locals(f.lower_expression(of))}
@@ -260,24 +260,24 @@ def lower_membership(f: StateFunctionWriter, collection: n.Expr, of: n.Expr) -> 
 
 def lower_fold(f: StateFunctionWriter, e: n.Fold) -> Val:
     match e.op:
-        case n.Op.ANY:
+        case n.FoldOp.ANY:
             return bool_value(
                 f.memoise_condition(e, partial(lower_exists, f, e.generators, e.body))
             )
-        case n.Op.ALL:
+        case n.FoldOp.ALL:
             body = f.static.interned_negation(e.body)
             return bool_value(
                 t.negation(f.memoise_condition(e, partial(lower_exists, f, e.generators, body)))
             )
-        case n.Op.SUM:
+        case n.FoldOp.SUM:
             return lower_sum(f, e)
-        case n.Op.MIN | n.Op.MAX:
+        case n.FoldOp.MIN | n.FoldOp.MAX:
             return lower_min_or_max(f, e)
-        case n.Op.LOOP:
+        case n.FoldOp.LOOP:
             return lower_accumulator_loop(f, e)
-        case n.Op.SET:
+        case n.FoldOp.SET:
             return lower_set_comprehension(f, e)
-        case n.Op.SEQ:
+        case n.FoldOp.SEQ:
             shape = temporary_shape(f, e.sort)
             assert isinstance(shape, SeqShape)
             return lower_sequence_comprehension(f, e, shape)
@@ -285,7 +285,7 @@ def lower_fold(f: StateFunctionWriter, e: n.Fold) -> Val:
             assert_never(e.op)
 
 
-def lower_let(f: StateFunctionWriter, e: n.Bind) -> Val:
+def lower_let(f: StateFunctionWriter, e: n.LetIn) -> Val:
     before = f.env
     value = f.assign_large_parts_to_locals(f.lower_expression(e.value))
     f.env = {**before, e.name: value}
@@ -310,7 +310,7 @@ def lower_attribute(f: StateFunctionWriter, e: n.Attr) -> Val:
     return made
 
 
-def lower_downcast(f: StateFunctionWriter, e: n.As) -> Val:
+def lower_downcast(f: StateFunctionWriter, e: n.Cast) -> Val:
     of = f.lower_expression(e.of)
     records = e.sort.records if isinstance(e.sort, UnionSort) else (e.sort,)
     is_one = []
@@ -411,7 +411,7 @@ def lower_division(f: StateFunctionWriter, e: n.Div | n.Mod) -> Val:
     return checked_int_value(f, t.quotient(x, y), min(ends), max(ends))
 
 
-def lower_map_comprehension(f: StateFunctionWriter, e: n.MapOf) -> Val:
+def lower_map_comprehension(f: StateFunctionWriter, e: n.MapComprehension) -> Val:
     assert isinstance(e.sort, MapSort)
     before = f.env
     sorts = e.sort.key.items if isinstance(e.sort.key, TupleSort) else (e.sort.key,)

@@ -73,9 +73,9 @@ def lower_exists(f: StateFunctionWriter, generators: tuple[n.Generator, ...], bo
         if isinstance(body, n.Not) and not isinstance(body.of, n.Not):
             # Keep the universal form, which the code below recognises.
             return f.static.interned_negation(
-                n.Fold(n.Op.ALL, body.of, tuple(rest), BOOL, span=body.span)
+                n.Fold(n.FoldOp.ALL, body.of, tuple(rest), BOOL, span=body.span)
             )
-        return n.Fold(n.Op.ANY, body, tuple(rest), BOOL, span=body.span)
+        return n.Fold(n.FoldOp.ANY, body, tuple(rest), BOOL, span=body.span)
 
     inner = (
         f.static.intern_derived_expression((generators, body), inner_quantifier) if rest else body
@@ -365,7 +365,7 @@ def lower_min_or_max(f: StateFunctionWriter, e: n.Fold) -> Val:
         facts = f.facts
         f.require(t.disjunction((t.negation(found), compared)))
         f.facts = facts  # these variables change, so the check must be repeated
-        ahead = t.less(x, best) if e.op is n.Op.MIN else t.less(best, x)
+        ahead = t.less(x, best) if e.op is n.FoldOp.MIN else t.less(best, x)
         with f.if_block(t.disjunction((t.negation(found), ahead))):
             f.add_line(f"{best.text} = {t.to_source(x)}")
             f.add_line(f"{some.text} = {t.to_source(present)}")
@@ -431,4 +431,4 @@ def lower_range(f: StateFunctionWriter, e: n.Range) -> Val:
 def range_as_comprehension(e: n.Range) -> n.Fold:
     name = "i!"
     generator = n.Generator(name, INT, e, None, span=e.span)
-    return n.Fold(n.Op.SEQ, n.Var(name, INT, span=e.span), (generator,), e.sort, span=e.span)
+    return n.Fold(n.FoldOp.SEQ, n.Var(name, INT, span=e.span), (generator,), e.sort, span=e.span)

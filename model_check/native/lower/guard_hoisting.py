@@ -38,4 +38,4 @@ def hoist_guards(body: Block, names: set[str]) -> tuple[Block, Block]:
 
 def _cannot_fail(s: n.Stmt) -> bool:
     (e,) = walk.expressions_of(s)
-    return not can_fail(e) and not any(isinstance(x, n.As) for x in walk.subexpressions(e))
+    return not can_fail(e) and not any(isinstance(x, n.Cast) for x in walk.subexpressions(e))

@@ -57,7 +57,7 @@ def find_int_flow_groups(spec: n.Spec) -> IntFlowGroups:
             elif isinstance(s, n.Choose):
                 meaning.setdefault(s.name, s.domain)
         for e in walk.subexpressions(action.body):
-            if isinstance(e, n.Bind):
+            if isinstance(e, n.LetIn):
                 meaning.setdefault(e.name, e.value)
         for s in walk.statements_in(action.body):
             if isinstance(s, n.Assign):
@@ -76,7 +76,7 @@ def _ints_stored_by_assignment(place: str, value: n.Expr) -> Iterator[tuple[str,
                     yield f"{e.sort.name}.{name}", x
     if _holds_ints(value.sort):
         match value:
-            case n.Put() | n.Fill() | n.MapOf():
+            case n.MapPut() | n.ConstantMap() | n.MapComprehension():
                 yield place, value.value
             case _:
                 yield place, value
@@ -97,7 +97,7 @@ def _find_int_source_places(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 
                     yield f"{record.name}.{e.name}"
         case n.Field() if _holds_ints(e.sort):
             yield e.name
-        case n.Get() if _holds_ints(e.sort):
+        case n.MapGet() if _holds_ints(e.sort):
             yield from _find_int_source_places(e.of, meaning, depth)
         case n.Size():
             for x in walk.subexpressions(_resolve_variable(e.of, meaning)):
@@ -109,12 +109,12 @@ def _find_int_source_places(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 
             yield from _find_int_source_places(e.then, meaning, depth)
             yield from _find_int_source_places(e.orelse, meaning, depth)
         case (
-            n.Add() | n.Sub() | n.Mul() | n.Div() | n.Min() | n.Max() | n.Put() | n.Bind()
+            n.Add() | n.Sub() | n.Mul() | n.Div() | n.Min() | n.Max() | n.MapPut() | n.LetIn()
             | n.Range()
         ):  # fmt: skip
             for x in walk.children(e):
                 yield from _find_int_source_places(x, meaning, depth)
-        case n.Fold(op=n.Op.MIN | n.Op.MAX | n.Op.SUM):
+        case n.Fold(op=n.FoldOp.MIN | n.FoldOp.MAX | n.FoldOp.SUM):
             for g in e.generators:
                 yield from _find_int_source_places(g.domain, meaning, depth)
         case _:

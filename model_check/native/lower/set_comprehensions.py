@@ -78,7 +78,7 @@ def with_capacity_for_bindings(
         return shape
     bindings = 1
     for g in generators:
-        if not isinstance(g.domain, n.All):
+        if not isinstance(g.domain, n.WholeSort):
             return shape
         bindings *= f.codec.sort_size(g.domain.of)
     return (

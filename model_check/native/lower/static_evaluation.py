@@ -28,8 +28,8 @@ class StaticEvaluationError(Exception):
 def can_fail(e: n.Expr) -> bool:
     """Test whether evaluating an expression can raise an error, by its syntax alone."""
     return any(
-        isinstance(x, n.Unwrap | n.At | n.Slice | n.Without | n.Div | n.Mod | n.Call)
-        or (isinstance(x, n.Fold) and x.op in (n.Op.MIN, n.Op.MAX) and x.default is None)
+        isinstance(x, n.Unwrap | n.SeqItem | n.Slice | n.WithoutElement | n.Div | n.Mod | n.Call)
+        or (isinstance(x, n.Fold) and x.op in (n.FoldOp.MIN, n.FoldOp.MAX) and x.default is None)
         for x in walk.subexpressions(e)
     )
 
@@ -73,7 +73,7 @@ class StaticEvaluator:
 
     def _compute_dependencies(self, e: n.Expr) -> frozenset[str] | None:
         match e:
-            case n.Field() | n.After():
+            case n.Field() | n.NextField():
                 return None
             case n.Var():
                 return frozenset({e.name})
@@ -81,10 +81,10 @@ class StaticEvaluator:
                 return self.static_dependencies(e.of)  # the same object, so in the same order
             case n.Fold():
                 return self._dependencies_of_fold(e)
-            case n.MapOf():
+            case n.MapComprehension():
                 inner = self.static_dependencies(e.value)
                 return None if inner is None else inner - set(e.names)
-            case n.Bind():
+            case n.LetIn():
                 value, body = self.static_dependencies(e.value), self.static_dependencies(e.body)
                 return None if value is None or body is None else value | (body - {e.name})
             case _:

@@ -132,11 +132,12 @@ def _premise_and_conclusion_bits(p: n.Property, ghosts: Ghosts) -> n.Expr:
     if p.kind is n.PropertyKind.LEADS_TO:
         pair = n.Var("pair!", p.result)
         both = n.Add(
-            choose_int(n.Item(pair, 0, BOOL), 1, 0), choose_int(n.Item(pair, 1, BOOL), 2, 0)
+            choose_int(n.TupleItem(pair, 0, BOOL), 1, 0),
+            choose_int(n.TupleItem(pair, 1, BOOL), 2, 0),
         )
-        made = n.Bind(pair.name, p.value, both, INT)
+        made = n.LetIn(pair.name, p.value, both, INT)
     for name, x in ghosts.items():
-        made = n.Bind(x.name, n.Field(name, x.sort), made, INT)
+        made = n.LetIn(x.name, n.Field(name, x.sort), made, INT)
     return made
 
 

@@ -42,7 +42,7 @@ def has_bounded_intermediates(spec: n.Spec) -> bool:
     bodies = [a.body for a in spec.actions] + [f.body for f in spec.functions]
     bodies += [p.body for p in spec.properties]
     found = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
-    built = {e.sort for e in found if e.op in (n.Op.SET, n.Op.SEQ, n.Op.LOOP)}
+    built = {e.sort for e in found if e.op in (n.FoldOp.SET, n.FoldOp.SEQ, n.FoldOp.LOOP)}
     built.update(
         f.sort for r in spec.refinements for f in r.abstract.fields if not is_identity_mapping(r)
     )
@@ -80,14 +80,18 @@ def estimate_intermediate_bounds(
 
     def instrument(e: n.Expr) -> n.Expr:
         match e := walk.map_children(instrument, e):
-            case n.Fold(op=n.Op.LOOP):
+            case n.Fold(op=n.FoldOp.LOOP):
                 return replace(
                     e,
                     body=wrap_in_probe(
                         bounds.add_place_for_computed_values("local", e.sort), e.body, e.sort
                     ),
                 )
-            case n.Fold(op=n.Op.SET | n.Op.SEQ | n.Op.MIN | n.Op.MAX) | n.SetOf() | n.UnionOf():
+            case (
+                n.Fold(op=n.FoldOp.SET | n.FoldOp.SEQ | n.FoldOp.MIN | n.FoldOp.MAX)
+                | n.SetOf()
+                | n.UnionOf()
+            ):
                 return wrap_in_probe(
                     bounds.add_place_for_computed_values("temporary", e.sort), e, e.sort
                 )

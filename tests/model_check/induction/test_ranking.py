@@ -231,7 +231,7 @@ def test_validation_notices_a_wrong_order(tmp_path: Path, monkeypatch: pytest.Mo
 def test_validation_notices_a_lost_guard(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     over_steps = enabledness.FormulaBuilder.quantify_over_steps
 
-    def without_guards(self: Any, op: n.Op, action: n.Action, *rest: Any) -> n.Expr:
+    def without_guards(self: Any, op: n.FoldOp, action: n.Action, *rest: Any) -> n.Expr:
         body = tuple(s for s in action.body if not isinstance(s, n.Require))
         action = replace(action, body=body) if action.name == "ping" else action
         return over_steps(self, op, action, *rest)

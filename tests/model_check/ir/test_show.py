@@ -56,20 +56,20 @@ def test_whole_protocols_as_read(model: Model) -> None:
         (n.Unwrap(VOTE, b.REPLY), "vote!"),
         (n.Attr(n.Unwrap(VOTE, b.REPLY), "ballot", b.BALLOT), "vote!.ballot"),
         (n.Some(X, OptionSort(INT)), "some(x)"),
-        (n.As(ASKED, b.ASK), "(m as Ask)"),
+        (n.Cast(ASKED, b.ASK), "(m as Ask)"),
         (n.IsRecord(ASKED, b.ASK), "m is Ask"),
         (n.Not(n.IsRecord(ASKED, b.ASK)), "m is not Ask"),
         (n.Literal(1, ROLE), "Role.BUSY"),
-        (n.First(b.BALLOT), "first(Ballot)"),
-        (n.Item(PAIR, 1, INT), "(x, y).1"),
+        (n.LeastElement(b.BALLOT), "first(Ballot)"),
+        (n.TupleItem(PAIR, 1, INT), "(x, y).1"),
         (n.Slice(b.LOG, None, X, b.LOG.sort), "log[:x]"),
-        (n.At(n.Concat(b.LOG, b.LOG, b.LOG.sort), X, INT), "(log ++ log)[x]"),
+        (n.SeqItem(n.Concat(b.LOG, b.LOG, b.LOG.sort), X, INT), "(log ++ log)[x]"),
         (n.SetOf((X, Y), SetSort(INT)), "{x, y}"),
-        (n.After("count", INT), "count'"),
-        (n.Bind("z", X, n.Add(Z, Y), INT), "let z = x in z + y"),
-        (n.Add(n.Bind("z", X, Z, INT), Y), "(let z = x in z) + y"),
+        (n.NextField("count", INT), "count'"),
+        (n.LetIn("z", X, n.Add(Z, Y), INT), "let z = x in z + y"),
+        (n.Add(n.LetIn("z", X, Z, INT), Y), "(let z = x in z) + y"),
         (
-            b.every("m", n.Of(b.SENT, b.ASK, SetSort(b.ASK)), P, Q),
+            b.every("m", n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK)), P, Q),
             "all(p for m in sent.of(Ask) if q)",
         ),
     ],
@@ -98,9 +98,11 @@ def test_statements() -> None:
 
 
 def test_one_entry_of_a_map() -> None:
-    put = n.Put(b.PROMISED, n.Var("a", b.NODE), n.Var("x", OptionSort(b.BALLOT)), b.PROMISED.sort)
+    put = n.MapPut(
+        b.PROMISED, n.Var("a", b.NODE), n.Var("x", OptionSort(b.BALLOT)), b.PROMISED.sort
+    )
     assert show_stmt(n.Assign("promised", put)) == "promised[a] := x"
     assert show_expr(put) == "promised[a := x]"
 
 
-ALL_NODES = n.All(b.NODE, SetSort(b.NODE))
+ALL_NODES = n.WholeSort(b.NODE, SetSort(b.NODE))

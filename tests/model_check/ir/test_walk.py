@@ -14,7 +14,7 @@ X, Y = n.Var("x", INT), n.Var("y", INT)
 
 
 def test_generators_come_before_the_body() -> None:
-    domain = n.Of(b.SENT, b.ASK, SetSort(b.ASK))
+    domain = n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK))
     fold = b.every("m", domain, n.Lt(X, Y), n.Lt(Y, X))
     assert list(walk.children(fold)) == [domain, n.Lt(Y, X), n.Lt(X, Y)]
 
@@ -32,7 +32,7 @@ def test_mapping_rebuilds_with_the_span_kept() -> None:
 
 
 def test_mapping_with_the_identity_changes_nothing() -> None:
-    fold = b.every("m", n.Of(b.SENT, b.ASK, SetSort(b.ASK)), n.Lt(X, Y), n.Lt(Y, X))
+    fold = b.every("m", n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK)), n.Lt(X, Y), n.Lt(Y, X))
     for e in (fold, X, n.And((n.Lt(X, Y), n.Lt(Y, X))), b.SENT):
         assert walk.map_children(lambda part: part, e) == e
 
@@ -46,8 +46,13 @@ def test_every_kind_of_expression_is_known() -> None:
 def test_names() -> None:
     body = (
         n.Let("a", X),
-        n.Loop("c", b.NODE, n.All(b.NODE, SetSort(b.NODE)), (n.Let("d", n.Bind("e", X, Y, INT)),)),
-        n.Return(b.some("f", n.Of(b.SENT, b.ASK, SetSort(b.ASK)), n.Literal(True, BOOL))),
+        n.Loop(
+            "c",
+            b.NODE,
+            n.WholeSort(b.NODE, SetSort(b.NODE)),
+            (n.Let("d", n.LetIn("e", X, Y, INT)),),
+        ),
+        n.Return(b.some("f", n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK)), n.Literal(True, BOOL))),
     )
     assert list(walk.bound_names(body)) == ["a", "c", "d", "e", "f"]
     assert walk.variable_names(body) == {"x", "y"}

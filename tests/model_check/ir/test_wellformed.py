@@ -23,8 +23,8 @@ from .. import build as b
 from ..every_construct import MODELS
 
 P, X = n.Var("p", BOOL), n.Var("x", INT)
-NODES = n.All(b.NODE, SetSort(b.NODE))
-ASKS = n.Of(b.SENT, b.ASK, SetSort(b.ASK))
+NODES = n.WholeSort(b.NODE, SetSort(b.NODE))
+ASKS = n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK))
 M = n.Var("m", b.ASK)
 DRAWN = (n.Parameter("m", b.ASK, drawn=True),)
 TRUE = n.Literal(True, BOOL)
@@ -64,30 +64,30 @@ def test_the_node_and_its_place_are_named() -> None:
         (n.Not(b.lit(1)), "expected bool, found int"),
         (n.Literal(None, INT), "None of sort int"),
         (n.Literal(True, INT), "bool of sort int"),
-        (n.First(b.NODE), "no first element"),
+        (n.LeastElement(b.NODE), "no first element"),
         (n.Field("nothing", INT), "no field nothing"),
         (n.Field("count", BOOL), "is a int"),
         (n.Constant("nothing", INT), "no constant"),
-        (n.After("count", INT), "no state after a step"),
+        (n.NextField("count", INT), "no state after a step"),
         (n.Record(b.ASK, ()), "wrong number of fields"),
         (n.Record(b.ASK, (b.lit(1),)), "expected Ballot"),
-        (n.Attr(n.Record(b.ASK, (n.First(b.BALLOT),)), "node", b.NODE), "no field node"),
+        (n.Attr(n.Record(b.ASK, (n.LeastElement(b.BALLOT),)), "node", b.NODE), "no field node"),
         (n.Unwrap(b.COUNT, INT), "never None"),
         (n.IsNone(b.COUNT), "never None"),
         (n.Eq(b.COUNT, TRUE), "never bool"),
-        (n.Lt(n.First(b.BALLOT), b.lit(1)), "Ballot and int"),
-        (n.Get(b.PROMISED, b.lit(1), OptionSort(b.BALLOT)), "expected Node"),
-        (n.Get(b.COUNT, b.lit(1), INT), "not a map"),
+        (n.Lt(n.LeastElement(b.BALLOT), b.lit(1)), "Ballot and int"),
+        (n.MapGet(b.PROMISED, b.lit(1), OptionSort(b.BALLOT)), "expected Node"),
+        (n.MapGet(b.COUNT, b.lit(1), INT), "not a map"),
         (n.In(b.COUNT, b.SENT), "never Ask"),
-        (n.At(b.LOG, TRUE, INT), "expected int"),
+        (n.SeqItem(b.LOG, TRUE, INT), "expected int"),
         (n.If(TRUE, b.lit(1), TRUE, INT), "expected int, found bool"),
         (n.Call("nothing", (), INT), "no helper nothing"),
         (b.every("m", ASKS, b.lit(1)), "expected bool"),
         (n.Size(b.COUNT), "not a domain"),
-        (n.Fold(n.Op.MAX, TRUE, (), BOOL), "has no order"),
-        (n.Fold(n.Op.ANY, TRUE, (), BOOL, default=TRUE), "default that is never taken"),
+        (n.Fold(n.FoldOp.MAX, TRUE, (), BOOL), "has no order"),
+        (n.Fold(n.FoldOp.ANY, TRUE, (), BOOL, default=TRUE), "default that is never taken"),
         (n.SetOf((b.lit(1),), SetSort(BOOL)), "expected bool"),
-        (n.Members(b.COUNT, SetSort(b.NODE)), "no members"),
+        (n.SubsetMembers(b.COUNT, SetSort(b.NODE)), "no members"),
         (n.Tuple((b.lit(1),), INT), "implied tuple[int]"),
     ],
 )
@@ -142,7 +142,7 @@ def test_properties_only_look() -> None:
 
 
 def test_the_state_after_is_for_step_invariants_and_their_helpers() -> None:
-    after = n.Le(b.COUNT, n.After("count", INT))
+    after = n.Le(b.COUNT, n.NextField("count", INT))
     helper = n.Function("grows", (), (n.Return(after),), BOOL, ("count",), ())
     ask = n.Return(n.Call("grows", (), BOOL))
     step = n.Property("counts", n.PropertyKind.STEP_INVARIANT, (ask,))
@@ -155,7 +155,7 @@ def test_the_state_after_is_for_step_invariants_and_their_helpers() -> None:
 def test_stages_leave_less_and_less() -> None:
     helper = n.Function("more", (), (b.add(1),), None, ("count",), ("count",))
     value = n.Function("two", (), (n.Return(b.lit(2)),), INT, (), ())
-    performs = b.spec(b.action("s", n.Perform("more", ())), functions=(helper,))
+    performs = b.spec(b.action("s", n.EffectCall("more", ())), functions=(helper,))
     check_wellformed(performs, LoweringStage.READ)
     refused(performs, LoweringStage.EFFECTS_INLINED, "called for their effect")
     returns = b.spec(b.action("s", n.Return(None)))

@@ -18,7 +18,7 @@ from ..every_construct import MODELS
 from ..golden import check
 
 P, X, Y = n.Var("p", BOOL), n.Var("x", INT), n.Var("y", INT)
-NODES = n.All(b.NODE, SetSort(b.NODE))
+NODES = n.WholeSort(b.NODE, SetSort(b.NODE))
 TRUE = n.Literal(True, BOOL)
 
 
@@ -60,7 +60,7 @@ def test_other_arguments_are_evaluated_once() -> None:
 
 
 def test_names_bound_in_a_helper_are_new_each_time() -> None:
-    asks = n.Of(b.SENT, b.ASK, SetSort(b.ASK))
+    asks = n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK))
     m = n.Var("m", b.ASK)
     some = helper("some", BOOL, n.Return(b.some("m", asks, n.Eq(m, m))))
     call = n.Call("some", (), BOOL)

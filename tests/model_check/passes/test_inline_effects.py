@@ -45,19 +45,19 @@ def test_a_variant_with_its_overridden_actions() -> None:
 
 def test_a_variable_given_for_a_parameter_takes_its_place() -> None:
     more = helper("more", n.Assign("count", n.Add(b.COUNT, X)), x=INT)
-    body = (n.Let("y", b.lit(1)), n.Perform("more", (Y,)))
+    body = (n.Let("y", b.lit(1)), n.EffectCall("more", (Y,)))
     assert expanded(b.action("s", *body), more) == "let y: int = 1\ncount := count + y"
 
 
 def test_any_other_value_is_given_to_a_local() -> None:
     more = helper("more", n.Assign("count", n.Add(b.COUNT, X)), x=INT)
-    action = b.action("s", n.Perform("more", (n.Add(b.COUNT, b.lit(1)),)))
+    action = b.action("s", n.EffectCall("more", (n.Add(b.COUNT, b.lit(1)),)))
     assert expanded(action, more) == "let x: int = count + 1\ncount := count + x"
 
 
 def test_an_argument_is_read_before_the_helper_changes_the_state() -> None:
     body = (b.add(1), n.Assign("count", n.Add(b.COUNT, X)))
-    action = b.action("s", n.Perform("more", (b.COUNT,)))
+    action = b.action("s", n.EffectCall("more", (b.COUNT,)))
     assert expanded(action, helper("more", *body, x=INT)) == "\n".join(
         ["let x: int = count", "count := count + 1", "count := count + x"]
     )
@@ -65,7 +65,7 @@ def test_an_argument_is_read_before_the_helper_changes_the_state() -> None:
 
 def test_a_parameter_that_the_helper_changes_is_a_copy() -> None:
     more = helper("more", n.Let("x", n.Add(X, b.lit(1))), n.Assign("count", X), x=INT)
-    body = (n.Let("y", b.lit(1)), n.Perform("more", (Y,)), n.Assign("count", Y))
+    body = (n.Let("y", b.lit(1)), n.EffectCall("more", (Y,)), n.Assign("count", Y))
     assert expanded(b.action("s", *body), more).split("\n")[1:] == [
         "let x: int = y",
         "let x: int = x + 1",
@@ -76,7 +76,7 @@ def test_a_parameter_that_the_helper_changes_is_a_copy() -> None:
 
 def test_locals_of_two_expansions_are_apart() -> None:
     body = (n.Let("x", b.COUNT), n.Assign("count", n.Add(X, b.lit(1))))
-    twice = b.action("s", n.Perform("more", ()), n.Perform("more", ()))
+    twice = b.action("s", n.EffectCall("more", ()), n.EffectCall("more", ()))
     assert expanded(twice, helper("more", *body)).split("\n") == [
         "let x: int = count",
         "count := x + 1",
@@ -86,10 +86,10 @@ def test_locals_of_two_expansions_are_apart() -> None:
 
 
 def test_names_bound_in_expressions_are_apart_too() -> None:
-    asks = n.Of(b.SENT, b.ASK, SetSort(b.ASK))
+    asks = n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK))
     guard = helper("guard", n.Require(b.some("m", asks, n.Eq(M, M))))
     action = b.action(
-        "s", n.Choose("m", b.ASK, b.SENT), n.Perform("guard", ()), parameters=(DRAWN,)
+        "s", n.Choose("m", b.ASK, b.SENT), n.EffectCall("guard", ()), parameters=(DRAWN,)
     )
     assert expanded(action, guard).endswith("require any(m_1 == m_1 for m_1 in sent.of(Ask))")
 
@@ -102,7 +102,7 @@ def test_what_follows_a_return_happens_on_the_other_paths() -> None:
 
 def test_a_return_ends_the_helper_and_not_the_action() -> None:
     maybe = helper("maybe", n.Branch(P, (n.Return(None),), ()), b.add(1), p=BOOL)
-    action = b.action("s", n.Perform("maybe", (P,)), b.add(2), parameters=(FLAG,))
+    action = b.action("s", n.EffectCall("maybe", (P,)), b.add(2), parameters=(FLAG,))
     assert expanded(action, maybe).split("\n") == [
         "if p:",
         "  pass",
@@ -132,25 +132,25 @@ def test_nothing_is_left_behind_a_return() -> None:
 
 def test_helpers_within_helpers() -> None:
     inner = helper("inner", b.add(1))
-    outer = helper("outer", n.Perform("inner", ()), n.Perform("inner", ()))
-    action = b.action("s", n.Perform("outer", ()))
+    outer = helper("outer", n.EffectCall("inner", ()), n.EffectCall("inner", ()))
+    action = b.action("s", n.EffectCall("outer", ()))
     assert expanded(action, outer, inner) == "count := count + 1\ncount := count + 1"
 
 
 def test_a_choice_of_an_undecided_parameter_stays_a_choice() -> None:
     take = helper("take", n.Choose("a", b.ASK, b.SENT), b.add(1), a=b.ASK)
-    action = b.action("s", n.Perform("take", (M,)), parameters=(DRAWN,))
+    action = b.action("s", n.EffectCall("take", (M,)), parameters=(DRAWN,))
     assert expanded(action, take) == "choose m: Ask in sent\ncount := count + 1"
 
 
 def test_a_choice_of_what_is_decided_becomes_a_question() -> None:
     take = helper("take", n.Choose("a", b.ASK, b.SENT), b.add(1), a=b.ASK)
-    body = (n.Choose("m", b.ASK, b.SENT), n.Perform("take", (M,)))
+    body = (n.Choose("m", b.ASK, b.SENT), n.EffectCall("take", (M,)))
     assert expanded(b.action("s", *body, parameters=(DRAWN,)), take).split("\n")[1] == (
         "require m in sent"
     )
-    made = n.Record(b.ASK, (n.First(b.BALLOT),))
-    assert expanded(b.action("s", n.Perform("take", (made,))), take).split("\n")[:2] == [
+    made = n.Record(b.ASK, (n.LeastElement(b.BALLOT),))
+    assert expanded(b.action("s", n.EffectCall("take", (made,))), take).split("\n")[:2] == [
         "let a: Ask = Ask(first(Ballot))",
         "require a in sent",
     ]

@@ -10,8 +10,8 @@ from ballotproof.model_check.passes.premise import premise_of
 from .. import build as b
 
 P, Q, R = (n.Var(x, BOOL) for x in "pqr")
-NODES = n.All(b.NODE, SetSort(b.NODE))
-ASKS = n.Of(b.SENT, b.ASK, SetSort(b.ASK))
+NODES = n.WholeSort(b.NODE, SetSort(b.NODE))
+ASKS = n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK))
 TRUE = n.Literal(True, BOOL)
 
 
@@ -59,5 +59,5 @@ def test_a_side_that_is_simply_true_says_nothing() -> None:
 
 
 def test_locals_stay_bound() -> None:
-    bound = n.Bind("x", b.COUNT, n.Implies(n.Lt(n.Var("x", INT), b.COUNT), P), BOOL)
+    bound = n.LetIn("x", b.COUNT, n.Implies(n.Lt(n.Var("x", INT), b.COUNT), P), BOOL)
     assert shown(bound) == "let x = count in x < count"
