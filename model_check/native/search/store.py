@@ -81,9 +81,7 @@ class Shard:
         self.marks = marks
         self.number = number
         self.shards = shards
-        most = self.most_new = (
-            source.states_per_batch * source.max_successors
-        )  # states that one batch may add
+        most = self.most_new = source.states_per_batch * source.max_successors
         self.box = max(box, 2 * most) if shards > 1 else 0  # a batch must fit into one
         self.room = STATES
         self.places = 2 * STATES
@@ -101,9 +99,7 @@ class Shard:
         self._window = (0, 0)  # the numbers of the states that were read last
         self._read: tuple[Any, Any] = (None, None)  # their keys and parents
         memory = code.allocate
-        self.keys: Any = memory(
-            self._word_count_for_keys(self.room)
-        )  # or fingerprints, with the keys of:
+        self.keys: Any = memory(self._words_for_keys(self.room))  # or fingerprints, with keys of:
         self.parents: Any = memory(self.room + 1, half=True)
         self.front: Any = None  # the level that is expanded
         self.front_parents: Any = None
@@ -134,9 +130,8 @@ class Shard:
         meta[Meta.DEEPER] = 1
         if marks is not None:
             assert source.hash_multiplier_offset is not None
-            for i, factor in enumerate(
-                marks.signed_hash_multipliers(), start=source.hash_multiplier_offset
-            ):
+            multipliers = marks.signed_hash_multipliers()
+            for i, factor in enumerate(multipliers, start=source.hash_multiplier_offset):
                 self.scratch[i] = factor
         self._update_capacity()
 
@@ -259,9 +254,8 @@ class Shard:
         """Empty the table, because no successor can equal a state found so far."""
         had_all, self.past = not self.past, self.resident_count
         if had_all:  # one level needs a far smaller table
-            self.places = min(
-                self.places, max(2 * STATES, 2 * self.size + self.max_new_states_per_batch)
-            )
+            enough = max(2 * STATES, 2 * self.size + self.max_new_states_per_batch)
+            self.places = min(self.places, enough)
             self.rebuild_table()
         else:
             self.code.function("clear_table")(self.table, self._bucket_count)
@@ -336,7 +330,7 @@ class Shard:
         self.meta[Meta.COUNT] = 0
         self.keys = self.parents = None
         self.freezer = CompressedStates(self.code, self.source.stride)
-        self.keys = self.code.allocate(self._word_count_for_keys(self.room))
+        self.keys = self.code.allocate(self._words_for_keys(self.room))
         self.parents = self.code.allocate(self.room + 1, half=True)
         self._set_level_start()
         self.rebuild_table()
@@ -360,7 +354,7 @@ class Shard:
         self._update_capacity()
 
     def _grow_state_arrays(self, states: int) -> None:
-        self.keys = self.code.grow(self.keys, self._word_count_for_keys(states))
+        self.keys = self.code.grow(self.keys, self._words_for_keys(states))
         self.parents = self.code.grow(self.parents, states + 1, half=True)
         self.room = states
         self._grow_action_labels()
@@ -388,7 +382,7 @@ class Shard:
         )
         meta[Meta.ROOM] = min(most, self.past + int(FULL * self.places))
 
-    def _word_count_for_keys(self, states: int) -> int:
+    def _words_for_keys(self, states: int) -> int:
         """Return the words for this many keys, with slack for a word written at the last byte."""
         return states * self.source.stride // 8 + 2
 
@@ -525,9 +519,7 @@ class Shard:
         self.reached = None
         self.reached = code.allocate(self._next_level_key_word_count())
         self.front_parents = None
-        if (
-            self.within_constraint_count < self.count
-        ):  # the parents tell which states are not expanded
+        if self.within_constraint_count < self.count:  # the parents tell which are not expanded
             self.front_parents = code.allocate(max(1, self.size), half=True)
             with (
                 code.view(self.parents, 4 * self.first, 4 * self.size) as given,
@@ -578,7 +570,7 @@ class Shard:
         code, size = self.code, self.source.packing.size
         if self._read[0] is None:
             self._read = (
-                code.allocate(self._word_count_for_keys(self.window)),
+                code.allocate(self._words_for_keys(self.window)),
                 code.allocate(self.window, half=True),
             )
         self._window = (start, end) if parents else (0, 0)
