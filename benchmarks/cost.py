@@ -16,7 +16,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, is_dataclass, replace
 from typing import Any
 
-from ballotproof.impl.refine.specification import Specification
+from ballotproof.impl.refine.specification import SpecificationOracle
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.spec.lang import at_least
 from ballotproof.spec.paxos.fast import FastQuorum
@@ -106,14 +106,14 @@ CASES = [
 ]
 
 
-def instance(name: str, servers: int) -> Specification:
+def instance(name: str, servers: int) -> SpecificationOracle:
     model = find_models(name)[0].model
     sizes = {s: servers if s.__name__ in NODES else 1 + (s.__name__ == "Term") for s in model.sizes}
     larger = {"max_log": 1, "founders": set(range(1, servers + 1))}
     constants = {name: larger.get(name, x) for name, x in model.constants.items()}
     quorums = {q: at_least(servers) if q is FastQuorum else x for q, x in model.quorums.items()}
     model = replace(model, sizes=sizes, constants=constants, quorums=quorums)
-    return Specification(replace(model, network=None, lengths=None, integers=None))
+    return SpecificationOracle(replace(model, network=None, lengths=None, integers=None))
 
 
 def size(x: object, value_bytes: int) -> int:
@@ -131,7 +131,7 @@ def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, in
     (state,) = spec.initial_states()
 
     def sent(shown: Any) -> set[Any]:
-        return {m for name in spec.network_fields or ["sent"] for m in shown[name]}
+        return {m for name in spec.network_field_names or ["sent"] for m in shown[name]}
 
     def phase(action: str) -> tuple[int, int, int]:
         nonlocal state
@@ -160,7 +160,7 @@ def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, in
         phase(action)
     blank = spec.field_values(next(iter(spec.initial_states())))
     state = spec.make_state(
-        {**spec.field_values(state), **{name: blank[name] for name in spec.network_fields}}
+        {**spec.field_values(state), **{name: blank[name] for name in spec.network_field_names}}
     )
     early, phases = reached(), [phase(action) for action in case.counted.split()]
     if early or not reached():

@@ -20,7 +20,7 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from ballotproof.impl.host.simulator.animation_frames import Frame, ServerView
-from ballotproof.impl.host.simulator.interactive import Command, CommandName, Script, Session
+from ballotproof.impl.host.simulator.interactive import Command, CommandName, Script, ScriptPlayer
 from ballotproof.model_check.answers.player import HERE as PLAYER
 from ballotproof.model_check.answers.player import bundle_script
 
@@ -46,7 +46,7 @@ TOUR: list[tuple[int, CommandName, str]] = [
 
 def record_tour() -> tuple[Script, list[Frame]]:
     """Run the tour, and return its script and its frames."""
-    session, script = Session(), Script(TOUR_SEED)
+    session, script = ScriptPlayer(), Script(TOUR_SEED)
     for at, name, description in TOUR:
         servers = session.compute_frames(script, 0, at)[-1].servers
         target = next(

@@ -16,7 +16,7 @@ from msgspec import Meta, Struct
 from .api import Delete, Key, Message, Put
 from .errors import EtcdError
 from .spans import is_covered, span_of
-from .transactions import Request, key_span, leaf_operations
+from .transactions import Request, covering_key_span, leaf_operations
 
 __all__ = ["ROOT", "AccessControl", "Manage", "Password", "Permission", "Verb", "hash_password"]
 
@@ -157,13 +157,13 @@ class AccessControl(Struct):
         raise EtcdError.BAD_TOKEN()
 
     # -------------------------------------------------------------------------- permissions
-    def is_root(self, name: str) -> bool:
+    def has_root_privileges(self, name: str) -> bool:
         return not self.enabled or (name in self.users and ROOT in self.users[name].roles)
 
     def check_permission(self, name: str, request: Request) -> None:
         """Check that a user may make a request. Both branches of a transaction are checked, and
         asking for previous values needs read permission."""
-        if self.is_root(name):
+        if self.has_root_privileges(name):
             return
         roles = self.users[name].roles if name in self.users else []
         granted = [p for role in roles for p in self.roles[role]]
@@ -173,5 +173,5 @@ class AccessControl(Struct):
                 needs = [READ, WRITE] if x.prev_kv else [WRITE]
             for need in needs:
                 fit = (span_of(p.key, p.range_end) for p in granted if p.perm_type in (need, BOTH))
-                if not is_covered(key_span(x), fit):
+                if not is_covered(covering_key_span(x), fit):
                     raise EtcdError.DENIED()

@@ -36,7 +36,7 @@ __all__ = [
     "encode_response",
     "parse_plain_put",
     "parse_request",
-    "to_json_value",
+    "response_to_json_value",
 ]  # fmt: skip
 
 Int = Annotated[int, Meta(ge=-(1 << 63), le=(1 << 63) - 1)]
@@ -195,7 +195,7 @@ def encode_response(answer: Answer) -> bytes:
     >>> encode_response({"count": 1, "more": False, "kvs": [KeyValue(b"a", mod_revision=2)]})
     b'{"count":"1","kvs":[{"key":"YQ==","mod_revision":"2"}]}'
     """
-    return msgspec.json.encode(to_json_value(answer))
+    return msgspec.json.encode(response_to_json_value(answer))
 
 
 class JsonKeyValue(Struct, omit_defaults=True, gc=False):
@@ -207,24 +207,26 @@ class JsonKeyValue(Struct, omit_defaults=True, gc=False):
     lease: str | None = None
 
 
-def _number_to_json(number: int) -> str | None:
+def _number_to_string_or_none(number: int) -> str | None:
     return str(number) if number else None
 
 
-def to_json_value(x: Any) -> object:
+def response_to_json_value(x: Any) -> object:
     """Convert part of a response to its JSON form, ready to be encoded."""
     kind = type(x)
     if kind is dict:
         return {
-            k: str(v) if type(v) is int else to_json_value(v) for k, v in x.items() if v or v == {}
+            k: str(v) if type(v) is int else response_to_json_value(v)
+            for k, v in x.items()
+            if v or v == {}
         }
     if kind is list:
-        return [to_json_value(v) for v in x]
+        return [response_to_json_value(v) for v in x]
     if kind is KeyValue:
         numbers = (
-            _number_to_json(x.create_revision),
-            _number_to_json(x.mod_revision),
-            _number_to_json(x.version),
+            _number_to_string_or_none(x.create_revision),
+            _number_to_string_or_none(x.mod_revision),
+            _number_to_string_or_none(x.version),
         )
-        return JsonKeyValue(x.key, *numbers, x.value or None, _number_to_json(x.lease))
+        return JsonKeyValue(x.key, *numbers, x.value or None, _number_to_string_or_none(x.lease))
     return str(x) if kind is int else x

@@ -14,7 +14,13 @@ from ..raft.sessions import Sessions
 from .directory import Found
 from .state_machine import StateMachine
 
-__all__ = ["Backup", "encode_backup", "prepare_backup", "read_backup", "restore_records"]
+__all__ = [
+    "Backup",
+    "build_records_from_backup",
+    "encode_backup",
+    "make_backup_encoder",
+    "read_backup",
+]
 
 MARK = b"ballotproof backup 1\n"
 
@@ -27,12 +33,12 @@ class Backup(Struct, frozen=True):
 
 
 def encode_backup(cluster: str, machines: Iterable[StateMachine]) -> bytes:
-    return prepare_backup(cluster, machines)()
+    return make_backup_encoder(cluster, machines)()
 
 
-def prepare_backup(cluster: str, machines: Iterable[StateMachine]) -> Callable[[], bytes]:
+def make_backup_encoder(cluster: str, machines: Iterable[StateMachine]) -> Callable[[], bytes]:
     """Return a function that encodes the machines as they are now, and may run on any thread."""
-    parts = [(m.group, m.index, m.prepare_snapshot()) for m in machines]
+    parts = [(m.group, m.index, m.make_snapshot_encoder()) for m in machines]
 
     def encode() -> bytes:
         groups = {group: (index, snapshot()) for group, index, snapshot in parts}
@@ -52,7 +58,7 @@ def read_backup(content: bytes) -> Backup:
     return msgpack.decode(data, type=Backup)
 
 
-def restore_records(
+def build_records_from_backup(
     backup: Backup, founders: dict[NodeId, str], bump_revision: int = 0
 ) -> list[tuple[int, Record]]:
     """Return the first records for each founder's disk: the backup without members and sessions.

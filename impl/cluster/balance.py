@@ -9,7 +9,7 @@ from random import Random
 from .messages import Pulse
 from .spans import Span
 
-__all__ = ["LoadMeter", "choose_rebalancing_move", "choose_split_key"]
+__all__ = ["RangeLoadMeter", "choose_rebalancing_move", "choose_split_key"]
 
 LEAST_LOAD = 100
 """A load of fewer requests than this is not significant."""
@@ -17,7 +17,7 @@ SAMPLE, MOST_SAMPLES, LEAST_SAMPLES = 16, 8192, 20
 """The number of samples in one pulse, the most that are kept, and the fewest for a split."""
 
 
-class LoadMeter:
+class RangeLoadMeter:
     """Counts requests by the first key of their range, and samples the keys that they access.
 
     ``traffic`` and ``samples`` cover all servers. Each sample is weighted with the number of
@@ -39,15 +39,15 @@ class LoadMeter:
         elif (place := int(self._chance.random() * self._seen)) < SAMPLE:
             self._sample[place] = span
 
-    def make_traffic_pulse(self, *, stopping: bool) -> Pulse:
+    def make_traffic_report(self, *, stopping: bool) -> Pulse:
         """Report the requests that this server has received since the last pulse."""
         pulse = Pulse(dict(self.asked), stopping, self._sample)
         self._sample, self._seen = [], 0
         self.asked.clear()
-        self.record_pulse(pulse)
+        self.record_traffic_report(pulse)
         return pulse
 
-    def record_pulse(self, pulse: Pulse) -> None:
+    def record_traffic_report(self, pulse: Pulse) -> None:
         self.traffic.update(pulse.traffic)
         requests = sum(pulse.traffic.values())
         self.samples.extend((span, requests / len(pulse.sample)) for span in pulse.sample)

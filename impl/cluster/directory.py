@@ -148,10 +148,10 @@ class Directory(Struct):
     def find_range_index(self, key: bytes) -> int:
         return bisect_right(self.starts, key) - 1
 
-    def range_span(self, n: int) -> Span:
+    def span_of_range(self, n: int) -> Span:
         return self.starts[n], self.starts[n + 1] if n + 1 < len(self.starts) else END
 
-    def route(self, span: Span) -> list[tuple[Span, int]]:
+    def split_span_by_group(self, span: Span) -> list[tuple[Span, int]]:
         """Split a span by ranges, and return each part with its group. There is at least one."""
         (start, end), found = span, list[tuple[Span, int]]()
         n = self.find_range_index(start)
@@ -275,4 +275,4 @@ class Directory(Struct):
             self.groups[group] = tuple(self.voters())
         if group != self.owners[n]:
             self.epoch += 1
-            self.move = Move(self.epoch, self.range_span(n), self.owners[n], group)
+            self.move = Move(self.epoch, self.span_of_range(n), self.owners[n], group)

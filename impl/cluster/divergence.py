@@ -25,12 +25,12 @@ from ..raft.messages import AppendEntries, InstallSnapshot
 from .durable_state import LogPosition
 
 __all__ = [
-    "History",
+    "CommittedLogSummary",
     "LogsDiverged",
     "TermStart",
     "extend_term_starts",
-    "find_history_conflict",
-    "find_leader_conflict",
+    "find_conflict_with_leader_log",
+    "find_first_divergent_index",
 ]
 
 MOST_TERMS = 64
@@ -46,7 +46,7 @@ class TermStart(Struct, frozen=True, array_like=True):
     checksum: int = 0
 
 
-class History(Struct, frozen=True, array_like=True):
+class CommittedLogSummary(Struct, frozen=True, array_like=True):
     """A summary of a replica's committed entries. ``starts`` may have gaps."""
 
     starts: list[TermStart]
@@ -54,7 +54,7 @@ class History(Struct, frozen=True, array_like=True):
     has_leader: bool
 
     @property
-    def precedence(self) -> tuple[bool, int, int]:
+    def conflict_priority(self) -> tuple[bool, int, int]:
         return self.has_leader, self.commit.term, self.commit.index
 
 
@@ -87,7 +87,9 @@ def extend_term_starts(starts: list[TermStart], log: Log, commit: int) -> list[T
     return [*(x for x in starts if x.term < found[-1].term), *reversed(found)][-MOST_TERMS:]
 
 
-def find_history_conflict(ours: History, theirs: History) -> int | None:
+def find_first_divergent_index(
+    ours: CommittedLogSummary, theirs: CommittedLogSummary
+) -> int | None:
     """Return the first index at which two histories are known to differ, or None."""
     shared = set(ours.starts) & set(theirs.starts)
     here, there = ([x for x in h.starts if x not in shared] for h in (ours, theirs))
@@ -110,7 +112,9 @@ def _list_known_log_positions(starts: list[TermStart], commit: LogPosition) -> l
     return [*(LogPosition(x.term, x.index) for x in starts), commit]
 
 
-def find_leader_conflict(log: Log, commit: int, m: AppendEntries | InstallSnapshot) -> int | None:
+def find_conflict_with_leader_log(
+    log: Log, commit: int, m: AppendEntries | InstallSnapshot
+) -> int | None:
     """Return the first index up to ``commit`` at which a message contradicts the log, or None. The
     sender's term must not be stale, because only then must it have all committed entries (5.4)."""
 

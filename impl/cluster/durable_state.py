@@ -7,7 +7,7 @@ from msgspec import Struct
 from ..core import NodeId
 from ..raft import records as raft
 
-__all__ = ["DurableState", "LogPosition", "TurnRecord", "apply_turn_record"]
+__all__ = ["AtomicDiskUpdate", "DurableState", "LogPosition", "apply_disk_update"]
 
 
 class LogPosition(Struct, frozen=True, array_like=True):
@@ -29,7 +29,7 @@ class DurableState(Struct, frozen=True, array_like=True):
     disk: int = 0
 
 
-class TurnRecord(Struct, frozen=True, array_like=True):
+class AtomicDiskUpdate(Struct, frozen=True, array_like=True):
     """What one turn stores, atomically. Only the first record has ``founders`` and ``disk``."""
 
     records: list[tuple[int, raft.Record]]
@@ -37,7 +37,7 @@ class TurnRecord(Struct, frozen=True, array_like=True):
     disk: int = 0
 
 
-def apply_turn_record(stored: DurableState, turn: TurnRecord) -> DurableState:
+def apply_disk_update(stored: DurableState, turn: AtomicDiskUpdate) -> DurableState:
     groups = dict(stored.groups)
     for group, record in turn.records:
         groups[group] = raft.written(groups.get(group) or raft.Durable(), record)

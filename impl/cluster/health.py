@@ -66,7 +66,7 @@ class HealthMonitor:
                 for x in self._find_group_problems(replica)
             ),
             *self._find_diverged_peer_problems(),
-            *self._find_store_problems(),
+            *self._find_storage_quota_problems(),
         ]
 
     def _find_diverged_peer_problems(self) -> Iterator[Problem]:
@@ -81,25 +81,29 @@ class HealthMonitor:
 
     def _find_group_problems(self, replica: Replica) -> Iterator[Problem]:
         node, core, group = self.node, replica.core, replica.group
-        if replica.lacks_leader:
+        if replica.is_leaderless_too_long:
             text = f"group {group} has no leader; a majority of its voters must reach each other"
             yield Problem(ProblemKind.NO_LEADER, text)
         behind = any(x[group].index > core.commit for x in node.witness.seen.values() if group in x)
         received = core.commit, core.log.last_index, core.incoming and core.incoming.received
-        if self._is_stalled(group, node.me, received if behind and replica.has_leader else None):
+        if self._is_follower_stalled(
+            group, node.me, received if behind and replica.has_leader else None
+        ):
             text = f"this server makes no progress in group {group}; see the log of its leader"
             yield Problem(ProblemKind.STALLED, text)
         for peer, x in core.progress:
-            lags = replica.is_leader and (x.match < core.commit or not node.seems_alive(peer))
+            lags = replica.is_leader and (
+                x.match < core.commit or not node.is_peer_probably_alive(peer)
+            )
             reached = (core.term, x.match, x.sending and x.sending.arrived) if lags else None
-            if peer not in (node.me, *self.diverged_peers) and self._is_stalled(
+            if peer not in (node.me, *self.diverged_peers) and self._is_follower_stalled(
                 group, peer, reached
             ):
                 name = format_server_name(peer)
                 text = f"{name} makes no progress in group {group}; restart or replace it"
                 yield Problem(ProblemKind.FOLLOWER_STALLED, text)
 
-    def _is_stalled(self, group: int, server: NodeId, reached: object) -> bool:
+    def _is_follower_stalled(self, group: int, server: NodeId, reached: object) -> bool:
         """Whether a server has been at ``reached`` for too long. None means it does not lag."""
         key, now = (group, server), self.node.now
         if reached is None:
@@ -109,7 +113,7 @@ class HealthMonitor:
             self._lagging[key] = reached, now
         return now - self._lagging[key][1] > STALLED_TIMEOUTS * self.node.tuning.election_ms
 
-    def _find_store_problems(self) -> Iterator[Problem]:
+    def _find_storage_quota_problems(self) -> Iterator[Problem]:
         size, limit = self.node.store_size, self.node.limits.store_bytes
         if self.refused_at_size is not None and size < self.refused_at_size:
             self.refused_at_size = None

@@ -9,7 +9,7 @@ from __future__ import annotations
 from bisect import bisect_left, insort
 from collections.abc import Iterable
 
-from .slow_work import sort_in_slices
+from .slow_work import sort_releasing_gil
 from .spans import Span
 
 __all__ = ["KeyIndex"]
@@ -28,7 +28,7 @@ class KeyIndex:
     """
 
     def __init__(self, keys: Iterable[bytes] = ()) -> None:
-        ordered = sort_in_slices(keys)
+        ordered = sort_releasing_gil(keys)
         self._leaves = [ordered[n : n + LEAF_KEYS] for n in range(0, len(ordered), LEAF_KEYS)]
         self._bounds = [leaf[-1] for leaf in self._leaves]
         """The last key of each leaf. No leaf is empty."""

@@ -99,7 +99,7 @@ class KeyStore:
             self.revision, self.compacted, list(self.versions.values()), changes
         )
 
-    def prepare_snapshot(self) -> Callable[[], bytes]:
+    def make_snapshot_encoder(self) -> Callable[[], bytes]:
         """Return a function that encodes the present :meth:`to_snapshot`, and may run on another
         thread while the store changes. A key's list of versions is only appended to or replaced, so
         remembering its length is enough."""
@@ -132,16 +132,18 @@ class KeyStore:
         return versions[n - 1] if n and versions[n - 1].version else None
 
     def get_range(self, span: Span, revision: int = 0) -> list[KeyValue]:
-        return self.read_slice(span, revision, len(self.versions) + 1)[0]
+        return self.read_limited_range(span, revision, len(self.versions) + 1)[0]
 
     def iterate_range(self, span: Span, revision: int = 0) -> Iterator[KeyValue]:
         """Like :meth:`get_range`, for a caller that may stop early."""
         start, end = span
         while start < end:
-            kvs, start = self.read_slice((start, end), revision, ITERATED_KEYS)
+            kvs, start = self.read_limited_range((start, end), revision, ITERATED_KEYS)
             yield from kvs
 
-    def read_slice(self, span: Span, revision: int, most: int) -> tuple[list[KeyValue], bytes]:
+    def read_limited_range(
+        self, span: Span, revision: int, most: int
+    ) -> tuple[list[KeyValue], bytes]:
         """Look at the first ``most`` keys of a span. Return those that exist at this revision, and
         where the rest of the span begins."""
         start, end = span
@@ -177,7 +179,7 @@ class KeyStore:
             )
         return self._live.count(span)
 
-    def count_changes_until(self, revision: int) -> int:
+    def count_changes_up_to_revision(self, revision: int) -> int:
         return bisect_right(self.changes, revision, key=_revision)
 
     def find_compaction_revision(self, free_bytes: int, most: int) -> int:
@@ -203,16 +205,16 @@ class KeyStore:
         return changes[first : bisect_right(changes, last, key=_revision)]
 
     # ----------------------------------------------------------------------------- changing
-    def record_change(self, kv: KeyValue) -> None:
+    def add_version_with_watch_event(self, kv: KeyValue) -> None:
         """Add a version at the latest or the next revision, and record it for watches."""
-        self.add_version(kv)
+        self.add_version_without_watch_event(kv)
         self.changes.append(kv)
         if kv.version <= 1:
             self._count_changes.append(kv)
         self.revision = kv.mod_revision
 
     def put(self, key: bytes, value: bytes) -> int:
-        """A fast path for :meth:`record_change`: a value without a lease, at the next revision."""
+        """A fast path for :meth:`add_version_with_watch_event`: no lease, at the next revision."""
         self.revision = revision = self.revision + 1
         versions = self.versions.get(key)
         if versions is not None and (old := versions[-1]).version:
@@ -224,10 +226,10 @@ class KeyStore:
             self.history_size += len(old.value) + overhead
             self.changes.append(kv)
         else:
-            self.record_change(KeyValue(key, revision, revision, 1, value))
+            self.add_version_with_watch_event(KeyValue(key, revision, revision, 1, value))
         return revision
 
-    def add_version(self, kv: KeyValue) -> None:
+    def add_version_without_watch_event(self, kv: KeyValue) -> None:
         """Add a version without recording it for watches."""
         versions = self.versions.get(kv.key)
         if versions is None:
@@ -251,7 +253,7 @@ class KeyStore:
         if revision > self.revision:
             raise EtcdError.FUTURE()
         self.compacted, changes, freed = revision, self.changes, 0
-        for key in {x.key for x in changes[: self.count_changes_until(revision)]}:
+        for key in {x.key for x in changes[: self.count_changes_up_to_revision(revision)]}:
             versions = self.versions[key]
             n = bisect_left(versions, revision, key=_revision)
             replaced = n < len(versions) and versions[n].mod_revision == revision
@@ -261,7 +263,7 @@ class KeyStore:
                 del self.versions[key]
                 self._deleted.remove(key)
             elif n:
-                self.versions[key] = versions[n:]  # a new list, for prepare_snapshot
+                self.versions[key] = versions[n:]  # a new list, for make_snapshot_encoder
             sizes = [
                 len(kv.value) for kv in versions[:n] if kv.version
             ]  # as estimate_version_size, but faster

@@ -55,26 +55,32 @@ class Maintenance:
         first, directory = node.first, node.directory
         me = directory.members.get(node.me)
         if me is not None and me.url != self.url:
-            self.propose(first, Announce(node.me, self.url, node.disk))
+            self.propose_in_background(first, Announce(node.me, self.url, node.disk))
         self.expire_leases()
         if first.is_leader:
             if not directory.named and node.founders:
-                self.start_unless_running("found", partial(first.write, Found(node.founders)))
+                self.start_task_unless_running("found", partial(first.write, Found(node.founders)))
             if directory.move is not None:
-                self.start_unless_running(directory.move, partial(self.move_range, directory.move))
+                self.start_task_unless_running(
+                    directory.move, partial(self.move_range, directory.move)
+                )
             for n, member in directory.members.items():
                 if member.leaving:
-                    self.start_unless_running(("forget", n), partial(self.forget_removed_member, n))
+                    self.start_task_unless_running(
+                        ("forget", n), partial(self.forget_removed_member, n)
+                    )
         for replica in node.replicas.values():
             if replica.is_leader:
                 self.run_leader_tasks(replica)
         if node.now >= self.balanced_at + node.tuning.balance_ms:
             if node.tuning.balance_ms and directory.move is None:
-                self.balance()
+                self.rebalance_load()
             self.balanced_at = node.now
             node.meter.clear()
 
-    def start_unless_running(self, name: Hashable, chore: Callable[[], Awaitable[object]]) -> None:
+    def start_task_unless_running(
+        self, name: Hashable, chore: Callable[[], Awaitable[object]]
+    ) -> None:
         """Start a task unless it is running. A failed one is restarted at the next heartbeat."""
 
         async def attempt() -> None:
@@ -85,29 +91,33 @@ class Maintenance:
             self.running.add(name)
             self.node.start_task(attempt(), lambda _: self.running.discard(name), WITHIN_MS)
 
-    def propose(self, replica: Replica, command: Command) -> None:
-        self.start_unless_running((replica.group, command), partial(replica.write, command))
+    def propose_in_background(self, replica: Replica, command: Command) -> None:
+        self.start_task_unless_running((replica.group, command), partial(replica.write, command))
 
     def run_leader_tasks(self, replica: Replica) -> None:
         node, machine, group = self.node, replica.machine, replica.group
         if self.next_membership_change(replica) is not None:
-            self.start_unless_running(("members", group), partial(self.reconfigure, replica))
+            self.start_task_unless_running(("members", group), partial(self.reconfigure, replica))
         # With one group, a lease's keys are deleted with it.
         indices = machine.index, node.first.machine.index
         if node.directory.groups and machine.keys.leased and self.searched_at.get(group) != indices:
-            self.start_unless_running(("ended", group), partial(self.release_ended_leases, replica))
+            self.start_task_unless_running(
+                ("ended", group), partial(self.delete_keys_of_ended_leases, replica)
+            )
         if self.is_compaction_due(replica):
-            self.start_unless_running(("compact", group), partial(self.trim_history, replica))
+            self.start_task_unless_running(
+                ("compact", group), partial(self.auto_compact_revisions, replica)
+            )
 
     # --------------------------------------------------------------------------- compaction
     def is_compaction_due(self, replica: Replica) -> bool:
         keys, keep = replica.machine.keys, self.node.limits.keep_revisions
         too_many = keys.revision - max(keys.compacted, 0) > keep + keep // 4
         return keep > 0 and (
-            too_many or keys.history_size > self.compute_history_budget_bytes(replica)
+            too_many or keys.history_size > self.compute_old_version_quota_bytes(replica)
         )
 
-    def compute_history_budget_bytes(self, replica: Replica) -> int:
+    def compute_old_version_quota_bytes(self, replica: Replica) -> int:
         """Return how many bytes of old versions a group may keep. All groups together get half of
         the room that the current versions leave in the store."""
         node = self.node
@@ -115,7 +125,7 @@ class Maintenance:
         room = max(node.limits.store_bytes - (node.store_size - history), 0)
         return room // 2 * replica.machine.keys.history_size // max(history, 1)
 
-    async def trim_history(self, replica: Replica) -> None:
+    async def auto_compact_revisions(self, replica: Replica) -> None:
         """Compact to ``limits.keep_revisions``, and to three quarters of the history's budget.
 
         Only the leader chooses the revision, which then goes through the log. So servers with other
@@ -123,16 +133,16 @@ class Maintenance:
         """
         revision = replica.machine.keys.revision - self.node.limits.keep_revisions
         if revision > max(replica.machine.keys.compacted, 0):
-            await self.compact_history(replica, revision)
+            await self.compact_to_revision(replica, revision)
         while (keys := replica.machine.keys).history_size > (
-            most := self.compute_history_budget_bytes(replica)
+            most := self.compute_old_version_quota_bytes(replica)
         ):
             excess = keys.history_size - most * 3 // 4
             await replica.write(
                 Compaction(keys.find_compaction_revision(excess, COMPACTION_CHANGES))
             )
 
-    async def compact_history(self, replica: Replica, revision: int) -> Answer:
+    async def compact_to_revision(self, replica: Replica, revision: int) -> Answer:
         """Compact up to a revision, in steps. **Errors** RequestError."""
         while (keys := replica.machine.keys).compacted < revision <= keys.revision:
             changes = keys.changes_since(keys.compacted + 1, COMPACTION_CHANGES)
@@ -147,9 +157,9 @@ class Maintenance:
         first = self.node.first
         overdue = self.lease_timers.find_overdue(self.node.now, MOST_AT_ONCE)
         for name in overdue if first.is_leader else ():
-            self.propose(first, Expire(name, self.node.state.leases[name].index))
+            self.propose_in_background(first, Expire(name, self.node.state.leases[name].index))
 
-    async def release_ended_leases(self, replica: Replica) -> None:
+    async def delete_keys_of_ended_leases(self, replica: Replica) -> None:
         """Search a group for keys whose lease has ended, in slices, and start deleting them."""
         node, group, found = self.node, replica.group, False
         indices = replica.machine.index, node.first.machine.index
@@ -159,12 +169,12 @@ class Maintenance:
                 await node.sleep_before_polling()
             for lease in leases[at : at + SEARCHED_LEASES]:
                 if lease not in node.state.leases:
-                    found, release = True, partial(self.release_lease_keys, replica, lease)
-                    self.start_unless_running(("release", group, lease), release)
+                    found, release = True, partial(self.delete_keys_if_lease_ended, replica, lease)
+                    self.start_task_unless_running(("release", group, lease), release)
         if not found:
             self.searched_at[group] = indices
 
-    async def release_lease_keys(self, replica: Replica, lease: int) -> None:
+    async def delete_keys_if_lease_ended(self, replica: Replica, lease: int) -> None:
         await self.node.first.read_barrier()  # this server may not know of the lease yet
         if lease not in self.node.state.leases:
             await replica.write(Release(lease))
@@ -183,11 +193,13 @@ class Maintenance:
                 n in here.learners
                 and member.url
                 and not member.learner
-                and self.node.seems_alive(n)
+                and self.node.is_peer_probably_alive(n)
             ):
                 if core.progress_of(n).match >= max(1, core.commit - CLOSE_ENTRIES):
                     return AddVoter(n)
-        for n in sorted(here.members, key=lambda n: (n != self.node.me, self.node.seems_alive(n))):
+        for n in sorted(
+            here.members, key=lambda n: (n != self.node.me, self.node.is_peer_probably_alive(n))
+        ):
             if directory.is_removed(n) or (n in directory.members and directory.members[n].leaving):
                 return Remove(n)
         return None
@@ -250,7 +262,7 @@ class Maintenance:
             else:
                 await self.node.sleep_before_polling()
 
-    def choose_range_change(self, loads: dict[int, int]) -> Join | Begin | Cut | None:
+    def choose_split_merge_or_move(self, loads: dict[int, int]) -> Join | Begin | Cut | None:
         """Choose one merge, move or split by the loads of the ranges.
 
         Two ranges are cold if their combined load is below a quarter of the split threshold. There
@@ -277,26 +289,30 @@ class Maintenance:
             return Begin(directory.starts[found[0]], found[1])
         for n in sorted(loads, key=loads.__getitem__, reverse=True):
             if 0 < hot <= loads[n] and (
-                at := choose_split_key(directory.range_span(n), node.meter.samples)
+                at := choose_split_key(directory.span_of_range(n), node.meter.samples)
             ):
                 return Cut(at)
         return None
 
-    def balance(self) -> None:
+    def rebalance_load(self) -> None:
         """Rebalance once. The leader of the first group merges, moves or splits a range. Unless a
         range is to move, the server that leads the most traffic gives away one leadership."""
         node, directory = self.node, self.node.directory
         loads = {n: node.meter.traffic[start] for n, start in enumerate(directory.starts)}
-        owners, change = dict(enumerate(directory.owners)), self.choose_range_change(loads)
+        owners, change = dict(enumerate(directory.owners)), self.choose_split_merge_or_move(loads)
         if node.first.is_leader and isinstance(change, Join):
-            self.start_unless_running("join", partial(self.undo_automatic_split, change.key))
+            self.start_task_unless_running("join", partial(self.undo_automatic_split, change.key))
         elif node.first.is_leader and change is not None:
-            self.propose(node.first, change)
+            self.propose_in_background(node.first, change)
         if isinstance(change, Begin):
             return
         leaders = {g: r.core.leader for g, r in node.replicas.items() if r.core.leader is not None}
         loads = {g: sum(loads[n] for n in owners if owners[n] == g) for g in leaders}
-        fit = [n for n in directory.voters() if node.seems_alive(n) and n not in node.stopping]
+        fit = [
+            n
+            for n in directory.voters()
+            if node.is_peer_probably_alive(n) and n not in node.stopping
+        ]
         if (found := choose_rebalancing_move(loads, leaders, fit)) is not None and node.replicas[
             found[0]
         ].is_leader:

@@ -6,7 +6,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from ..raft.messages import Message
-from .divergence import History
+from .divergence import CommittedLogSummary
 from .durable_state import LogPosition
 from .spans import Span
 
@@ -47,7 +47,7 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
     stopping: bool = False
     sample: list[Span] = []
     stored: dict[int, LogPosition] = {}
-    histories: dict[int, History] = {}
+    histories: dict[int, CommittedLogSummary] = {}
 
 
 Note = Message | Forward | AskIndex | TellIndex | Pulse

@@ -27,23 +27,23 @@ from ..detector import Detector
 from ..raft.records import Durable, Record
 from ..raft.requests import Transfer
 from ..raft.server import Role, Server, Timer
-from .balance import LoadMeter
+from .balance import RangeLoadMeter
 from .directory import Directory
-from .divergence import History, LogsDiverged, TermStart, find_history_conflict
+from .divergence import CommittedLogSummary, LogsDiverged, TermStart, find_first_divergent_index
 from .durable_state import DurableState, LogPosition
 from .errors import EtcdError
 from .health import HealthMonitor
 from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
-from .slow_work import SLOW_KEYS, SlowJobQueue
+from .slow_work import SLOW_KEYS, BackgroundJobQueue
 from .stale_disk_detection import PeerDiskTracker
-from .state_machine import GroupState, MachineFactory, StateMachine
+from .state_machine import GroupMetadata, MachineFactory, StateMachine
 from .tasks import Task, Waiter, suspend
 from .trace import Tracer
 from .watches import BUDGET_CHANGES, CatchUpBudget, Watch, notify_watches
 
-__all__ = ["Node", "TurnOutput"]
+__all__ = ["Node", "PendingWritesAndMessages"]
 
 LARGE_BYTES = 64 << 20
 LEASE_BYTES = 256
@@ -51,7 +51,7 @@ LEASE_BYTES = 256
 T = TypeVar("T")
 
 
-class TurnOutput(Struct, frozen=True):
+class PendingWritesAndMessages(Struct, frozen=True):
     early: dict[NodeId, list[Letter]]
     records: list[tuple[int, Record]]
     late: dict[NodeId, list[Letter]]
@@ -86,7 +86,7 @@ class Node:
         """Called once per heartbeat."""
         self.detectors: dict[NodeId, Detector] = {}
         self.stopping: set[NodeId] = set()
-        self.meter, self.slow_work = LoadMeter(), SlowJobQueue()
+        self.meter, self.slow_work = RangeLoadMeter(), BackgroundJobQueue()
         self.witness, self.health = PeerDiskTracker(), HealthMonitor(self)
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
@@ -106,7 +106,7 @@ class Node:
         self.first.apply_committed()
 
     @property
-    def state(self) -> GroupState:
+    def state(self) -> GroupMetadata:
         """The first group's state, as far as this server has applied its log."""
         return self.first.machine.state
 
@@ -115,7 +115,7 @@ class Node:
         """The peer address of each member."""
         return {n: m.peer for n, m in self.directory.members.items()} or self.founders
 
-    def seems_alive(self, node: NodeId) -> bool:
+    def is_peer_probably_alive(self, node: NodeId) -> bool:
         """Guess whether a server is alive. This is only a hint; safety never depends on it."""
         detector = self.detectors.get(node)
         return node == self.me or (detector is not None and not detector.suspects(self.now))
@@ -165,13 +165,13 @@ class Node:
             due = min(due, at)
         return due
 
-    def run_turn(self, now: int) -> TurnOutput:
+    def process_pending_inputs(self, now: int) -> PendingWritesAndMessages:
         """Process all pending inputs. **Errors** ProtocolError, after which the server must
         stop."""
         self.now = now
         if (stalled := now - self._pulse_at) > self.tuning.heartbeat_ms:
             for replica in self.replicas.values():
-                replica.postpone_timeouts(stalled)
+                replica.extend_timers_after_stall(stalled)
         slow_work = self.slow_work
         if slow_work.outcome:
             self._finish_slow_job()
@@ -179,7 +179,7 @@ class Node:
         for sender, letters in inbox:
             for group, note in letters:
                 if isinstance(note, Pulse):
-                    self._on_pulse(sender, note)
+                    self._on_peer_heartbeat(sender, note)
                 elif group in self.replicas and sender not in self.health.diverged_peers:
                     self.replicas[group].receive(sender, note)
         if self._sleeping and not slow_work.is_running:
@@ -188,8 +188,8 @@ class Node:
             for task in awake:
                 task.resume()
         if now >= self._pulse_at:
-            self._send_pulses()
-            self._end_overdue_tasks()
+            self._send_peer_heartbeats()
+            self._time_out_overdue_tasks()
             self.health.update()
         if self._is_upkeep_due and not slow_work.is_running:
             self._run_periodic_state_machine_work()
@@ -197,19 +197,19 @@ class Node:
             if replica.next_timer_ms <= now:
                 replica.fire_timers()
             replica.send_requests_to_leader()
-            if (replica.committed or replica.behind) and not self._should_apply_later(replica):
+            if (replica.committed or replica.behind) and not self._should_defer_apply(replica):
                 replica.apply_committed()
         if self._may_snapshot and not slow_work.is_running:
             self._snapshot_if_due()
         if slow_work.jobs:
             self._start_slow_job()
-        output = TurnOutput(self._early, self.records, self._late)
+        output = PendingWritesAndMessages(self._early, self.records, self._late)
         self._early, self.records, self._late, self._storing = {}, [], {}, []
         for replica in self.replicas.values():
             self._storing.append((replica, replica.core))
         return output
 
-    def _should_apply_later(self, replica: Replica) -> bool:
+    def _should_defer_apply(self, replica: Replica) -> bool:
         """Whether committed entries should wait until this turn's messages have left. The leader
         waits for a follower's acknowledgement, and often nobody waits for its state machine."""
         if self.slow_work.jobs or replica.backlog:
@@ -235,7 +235,7 @@ class Node:
         """Also stop the leases' clock for the length of the job, if it may have prevented renewals.
         A renewal that has only waited at this server is proposed before the lease's expiry."""
         self.directory, elapsed = self.state.directory, self.now - self.slow_work.started_at
-        job = self.slow_work.finish()
+        job = self.slow_work.finish_first_job()
         bearable = self.tuning.election_ms if job.on_all_servers else self.limits.request_ms
         # The groups take turns at going first, because a slow entry holds up the groups after it.
         replicas = list(self.replicas.values())
@@ -267,7 +267,7 @@ class Node:
         for replica in due:
             replica.compact()
 
-    def _on_pulse(self, sender: NodeId, pulse: Pulse) -> None:
+    def _on_peer_heartbeat(self, sender: NodeId, pulse: Pulse) -> None:
         for group, history in pulse.histories.items():
             if group in self.replicas:
                 self._check_peer_for_divergence(sender, self.replicas[group], history)
@@ -276,38 +276,40 @@ class Node:
         if sender not in self.detectors:
             self.detectors[sender] = Detector(self.tuning.heartbeat_ms, self.now)
         self.detectors[sender].record_heartbeat(self.now)
-        self.meter.record_pulse(pulse)
-        self.witness.record(sender, pulse.stored)
+        self.meter.record_traffic_report(pulse)
+        self.witness.record_stored_positions(sender, pulse.stored)
         (self.stopping.add if pulse.stopping else self.stopping.discard)(sender)
 
-    def _check_peer_for_divergence(self, peer: NodeId, replica: Replica, theirs: History) -> None:
+    def _check_peer_for_divergence(
+        self, peer: NodeId, replica: Replica, theirs: CommittedLogSummary
+    ) -> None:
         """If a peer has committed other entries, one of the two stops, and the other ignores it.
         The side that has a leader continues, or else the one with the more up-to-date log."""
-        ours = replica.update_history()
-        if (first := find_history_conflict(ours, theirs)) is None:
+        ours = replica.update_log_summary()
+        if (first := find_first_divergent_index(ours, theirs)) is None:
             return
         if replica.core.leader == peer or not (
-            ours.has_leader or ours.precedence > theirs.precedence
+            ours.has_leader or ours.conflict_priority > theirs.conflict_priority
         ):
             raise LogsDiverged(self.me, peer, replica.group, first, ours.commit.index)
         self.health.diverged_peers.add(peer)
 
-    def make_history_pulse(self) -> Pulse:
+    def make_log_summary_heartbeat(self) -> Pulse:
         """Return the pulse that must precede all other messages on a connection."""
-        return Pulse({}, self.me in self.stopping, histories=self._update_histories())
+        return Pulse({}, self.me in self.stopping, histories=self._update_log_summaries())
 
-    def _update_histories(self) -> dict[int, History]:
-        return {group: replica.update_history() for group, replica in self.replicas.items()}
+    def _update_log_summaries(self) -> dict[int, CommittedLogSummary]:
+        return {group: replica.update_log_summary() for group, replica in self.replicas.items()}
 
-    def _send_pulses(self) -> None:
+    def _send_peer_heartbeats(self) -> None:
         self._pulse_at, self._is_upkeep_due = self.now + self.tuning.heartbeat_ms, True
         stored = {g: LogPosition(r.stable.term, r.stable.commit) for g, r in self.replicas.items()}
         pulse = replace(
-            self.meter.make_traffic_pulse(stopping=self.me in self.stopping), stored=stored
+            self.meter.make_traffic_report(stopping=self.me in self.stopping), stored=stored
         )
         if self.now >= self._histories_at:
             self._histories_at = self.now + self.tuning.election_ms
-            pulse = replace(pulse, histories=self._update_histories())
+            pulse = replace(pulse, histories=self._update_log_summaries())
         for peer in self.peers:
             if peer != self.me:
                 self.queue_message(peer, 0, pulse, early=True)
@@ -316,7 +318,7 @@ class Node:
             if replica.has_leader:
                 replica.led_at = self.now
 
-    def _end_overdue_tasks(self) -> None:
+    def _time_out_overdue_tasks(self) -> None:
         for task in [t for t in self.tasks if t.deadline <= self.now]:
             task.end(EtcdError.TIMEOUT())
         self._sleeping = [x for x in self._sleeping if not x[1].over]
@@ -329,7 +331,7 @@ class Node:
         self.watch_budget.changes = BUDGET_CHANGES
         self.watches = [w for w in self.watches if w.cursors and not w.stream.closed]
         for watch in self.watches:
-            watch.catch_up(self.replicas, self.now)
+            watch.resume_and_report_progress(self.replicas, self.now)
         self.chores()
 
     # -------------------------------------------------------------------------------- tasks
@@ -349,7 +351,7 @@ class Node:
             task.resume()
         return task
 
-    async def run_large_read(self, keys: int, work: Callable[[], T]) -> T:
+    async def read_in_background_if_large(self, keys: int, work: Callable[[], T]) -> T:
         """Return the result of work that reads about this many keys of the state machines. If they
         are many, the task is suspended, and heartbeats go on meanwhile. Such tasks take turns, so
         that entries are applied between them, and none is computed after its timeout."""
@@ -371,21 +373,21 @@ class Node:
             task.end(EtcdError.STOPPED())
 
     # --------------------------------------------------------------------------- leadership
-    def list_transfer_candidates(self, replica: Replica) -> list[NodeId]:
+    def list_leadership_successors(self, replica: Replica) -> list[NodeId]:
         """List the servers that could take over a group that this one leads, most up to date
         first."""
         core, members = replica.core, self.directory.members
         fit = [
             n
             for n in core.configuration.voters
-            if n != self.me and n not in self.stopping and self.seems_alive(n)
+            if n != self.me and n not in self.stopping and self.is_peer_probably_alive(n)
             if n in members and not members[n].leaving
         ]
         return sorted(fit, key=lambda n: -core.progress_of(n).match)
 
     def transfer_leadership(self, replica: Replica) -> bool:
         """Start transferring a group's leadership. Return whether there is anything to wait for."""
-        heirs = self.list_transfer_candidates(replica) if replica.is_leader else []
+        heirs = self.list_leadership_successors(replica) if replica.is_leader else []
         if heirs and replica.core.transfer is None:
             replica.step_core(Transfer(heirs[0]))
         return bool(heirs)
@@ -410,8 +412,10 @@ class Node:
         if timer.least == timer.most:
             return timer.least
         core = replica.core
-        if timer.least == 0 and (core.leader is None or not self.seems_alive(core.leader)):
-            alive = [n for n in core.configuration.voters if self.seems_alive(n)]
+        if timer.least == 0 and (
+            core.leader is None or not self.is_peer_probably_alive(core.leader)
+        ):
+            alive = [n for n in core.configuration.voters if self.is_peer_probably_alive(n)]
             if self.me in alive:
                 rank = (alive.index(self.me) - replica.group) % len(alive)
                 return min(timer.most * (3 + 8 * rank) // 100, timer.most)

@@ -19,13 +19,13 @@ from .api import Answer, KeyValue, Range
 from .key_store import KeyStore
 from .spans import Span
 
-__all__ = ["ScanSource", "read_range", "scan_range"]
+__all__ = ["KeySpanAtRevision", "read_range", "scan_range_incrementally"]
 
 SLICE_KEYS = 4096
 SORTED_BY = ("key", "version", "create_revision", "mod_revision", "value")
 
 
-class ScanSource(NamedTuple):
+class KeySpanAtRevision(NamedTuple):
     """A span of one group's keys, at a revision of that group."""
 
     keys: KeyStore
@@ -33,9 +33,9 @@ class ScanSource(NamedTuple):
     revision: int
 
 
-def read_range(request: Range, source: ScanSource) -> Answer:
+def read_range(request: Range, source: KeySpanAtRevision) -> Answer:
     """Answer a request at once."""
-    scan = scan_range(request, [source])
+    scan = scan_range_incrementally(request, [source])
     try:
         while True:
             next(scan)
@@ -44,7 +44,9 @@ def read_range(request: Range, source: ScanSource) -> Answer:
         return answer
 
 
-def scan_range(request: Range, sources: Sequence[ScanSource]) -> Generator[None, None, Answer]:
+def scan_range_incrementally(
+    request: Range, sources: Sequence[KeySpanAtRevision]
+) -> Generator[None, None, Answer]:
     """Answer a request from sources in key order, and yield after each full slice. The caller must
     abandon the scan if the revision of a source is compacted or its span is dropped."""
     revision = max([x.keys.revision for x in sources])
@@ -56,7 +58,7 @@ def scan_range(request: Range, sources: Sequence[ScanSource]) -> Generator[None,
     for keys, span, at in () if request.count_only else sources:
         (start, end), most = span, min(wanted, SLICE_KEYS)
         while start < end and not (in_key_order and found >= wanted):
-            run, start = keys.read_slice((start, end), at, most)
+            run, start = keys.read_limited_range((start, end), at, most)
             run = _filter_by_revision(request, run, revision)
             if not in_key_order:
                 run = sorted(run, key=order, reverse=descending)[:wanted]

@@ -27,12 +27,18 @@ from ..raft.server import Effects, Input, Role, Timer
 from ..raft.step import step
 from .api import Answer
 from .commands import Command, Proposal
-from .divergence import History, LogsDiverged, TermStart, extend_term_starts, find_leader_conflict
+from .divergence import (
+    CommittedLogSummary,
+    LogsDiverged,
+    TermStart,
+    extend_term_starts,
+    find_conflict_with_leader_log,
+)
 from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .settings import Tuning
-from .slow_work import SlowJobQueue, unwrap_outcome
+from .slow_work import BackgroundJobQueue, return_or_raise
 from .state_machine import EntryOutcome, MachineFactory, StateMachine
 from .tasks import Waiter, suspend
 from .trace import Tracer
@@ -70,7 +76,7 @@ class ReplicaHost(Protocol):
     tuning: Tuning
     tracer: Tracer | None
     create_machine: MachineFactory
-    slow_work: SlowJobQueue
+    slow_work: BackgroundJobQueue
     records: list[tuple[int, Record]]
 
     def queue_message(self, to: NodeId, group: int, note: Note, *, early: bool) -> None: ...
@@ -129,7 +135,7 @@ class Replica:
         self.stable = self.core
         """The core as it was at the last sync."""
         if home.tracer is not None:
-            home.tracer.record_start(group, home.now, voters, self.core)
+            home.tracer.record_replica_start(group, home.now, voters, self.core)
         self._carry_out_effects(effects)
 
     @property
@@ -143,7 +149,7 @@ class Replica:
         return core.role is Role.LEADER or (core.leader is not None and core.recent)
 
     @property
-    def lacks_leader(self) -> bool:
+    def is_leaderless_too_long(self) -> bool:
         """Whether there has been no leader for longer than an election takes."""
         waited = self.home.now - self.led_at
         return not self.has_leader and waited > LEADERLESS_TIMEOUTS * self.home.tuning.election_ms
@@ -163,7 +169,7 @@ class Replica:
         data = _encode((permitted, command))
         return suspend(lambda task: self.queue.append((data, task)))
 
-    def enqueue(self, command: Command, permitted: int | None, waiter: Waiter) -> None:
+    def enqueue_write(self, command: Command, permitted: int | None, waiter: Waiter) -> None:
         """Like :meth:`write`, for a caller that is not a coroutine."""
         self.queue.append((_encode((permitted, command)), waiter))
 
@@ -181,7 +187,7 @@ class Replica:
             self.held_until = None
         elif not self._should_delay_proposal_batch():
             while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
-                self._make_proposal_batch(self.session)
+                self._batch_queued_commands(self.session)
         if self.readers:
             self.name += 1
             self.questions[self.name] = InFlightRequest(AskIndex(self.name), self.readers)
@@ -195,7 +201,7 @@ class Replica:
             # During slow work, a proposal may be committed and only wait to be applied.
             if flight.term != term or (flight.again <= home.now and not home.slow_work.is_running):
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
-                self._send_or_loop_back(leader, flight.note)
+                self._send_or_deliver_locally(leader, flight.note)
 
     def _should_delay_proposal_batch(self) -> bool:
         if len(self.queue) < WORTH and 0 < len(self.flights) < MOST_FLIGHTS:
@@ -206,7 +212,7 @@ class Replica:
         self.held_until = None
         return False
 
-    def _make_proposal_batch(self, session: int) -> None:
+    def _batch_queued_commands(self, session: int) -> None:
         commands: list[Raw] = []
         tasks: list[Waiter] = []
         queue, room = self.queue, BATCH_BYTES
@@ -268,7 +274,10 @@ class Replica:
         """**Errors** LogsDiverged if the message contradicts a committed entry."""
         core = self.core
         commit = max(core.commit, self._replayed.index)
-        if m.term >= core.term and (first := find_leader_conflict(core.log, commit, m)) is not None:
+        if (
+            m.term >= core.term
+            and (first := find_conflict_with_leader_log(core.log, commit, m)) is not None
+        ):
             raise LogsDiverged(self.home.me, sender, self.group, first, commit)
 
     def _flush_commit_notice(self, to: NodeId) -> None:
@@ -284,7 +293,7 @@ class Replica:
             due = min(due, at)
         return due if self.held_until is None else min(due, self.held_until)
 
-    def postpone_timeouts(self, stalled_ms: int) -> None:
+    def extend_timers_after_stall(self, stalled_ms: int) -> None:
         """Do not count the time in which this server was stalled as silence of the others.
 
         All servers may stall together, as for a large entry, which must not cause an election.
@@ -344,7 +353,7 @@ class Replica:
             elif isinstance(value := effect.value, Applied):
                 self.committed.append(value)
             elif not isinstance(value, Accepted):
-                self._on_deliver(value)
+                self._handle_core_output(value)
 
     def _send(self, to: NodeId, note: Note) -> None:
         self.notices.pop(to, None)
@@ -366,19 +375,19 @@ class Replica:
             and note.commit <= self.stable.log.last_index
         )
 
-    def _on_deliver(self, value: object) -> None:
+    def _handle_core_output(self, value: object) -> None:
         match value:
             case Restored():
                 self.committed.append(value)
             case ReadReady(name, index):
                 asker, name = self.askers.pop(name)
-                self._send_or_loop_back(asker, TellIndex(name, index))
+                self._send_or_deliver_locally(asker, TellIndex(name, index))
             case Rejected(Read(name)):
                 del self.askers[name]
             case _:
                 pass
 
-    def _send_or_loop_back(self, to: NodeId, note: Note) -> None:
+    def _send_or_deliver_locally(self, to: NodeId, note: Note) -> None:
         if to == self.home.me:
             self.receive(to, note)
         else:
@@ -389,7 +398,8 @@ class Replica:
     def announce_commit_before_slow_apply(self) -> bool:
         """If this leader may need long for a committed entry, tell the followers of the commit now,
         and return True: the entry must wait until those messages have left. All servers then work
-        on it together, and if they stall, none misses the leader (:meth:`postpone_timeouts`)."""
+        on it together, and if they stall, none misses the leader
+        (:meth:`extend_timers_after_stall`)."""
         for x in self.committed:
             data = x.entry.payload if isinstance(x, Applied) else None
             if isinstance(data, bytes) and self.machine.may_be_slow_to_apply(data):
@@ -428,7 +438,7 @@ class Replica:
                 self._apply_in_background(x)
             else:
                 if tracer is not None:
-                    tracer.record_applied(self.group, x)
+                    tracer.record_applied_entry(self.group, x)
                 if index > self.machine.index:
                     self._apply_entry(index, x.entry)
                 self.delivered = index
@@ -454,7 +464,7 @@ class Replica:
         """
         if self.core.log.holds(committed.index, committed.term):
             self._replayed = committed
-            self._replay_until(committed.index)
+            self._replay_log_until(committed.index)
 
     @property
     def durable_commit_position(self) -> LogPosition:
@@ -464,28 +474,28 @@ class Replica:
             return self._replayed
         return LogPosition(self.stable.log.term_at(commit), commit)
 
-    def update_history(self) -> History:
+    def update_log_summary(self) -> CommittedLogSummary:
         """Record the terms that have started since the last call, and return the history."""
         commit = self.durable_commit_position
         self.term_starts = extend_term_starts(self.term_starts, self.stable.log, commit.index)
-        return History(self.term_starts, commit, self.has_leader)
+        return CommittedLogSummary(self.term_starts, commit, self.has_leader)
 
-    def _replay_until(self, last: int) -> None:
+    def _replay_log_until(self, last: int) -> None:
         log = self.core.log
         while log.base <= self.machine.index < last:
             self._apply_entry(self.machine.index + 1, log.at(self.machine.index + 1), replays=True)
 
     def _load_snapshot(self, x: Restored) -> None:
         index, data, slow_work = x.snapshot.index, x.snapshot.data, self.home.slow_work
-        load = self.machine.prepare_snapshot_load(index, data)
+        load = self.machine.make_snapshot_loader(index, data)
 
         def install(outcome: StateMachine | Exception) -> None:
             before, replayed = self.machine.keys.revision, self.machine.index
-            self.machine, self.log_bytes, self.delivered = unwrap_outcome(outcome), 0, index
+            self.machine, self.log_bytes, self.delivered = return_or_raise(outcome), 0, index
             if self.home.tracer is not None:
-                self.home.tracer.record_applied(self.group, x)
+                self.home.tracer.record_applied_entry(self.group, x)
             self.home.on_applied(self, before)
-            self._replay_until(replayed)
+            self._replay_log_until(replayed)
 
         is_slow = len(data) > SLOW_SNAPSHOT_BYTES and index > self.machine.index
         if is_slow and slow_work.start_thread is not None:
@@ -507,10 +517,10 @@ class Replica:
 
         def finish(outcome: EntryOutcome | Exception | None) -> None:
             if tracer is not None:
-                tracer.record_applied(self.group, x)
+                tracer.record_applied_entry(self.group, x)
                 tracer.extend(job_tracer)
             self.delivered = x.index
-            self._notify_watches_and_requests(before, unwrap_outcome(outcome))
+            self._notify_watches_and_waiters(before, return_or_raise(outcome))
 
         work = partial(self._execute_entry, x.index, x.entry, tracer and job_tracer)
         self.home.slow_work.submit(work, finish, on_all_servers=True)
@@ -524,9 +534,9 @@ class Replica:
             if replays or slow_work.start_thread is None:
                 work()
             else:
-                slow_work.submit(work, unwrap_outcome, on_all_servers=True)
+                slow_work.submit(work, return_or_raise, on_all_servers=True)
         if isinstance(entry.payload, bytes):
-            self._notify_watches_and_requests(before, done)
+            self._notify_watches_and_waiters(before, done)
 
     def _execute_entry(
         self, index: int, entry: Entry, tracer: Tracer | None
@@ -539,7 +549,7 @@ class Replica:
             return tracer.apply_and_record(self.machine, data)
         return self.machine.apply(data, type(self.machine).execute_command)
 
-    def _notify_watches_and_requests(self, before: int, done: EntryOutcome | None) -> None:
+    def _notify_watches_and_waiters(self, before: int, done: EntryOutcome | None) -> None:
         """Notify the watches and requests of an entry that was applied at revision ``before``."""
         self.home.on_applied(self, before)
         if done is None or done[0].origin != self.origin:
@@ -584,6 +594,6 @@ class Replica:
         )
 
     def compact(self) -> None:
-        self.update_history()
+        self.update_log_summary()
         self.log_bytes = 0
         self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot()))

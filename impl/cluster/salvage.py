@@ -21,10 +21,10 @@ from .commands import Command, Drop
 from .spans import END, Span, format_key, intersect, is_covered
 from .state_machine import ServedRange, StateMachine
 
-__all__ = ["choose_latest_logs", "salvage_machines"]
+__all__ = ["choose_most_up_to_date_logs", "rebuild_state_machines"]
 
 
-class RangeCopy(NamedTuple):
+class SalvagedRange(NamedTuple):
     """The keys of a span at a revision. They are in ``holder``, or else were dropped from it and
     are in ``dropped``."""
 
@@ -34,7 +34,7 @@ class RangeCopy(NamedTuple):
     dropped: list[KeyValue] | None = None
 
 
-def choose_latest_logs(servers: Sequence[Mapping[int, Durable]]) -> dict[int, Durable]:
+def choose_most_up_to_date_logs(servers: Sequence[Mapping[int, Durable]]) -> dict[int, Durable]:
     """Choose the most up-to-date log of each group, as an election would (Raft, 5.4.1). A deposed
     leader's log may be longer, and yet lack acknowledged writes."""
     return {
@@ -46,15 +46,17 @@ def choose_latest_logs(servers: Sequence[Mapping[int, Durable]]) -> dict[int, Du
     }
 
 
-def salvage_machines(logs: Mapping[int, Durable]) -> list[StateMachine]:
+def rebuild_state_machines(logs: Mapping[int, Durable]) -> list[StateMachine]:
     """Return the state machine of each group. **Errors** ValueError if a range is in none."""
-    copies: list[RangeCopy] = []
+    copies: list[SalvagedRange] = []
 
     def execute(machine: StateMachine, command: Command) -> Answer:
         frozen = machine.state.frozen
         if isinstance(command, Drop) and frozen and frozen.move.epoch == command.epoch:
             span = frozen.move.span
-            copies.append(RangeCopy(span, frozen.revision, machine, machine.keys.get_range(span)))
+            copies.append(
+                SalvagedRange(span, frozen.revision, machine, machine.keys.get_range(span))
+            )
         return machine.execute_command(command)
 
     def replay(group: int) -> StateMachine:
@@ -84,7 +86,7 @@ def _groups_match_directory(machines: Mapping[int, StateMachine]) -> bool:
         return False
     for group, machine in machines.items():
         state = machine.state
-        owned = [directory.range_span(n) for n, x in enumerate(directory.owners) if x == group]
+        owned = [directory.span_of_range(n) for n, x in enumerate(directory.owners) if x == group]
         held = [x.span for x in state.held]
         if not (
             state.frozen is None
@@ -97,14 +99,16 @@ def _groups_match_directory(machines: Mapping[int, StateMachine]) -> bool:
 
 
 def _reassign_ranges_to_owners(
-    machines: Mapping[int, StateMachine], copies: list[RangeCopy]
+    machines: Mapping[int, StateMachine], copies: list[SalvagedRange]
 ) -> None:
     """Give each range to its owner in the directory, and cancel all moves."""
     directory = machines[0].state.directory
     for machine in machines.values():
-        copies += [RangeCopy(x.span, machine.keys.revision, machine) for x in machine.state.held]
+        copies += [
+            SalvagedRange(x.span, machine.keys.revision, machine) for x in machine.state.held
+        ]
         if (frozen := machine.state.frozen) is not None:
-            copies.append(RangeCopy(frozen.move.span, frozen.revision, machine))
+            copies.append(SalvagedRange(frozen.move.span, frozen.revision, machine))
     bounds = sorted({*directory.starts, END, *(key for x in copies for key in x.span)})
     latest: list[tuple[Span, int, list[KeyValue]]] = []
     for span in pairwise(bounds):
@@ -125,6 +129,6 @@ def _reassign_ranges_to_owners(
     for span, revision, kvs in latest:
         owner = machines[directory.owners[directory.find_range_index(span[0])]]
         for kv in kvs:
-            owner.keys.add_version(kv)
+            owner.keys.add_version_without_watch_event(kv)
         owner.keys.revision = max(owner.keys.revision, revision)
         owner.state.held.append(ServedRange(span, revision, owner.keys.revision))

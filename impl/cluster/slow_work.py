@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable
 from itertools import islice
 from typing import Any, NamedTuple, TypeVar
 
-__all__ = ["SLOW_KEYS", "SlowJobQueue", "sort_in_slices", "unwrap_outcome"]
+__all__ = ["SLOW_KEYS", "BackgroundJobQueue", "return_or_raise", "sort_releasing_gil"]
 
 SLOW_KEYS = 4096
 """Work on more keys than this is slow: it takes some milliseconds."""
@@ -24,7 +24,7 @@ T = TypeVar("T", bytes, int)
 R = TypeVar("R")
 
 
-def sort_in_slices(items: Iterable[T]) -> list[T]:
+def sort_releasing_gil(items: Iterable[T]) -> list[T]:
     """Like ``sorted``, which would hold the interpreter's lock until it ends."""
     rest = iter(items)
     runs: list[list[T]] = []
@@ -33,23 +33,23 @@ def sort_in_slices(items: Iterable[T]) -> list[T]:
     return runs[0] if len(runs) == 1 else list(heapq.merge(*runs))
 
 
-class Job(NamedTuple):
+class BackgroundJob(NamedTuple):
     work: Callable[[], object]
     done: Callable[[Any], object]
     on_all_servers: bool
 
 
-class SlowJobQueue:
+class BackgroundJobQueue:
     """The queue of one node's slow jobs.
 
     A host that has threads sets ``start_thread``, which must call its argument on another thread
     and then wake the node. The node calls :meth:`start_next` when it has stopped using the state
-    machines, and :meth:`finish` in a turn after ``outcome`` is set.
+    machines, and :meth:`finish_first_job` in a turn after ``outcome`` is set.
     """
 
     def __init__(self) -> None:
         self.start_thread: Callable[[Callable[[], None]], None] | None = None
-        self.jobs: deque[Job] = deque()
+        self.jobs: deque[BackgroundJob] = deque()
         """While there are any, no entry may be applied."""
         self.is_running = False
         """While this is true, nothing else may use the state machines."""
@@ -65,7 +65,7 @@ class SlowJobQueue:
         on_all_servers: bool = False,
     ) -> None:
         """Queue a job. ``done`` gets its result or its exception, on the node's thread."""
-        self.jobs.append(Job(work, done, on_all_servers))
+        self.jobs.append(BackgroundJob(work, done, on_all_servers))
 
     def start_next(self, now: int) -> None:
         assert self.start_thread is not None
@@ -80,14 +80,14 @@ class SlowJobQueue:
         except BaseException as error:  # without an outcome, the node would wait for ever
             self.outcome.append(RuntimeError(f"slow work raised {type(error).__name__}"))
 
-    def finish(self) -> Job:
+    def finish_first_job(self) -> BackgroundJob:
         """Report the outcome of the first job, and return that job."""
         job, self.is_running = self.jobs.popleft(), False
         job.done(self.outcome.pop())
         return job
 
 
-def unwrap_outcome(outcome: R | Exception) -> R:
+def return_or_raise(outcome: R | Exception) -> R:
     """Return the result of a job, or raise its exception."""
     if isinstance(outcome, Exception):
         raise outcome

@@ -32,7 +32,7 @@ class PeerDiskTracker:
     def __init__(self) -> None:
         self.seen: dict[NodeId, dict[int, LogPosition]] = {}
 
-    def record(self, peer: NodeId, stored: Mapping[int, LogPosition]) -> None:
+    def record_stored_positions(self, peer: NodeId, stored: Mapping[int, LogPosition]) -> None:
         """Record what a peer has stored. Reports may arrive in any order."""
         seen = self.seen.setdefault(peer, {})
         for group, new in stored.items():
@@ -43,7 +43,9 @@ class PeerDiskTracker:
         """Record the committed entries that a leader's followers have acknowledged."""
         for peer, progress in core.progress if core.role is Role.LEADER else ():
             if peer != core.me and progress.match:
-                self.record(peer, {group: LogPosition(core.term, min(progress.match, core.commit))})
+                self.record_stored_positions(
+                    peer, {group: LogPosition(core.term, min(progress.match, core.commit))}
+                )
 
     def describe_lost_data(
         self, peer: NodeId, ends: Mapping[int, LogPosition], cores: Mapping[int, Server]

@@ -36,21 +36,21 @@ from .commands import (
 from .directory import Announce, Directory, Move
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .key_store import KeyStore, KeyStoreSnapshot, decode_key_store_snapshot
-from .slow_work import SLOW_KEYS, sort_in_slices
+from .slow_work import SLOW_KEYS, sort_releasing_gil
 from .spans import ALL, Span, intersect, is_covered, span_of, subtract
-from .transactions import Request, estimate_request_key_count, execute_request, key_span
+from .transactions import Request, covering_key_span, estimate_request_key_count, execute_request
 
 __all__ = [
     "EntryOutcome",
     "FrozenRange",
-    "GroupState",
+    "GroupMetadata",
     "Lease",
     "MachineFactory",
     "Result",
     "ServedRange",
     "StateMachine",
     "find_announced_disk_ids",
-    "find_commands",
+    "find_commands_of_type",
 ]
 
 C = TypeVar("C", bound=Command)
@@ -85,7 +85,7 @@ class Lease(Struct, frozen=True):
     index: int
 
 
-class GroupState(Struct):
+class GroupMetadata(Struct):
     """A group's state, apart from the keys.
 
     ``epoch`` is that of the last move that involved this group. ``numbers`` holds the last command
@@ -115,7 +115,7 @@ _proposal = msgpack.Decoder(Proposal).decode
 _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
 _puts = msgpack.Decoder(list[tuple[int, LoggedPut]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
-_snapshot = msgpack.Decoder(tuple[GroupState, Raw]).decode
+_snapshot = msgpack.Decoder(tuple[GroupMetadata, Raw]).decode
 
 BULK = (b"range_end", *(x.__name__.encode() for x in (Compaction, Revoke, Expire, Release, Drop)))
 """The names that show in an entry if it has a command on many keys."""
@@ -126,7 +126,7 @@ EARLIER = 0x95
 """The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
 
 
-def find_commands(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
+def find_commands_of_type(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
     """Yield the commands of this kind in these entries, without decoding most of the others."""
     tag = kind.__name__.encode()
     for data in (x.payload for x in entries):
@@ -143,7 +143,7 @@ def _decode_commands(data: bytes) -> list[Command]:
 def find_announced_disk_ids(entries: Iterable[Entry]) -> dict[NodeId, int]:
     """Return the first disk that each server announced in these entries, committed or not."""
     disks: dict[NodeId, int] = {}
-    for command in find_commands(entries, Announce):
+    for command in find_commands_of_type(entries, Announce):
         disks.setdefault(command.node, command.disk)
     return disks
 
@@ -168,7 +168,7 @@ class StateMachine:
 
     def __init__(self, group: int, index: int = 0, snapshot: bytes | None = None) -> None:
         self.group, self.index = group, index
-        state, saved = GroupState([] if group else [ServedRange(ALL)]), KeyStoreSnapshot()
+        state, saved = GroupMetadata([] if group else [ServedRange(ALL)]), KeyStoreSnapshot()
         if snapshot is not None:
             state, encoded_keys = _snapshot(snapshot)
             saved = decode_key_store_snapshot(encoded_keys)
@@ -198,7 +198,7 @@ class StateMachine:
             case Delete() | Txn():
                 return estimate_request_key_count(keys, command)
             case Compaction():
-                return keys.count_changes_until(command.revision)
+                return keys.count_changes_up_to_revision(command.revision)
             case Revoke() | Expire() | Release():
                 return len(keys.leased.get(command.id, ()))
             case Drop():
@@ -213,12 +213,12 @@ class StateMachine:
     def snapshot(self) -> bytes:
         return msgpack.encode((self.state, self.keys.to_snapshot()))
 
-    def prepare_snapshot(self) -> Callable[[], bytes]:
+    def make_snapshot_encoder(self) -> Callable[[], bytes]:
         """Return a function that computes the present :meth:`snapshot`, on any thread."""
-        state, encode_keys = Raw(msgpack.encode(self.state)), self.keys.prepare_snapshot()
+        state, encode_keys = Raw(msgpack.encode(self.state)), self.keys.make_snapshot_encoder()
         return lambda: msgpack.encode((state, Raw(encode_keys())))
 
-    def prepare_snapshot_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
+    def make_snapshot_loader(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
         """Return a function that creates this group's machine from a snapshot, on any thread."""
         return partial(StateMachine, self.group, index, snapshot)
 
@@ -236,7 +236,10 @@ class StateMachine:
     def execute_request(self, request: Request) -> Answer:
         """Execute a key-value request. **Errors** RequestError, RetryRequest."""
         return execute_request(
-            self.keys, request, self.earliest_revision(key_span(request)), self._lease_exists
+            self.keys,
+            request,
+            self.earliest_revision(covering_key_span(request)),
+            self._lease_exists,
         )
 
     def _lease_exists(self, lease: int) -> bool:
@@ -337,7 +340,7 @@ class StateMachine:
                 if name not in state.leases:
                     self._delete_lease_keys(name)
             case Freeze() | Install() | Adopt() | Drop():
-                self._apply_move_step(command)
+                self._apply_range_move_step(command)
             case Invoke():
                 raise RequestError(GrpcCode.UNIMPLEMENTED, "this server has no replicated object")
             case Manage():
@@ -348,11 +351,11 @@ class StateMachine:
 
     def _delete_lease_keys(self, lease: int) -> None:
         revision, held = self.keys.revision + 1, [x.span for x in self.state.held]
-        for key in sort_in_slices(self.keys.leased.get(lease, ())):
+        for key in sort_releasing_gil(self.keys.leased.get(lease, ())):
             if is_covered(span_of(key), held):
-                self.keys.record_change(KeyValue(key, mod_revision=revision))
+                self.keys.add_version_with_watch_event(KeyValue(key, mod_revision=revision))
 
-    def _apply_move_step(self, command: Freeze | Install | Adopt | Drop) -> None:
+    def _apply_range_move_step(self, command: Freeze | Install | Adopt | Drop) -> None:
         """Apply a step of a move. The epoch exposes duplicates, and late steps of a deposed
         leader."""
         state, keys = self.state, self.keys
@@ -368,7 +371,7 @@ class StateMachine:
             case Install(epoch, kvs) if epoch > state.epoch:
                 for kv in kvs:
                     if kv.key not in keys.versions:
-                        keys.add_version(kv)
+                        keys.add_version_without_watch_event(kv)
             case Adopt(move, revision) if move.epoch > state.epoch:
                 keys.revision = max(keys.revision, revision)  # a key's revisions never decrease
                 state.epoch = move.epoch

@@ -1,9 +1,9 @@
 """A server's execution trace, for validation against the specifications
 (:mod:`ballotproof.impl.refine.cluster`). A trace contains keys, but only checksums of values.
 
-A host writes each turn's :class:`TracePage` before it sends or stores anything of that turn. The
-first page after a restart gives the number of turns on disk, which shows whether the previous turn
-was stored.
+A host writes each turn's :class:`TraceEventBatch` before it sends or stores anything of that turn.
+The first batch after a restart gives the number of turns on disk, which shows whether the previous
+turn was stored.
 """
 
 from __future__ import annotations
@@ -29,20 +29,20 @@ from .state_machine import Result, StateMachine
 __all__ = [
     "Asked",
     "CommandEffect",
-    "CoreSummary",
     "Event",
     "Fed",
     "Loaded",
+    "RaftStateSummary",
     "Ran",
     "Served",
     "Step",
     "Told",
-    "TracePage",
+    "TraceEventBatch",
     "Tracer",
 ]  # fmt: skip
 
 
-class CoreSummary(Struct, frozen=True, array_like=True):
+class RaftStateSummary(Struct, frozen=True, array_like=True):
     """The part of a Raft core's state that a trace records."""
 
     term: int = 0
@@ -72,7 +72,7 @@ class Step(TraceEvent, frozen=True):
     """
 
     now: int
-    after: CoreSummary
+    after: RaftStateSummary
     received: tuple[NodeId, Message] | None = None
     timer: Timer | None = None
     sent: tuple[tuple[NodeId, Message], ...] = ()
@@ -146,7 +146,7 @@ class CommandEffect(Struct, frozen=True, omit_defaults=True):
     dropped: Move | None = None
 
 
-class TracePage(Struct, frozen=True, omit_defaults=True):
+class TraceEventBatch(Struct, frozen=True, omit_defaults=True):
     """One turn's trace. ``stored`` counts the records on disk before it; ``stores`` if it adds
     one."""
 
@@ -157,10 +157,10 @@ class TracePage(Struct, frozen=True, omit_defaults=True):
     deeds: list[CommandEffect] = []
 
 
-def _summarise_core(s: Server) -> CoreSummary:
+def _summarise_raft_state(s: Server) -> RaftStateSummary:
     snapshot = 0 if s.snapshot is None else s.snapshot.index
     hears = s.recent and s.leader is not None
-    return CoreSummary(
+    return RaftStateSummary(
         s.term,
         s.voted_for,
         s.role,
@@ -193,11 +193,13 @@ class Tracer:
         self.number = 0
         """The number of commands of the current entry that have been executed."""
 
-    def take_page(self, node: NodeId, stored: int, *, stores: bool) -> TracePage | None:
+    def take_event_batch(
+        self, node: NodeId, stored: int, *, stores: bool
+    ) -> TraceEventBatch | None:
         """Return the events since the last page, or None if there are none."""
         if not (self.steps or self.deeds):
             return None
-        page = TracePage(node, stored, stores, self.steps, self.deeds)
+        page = TraceEventBatch(node, stored, stores, self.steps, self.deeds)
         self.steps, self.deeds = [], []
         return page
 
@@ -206,13 +208,20 @@ class Tracer:
         self.steps += other.steps
         self.deeds += other.deeds
 
-    def record_start(
+    def record_replica_start(
         self, group: int, now: int, founders: tuple[NodeId, ...], core: Server
     ) -> None:
         entries = tuple(map(_redact_entry, core.log.entries))
         ticks = core.config.lease_ticks, core.config.election_ticks
         self.steps.append(
-            Step(group, now, _summarise_core(core), entries=entries, founders=founders, ticks=ticks)
+            Step(
+                group,
+                now,
+                _summarise_raft_state(core),
+                entries=entries,
+                founders=founders,
+                ticks=ticks,
+            )
         )
 
     def record_step(
@@ -231,7 +240,7 @@ class Tracer:
         step = Step(
             group,
             now,
-            _summarise_core(core),
+            _summarise_raft_state(core),
             (given.sender, _redact_message(given.message)) if isinstance(given, Receive) else None,
             given.timer if isinstance(given, TimerExpired) else None,
             sent,
@@ -259,7 +268,7 @@ class Tracer:
         if self.steps[-1:] != [served]:
             self.steps.append(served)
 
-    def record_applied(self, group: int, x: Applied | Restored) -> None:
+    def record_applied_entry(self, group: int, x: Applied | Restored) -> None:
         if isinstance(x, Applied):
             self.steps.append(Fed(group, x.index, _redact_entry(x.entry)))
         else:

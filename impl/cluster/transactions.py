@@ -14,18 +14,18 @@ from itertools import chain
 from .api import Answer, Compare, Delete, KeyValue, Operation, Put, Range, Txn
 from .errors import EtcdError, GrpcCode, RequestError
 from .key_store import KeyStore, estimate_version_size
-from .range_scan import ScanSource, read_range
+from .range_scan import KeySpanAtRevision, read_range
 from .spans import Span, intersect, span_of
 
 __all__ = [
     "Request",
     "check_revision_readable",
+    "choose_and_validate_branches",
+    "covering_key_span",
     "estimate_request_key_count",
-    "execute_planned_request",
+    "execute_chosen_branches",
     "execute_request",
-    "key_span",
     "leaf_operations",
-    "plan_request",
     "validate_request",
 ]
 
@@ -61,13 +61,13 @@ def leaf_operations(request: Request) -> Iterator[Range | Put | Delete | Compare
         yield request
 
 
-def key_span(request: Request | Compare) -> Span:
+def covering_key_span(request: Request | Compare) -> Span:
     """Return the smallest span that contains all keys that a request may touch."""
     if isinstance(request, Put):
         return request.key, request.key + b"\0"
     if not isinstance(request, Txn):
         return span_of(request.key, request.range_end)
-    spans = [key_span(x) for x in leaf_operations(request)] or [(b"", b"")]
+    spans = [covering_key_span(x) for x in leaf_operations(request)] or [(b"", b"")]
     return min(x[0] for x in spans), max(x[1] for x in spans)
 
 
@@ -108,7 +108,7 @@ def _compute_write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Sp
     deletes: list[Span] = []
     for request in map(unwrap_operation, branch):
         put = {request.key} if isinstance(request, Put) else set[bytes]()
-        delete = [key_span(request)] if isinstance(request, Delete) else []
+        delete = [covering_key_span(request)] if isinstance(request, Delete) else []
         if isinstance(request, Txn):
             yes, no = _compute_write_set(request.success), _compute_write_set(request.failure)
             put, delete = yes[0] | no[0], yes[1] + no[1]
@@ -124,7 +124,9 @@ def _compute_write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Sp
 def estimate_request_key_count(keys: KeyStore, request: Request) -> int:
     """Return about how many keys a request looks at, at most."""
     return sum(
-        keys.estimate_scanned_key_count(key_span(x), x.revision if isinstance(x, Range) else 0)
+        keys.estimate_scanned_key_count(
+            covering_key_span(x), x.revision if isinstance(x, Range) else 0
+        )
         if not isinstance(x, Put) and x.range_end
         else 1
         for x in leaf_operations(request)
@@ -143,17 +145,17 @@ def execute_request(
         # In a transaction, etcd reports this error second.
         if request.lease and not granted(request.lease):
             raise EtcdError.NO_LEASE()
-        _check_put(keys, request, granted)
+        _validate_put(keys, request, granted)
         return _execute_put(keys, request, keys.revision + 1)
-    path, _ = plan_request(keys, request, floor, granted)
-    answer = execute_planned_request(
+    path, _ = choose_and_validate_branches(keys, request, floor, granted)
+    answer = execute_chosen_branches(
         request, iter(path), partial(_execute_leaf, keys, keys.revision + 1)
     )
     answer["header"] = {"revision": keys.revision}
     return answer
 
 
-def plan_request(
+def choose_and_validate_branches(
     keys: KeyStore, request: Request, floor: int, granted: Callable[[int], bool]
 ) -> tuple[list[bool], list[Request]]:
     """Evaluate the comparisons. Return the outcome of each transaction, and the operations to
@@ -162,7 +164,7 @@ def plan_request(
     chosen = list(_choose_branches(keys, request, path))
     for x in chosen:
         if isinstance(x, Put):
-            _check_put(keys, x, granted)
+            _validate_put(keys, x, granted)
     for x in chosen:
         if isinstance(x, Range):
             check_revision_readable(keys, x.revision, floor)
@@ -190,7 +192,7 @@ def _choose_branches(keys: KeyStore, request: Request, path: list[bool]) -> Iter
 def _comparison_holds(keys: KeyStore, compare: Compare) -> bool:
     """Whether a comparison holds for every key in its span. A missing key has zeros, and no
     value."""
-    span, field = key_span(compare), COMPARED[compare.target]
+    span, field = covering_key_span(compare), COMPARED[compare.target]
     found = keys.iterate_range(span) if keys.count(span) else None
     if not found and field == "value":
         return False
@@ -198,7 +200,7 @@ def _comparison_holds(keys: KeyStore, compare: Compare) -> bool:
     return all(relation(getattr(kv, field), other) for kv in found or [KeyValue(b"")])
 
 
-def _check_put(keys: KeyStore, put: Put, granted: Callable[[int], bool]) -> None:
+def _validate_put(keys: KeyStore, put: Put, granted: Callable[[int], bool]) -> None:
     if (put.ignore_value or put.ignore_lease) and keys.get(put.key) is None:
         raise EtcdError.NO_KEY()
     if put.lease and not granted(put.lease):
@@ -214,7 +216,7 @@ def _reject_overlapping_reads(keys: KeyStore, chosen: list[Request]) -> None:
     puts = {x.key: KeyValue(x.key, version=1, value=x.value) for x in chosen if isinstance(x, Put)}
     earlier, size = list[tuple[Span, int]](), 0
     for read in reads:
-        span = key_span(read)
+        span = covering_key_span(read)
         shared = [(x, at) for other, at in earlier if (x := intersect(span, other))]
         earlier.append((span, read.revision))
         if not shared:
@@ -230,15 +232,15 @@ def _reject_overlapping_reads(keys: KeyStore, chosen: list[Request]) -> None:
                 )
 
 
-def execute_planned_request(
+def execute_chosen_branches(
     request: Request, path: Iterator[bool], execute: Callable[[Range | Put | Delete], Answer]
 ) -> Answer:
-    """Follow the path from :func:`plan_request`, and execute its operations in order."""
+    """Execute in order the operations on the path from :func:`choose_and_validate_branches`."""
     if not isinstance(request, Txn):
         return execute(request)
     succeeded = next(path)
     branch = map(unwrap_operation, request.success if succeeded else request.failure)
-    responses = [{NAMES[type(x)]: execute_planned_request(x, path, execute)} for x in branch]
+    responses = [{NAMES[type(x)]: execute_chosen_branches(x, path, execute)} for x in branch]
     return {"header": {}, "succeeded": succeeded, "responses": responses}
 
 
@@ -247,11 +249,13 @@ def _execute_leaf(keys: KeyStore, revision: int, request: Range | Put | Delete) 
         case Put():
             return _execute_put(keys, request, revision)
         case Range():
-            return read_range(request, ScanSource(keys, key_span(request), request.revision))
+            return read_range(
+                request, KeySpanAtRevision(keys, covering_key_span(request), request.revision)
+            )
         case Delete():
-            found = keys.get_range(key_span(request))
+            found = keys.get_range(covering_key_span(request))
             for kv in found:
-                keys.record_change(KeyValue(kv.key, mod_revision=revision))
+                keys.add_version_with_watch_event(KeyValue(kv.key, mod_revision=revision))
             return {
                 "header": {"revision": keys.revision},
                 "deleted": len(found),
@@ -262,11 +266,13 @@ def _execute_leaf(keys: KeyStore, revision: int, request: Range | Put | Delete) 
 def _execute_put(keys: KeyStore, put: Put, revision: int) -> Answer:
     old = keys.get(put.key)
     if old is None:
-        keys.record_change(KeyValue(put.key, revision, revision, 1, put.value, put.lease))
+        keys.add_version_with_watch_event(
+            KeyValue(put.key, revision, revision, 1, put.value, put.lease)
+        )
     else:
         value = old.value if put.ignore_value else put.value
         lease = old.lease if put.ignore_lease else put.lease
-        keys.record_change(
+        keys.add_version_with_watch_event(
             KeyValue(old.key, old.create_revision, revision, old.version + 1, value, lease)
         )
     if put.prev_kv:

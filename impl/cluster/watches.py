@@ -18,14 +18,14 @@ from msgspec import Meta
 from .api import Answer, Int, Key, KeyValue, Message
 from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from .replica import Replica
-from .slow_work import SLOW_KEYS, SlowJobQueue, unwrap_outcome
+from .slow_work import SLOW_KEYS, BackgroundJobQueue, return_or_raise
 from .spans import END, Span, intersect, subtract
 from .state_machine import StateMachine
 
 __all__ = [
     "BUDGET_CHANGES",
     "CatchUpBudget",
-    "Stream",
+    "ResponseStream",
     "Watch",
     "WatchCreateRequest",
     "WatchCursor",
@@ -48,7 +48,7 @@ class WatchCreateRequest(Message, frozen=True):
     watch_id: Int = 0
 
 
-class Stream(Protocol):
+class ResponseStream(Protocol):
     """A response that is sent in many parts."""
 
     @property
@@ -94,11 +94,11 @@ class Watch:
 
     asked: WatchCreateRequest
     cursors: list[WatchCursor]
-    stream: Stream
+    stream: ResponseStream
     encode: Callable[[Answer], bytes]
     permit: Callable[[], None]
     budget: CatchUpBudget
-    slow_work: SlowJobQueue
+    slow_work: BackgroundJobQueue
     progress_at: int = 0
     fail: Callable[[RequestError], None] | None = None
     is_waiting: bool = False
@@ -154,7 +154,7 @@ class Watch:
         changes: list[KeyValue],
         outcome: EncodedEvents | Exception,
     ) -> None:
-        encoded, self.is_waiting = unwrap_outcome(outcome), False
+        encoded, self.is_waiting = return_or_raise(outcome), False
         if self.cursors and not self.stream.closed:
             self._send_events_and_advance_cursors(machine, cursors, changes, encoded)
 
@@ -166,7 +166,7 @@ class Watch:
         encoded: EncodedEvents,
     ) -> bool:
         """Send the events, and move the cursors past them. Return whether more may follow."""
-        if encoded.message and self._check_permission():
+        if encoded.message and self._cancel_unless_permitted():
             self.stream.send(encoded.message)
         more, state = bool(encoded.cut) or len(changes) >= MOST_EVENTS, machine.state
         for cursor in cursors:
@@ -214,7 +214,7 @@ class Watch:
         message = self._encode_response(machine.keys.revision, events=events) if events else b""
         return EncodedEvents(message, cut)
 
-    def _check_permission(self) -> bool:
+    def _cancel_unless_permitted(self) -> bool:
         """Check the permission, and cancel the watch without it. An invalid token ends the whole
         stream, which no client can overlook."""
         try:
@@ -238,11 +238,11 @@ class Watch:
             for span in subtract(cursor.span, leaving):
                 self.cursors.append(WatchCursor(span, cursor.group, here, cursor.epoch))
 
-    def catch_up(self, replicas: Mapping[int, Replica], now: int) -> None:
+    def resume_and_report_progress(self, replicas: Mapping[int, Replica], now: int) -> None:
         """Resume a watch that was paused, and periodically send a progress notification."""
         if self.fail is not None and not self.stream.closed:
             groups = {0, *(c.group for c in self.cursors)} & replicas.keys()
-            if any(replicas[group].lacks_leader for group in groups):
+            if any(replicas[group].is_leaderless_too_long for group in groups):
                 self.cursors = []
                 self.fail(EtcdError.NO_LEADER())
         for cursor in tuple(self.cursors):
@@ -252,7 +252,7 @@ class Watch:
                     self.send_new_events(machine)
         if self.cursors and now >= self.progress_at + PROGRESS_MS:
             self.progress_at = now
-            if not (self._check_permission() and self.asked.progress_notify):
+            if not (self._cancel_unless_permitted() and self.asked.progress_notify):
                 return
             told = min((c.next for c in self.cursors), default=0) - 1
             if told >= max(self.asked.start_revision, 1) and not self.stream.full:

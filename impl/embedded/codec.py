@@ -33,7 +33,7 @@ __all__ = [
     "EncodedAttribute",
     "find_unencodable_base_class",
     "is_record_class",
-    "read_attributes",
+    "read_instance_attributes",
 ]
 
 SCALARS = frozenset({type(None), bool, int, float, str, bytes})
@@ -127,14 +127,14 @@ def _list_slots(kind: type) -> tuple[str, ...]:
     )
 
 
-def read_attributes(x: object) -> dict[str, Any]:
+def read_instance_attributes(x: object) -> dict[str, Any]:
     """Return the attributes of an instance, from its slots and its ``__dict__``."""
     slots = {name: getattr(x, name) for name in _list_slots(type(x)) if hasattr(x, name)}  # type: ignore[arg-type]  # classes are hashable
     return slots | getattr(x, "__dict__", {})
 
 
 @cache
-def _list_fields(kind: Any) -> dict[str, Callable[[], object] | None]:
+def _map_fields_to_defaults(kind: Any) -> dict[str, Callable[[], object] | None]:
     """Map each field of a record class to the function that gives its default, or to None."""
     rows: list[tuple[str, object, object]]
     if issubclass(kind, tuple):
@@ -189,10 +189,10 @@ class Codec:
                 if type(value) is tuple and SCALARS.issuperset(map(type, value)):
                     return _pack(("tuple", value, None))  # the usual arguments of a call
                 return _pack(
-                    value if type(value) in SCALARS else _ValueEncoder(self).write(value, 0)
+                    value if type(value) in SCALARS else _ValueEncoder(self).encode_value(value, 0)
                 )
             except OverflowError:
-                return _pack(_ValueEncoder(self, fast=False).write(value, 0))
+                return _pack(_ValueEncoder(self, fast=False).encode_value(value, 0))
         except UnicodeEncodeError:
             raise EncodingError("a string with a lone surrogate cannot be encoded") from None
         except EncodingError:
@@ -207,21 +207,21 @@ class Codec:
             return tree
         if tree[0] == "tuple" and list not in map(type, tree[1]):
             return tuple(tree[1])
-        return _ValueDecoder(self).read(tree)
+        return _ValueDecoder(self).decode_value(tree)
 
     def encode_attributes(self, attributes: dict[str, Any]) -> dict[str, EncodedAttribute]:
         """Encode each attribute of an object, sorted by name. **Errors** EncodingError."""
         try:
-            return _ValueEncoder(self).write_attributes(attributes)
+            return _ValueEncoder(self).encode_state_attributes(attributes)
         except OverflowError:
-            return _ValueEncoder(self, fast=False).write_attributes(attributes)
+            return _ValueEncoder(self, fast=False).encode_state_attributes(attributes)
 
     def decode_attributes(self, encoded: dict[str, EncodedAttribute]) -> dict[str, Any]:
         """Invert :meth:`encode_attributes`. **Errors** IncompatibleClass."""
         reader, found = _ValueDecoder(self), dict[str, Any]()
         for name, attribute in encoded.items():
             reader.current = reader.shared[name] = []
-            found[name] = reader.read(_unpack(attribute.data))
+            found[name] = reader.decode_value(_unpack(attribute.data))
         return found
 
 
@@ -236,28 +236,30 @@ class _ValueEncoder:
         """The reference to each mutable object, by identity; None while it is being written."""
         self.records: set[type] = set()
 
-    def write_attributes(self, attributes: dict[str, Any]) -> dict[str, EncodedAttribute]:
+    def encode_state_attributes(self, attributes: dict[str, Any]) -> dict[str, EncodedAttribute]:
         found: dict[str, EncodedAttribute] = {}
         for name in sorted(attributes):
             self.attribute, self.count, self.records = name, 0, set()
             try:
-                data = _pack(self.write(attributes[name], 0))
+                data = _pack(self.encode_value(attributes[name], 0))
             except Exception as error:  # a field of a record may run the user's code
                 if self.fast and isinstance(error, OverflowError):
                     raise
                 raise EncodingError(f"attribute {name}: {error}") from None
-            layout = sorted(f"{k.__name__}({','.join(_list_fields(k))})" for k in self.records)
+            layout = sorted(
+                f"{k.__name__}({','.join(_map_fields_to_defaults(k))})" for k in self.records
+            )
             found[name] = EncodedAttribute(data, "".join(layout))
         return found
 
-    def write(self, x: Any, depth: int) -> Any:
+    def encode_value(self, x: Any, depth: int) -> Any:
         kind = type(x)
         if kind in SCALARS and (kind is not int or -(1 << 63) <= x < 1 << 64):
             return x
         if depth > MAX_DEPTH:
             raise EncodingError(f"a value nested more than {MAX_DEPTH} deep cannot be encoded")
         if kind not in _MUTABLE and (kind is tuple or not _is_mutable_record(kind)):
-            return self._write_contents(x, kind, depth + 1)
+            return self._encode_non_scalar(x, kind, depth + 1)
         if self.in_set:
             raise EncodingError(f"a set of mutable {kind.__name__} objects cannot be encoded")
         if id(x) in self.shared:
@@ -265,45 +267,50 @@ class _ValueEncoder:
                 raise EncodingError(f"a {kind.__name__} that contains itself cannot be encoded")
             return reference
         self.shared[id(x)] = None
-        tree = self._write_contents(x, kind, depth + 1)
+        tree = self._encode_non_scalar(x, kind, depth + 1)
         if tree[0] == "record":
             tree[0] = "object"
         self.shared[id(x)] = ["shared", self.attribute, self.count]
         self.count += 1
         return tree
 
-    def _write_contents(self, x: Any, kind: type, depth: int) -> list[Any]:
+    def _encode_non_scalar(self, x: Any, kind: type, depth: int) -> list[Any]:
         if kind in _SEQUENCES:
-            return [_SEQUENCES[kind], self._write_items(x, depth), getattr(x, "maxlen", None)]
+            return [_SEQUENCES[kind], self._encode_items(x, depth), getattr(x, "maxlen", None)]
         if kind in _MAPPINGS:
             factory = self._encode_default_factory(getattr(x, "default_factory", None))
-            keys = self._write_items(x, depth)
-            return [_MAPPINGS[kind], keys, self._write_items(x.values(), depth), factory]
+            keys = self._encode_items(x, depth)
+            return [_MAPPINGS[kind], keys, self._encode_items(x.values(), depth), factory]
         if kind in _SETS:
             outer, self.in_set = self.in_set, True
-            elements = sorted(map(_pack, self._write_items(x, depth)))
+            elements = sorted(map(_pack, self._encode_items(x, depth)))
             self.in_set = outer
             return [_SETS[kind], elements]
         if kind in _ATOMS:
             return [kind.__name__, *_ATOMS[kind][0](x)]
         name = self._encode_class_name(kind)
         if isinstance(x, Enum):
-            return ["enum", name, self.write(x.value, depth)]
+            return ["enum", name, self.encode_value(x.value, depth)]
         if not isinstance(x, tuple) and (base := find_unencodable_base_class(kind)):
             raise EncodingError(f"{name} cannot be encoded, because it extends {base.__name__}")
         self.records.add(kind)
-        fields = _list_fields(kind)
+        fields = _map_fields_to_defaults(kind)
         try:
-            values = {n: self.write(getattr(x, n), depth) for n in fields}
+            values = {n: self.encode_value(getattr(x, n), depth) for n in fields}
         except AttributeError as error:
             raise EncodingError(f"a {name} without field {error.name} cannot be encoded") from None
         others = sorted(getattr(x, "__dict__", {}).keys() - fields.keys())
-        return ["record", name, values, {n: self.write(getattr(x, n), depth) for n in others}]
+        return [
+            "record",
+            name,
+            values,
+            {n: self.encode_value(getattr(x, n), depth) for n in others},
+        ]
 
-    def _write_items(self, items: Iterable[Any], depth: int) -> list[Any]:
+    def _encode_items(self, items: Iterable[Any], depth: int) -> list[Any]:
         if self.fast and SCALARS.issuperset(map(type, items)):
             return list(items)
-        return [self.write(x, depth) for x in items]
+        return [self.encode_value(x, depth) for x in items]
 
     def _encode_default_factory(self, factory: Any) -> str | None:
         if factory is None:
@@ -340,50 +347,55 @@ class _ValueDecoder:
         self.current: list[object] = []
         self.shared = {"": self.current}
 
-    def read(self, tree: Any) -> Any:
+    def decode_value(self, tree: Any) -> Any:
         if type(tree) is not list:
             return tree
         if tree[0] == "shared":
             return self.shared[tree[1]][tree[2]]
-        value = self._read_contents(*tree)
+        value = self._decode_tagged_value(*tree)
         if type(value) in _MUTABLE or tree[0] == "object":
             self.current.append(value)
         return value
 
-    def _read_contents(self, tag: str, *parts: Any) -> Any:
+    def _decode_tagged_value(self, tag: str, *parts: Any) -> Any:
         kind = _CONTAINERS.get(tag)
         if kind is deque:
-            return deque(self._read_items(parts[0]), parts[1])
+            return deque(self._decode_items(parts[0]), parts[1])
         if kind in _SEQUENCES:
-            return kind(self._read_items(parts[0]))
+            return kind(self._decode_items(parts[0]))
         if kind in _SETS:
-            return kind(self._read_items(list(map(_unpack, parts[0]))))
+            return kind(self._decode_items(list(map(_unpack, parts[0]))))
         if kind in _MAPPINGS:
-            items = dict(zip(self._read_items(parts[0]), self._read_items(parts[1]), strict=True))
+            items = dict(
+                zip(self._decode_items(parts[0]), self._decode_items(parts[1]), strict=True)
+            )
             if parts[2] is not None:
                 return defaultdict(_FACTORIES.get(parts[2]) or self._find_class(parts[2]), items)
             return defaultdict(None, items) if kind is defaultdict else kind(items)
         if tag in _ATOM_READERS:
             return _ATOM_READERS[tag](*parts)
         if tag == "enum":
-            value = self.read(parts[1])
+            value = self.decode_value(parts[1])
             try:
                 return self._find_class(parts[0])(value)
             except ValueError:
                 raise IncompatibleClass(f"{parts[0]} has no member with value {value!r}") from None
-        return self._read_record(*parts)
+        return self._decode_record(*parts)
 
-    def _read_items(self, trees: list[Any]) -> list[Any]:
-        return [self.read(x) for x in trees] if list in map(type, trees) else trees
+    def _decode_items(self, trees: list[Any]) -> list[Any]:
+        return [self.decode_value(x) for x in trees] if list in map(type, trees) else trees
 
     def _find_class(self, name: str) -> Any:
         if name not in self.classes:
             raise IncompatibleClass(f"class {name} is stored, but no longer defined")
         return self.classes[name]
 
-    def _read_record(self, name: str, stored: dict[str, Any], others: dict[str, Any]) -> Any:
+    def _decode_record(self, name: str, stored: dict[str, Any], others: dict[str, Any]) -> Any:
         kind = self._find_class(name)
-        fields, values = _list_fields(kind), {n: self.read(x) for n, x in stored.items()}
+        fields, values = (
+            _map_fields_to_defaults(kind),
+            {n: self.decode_value(x) for n, x in stored.items()},
+        )
         if removed := values.keys() - fields.keys():
             raise IncompatibleClass(f"field {name}.{min(removed)} is stored, but no longer defined")
         for field, default in fields.items():
@@ -404,5 +416,5 @@ class _ValueDecoder:
             for field, value in values.items():
                 object.__setattr__(record, field, value)
         for field, tree in others.items():
-            vars(record)[field] = self.read(tree)
+            vars(record)[field] = self.decode_value(tree)
         return record

@@ -18,7 +18,7 @@ from ..core import NodeId
 from ..raft.configuration import majority
 from .replicated_class import EncodedState
 
-__all__ = ["Audit", "AuditReport", "Digests", "StartAudit", "compute_digests"]
+__all__ = ["AuditReport", "Digests", "StartAudit", "StateAudit", "compute_attribute_digests"]
 
 Digests = dict[str, tuple[str, bytes]]
 """The layout and the hash of each attribute."""
@@ -38,7 +38,7 @@ class AuditReport(Struct, frozen=True, array_like=True, tag=2):
     digests: Digests
 
 
-def compute_digests(state: EncodedState) -> Digests:
+def compute_attribute_digests(state: EncodedState) -> Digests:
     return {
         n: (x.layout, hashlib.sha256(x.data).digest()[:12]) for n, x in state.attributes.items()
     }
@@ -51,7 +51,7 @@ def _list_differing_attributes(a: Digests, b: Digests) -> list[str]:
 
 
 @dataclass
-class Audit:
+class StateAudit:
     """The audit at ``index``, as one replica sees it. ``snapshot`` is its own state there, after
     ``commands`` commands in all."""
 
@@ -73,7 +73,7 @@ class Audit:
         agreeing = ({me, *self.reports} - self.differences_by_voter(me).keys()) & set(self.voters)
         return len(agreeing) >= majority(self.voters)
 
-    def is_outvoted(self, me: NodeId) -> bool:
+    def is_contradicted_by_majority(self, me: NodeId) -> bool:
         """Whether a majority has one state, and this replica another."""
         return any(
             not any(

@@ -23,12 +23,12 @@ from .codec import (
     EncodedAttribute,
     find_unencodable_base_class,
     is_record_class,
-    read_attributes,
+    read_instance_attributes,
 )
 from .errors import EncodingError, IncompatibleClass, InvalidClass
 from .source_analysis import compute_code_fingerprint, find_nondeterministic_call
 
-__all__ = ["Call", "Definition", "EncodedState", "ReplicatedMethod", "command", "query"]
+__all__ = ["Call", "EncodedState", "ReplicatedClass", "ReplicatedMethod", "command", "query"]
 
 T = TypeVar("T")
 F = TypeVar("F", bound=Callable[..., Any])
@@ -102,7 +102,7 @@ class ReplicatedMethod:
                 self.accepted.add(shape)
 
 
-class Definition(Generic[T]):
+class ReplicatedClass(Generic[T]):
     """A validated class. **Errors** InvalidClass."""
 
     def __init__(self, kind: type[T]) -> None:
@@ -122,7 +122,7 @@ class Definition(Generic[T]):
             inspect.signature(kind).bind()
         except TypeError as error:
             raise InvalidClass(f"{self.name}() must work without arguments: {error}") from None
-        self._declared = sorted(read_attributes(self.create_instance()))
+        self._declared = sorted(read_instance_attributes(self.create_instance()))
         try:
             first, second = (self.encode_state(self.create_instance()) for _ in range(2))
         except EncodingError as error:
@@ -191,7 +191,7 @@ class Definition(Generic[T]):
     # -------------------------------------------------------------------------------- state
     def create_instance(self) -> T:
         instance = self.kind()
-        present = read_attributes(instance)
+        present = read_instance_attributes(instance)
         for name, value in self._defaults.items():
             if name not in present:
                 object.__setattr__(instance, name, value)
@@ -199,7 +199,7 @@ class Definition(Generic[T]):
 
     def encode_state(self, instance: T) -> EncodedState:
         """Encode all attributes of an instance. **Errors** EncodingError."""
-        attributes = read_attributes(instance)
+        attributes = read_instance_attributes(instance)
         declared = sorted({*self._declared, *(n for n in attributes if hasattr(self.kind, n))})
         return EncodedState(self.codec.encode_attributes(attributes), declared)
 

@@ -21,7 +21,7 @@ from ..cluster.node import Node
 from ..core import NodeId
 from ..host.transport.address import format_server_name
 from ..raft.configuration import majority
-from .consistency_audit import Audit, AuditReport, StartAudit
+from .consistency_audit import AuditReport, StartAudit, StateAudit
 from .errors import (
     Diverged,
     EncodingError,
@@ -30,10 +30,10 @@ from .errors import (
     ReplicationError,
     Unavailable,
 )
-from .replicated_class import Definition, ReplicatedMethod
-from .state_machine import ObjectMachine, encode_operation
+from .replicated_class import ReplicatedClass, ReplicatedMethod
+from .state_machine import ObjectStateMachine, encode_operation
 
-__all__ = ["Callback", "ObjectService", "Request", "Status", "prepare_request"]
+__all__ = ["Callback", "ObjectService", "Request", "Status", "validate_and_encode_call"]
 
 log = logging.getLogger(__name__)
 
@@ -77,8 +77,8 @@ class Request:
     keywords: dict[str, Any]
 
 
-def prepare_request(
-    definition: Definition[Any],
+def validate_and_encode_call(
+    definition: ReplicatedClass[Any],
     function: Callable[..., Any],
     arguments: tuple[Any, ...],
     keywords: dict[str, Any],
@@ -119,14 +119,14 @@ class PendingCall:
                 None, service.make_timeout_or_stop_error(self.request.method.title, sent=self.sent)
             )
         else:
-            service.answer(self.request, value, self.done)
+            service.complete_call(self.request, value, self.done)
 
     def end(self, result: Any) -> None:
         self.resume(result)
 
 
 class ObjectService:
-    """Serves calls on a node whose state machine is an :class:`~.state_machine.ObjectMachine`.
+    """Serves calls on a node whose state machine is an :class:`~.state_machine.ObjectStateMachine`.
 
     ``describe_peer`` says why a member cannot be reached, if the host knows. A turn of the node
     raises Diverged if an audit goes against this replica.
@@ -143,17 +143,17 @@ class ObjectService:
         node.chores = self.run_periodic_tasks
         self._unsent: deque[PendingCall] = deque()
         self._recovered_index = self.replica.core.log.last_index
-        self._audit: Audit | None = None
+        self._audit: StateAudit | None = None
         self._audited_at, self._audited_commands = node.now, -1
         self._problem: str | None = None
 
     @property
-    def machine(self) -> ObjectMachine:
+    def machine(self) -> ObjectStateMachine:
         machine = self.replica.machine
-        assert isinstance(machine, ObjectMachine)
+        assert isinstance(machine, ObjectStateMachine)
         return machine
 
-    def describe_status(self) -> Status:
+    def build_status(self) -> Status:
         core, machine = self.replica.core, self.machine
         diverged = [
             x.text for x in self.node.health.problems if x.kind is ProblemKind.PEER_DIVERGED
@@ -178,22 +178,22 @@ class ObjectService:
             self.replica.readers.append(call)
         else:
             self._unsent.append(call)
-            self._send_commands()
+            self._propose_held_commands()
 
-    def _send_commands(self) -> None:
+    def _propose_held_commands(self) -> None:
         replica, unsent = self.replica, self._unsent
         ready = replica.has_leader and replica.session is not None
         while unsent and (ready or unsent[0].over):
             call = unsent.popleft()
             if not call.over and call.request.command is not None:
                 call.sent = True
-                replica.enqueue(call.request.command, None, call)
+                replica.enqueue_write(call.request.command, None, call)
 
     def query_locally(self, request: Request, done: Callback, deadline: int) -> None:
         """Run a query on this replica's state, as soon as no slow work uses it."""
 
         async def run_query() -> None:
-            self.answer(request, None, done)
+            self.complete_call(request, None, done)
 
         def finish(failure: RequestError | None) -> None:
             if failure is not None:
@@ -201,7 +201,9 @@ class ObjectService:
 
         self.node.start_task(run_query(), finish, deadline - self.node.now)
 
-    def answer(self, request: Request, answer: dict[str, Any] | None, done: Callback) -> None:
+    def complete_call(
+        self, request: Request, answer: dict[str, Any] | None, done: Callback
+    ) -> None:
         """Pass on a command's answer; without one, run the query on the current state."""
         machine = self.machine
         if answer is None:
@@ -233,7 +235,7 @@ class ObjectService:
         node, voters = self.node, self.replica.core.configuration.voters
         if not voters:
             return f"no leader has contacted {self.name}; call add_member on a running replica"
-        silent = [n for n in voters if not node.seems_alive(n)]
+        silent = [n for n in voters if not node.is_peer_probably_alive(n)]
         reached = f"{self.name} hears from {len(voters) - len(silent)} of {len(voters)} voters"
         parts = [f"{reached}, itself included, and needs {majority(voters)}"]
         parts += map(self._describe_unreachable_peer, silent)
@@ -256,7 +258,7 @@ class ObjectService:
             sent.append(True)
             return format_server_name((await self.replica.write(AddMember(address, False)))["node"])
 
-        self._change_members("add_member", add, done, deadline)
+        self._run_membership_change("add_member", add, done, deadline)
 
     def remove_member(self, member: NodeId, done: Callback, deadline: int) -> None:
         """Remove a member, as soon as a majority of the remaining ones answers."""
@@ -266,7 +268,7 @@ class ObjectService:
             while not node.directory.is_removed(member):
                 leaving = {member, *(n for n, m in node.directory.members.items() if m.leaving)}
                 rest = set(self.replica.core.configuration.voters) - leaving
-                silent = sorted(n for n in rest if not node.seems_alive(n))
+                silent = sorted(n for n in rest if not node.is_peer_probably_alive(n))
                 if len(rest) - len(silent) >= majority(rest):
                     break
                 if not silent or node.now + node.tuning.heartbeat_ms >= deadline:
@@ -281,9 +283,9 @@ class ObjectService:
             while member != node.me and not node.directory.is_removed(member):
                 await node.sleep_before_polling()
 
-        self._change_members("remove_member", remove, done, deadline)
+        self._run_membership_change("remove_member", remove, done, deadline)
 
-    def _change_members(
+    def _run_membership_change(
         self, title: str, change: Callable[[list[bool]], Any], done: Callback, deadline: int
     ) -> None:
         sent: list[bool] = []
@@ -314,7 +316,7 @@ class ObjectService:
 
     def run_periodic_tasks(self) -> None:
         """Send held commands, reconcile members, and advance the audit. **Errors** Diverged."""
-        self._send_commands()
+        self._propose_held_commands()
         self._maintenance.start_due_tasks()
         machine, replica = self.machine, self.replica
         if machine.audit is not None:
@@ -324,11 +326,11 @@ class ObjectService:
         if replica.can_compact:
             replica.compact()
         if self._is_audit_due():
-            self._record_last_audit(machine.commands)
+            self._reset_audit_interval(machine.commands)
             check = StartAudit(replica.core.configuration.voters)
-            self._maintenance.propose(replica, encode_operation(check))
+            self._maintenance.propose_in_background(replica, encode_operation(check))
 
-    def _record_last_audit(self, commands: int) -> None:
+    def _reset_audit_interval(self, commands: int) -> None:
         self._audited_at, self._audited_commands = self.node.now, commands
 
     def _is_audit_due(self) -> bool:
@@ -344,16 +346,16 @@ class ObjectService:
             interval = self.node.tuning.heartbeat_ms
         return replica.is_leader and self.node.now >= self._audited_at + interval
 
-    def _advance_audit(self, audit: Audit) -> None:
+    def _advance_audit(self, audit: StateAudit) -> None:
         machine, me = self.machine, self.node.me
         if audit is not self._audit:
             self._audit = audit
-            self._record_last_audit(audit.commands)
+            self._reset_audit_interval(audit.commands)
             if len(self.replica.core.configuration.members) > 1:
                 report = encode_operation(AuditReport(audit.index, me, audit.digests))
-                self._maintenance.propose(self.replica, report)
+                self._maintenance.propose_in_background(self.replica, report)
         if audit.is_confirmed(me):
-            machine.confirm(audit)
+            machine.adopt_audited_snapshot(audit)
             self._problem = None
         elif dissenters := audit.differences_by_voter(me):
             names = " and ".join(map(format_server_name, dissenters))
@@ -367,7 +369,9 @@ class ObjectService:
             )
             # Reports from before the restart may come from a class that has since been corrected.
             is_current = audit.index > self._recovered_index
-            if audit.is_outvoted(me) or (is_current and audit.is_majority_impossible(me)):
+            if audit.is_contradicted_by_majority(me) or (
+                is_current and audit.is_majority_impossible(me)
+            ):
                 raise Diverged(message)
             if self.node.now > self._audited_at + self.node.tuning.election_ms and is_current:
                 self._log_problem_once(message)

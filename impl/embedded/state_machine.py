@@ -17,15 +17,15 @@ from msgspec import DecodeError, Struct, msgpack
 from ..cluster.api import Answer
 from ..cluster.commands import Command, Invoke
 from ..cluster.errors import EtcdError
-from ..cluster.state_machine import EntryOutcome, Result, Run, StateMachine, find_commands
+from ..cluster.state_machine import EntryOutcome, Result, Run, StateMachine, find_commands_of_type
 from ..raft import sessions
 from ..raft.records import Durable
-from .codec import read_attributes
-from .consistency_audit import Audit, AuditReport, StartAudit, compute_digests
+from .codec import read_instance_attributes
+from .consistency_audit import AuditReport, StartAudit, StateAudit, compute_attribute_digests
 from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClass
-from .replicated_class import Call, Definition, EncodedState, ReplicatedMethod
+from .replicated_class import Call, EncodedState, ReplicatedClass, ReplicatedMethod
 
-__all__ = ["ObjectMachine", "Observer", "check_log_is_replayable", "encode_operation"]
+__all__ = ["ObjectStateMachine", "Observer", "check_log_is_replayable", "encode_operation"]
 
 SMALL_BYTES = 1024
 """A state up to this size is compared in full before and after every query."""
@@ -35,7 +35,7 @@ RECALL_BYTES = 64 << 10
 """A session remembers a batch's results up to this size."""
 KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that has it"
 
-Observer = Callable[["ObjectMachine", Call, Answer], None]
+Observer = Callable[["ObjectStateMachine", Call, Answer], None]
 """Called after each command. The simulator uses it to compare the replicas at every step."""
 
 
@@ -79,11 +79,13 @@ def _replace_exception_with_text(result: Result) -> Answer | str:
     return {"error": _describe_exception(result["error"])} if "error" in result else result
 
 
-def check_log_is_replayable(definition: Definition[Any], disk: Durable, *, changed: bool) -> None:
+def check_log_is_replayable(
+    definition: ReplicatedClass[Any], disk: Durable, *, changed: bool
+) -> None:
     """Check that the class can replay the commands after the snapshot. Unless ``changed`` is set,
     their code must be the same as when they were called. **Errors** IncompatibleClass."""
     covered = 0 if disk.snapshot is None else disk.snapshot.index - disk.log.base
-    for logged in find_commands(disk.log.entries[covered:], Invoke):
+    for logged in find_commands_of_type(disk.log.entries[covered:], Invoke):
         if isinstance(call := _decode_operation(logged.call), Call):
             try:
                 method = definition.decode_call(call)[0]
@@ -97,7 +99,7 @@ def check_log_is_replayable(definition: Definition[Any], disk: Durable, *, chang
                 )
 
 
-class ObjectMachine(StateMachine):
+class ObjectStateMachine(StateMachine):
     """One replica of the object. **Errors** IncompatibleClass, after which it must stop.
 
     The constructor, the commands and the queries of the user's class run on the node's thread,
@@ -109,7 +111,7 @@ class ObjectMachine(StateMachine):
 
     def __init__(
         self,
-        definition: Definition[Any],
+        definition: ReplicatedClass[Any],
         observer: Observer | None,
         group: int,
         index: int,
@@ -124,7 +126,7 @@ class ObjectMachine(StateMachine):
         super().__init__(group, index, None if saved is None else saved.cluster)
         self.commands = 0 if saved is None else saved.commands
         self.confirmed = ConfirmedSnapshot(index, self.commands, snapshot or b"")
-        self.audit: Audit | None = None
+        self.audit: StateAudit | None = None
         self.encoding_error: EncodingError | None = None
         """Why the last audit could not encode the state."""
         try:
@@ -245,9 +247,9 @@ class ObjectMachine(StateMachine):
         limit = LARGE_BYTES if calls.bit_count() == 1 else SMALL_BYTES
         thorough = self.observer or self.size_bytes + self._logged_bytes <= limit
         before = self._try_encode_state() if thorough else None
-        outline = self._record_attribute_identities()
+        outline = self._capture_attribute_ids_and_lengths()
         answer = self._run_method(method, self.instance, arguments, keywords)
-        after = self._record_attribute_identities()
+        after = self._capture_attribute_ids_and_lengths()
         changed = [n for n in outline | after if outline.get(n, [0])[:2] != after.get(n, [0])[:2]]
         if before is not None:
             now = self._try_encode_state(keep=False)
@@ -265,11 +267,11 @@ class ObjectMachine(StateMachine):
             )
         }
 
-    def _record_attribute_identities(self) -> dict[str, list[object]]:
+    def _capture_attribute_ids_and_lengths(self) -> dict[str, list[object]]:
         """Return each attribute's identity and length, and its value to keep the identity valid."""
         return {
             name: [id(x), len(x) if isinstance(x, Sized) else 0, x]
-            for name, x in read_attributes(self.instance).items()
+            for name, x in read_instance_attributes(self.instance).items()
         }
 
     def _try_encode_state(self, *, keep: bool = True) -> EncodedState | None:
@@ -297,13 +299,17 @@ class ObjectMachine(StateMachine):
         self._base, self._since_base, self.encoding_error = state, [], None
         self.size_bytes, self._logged_bytes = state.size_bytes, 0
         data = _encode(ObjectSnapshot(super().snapshot(), state, self.commands))
-        self.audit = Audit(self.index, self.commands, check.voters, compute_digests(state), data)
+        self.audit = StateAudit(
+            self.index, self.commands, check.voters, compute_attribute_digests(state), data
+        )
 
-    def prepare_snapshot_load(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
+    def make_snapshot_loader(self, index: int, snapshot: bytes) -> Callable[[], StateMachine]:
         definition, blank = self.definition, self.definition.create_instance()
-        return partial(ObjectMachine, definition, self.observer, self.group, index, snapshot, blank)
+        return partial(
+            ObjectStateMachine, definition, self.observer, self.group, index, snapshot, blank
+        )
 
-    def confirm(self, audit: Audit) -> None:
+    def adopt_audited_snapshot(self, audit: StateAudit) -> None:
         """Accept the audited state as the snapshot that may replace the log."""
         self.confirmed = ConfirmedSnapshot(audit.index, audit.commands, audit.snapshot)
 

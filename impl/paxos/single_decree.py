@@ -285,13 +285,13 @@ def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
     if promised is not None and m.ballot < promised:
         return s, (Send(sender, Refused(m.ballot, promised)),)
     if m.ballot == promised:
-        return s, repeat_promise(s, sender, m)
+        return s, resend_promise(s, sender, m)
     durable = replace(s.durable, promised=m.ballot)
     s = replace(s, durable=durable)
     return s, (Persist(durable), Send(sender, Promise(m.ballot, durable.vote)))
 
 
-def repeat_promise(s: Server, sender: NodeId, m: Prepare) -> Effects:
+def resend_promise(s: Server, sender: NodeId, m: Prepare) -> Effects:
     """Repeat a promise, unless a vote was since cast in the ballot, which ends its phase 1."""
     vote = s.durable.vote
     if vote is not None and vote.ballot == m.ballot:

@@ -118,7 +118,7 @@ def on_install_snapshot(s: Server, sender: NodeId, m: InstallSnapshot) -> tuple[
     incoming = s.incoming
     if incoming is None or (incoming.term, incoming.last_index) != (m.term, m.last_index):
         incoming = Incoming(m.term, m.last_index)
-    incoming = add_chunk(incoming, m.offset, m.data)
+    incoming = add_snapshot_chunk(incoming, m.offset, m.data)
     if incoming.received < m.size:
         reply = SnapshotReply(s.term, m.last_index, incoming.received, m.round, s.counts)
         return replace(s, incoming=incoming), (*waits, Send(sender, reply))
@@ -135,7 +135,7 @@ MOST_AHEAD = 64
 """The most out-of-order chunks that are kept."""
 
 
-def add_chunk(x: Incoming, offset: int, data: bytes) -> Incoming:
+def add_snapshot_chunk(x: Incoming, offset: int, data: bytes) -> Incoming:
     """Add a chunk to a partly received snapshot."""
     if offset > x.received:
         if len(x.ahead) >= MOST_AHEAD or (offset, data) in x.ahead:

@@ -82,11 +82,11 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
         after, more = react_to_follower_progress(s, after)
         effects += more
     if s.role is Role.LEADER is not after.role:
-        after, more = clear_leader_state(after)
+        after, more = clean_up_after_step_down(after)
         effects += more
     elif after.reads.pending:
         after, told = settle(after)
-    return after, (*persist_changes(s, after), *effects, *deliver_committed(s, after), *told)
+    return after, (*build_persist_effects(s, after), *effects, *deliver_committed(s, after), *told)
 
 
 def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
@@ -177,7 +177,7 @@ def react_to_follower_progress(before: Server, s: Server) -> tuple[Server, Effec
     return s, effects
 
 
-def clear_leader_state(s: Server) -> tuple[Server, Effects]:
+def clean_up_after_step_down(s: Server) -> tuple[Server, Effects]:
     """After losing leadership, reject the pending reads and start the election timer."""
     told = tuple(
         Deliver(Rejected(Read(p.name), Reason.NO_LEADER, s.leader)) for p in s.reads.pending
@@ -187,7 +187,7 @@ def clear_leader_state(s: Server) -> tuple[Server, Effects]:
     return s, (election_timer(s), *told)
 
 
-def persist_changes(before: Server, after: Server) -> Effects:
+def build_persist_effects(before: Server, after: Server) -> Effects:
     """Return one record with the step's changes to the state that must survive a crash."""
     old, log = before.log, after.log
     same = (

@@ -16,16 +16,16 @@ from ..core import Deliver, NodeId, Persist, Receive, Send, SetTimer
 
 __all__ = [
     "CLIENTS",
-    "Cluster",
-    "ClusterSystem",
+    "ClusterTransitionSystem",
     "Crash",
     "Event",
+    "ExplorableCluster",
     "InternTable",
-    "Move",
+    "LocalTransition",
     "Packet",
     "TimedCluster",
     "World",
-    "iterate_one_bits",
+    "iterate_set_bit_positions",
 ]
 
 T = TypeVar("T", bound=Hashable)
@@ -77,10 +77,10 @@ can distinguish that from a packet that was sent and lost.
 
 BITS, CRASHES = 36, 32
 PLACES, LOSSES, MOST_CRASHES = (1 << CRASHES) - 1, (1 << BITS) - 1, (1 << BITS - CRASHES) - 1
-"""The bit layout of a packed world; see :meth:`ClusterSystem.pack`."""
+"""The bit layout of a packed world; see :meth:`ClusterTransitionSystem.pack`."""
 
 
-class Cluster(Protocol):
+class ExplorableCluster(Protocol):
     """The interface that a protocol implements in order to be explored.
 
     ``inputs`` yields the external inputs other than messages: client requests and timeouts. They
@@ -158,7 +158,7 @@ class StepOutcome:
 
 
 @dataclass(frozen=True, slots=True)
-class Move:
+class LocalTransition:
     """An event's effect, independent of the world: the core at position ``place`` changes state,
     and these packets are sent or count as sent."""
 
@@ -175,14 +175,14 @@ received. The latter come with the packets sent if that is the only effect, or e
 
 
 @dataclass
-class ClusterSystem:
+class ClusterTransitionSystem:
     """The transition system of a cluster. A core's step is memoised by state and input."""
 
-    cluster: Cluster
+    cluster: ExplorableCluster
     cores: InternTable[Any] = field(default_factory=InternTable)
     disks: InternTable[Any] = field(default_factory=InternTable)
     packets: InternTable[Packet] = field(default_factory=InternTable)
-    moves: list[Move] = field(default_factory=list)
+    moves: list[LocalTransition] = field(default_factory=list)
     _outcomes: dict[tuple[int, int, int, Hashable], StepOutcome] = field(default_factory=dict)
     _rests: dict[tuple[int, int, int], tuple[int, int]] = field(default_factory=dict)
     _inputs: dict[int, tuple[Any, ...]] = field(default_factory=dict)
@@ -203,7 +203,7 @@ class ClusterSystem:
 
     def initial(self) -> World:
         blank = self.disks.intern(self.cluster.blank())
-        cores = [self.recover_core(i, blank) for i in range(self.size)]
+        cores = [self.restart_core_from_disk(i, blank) for i in range(self.size)]
         return (*cores, *(blank for _ in cores), 0, 0, 0)
 
     def pack(self, world: World) -> int:
@@ -219,7 +219,7 @@ class ClusterSystem:
         places, crashes = self._places[packed & PLACES], packed >> CRASHES & MOST_CRASHES
         return (*places, rest >> BITS, self._losses[rest & LOSSES], crashes)
 
-    def recover_core(self, place: int, disk: int) -> int:
+    def restart_core_from_disk(self, place: int, disk: int) -> int:
         key = (place, disk)
         if key not in self._recovered:
             node = self.cluster.nodes[place]
@@ -244,14 +244,14 @@ class ClusterSystem:
                 row = self._rows[place, core, disk] = own, {}
             receipts.append(row[1])
             for out in row[0]:
-                if self.timed is None or self.is_within_skew(world, place, out.core):
+                if self.timed is None or self.are_clocks_within_skew(world, place, out.core):
                     after(world, place, out, found)
             if may_crash:
-                move, fresh = self.crash_while_idle(place, core, disk)
+                move, fresh = self.build_idle_crash_transition(place, core, disk)
                 found.append(
                     (
                         move,
-                        self.make_world_after_restart(
+                        self.global_state_after_restart(
                             world, place, fresh, disk, world[-3], world[-2]
                         ),
                     )
@@ -277,7 +277,7 @@ class ClusterSystem:
             return self.arriving(sent ^ high) + self.arriving(high)
         return tuple(
             (i, to)
-            for i in iterate_one_bits(sent)
+            for i in iterate_set_bit_positions(sent)
             if (to := self.get_receiver_and_input(i)[0]) != CLIENTS
         )
 
@@ -291,7 +291,7 @@ class ClusterSystem:
                 found[core] = clock(self.cores[core])
         return tuple([found[core] for core in world[: self.size]])
 
-    def is_within_skew(self, world: World, place: int, core: int) -> bool:
+    def are_clocks_within_skew(self, world: World, place: int, core: int) -> bool:
         """Whether the clocks stay within the skew if this core is at this position."""
         assert self.timed is not None
         cores = (*world[:place], core, *world[place + 1 : self.size])
@@ -310,22 +310,22 @@ class ClusterSystem:
             self._arrivals.append((place, Receive(p.sender, p.message)))
         return self._arrivals[packet]
 
-    def crash_while_idle(self, place: int, core: int, disk: int) -> tuple[int, int]:
+    def build_idle_crash_transition(self, place: int, core: int, disk: int) -> tuple[int, int]:
         """Return the move for a crash between steps, and the restarted core."""
         key = (place, core, disk)
         found = self._rests.get(key)
         if found is None:
             event, fresh = (
                 Event(self.cluster.nodes[place], None, Crash(0)),
-                self.recover_core(place, disk),
+                self.restart_core_from_disk(place, disk),
             )
             found = self._rests[key] = (
-                self.register_move(Move(event, place, core, fresh, 0)),
+                self.register_transition(LocalTransition(event, place, core, fresh, 0)),
                 fresh,
             )
         return found
 
-    def register_move(self, move: Move) -> int:
+    def register_transition(self, move: LocalTransition) -> int:
         self.moves.append(move)
         return len(self.moves) - 1
 
@@ -350,12 +350,12 @@ class ClusterSystem:
                     continue  # a timer or a delivery: the same as a crash before it
                 done, lost = world[-3] | out.sent[k], world[-2] | out.lost[k]
                 core = self.moves[out.moves[k]].after
-                new_world = self.make_world_after_restart(
+                new_world = self.global_state_after_restart(
                     world, place, core, out.disks[k], done, lost
                 )
                 found.append((out.moves[k], new_world))
 
-    def make_world_after_restart(
+    def global_state_after_restart(
         self, world: World, place: int, core: int, disk: int, sent: int, lost: int
     ) -> World:
         size = self.size
@@ -400,16 +400,22 @@ class ClusterSystem:
         done = self.cores.intern(after)
         cut_short = disks[:-1] if self.cluster.crashes else []
         moves = [
-            self.register_move(
-                Move(Event(node, given, Crash(k)), place, core, fresh, sent[k] | lost[k])
+            self.register_transition(
+                LocalTransition(Event(node, given, Crash(k)), place, core, fresh, sent[k] | lost[k])
             )
-            for k, fresh in enumerate(self.recover_core(place, disk) for disk in cut_short)
+            for k, fresh in enumerate(
+                self.restart_core_from_disk(place, disk) for disk in cut_short
+            )
         ]
-        moves.append(self.register_move(Move(Event(node, given), place, core, done, sent[-1])))
+        moves.append(
+            self.register_transition(
+                LocalTransition(Event(node, given), place, core, done, sent[-1])
+            )
+        )
         return StepOutcome(Event(node, given), done, tuple(disks), tuple(sent), lost, tuple(moves))
 
 
-def iterate_one_bits(mask: int) -> Iterator[int]:
+def iterate_set_bit_positions(mask: int) -> Iterator[int]:
     """Yield the positions of the set bits, lowest first."""
     while mask:
         low = mask & -mask

@@ -24,20 +24,20 @@ from ..host.simulator.faults import FaultProfile
 from ..host.simulator.runs import KINDS, run_of
 from .exhaustive import Deviation, Refinement, check_refinement
 from .paxos.multi import MultiPaxosCluster
-from .paxos.simulated import list_checked_simulation_kinds
+from .paxos.simulated import list_refinement_checked_simulations
 from .paxos.single_decree import SingleDecreeCluster
 from .raft.chunked_snapshots import ChunkedSnapshotCluster
 from .raft.leases import CheckQuorumLeaseCluster
 from .raft.log import RaftLog
-from .raft.membership import JointCluster, SingleChangeCluster
+from .raft.membership import JointConsensusCluster, SingleServerChangeCluster
 from .raft.pipelining import PipeliningCluster
 from .raft.pre_vote import PreVoteCluster
-from .raft.reads import ReadCluster
+from .raft.reads import ReadIndexCluster
 from .raft.replication import ReplicationCluster
 from .raft.sessions import SessionCluster
 from .raft.snapshots import SnapshotCluster
 from .raft.transfer import PreVoteTransferCluster, TransferCluster
-from .specification import Specification
+from .specification import SpecificationOracle
 from .stepwise import Deviates, Stepwise
 
 __all__ = ["main"]
@@ -62,17 +62,17 @@ def main(runs: int, logs: int, deep: int | None) -> None:
     """Check the implementations against their specifications. Exit code 12 on a deviation."""
     begin = time.process_time()
     if deep is not None:
-        check_exhaustively("raft.replication, with a crash", [ReplicationCluster(*DEEP)], deep)
+        check_all_interleavings("raft.replication, with a crash", [ReplicationCluster(*DEEP)], deep)
         click.echo(f"{'':12}{time.process_time() - begin:.0f} CPU s")
         return
-    paxos = check_exhaustively(
+    paxos = check_all_interleavings(
         "paxos.single_decree", [SingleDecreeCluster(*size) for size in PAXOS]
     )
-    multi = check_exhaustively("paxos.reconfiguration", build_multi_paxos_clusters())
-    exhaustive = check_exhaustively(
+    multi = check_all_interleavings("paxos.reconfiguration", build_multi_paxos_clusters())
+    exhaustive = check_all_interleavings(
         "raft.replication", [ReplicationCluster(*size) for size in RAFT]
     )
-    unused = list(check_raft_features())
+    unused = list(check_raft_extensions())
     stepwise = check_raft_simulations(runs)
     stepwise_paxos = check_paxos_simulations(runs)
     replayed = validate_simulated_logs(logs)
@@ -84,12 +84,12 @@ def main(runs: int, logs: int, deep: int | None) -> None:
         ("raft.replication", Stepwise(cluster).spec.actions, (exhaustive, stepwise, replayed)),
         (
             "paxos.single_decree",
-            Specification(SingleDecreeCluster().model).actions,
+            SpecificationOracle(SingleDecreeCluster().model).actions,
             (paxos, stepwise_paxos["paxos.single_decree"]),
         ),
         (
             "paxos.reconfiguration",
-            Specification(MultiPaxosCluster().model).actions,
+            SpecificationOracle(MultiPaxosCluster().model).actions,
             (multi, stepwise_paxos["paxos.reconfiguration"]),
         ),
     ):
@@ -103,7 +103,7 @@ def main(runs: int, logs: int, deep: int | None) -> None:
     raise SystemExit(12 if never else 0)
 
 
-def build_raft_feature_clusters() -> dict[str, list[Refinement]]:
+def build_raft_extension_clusters() -> dict[str, list[Refinement]]:
     """Return the clusters that check each of Raft's features against its specification."""
     return {
         "raft.pipelining": [PipeliningCluster(2, 1, 1), PipeliningCluster(3, 1, 1)],
@@ -120,14 +120,14 @@ def build_raft_feature_clusters() -> dict[str, list[Refinement]]:
             ChunkedSnapshotCluster(3, 1, 1, candidates=(0,)),
         ],
         "raft.membership_single": [
-            SingleChangeCluster((0, 1), [(0, 1, 2)], terms=2, crashes=1),
-            SingleChangeCluster((0, 1, 2), [(1, 2)]),
+            SingleServerChangeCluster((0, 1), [(0, 1, 2)], terms=2, crashes=1),
+            SingleServerChangeCluster((0, 1, 2), [(1, 2)]),
         ],
         "raft.membership_joint": [
-            JointCluster((0, 1), [(2, 3)], terms=2),
-            JointCluster((0, 1), [(0, 2)]),
+            JointConsensusCluster((0, 1), [(2, 3)], terms=2),
+            JointConsensusCluster((0, 1), [(0, 2)]),
         ],
-        "raft.reads": [ReadCluster(2, 2, 0, 0), ReadCluster(2, 1, 1, 1)],
+        "raft.reads": [ReadIndexCluster(2, 2, 0, 0), ReadIndexCluster(2, 1, 1, 1)],
         "raft.lease_reads": [
             CheckQuorumLeaseCluster(2, 1),
             CheckQuorumLeaseCluster(2, 1, 0, 1, horizon=1),
@@ -146,11 +146,11 @@ SILENT = ("disregard_request_vote", "refuse_as_promised")
 """Actions for which the implementation does nothing, so that they match no step."""
 
 
-def check_raft_features() -> Iterable[str]:
+def check_raft_extensions() -> Iterable[str]:
     """Explore small clusters with one feature each, and yield the actions never exercised."""
-    for title, clusters in build_raft_feature_clusters().items():
-        taken = check_exhaustively(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
-        for action in Specification(clusters[-1].model).actions:
+    for title, clusters in build_raft_extension_clusters().items():
+        taken = check_all_interleavings(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
+        for action in SpecificationOracle(clusters[-1].model).actions:
             if not taken[action] and action not in SILENT:
                 yield f"{title} {action}"
 
@@ -164,14 +164,14 @@ def build_multi_paxos_clusters() -> list[MultiPaxosCluster]:
     ]
 
 
-def check_exhaustively(
+def check_all_interleavings(
     title: str, clusters: Iterable[Refinement], most: int = MOST_WORLDS
 ) -> Counter[str]:
     """Check every interleaving of some small clusters."""
     taken: Counter[str] = Counter()
     for cluster in clusters:
         result = check_refinement(cluster, most)
-        report_result(f"exhaustive  {title}: {cluster.model.name}", result.deviation)
+        report_and_exit_on_deviation(f"exhaustive  {title}: {cluster.model.name}", result.deviation)
         part = "" if result.complete else f"; the first levels, {result.depth} deep"
         click.echo(
             f"{'':12}{result.worlds:,} worlds, {result.events:,} events, all explained{part}"
@@ -191,7 +191,9 @@ def check_raft_simulations(runs: int) -> Counter[str]:
             try:
                 run_of(seed, kind).run(checker)
             except Deviates as wrong:
-                report_result(f"simulated   {kind.name}, run {seed}", wrong.deviation)
+                report_and_exit_on_deviation(
+                    f"simulated   {kind.name}, run {seed}", wrong.deviation
+                )
             steps += checker.steps
             taken += checker.taken
         click.echo(f"simulated   {kind.name}: {runs} runs, {steps:,} steps, all explained")
@@ -204,7 +206,7 @@ def check_paxos_simulations(runs: int) -> dict[str, Counter[str]]:
     Each Multi-Paxos step is checked with all of its thousands of messages, so it gets fewer runs.
     """
     taken: dict[str, Counter[str]] = {}
-    for checked in list_checked_simulation_kinds():
+    for checked in list_refinement_checked_simulations():
         steps = 0
         actions = taken.setdefault(checked.specification, Counter())
         some = runs if checked.specification == "paxos.single_decree" else -(-runs // 4)
@@ -212,7 +214,9 @@ def check_paxos_simulations(runs: int) -> dict[str, Counter[str]]:
             try:
                 checker = checked.run(seed)
             except Deviates as wrong:
-                report_result(f"simulated   {checked.kind.name}, run {seed}", wrong.deviation)
+                report_and_exit_on_deviation(
+                    f"simulated   {checked.kind.name}, run {seed}", wrong.deviation
+                )
                 raise
             steps += checker.steps
             actions.update(checker.taken)
@@ -255,7 +259,7 @@ def build_model_for_log(cluster: ReplicationCluster, spec: str) -> Model:
     return cluster.model
 
 
-def report_result(title: str, deviation: Deviation | None) -> None:
+def report_and_exit_on_deviation(title: str, deviation: Deviation | None) -> None:
     if deviation is None:
         click.echo(title)
         return

@@ -27,31 +27,31 @@ from ..core import Receive
 from .cluster_system import (
     BITS,
     PLACES,
-    Cluster,
-    ClusterSystem,
+    ClusterTransitionSystem,
     Event,
+    ExplorableCluster,
     InternTable,
-    Move,
+    LocalTransition,
     Packet,
     TimedCluster,
     World,
-    iterate_one_bits,
+    iterate_set_bit_positions,
 )
-from .local_steps import NonLocalAccess, SingleServerStepChecker
-from .specification import Action, Specification
+from .local_steps import NonLocalAccessError, SingleServerStepChecker
+from .specification import Action, SpecificationOracle
 
 __all__ = [
     "ConformanceResult",
     "Deviation",
     "Refinement",
-    "RefinementWithOwners",
+    "RefinementWithServerOwnedKeys",
     "TimedRefinement",
-    "abstract_messages",
     "check_refinement",
+    "spec_messages_of_packet",
 ]
 
 
-class Refinement(Cluster, Protocol):
+class Refinement(ExplorableCluster, Protocol):
     """A cluster together with its refinement mapping to the specification."""
 
     model: Model
@@ -90,7 +90,7 @@ class Refinement(Cluster, Protocol):
 
 
 @runtime_checkable
-class RefinementWithOwners(Protocol):
+class RefinementWithServerOwnedKeys(Protocol):
     """A refinement whose specification has map entries that belong to a server without having it as
     their key, and fields that keep a constant value."""
 
@@ -108,7 +108,7 @@ class TimedRefinement(TimedCluster, Protocol):
     clocks: str
 
 
-def abstract_messages(refinement: Refinement, packet: Packet) -> Iterator[Any]:
+def spec_messages_of_packet(refinement: Refinement, packet: Packet) -> Iterator[Any]:
     """Yield the specification's message for a packet, if any, and the packet's signs."""
     message = refinement.message(packet)
     if message is not None:
@@ -130,7 +130,7 @@ class Deviation:
     refused: Action | None
     differences: tuple[str, ...]
 
-    def mismatch_rank(self) -> tuple[bool, int]:
+    def closeness_to_spec(self) -> tuple[bool, int]:
         """Rank how close the claimed steps come. A wrong result is closer than a disabled step, and
         a later disabled step is closer than an earlier one."""
         if self.refused is None:
@@ -192,9 +192,9 @@ class _RefinementSearch:
     def __init__(self, refinement: Refinement, most_worlds: int | None, locally: bool) -> None:
         self.refinement = refinement
         self.most = most_worlds
-        self.spec = Specification(refinement.model)
-        self.worlds = ClusterSystem(refinement)
-        owned = refinement if isinstance(refinement, RefinementWithOwners) else None
+        self.spec = SpecificationOracle(refinement.model)
+        self.worlds = ClusterTransitionSystem(refinement)
+        owned = refinement if isinstance(refinement, RefinementWithServerOwnedKeys) else None
         self.local_steps = (
             SingleServerStepChecker(self.spec.execution)
             if owned is None
@@ -202,7 +202,7 @@ class _RefinementSearch:
         )
         self.clocks = refinement.clocks if isinstance(refinement, TimedRefinement) else ""
         self.locally = locally and self.local_steps.usable
-        self.parents: dict[int, int] = {}  # each world's parent; see `pack_parent_and_move`
+        self.parents: dict[int, int] = {}  # each world's parent; see `pack_parent_pointer`
         self.known_states: set[int] = set()
         self.servers: InternTable[tuple[int, ...]] = InternTable()
         self.servers_at: dict[int, int] = {}
@@ -211,7 +211,7 @@ class _RefinementSearch:
         self.not_local: set[int] = set()
         self.fine_then: dict[tuple[int, tuple[int, ...]], bool] = {}  # with these clocks
         self.explained: dict[Hashable, list[str] | None] = {}
-        self.without_messages = lru_cache(4096)(self._abstract_without_messages)
+        self.without_messages = lru_cache(4096)(self._spec_state_without_messages)
         self.states: InternTable[Snapshot] = InternTable()
         self.abstracts: dict[tuple[tuple[int, ...], int, int], int] = {}
         self.locals: InternTable[Any] = InternTable()
@@ -228,11 +228,11 @@ class _RefinementSearch:
         first = self.worlds.initial()
         packed = self.worlds.pack(first)
         self.parents[packed] = -1
-        self.known_states.add(self.abstract_key(first, packed))
+        self.known_states.add(self.encode_abstract_state_as_int(first, packed))
         start = self.abstract_state_id(first)
         if self.states[start] not in self.spec.initial_states():
             result.deviation = Deviation((), (), None, ("the first state is not an initial state",))
-        world, position = self.replay_prefix(first, begin)
+        world, position = self.replay_and_check_prefix(first, begin)
         positions = chain([position], count(len(self.parents)))
         level = [self.worlds.pack(world)]
         while level and result.deviation is None:
@@ -247,7 +247,7 @@ class _RefinementSearch:
         result.never = tuple(a for a in self.spec.actions if not result.taken[a])
         return result
 
-    def replay_prefix(self, world: World, events: Sequence[Event]) -> tuple[World, int]:
+    def replay_and_check_prefix(self, world: World, events: Sequence[Event]) -> tuple[World, int]:
         """Apply and check these events, stopping at a deviation. Return the resulting world and its
         position in discovery order."""
         position = 0
@@ -258,13 +258,13 @@ class _RefinementSearch:
                 raise ValueError(f"this cannot happen: {event}")
             move, new = found[0]
             self.result.events += 1
-            if not self.check_move(world, move, new):
+            if not self.is_transition_allowed(world, move, new):
                 self.result.deviation = self.build_deviation(world, position, move, new)
                 return world, position
             packed = self.worlds.pack(new)
-            self.parents.setdefault(packed, pack_parent_and_move(position, move))
+            self.parents.setdefault(packed, pack_parent_pointer(position, move))
             position = list(self.parents).index(packed)
-            self.known_states.add(self.abstract_key(new, packed))
+            self.known_states.add(self.encode_abstract_state_as_int(new, packed))
             world = new
         return world, position
 
@@ -283,25 +283,25 @@ class _RefinementSearch:
                 number = packed(new)
                 fresh = number not in parents
                 if fresh:
-                    parents[number] = pack_parent_and_move(position, move)
-                if move not in fine and not self.check_move(world, move, new):
+                    parents[number] = pack_parent_pointer(position, move)
+                if move not in fine and not self.is_transition_allowed(world, move, new):
                     self.result.deviation = self.build_deviation(world, position, move, new)
                     return
                 if fresh:
                     self.cache_abstract_messages(world[-3] | world[-2], new[-3] | new[-2])
-                    known.add(self.abstract_key(new, number))
+                    known.add(self.encode_abstract_state_as_int(new, number))
                     yield number
             if self.is_at_state_limit():
                 return
 
-    def check_move(self, world: World, move: int, new: World) -> bool:
+    def is_transition_allowed(self, world: World, move: int, new: World) -> bool:
         """Whether the specification allows this move."""
         if self.locally and move not in self.not_local:
-            if self.is_allowed_locally(self.worlds.moves[move]):
+            if self.is_allowed_by_local_state_alone(self.worlds.moves[move]):
                 self.fine.add(move)
                 return True
             self.not_local.add(move)
-        if self.locally and self.clocks and self.is_allowed_with_clocks(world, move):
+        if self.locally and self.clocks and self.is_allowed_given_clock_values(world, move):
             return True
         self.result.whole += 1
         before, after = self.abstract_state_id(world), self.abstract_state_id(new)
@@ -317,15 +317,19 @@ class _RefinementSearch:
                 return True
         return False
 
-    def is_allowed_with_clocks(self, world: World, move: int) -> bool:
+    def is_allowed_given_clock_values(self, world: World, move: int) -> bool:
         """Whether the server may make this move in every world with these clocks."""
         key = (move, self.worlds.clocks(world))
         found = self.fine_then.get(key)
         if found is None:
-            found = self.fine_then[key] = self.is_allowed_locally(self.worlds.moves[move], world)
+            found = self.fine_then[key] = self.is_allowed_by_local_state_alone(
+                self.worlds.moves[move], world
+            )
         return found
 
-    def is_allowed_locally(self, move: Move, world: World | None = None) -> bool:
+    def is_allowed_by_local_state_alone(
+        self, move: LocalTransition, world: World | None = None
+    ) -> bool:
         """Whether the move is allowed whatever the other servers' states are, or, if a world is
         given, whatever they are apart from their clocks. False also if that cannot be decided
         locally."""
@@ -340,18 +344,19 @@ class _RefinementSearch:
         return names is not None
 
     def find_local_spec_steps(
-        self, move: Move, old: int, new: int, world: World | None
+        self, move: LocalTransition, old: int, new: int, world: World | None
     ) -> list[str] | None:
         steps, event = self.local_steps, move.event
         given = event.given
         sent = frozenset(
-            self.known[i] for i in iterate_one_bits(self.packets_to_message_bits(move.packets))
+            self.known[i]
+            for i in iterate_set_bit_positions(self.packets_to_message_bits(move.packets))
         )
         with self.spec.execution.universe:
             heard: tuple[Any, ...] = ()
             if isinstance(given, Receive):
                 packet = Packet(given.sender, event.node, given.message)
-                heard = tuple(abstract_messages(self.refinement, packet))
+                heard = tuple(spec_messages_of_packet(self.refinement, packet))
             if old == new and not sent and event.crash is None:
                 return []
             server, shown = self.local_steps.servers[move.place], self.clocks if world else ""
@@ -366,28 +371,30 @@ class _RefinementSearch:
             end = steps.local_state(server, after, heard, shown)
             try:
                 for actions in self.refinement.explanations(event, start, end, sent):
-                    if steps.steps_lead_to(start, server, actions, end, sent):
+                    if steps.do_actions_reach_state(start, server, actions, end, sent):
                         return [name for name, _ in actions]
                     start = steps.local_state(server, before, heard, shown)
-            except (NonLocalAccess, LookupError, SpecError):
+            except (NonLocalAccessError, LookupError, SpecError):
                 pass
         return None
 
-    def _abstract_without_messages(self, servers: tuple[int, ...]) -> Mapping[str, Any]:
+    def _spec_state_without_messages(self, servers: tuple[int, ...]) -> Mapping[str, Any]:
         return self.refinement.abstract([self.locals[x] for x in servers], ())
 
-    def abstract_key(self, world: World, packed: int) -> int:
+    def encode_abstract_state_as_int(self, world: World, packed: int) -> int:
         """Encode what the specification sees of a world as one number."""
         places = packed & PLACES
         servers = self.servers_at.get(places)
         if servers is None:
-            servers = self.servers_at[places] = self.servers.intern(self.abstract_view(world)[0])
+            servers = self.servers_at[places] = self.servers.intern(
+                self.abstract_state_components(world)[0]
+            )
         restarts = world[-1] if self.restarts else 0
         return (
             self.packets_to_message_bits(world[-3] | world[-2]) << BITS | restarts
         ) << BITS | servers
 
-    def abstract_view(self, world: World) -> tuple[tuple[int, ...], int, int]:
+    def abstract_state_components(self, world: World) -> tuple[tuple[int, ...], int, int]:
         """Return what the specification sees of a world."""
         cores = world[: self.worlds.size]
         servers = self.locals_of.get(cores)
@@ -398,14 +405,14 @@ class _RefinementSearch:
 
     def abstract_state_id(self, world: World) -> int:
         """Return the number of the specification state to which a world maps."""
-        key = self.abstract_view(world)
+        key = self.abstract_state_components(world)
         servers, _, restarts = key
         found = self.abstracts.get(key)
         if found is None:
             with self.spec.execution.universe:
                 fields = self.refinement.abstract(
                     [self.locals[x] for x in servers],
-                    [self.known[i] for i in iterate_one_bits(key[1])],
+                    [self.known[i] for i in iterate_set_bit_positions(key[1])],
                 )
             snapshot = self.spec.make_state(fields, restarts)
             found = self.abstracts[key] = self.states.intern(snapshot)
@@ -430,11 +437,11 @@ class _RefinementSearch:
         found = self.messages_of.get(packets)
         if found is None:
             found = 0
-            for i in iterate_one_bits(packets):
+            for i in iterate_set_bit_positions(packets):
                 while len(self.message_of) <= i:
                     packet = self.worlds.packets[len(self.message_of)]
                     bits = 0
-                    for m in abstract_messages(self.refinement, packet):
+                    for m in spec_messages_of_packet(self.refinement, packet):
                         bits |= 1 << self.known.intern(m)
                     self.message_of.append(bits)
                 found |= self.message_of[i]
@@ -447,7 +454,7 @@ class _RefinementSearch:
         old, new = (self.spec.state_to_protocol_object(self.states[x]) for x in (before, after))
         sent = frozenset(
             m
-            for name in (*self.spec.network_fields, *self.spec.set_fields)
+            for name in (*self.spec.network_field_names, *self.spec.set_valued_field_names)
             for m in getattr(new, name)
             if m not in getattr(old, name)
         )
@@ -469,7 +476,7 @@ class _RefinementSearch:
                 self.build_deviation_for_steps(tuple(events), before, after, actions)
                 for actions in claimed or [()]
             ),
-            key=Deviation.mismatch_rank,
+            key=Deviation.closeness_to_spec,
         )
 
     def build_deviation_for_steps(
@@ -486,6 +493,6 @@ MOVES = 1 << 32
 """A bound on the number of moves."""
 
 
-def pack_parent_and_move(position: int, move: int) -> int:
+def pack_parent_pointer(position: int, move: int) -> int:
     """Encode a world's parent position and the move from there as one number."""
     return position * MOVES + move

@@ -22,14 +22,14 @@ from ...spec.lang.protocol import Disabled, restart_hook
 from ...spec.lang.values import Map, Set, elements
 from .specification import Action
 
-__all__ = ["NonLocalAccess", "SingleServerStepChecker", "owner_of"]
+__all__ = ["NonLocalAccessError", "SingleServerStepChecker", "server_owning_key"]
 
 K = TypeVar("K")
 V = TypeVar("V")
 M = TypeVar("M")
 
 
-class NonLocalAccess(Exception):
+class NonLocalAccessError(Exception):
     """A step accessed state that does not belong to its server."""
 
 
@@ -40,10 +40,10 @@ class SingleServerMap(Map[K, V]):
     __hash__ = None  # mutable
 
     def __eq__(self, other: object) -> bool:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def items(self) -> Any:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def entries(self) -> dict[K, V]:
         """Return the entries, for the checker's own use."""
@@ -65,18 +65,18 @@ class SingleServerNetwork(Network[M]):
 
     def receive(self, m: M) -> None:
         if m not in self.given:
-            raise NonLocalAccess
+            raise NonLocalAccessError
 
     def __contains__(self, m: object) -> bool:
         if m not in self.given:
-            raise NonLocalAccess
+            raise NonLocalAccessError
         return True
 
     def __iter__(self) -> Any:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def __eq__(self, other: object) -> bool:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
 
 class SingleServerSet(Set[M]):
@@ -95,25 +95,25 @@ class SingleServerSet(Set[M]):
     def __contains__(self, x: object) -> bool:
         if x in self.out or x in self.given:
             return True
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def __iter__(self) -> Any:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def __len__(self) -> int:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def of(self, cls: type[Any]) -> Any:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def discard(self, x: M) -> None:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
     def __eq__(self, other: object) -> bool:
-        raise NonLocalAccess
+        raise NonLocalAccessError
 
 
-def owner_of(key: Any) -> Any:
+def server_owning_key(key: Any) -> Any:
     """Return the server that owns an entry, by default the key or its first component."""
     return key[0] if isinstance(key, tuple) else key
 
@@ -129,7 +129,7 @@ class SingleServerStepChecker:
     def __init__(
         self,
         execution: Execution,
-        owner: Callable[[Any], Any] = owner_of,
+        owner: Callable[[Any], Any] = server_owning_key,
         constants: Mapping[str, Any] | None = None,
     ) -> None:
         self.execution = execution
@@ -192,18 +192,18 @@ class SingleServerStepChecker:
         constants = [state.__dict__[name] for name in self.constants]
         return [*(state.__dict__[name].entries() for name in self.maps), *constants]
 
-    def steps_lead_to(
+    def do_actions_reach_state(
         self, start: Any, server: Any, actions: Sequence[Action], end: Any, sent: frozenset[Any]
     ) -> bool:
         """Whether these actions lead from ``start`` to ``end`` and send exactly these messages.
         ``start`` is modified.
 
-        **Errors** NonLocalAccess, or whatever the specification raises for a missing entry.
+        **Errors** NonLocalAccessError, or whatever the specification raises for a missing entry.
         """
         for name, arguments in actions:
             if name == "restart":
                 if arguments[0] is not server:
-                    raise NonLocalAccess
+                    raise NonLocalAccessError
                 self.restart(start, server)
                 continue
             try:

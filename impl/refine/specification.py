@@ -12,13 +12,13 @@ from ...spec.lang.model import Model
 from ...spec.lang.network import Network
 from ...spec.lang.values import Set
 
-__all__ = ["Action", "Specification"]
+__all__ = ["Action", "SpecificationOracle"]
 
 Action = tuple[str, tuple[Any, ...]]
 """The name of an action, and its arguments."""
 
 
-class Specification:
+class SpecificationOracle:
     """One instance of a specification, in which chosen steps can be taken."""
 
     def __init__(self, model: Model) -> None:
@@ -32,14 +32,14 @@ class Specification:
         return tuple(self.execution.actions)
 
     @property
-    def network_fields(self) -> tuple[str, ...]:
+    def network_field_names(self) -> tuple[str, ...]:
         """The fields that hold messages in flight."""
         return tuple(
             name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Network
         )
 
     @property
-    def set_fields(self) -> tuple[str, ...]:
+    def set_valued_field_names(self) -> tuple[str, ...]:
         """The fields that are sets."""
         return tuple(name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Set)
 

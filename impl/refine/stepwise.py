@@ -21,8 +21,8 @@ from ...model_check.answers.state_diff import differences
 from ..core import NodeId, Persist, Receive, Send
 from ..host.simulator.simulator import Observed
 from .cluster_system import Crash, Event, Packet
-from .exhaustive import Deviation, Refinement, abstract_messages
-from .specification import Action, Specification
+from .exhaustive import Deviation, Refinement, spec_messages_of_packet
+from .specification import Action, SpecificationOracle
 
 __all__ = ["Deviates", "Stepwise"]
 
@@ -39,7 +39,7 @@ class Deviates(Exception):
 
 
 @runtime_checkable
-class RefinementWithClients(Protocol):
+class RefinementWithClientResponses(Protocol):
     """A refinement that also checks the responses to clients."""
 
     def told(self, effects: Sequence[Any]) -> Sequence[Send[Any]]:
@@ -57,11 +57,15 @@ class Stepwise:
     """
 
     def __init__(
-        self, refinement: Refinement, spec: Specification | None = None, *, whole: bool = False
+        self,
+        refinement: Refinement,
+        spec: SpecificationOracle | None = None,
+        *,
+        whole: bool = False,
     ) -> None:
         self.refinement = refinement
         self.whole = whole
-        self.spec = spec or Specification(refinement.model)
+        self.spec = spec or SpecificationOracle(refinement.model)
         self.sent: set[Any] = set()
         self.restarts = 0
         self.steps = 0
@@ -80,17 +84,17 @@ class Stepwise:
         received = []
         if isinstance(x.given, Receive):
             packet = Packet(x.given.sender, x.node, x.given.message)
-            for message in abstract_messages(self.refinement, packet):
+            for message in spec_messages_of_packet(self.refinement, packet):
                 received.append(message)
                 if message not in self.sent:
                     self.deviates((), None, (f"nobody has sent {message}",))
         effects = x.effects
-        if isinstance(self.refinement, RefinementWithClients):
+        if isinstance(self.refinement, RefinementWithClientResponses):
             effects = (*effects, *self.refinement.told(effects))
         sends = [
             m
             for e in sent_messages(effects, x.crashed)
-            for m in abstract_messages(self.refinement, Packet(x.node, e.to, e.message))
+            for m in spec_messages_of_packet(self.refinement, Packet(x.node, e.to, e.message))
         ]
         known = self.sent.copy() if self.whole else received
         self.sent.update(sends)
@@ -125,7 +129,7 @@ class Stepwise:
                 return
         nearest = min(
             (self.compared(before, after, actions) for actions in claimed or [()]),
-            key=Deviation.mismatch_rank,
+            key=Deviation.closeness_to_spec,
         )
         raise Deviates(nearest)
 

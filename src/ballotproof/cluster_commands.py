@@ -36,12 +36,12 @@ def report_errors(command: Command) -> Command:
     def run(**options: Any) -> int | None:
         from .impl.core import ProtocolError
         from .impl.host.cluster.client import RequestFailed
-        from .impl.host.cluster.config import Misconfigured
+        from .impl.host.cluster.config import InvalidConfiguration
         from .impl.host.storage.failures import Damaged, StorageFailure
 
         try:
             return command(**options)
-        except Misconfigured as error:
+        except InvalidConfiguration as error:
             raise click.ClickException(str(error)) from None
         except ModuleNotFoundError as error:
             if error.name not in EXTRA:
@@ -229,7 +229,7 @@ def status(client: Client) -> None:
     """Show the members and the leader."""
     from .impl.host.cluster import admin
 
-    click.echo(admin.format_status(client))
+    click.echo(admin.fetch_status_table(client))
 
 
 @cluster.command()
@@ -242,7 +242,7 @@ def health(client: Client, all_members: bool) -> int:
     from .impl.host.cluster import admin
 
     code = 0
-    for is_healthy, line in admin.check_health(client, all_members=all_members):
+    for is_healthy, line in admin.query_server_health(client, all_members=all_members):
         click.echo(line)
         code = code if is_healthy else 1
     return code
@@ -390,10 +390,14 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
     """
     import tempfile
 
-    from .impl.refine.cluster.trace_validation import read_trace, traces_to_logs, write_logs
+    from .impl.refine.cluster.trace_validation import (
+        convert_traces_to_spec_logs,
+        read_trace,
+        write_logs,
+    )
     from .model_check.commands.conform import run_conform
 
-    found = traces_to_logs([read_trace(make_path(x)) for x in traces])
+    found = convert_traces_to_spec_logs([read_trace(make_path(x)) for x in traces])
     with tempfile.TemporaryDirectory() as folder:
         files = write_logs(found, make_path(logs or folder))
         return max(run_conform([str(file)], None, 0) for file in files)

@@ -172,8 +172,8 @@ MUTANTS = (
     raft(
         "impl-request-before-persist",
         "step",
-        "(*persist_changes(s, after), *effects,",
-        "(*effects, *persist_changes(s, after),",
+        "(*build_persist_effects(s, after), *effects,",
+        "(*effects, *build_persist_effects(s, after),",
     ),
     raft(
         "raft-vote-not-durable",
@@ -665,10 +665,10 @@ def features(mutant: Mutant) -> str | None:
         module(raft + "transfer").PreVoteTransferCluster(2, 2),
         module(raft + "snapshots").SnapshotCluster(2, 2, 0, 1),
         module(raft + "snapshots").SnapshotCluster(3, 1),
-        module(raft + "membership").SingleChangeCluster((0, 1), [(0, 1, 2)], 2, 2),
-        module(raft + "membership").JointCluster((0, 1), [(0, 2)]),
+        module(raft + "membership").SingleServerChangeCluster((0, 1), [(0, 1, 2)], 2, 2),
+        module(raft + "membership").JointConsensusCluster((0, 1), [(0, 2)]),
         module(raft + "chunked_snapshots").ChunkedSnapshotCluster(3, 1, candidates=(0,)),
-        module(raft + "reads").ReadCluster(2, 1, 1, 1),
+        module(raft + "reads").ReadIndexCluster(2, 1, 1, 1),
         module(raft + "leases").CheckQuorumLeaseCluster(2, 1, horizon=1),
         module(raft + "sessions").SessionCluster(2, 1, 2),
     ]

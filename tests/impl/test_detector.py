@@ -6,7 +6,7 @@ from itertools import count
 import pytest
 
 from ballotproof.impl.detector import Detector
-from ballotproof.impl.refine.specification import Specification
+from ballotproof.impl.refine.specification import SpecificationOracle
 from ballotproof.spec import detector
 from ballotproof.spec.lang import Model
 
@@ -33,7 +33,7 @@ def test_uneven_heartbeats_teach_patience_and_bursts_take_none_away():
 @pytest.mark.parametrize("seed", range(3))
 def test_it_suspects_exactly_when_the_specification_does(seed):
     constants = {"least": 3, "most": 32, "gap": 100}
-    spec = Specification(Model(name="any", protocol=detector.Detector, constants=constants))
+    spec = SpecificationOracle(Model(name="any", protocol=detector.Detector, constants=constants))
     (state,) = spec.initial_states()
     peer, r = Detector(1, 0), random.Random(seed)
     for now in range(1, 300):

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import msgspec
 
-from ballotproof.impl.host.simulator.interactive import Script, Session
+from ballotproof.impl.host.simulator.interactive import Script, ScriptPlayer
 
-SESSION = Session()
+SESSION = ScriptPlayer()
 
 
 def compute_frames(script: object, since: int, until: int) -> object:

@@ -88,7 +88,7 @@ async def handle_user_or_role_change(verb: Verb, call: RequestContext) -> Answer
 async def handle_authenticate(call: RequestContext) -> Answer:
     """Check a password and issue a token. An unknown name takes as long as a wrong password."""
     asked, node = parse_request(call.body, AuthRequest), call.node
-    await call.catch_up_if_leader_exists()
+    await call.refresh_metadata_if_leader_exists()
     if not node.state.access.enabled:
         raise EtcdError.AUTH_OFF()
     user = node.state.access.users.get(asked.name)
@@ -103,7 +103,7 @@ async def handle_authenticate(call: RequestContext) -> Answer:
 
 
 async def handle_auth_status(call: RequestContext) -> Answer:
-    await call.catch_up()
+    await call.await_fresh_metadata()
     access = call.node.state.access
     return {"enabled": access.enabled, "authRevision": access.revision}
 
@@ -118,7 +118,7 @@ async def handle_user_get(call: RequestContext) -> Answer:
 async def handle_role_get(call: RequestContext) -> Answer:
     role, user = parse_request(call.body, AuthRequest).role, await call.authenticate()
     access = call.node.state.access
-    if not access.is_root(user) and role not in access.get_user(user).roles:
+    if not access.has_root_privileges(user) and role not in access.get_user(user).roles:
         raise EtcdError.DENIED()
     kinds = ("", *ENUMS["perm_type"][1:])
     return {

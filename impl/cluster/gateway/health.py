@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from ..errors import EtcdError, GrpcCode, RequestError
-from .members import wait_until_bootstrapped
+from .members import wait_for_initial_members
 from .request_context import RequestContext, Route
 
 __all__ = ["ROUTES"]
@@ -15,9 +15,9 @@ HEALTHY = b'{"health":"true"}'
 
 async def can_read_all_groups(call: RequestContext) -> bool:
     """Whether this server can read every group through its leader."""
-    if not await call.try_catch_up():
+    if not await call.try_await_fresh_metadata():
         return False
-    await wait_until_bootstrapped(call)
+    await wait_for_initial_members(call)
     for replica in list(call.node.replicas.values())[1:]:
         if not await call.try_read_barrier(replica):
             return False

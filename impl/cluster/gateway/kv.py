@@ -21,17 +21,17 @@ from ..api import (
     parse_request,
 )
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
-from ..range_scan import ScanSource, scan_range
+from ..range_scan import KeySpanAtRevision, scan_range_incrementally
 from ..spans import END, Span, span_of
 from ..state_machine import StateMachine
 from ..transactions import (
     Request,
     check_revision_readable,
+    choose_and_validate_branches,
+    covering_key_span,
     estimate_request_key_count,
-    execute_planned_request,
-    key_span,
+    execute_chosen_branches,
     leaf_operations,
-    plan_request,
     validate_request,
 )
 from ..watches import Watch, WatchCreateRequest, WatchCursor
@@ -40,19 +40,19 @@ from .request_context import RequestContext, Route, send_error
 __all__ = ["ROUTES", "check_storage_quota", "parse_fast_path_put", "split_json_documents"]
 
 
-def cross_range_error(what: str) -> RequestError:
+def make_cross_range_error(what: str) -> RequestError:
     return RequestError(
         GrpcCode.UNIMPLEMENTED, f"{what} must stay within one range; see /v3/ranges/list"
     )
 
 
-def route_span(call: RequestContext, span: Span) -> list[tuple[Span, int]]:
+def route_span_and_count_traffic(call: RequestContext, span: Span) -> list[tuple[Span, int]]:
     """Route a span by the directory, and count the request as traffic."""
     directory = call.node.directory
     sampled = call.node.tuning.split_requests
     if len(directory.starts) == 1 and not sampled:
         return [(span, directory.owners[0])]
-    parts = directory.route(span)
+    parts = directory.split_span_by_group(span)
     if not call.counted:
         call.counted = True
         for (start, _), _ in parts:
@@ -81,11 +81,11 @@ async def write_to_group(call: RequestContext, request: Put | Delete | Txn, grou
     command; for any other group they are checked just before."""
     call.wrote = True
     if call.node.directory.move is not None:  # wait here, rather than fill the log with refusals
-        call.node.replicas[group].machine.earliest_revision(key_span(request))
+        call.node.replicas[group].machine.earliest_revision(covering_key_span(request))
     if group == 0:
         await call.authorise(request)
         return await call.write(request)
-    await call.catch_up()
+    await call.await_fresh_metadata()
     await call.authorise(request)
     for x in leaf_operations(request):
         if isinstance(x, Put) and x.lease and x.lease not in call.node.state.leases:
@@ -99,9 +99,9 @@ async def authorise_and_route_read(
     if serializable:
         await call.authorise_locally(request)
     else:
-        await call.catch_up()
+        await call.await_fresh_metadata()
         await call.authorise(request)
-    parts = route_span(call, key_span(request))
+    parts = route_span_and_count_traffic(call, covering_key_span(request))
     if serializable:
         arrivals = call.node.directory.arrivals
         for _, group in parts:  # a lagging replica may still hold a range that has left
@@ -120,7 +120,9 @@ async def handle_put(call: RequestContext) -> Answer:
     request = parse_request(call.body, Put)
     validate_request(request)
     check_storage_quota(call)
-    return await write_to_group(call, request, route_span(call, key_span(request))[0][1])
+    return await write_to_group(
+        call, request, route_span_and_count_traffic(call, covering_key_span(request))[0][1]
+    )
 
 
 def parse_fast_path_put(call: RequestContext) -> Put | None:
@@ -136,12 +138,12 @@ def parse_fast_path_put(call: RequestContext) -> Put | None:
         return None
     if state.access.enabled:
         try:
-            state.access.check_permission(call.current_user(), request)
+            state.access.check_permission(call.current_user_name(), request)
         except RequestError:
             return None
     if len(directory.starts) == 1 and not node.tuning.split_requests:
         return None if directory.owners[0] else request
-    return None if route_span(call, (key, key + b"\0"))[0][1] else request
+    return None if route_span_and_count_traffic(call, (key, key + b"\0"))[0][1] else request
 
 
 async def handle_range(call: RequestContext) -> Answer:
@@ -149,23 +151,28 @@ async def handle_range(call: RequestContext) -> Answer:
     validate_request(request)
     parts = await authorise_and_route_read(call, request, serializable=request.serializable)
     if request.range_end:
-        await call.wait_for_read_budget()
+        await call.wait_for_large_read_slot()
     if len(parts) > 1 and request.revision > 0:
-        raise cross_range_error("a read at a revision")
+        raise make_cross_range_error("a read at a revision")
     machines = [replicas[group].machine for _, group in parts]
     sources = [
-        ScanSource(m.keys, span, request.revision if request.revision > 0 else m.keys.revision)
+        KeySpanAtRevision(
+            m.keys, span, request.revision if request.revision > 0 else m.keys.revision
+        )
         for m, (span, _) in zip(machines, parts, strict=True)
     ]
     return await scan_in_slices(call, request, machines, sources)
 
 
 async def scan_in_slices(
-    call: RequestContext, request: Range, machines: list[StateMachine], sources: list[ScanSource]
+    call: RequestContext,
+    request: Range,
+    machines: list[StateMachine],
+    sources: list[KeySpanAtRevision],
 ) -> Answer:
     """Answer a read from these sources, in as many turns as it needs. **Errors** RequestError;
     RetryRequest if a compaction or a move overtakes it."""
-    scan, queue = scan_range(request, sources), call.service.scanners
+    scan, queue = scan_range_incrementally(request, sources), call.service.scanners
     try:
         while True:
             for machine, (keys, span, revision) in zip(machines, sources, strict=True):
@@ -177,7 +184,7 @@ async def scan_in_slices(
             if scan not in queue:
                 queue.append(scan)
             await call.wait_until(lambda: queue[0] is scan)
-            await call.wait_for_read_budget()
+            await call.wait_for_large_read_slot()
     except StopIteration as finished:
         answer: Answer = finished.value
         return answer
@@ -189,16 +196,16 @@ async def scan_in_slices(
 async def handle_delete_range(call: RequestContext) -> Answer:
     request = parse_request(call.body, Delete)
     validate_request(request)
-    start, end = key_span(request)
-    parts = route_span(call, (start, end))
+    start, end = covering_key_span(request)
+    parts = route_span_and_count_traffic(call, (start, end))
     if len(parts) == 1:
         return await write_to_group(call, request, parts[0][1])
-    await call.catch_up()
+    await call.await_fresh_metadata()
     await call.authorise(request)
     call.wrote = True
     answers: list[Answer] = []
     while start < end:  # one range at a time, never repeating a finished one
-        (_, reach), group = call.node.directory.route((start, end))[0]
+        (_, reach), group = call.node.directory.split_span_by_group((start, end))[0]
         part = replace(request, key=start, range_end=b"\0" if reach == END else reach)
         try:
             answers.append(await call.node.replicas[group].write(part))
@@ -219,11 +226,11 @@ async def handle_txn(call: RequestContext) -> Answer:
     if Put in kinds:
         check_storage_quota(call)
     if writes := bool(kinds & {Put, Delete}):
-        parts = route_span(call, key_span(request))
+        parts = route_span_and_count_traffic(call, covering_key_span(request))
     else:
         reads = {x.serializable for x in leaf_operations(request) if isinstance(x, Range)}
         parts = await authorise_and_route_read(call, request, serializable=reads == {True})
-        await call.wait_for_read_budget()
+        await call.wait_for_large_read_slot()
     if len(parts) > 1:
         if call.fresh:
             await merge_ranges_for_txn(call, request, [span[0] for span, _ in parts[1:]])
@@ -238,22 +245,24 @@ async def execute_read_only_txn(call: RequestContext, txn: Txn, machine: StateMa
     keys = machine.keys
 
     def plan() -> tuple[int, list[bool], list[Request]]:
-        floor = machine.earliest_revision(key_span(txn))
-        return keys.revision, *plan_request(keys, txn, floor, bool)
+        floor = machine.earliest_revision(covering_key_span(txn))
+        return keys.revision, *choose_and_validate_branches(keys, txn, floor, bool)
 
     is_one_read = not txn.compare and sum(1 for _ in leaf_operations(txn)) == 1
-    revision, path, reads = await call.node.run_large_read(
+    revision, path, reads = await call.node.read_in_background_if_large(
         0 if is_one_read else estimate_request_key_count(keys, txn), plan
     )
     answers: list[Answer] = []
     for read in reads:
         assert isinstance(read, Range)
-        if read.range_end and not call.service.has_read_budget():
-            await call.wait_for_read_budget()
-        source = ScanSource(keys, key_span(read), read.revision if read.revision > 0 else revision)
+        if read.range_end and not call.service.has_time_for_more_reads():
+            await call.wait_for_large_read_slot()
+        source = KeySpanAtRevision(
+            keys, covering_key_span(read), read.revision if read.revision > 0 else revision
+        )
         answer = await scan_in_slices(call, read, [machine], [source])
         answers.append(answer | {"header": {"revision": revision}})
-    answer = execute_planned_request(txn, iter(path), lambda _: answers.pop(0))
+    answer = execute_chosen_branches(txn, iter(path), lambda _: answers.pop(0))
     return answer | {"header": {"revision": revision}}
 
 
@@ -261,10 +270,12 @@ async def merge_ranges_for_txn(call: RequestContext, request: Txn, starts: list[
     """Undo an automatic split that a transaction crosses."""
     directory = call.node.directory
     if any(key in directory.starts and key not in directory.automatic for key in starts):
-        raise cross_range_error("a transaction")
+        raise make_cross_range_error("a transaction")
     await call.authorise(request)
-    call.node.meter.sample_request(key_span(request))  # prevents further splits while it waits
-    call.service.chores.start_unless_running(
+    call.node.meter.sample_request(
+        covering_key_span(request)
+    )  # prevents further splits while it waits
+    call.service.chores.start_task_unless_running(
         "join", partial(call.service.chores.undo_automatic_split, starts[0])
     )
 
@@ -274,7 +285,7 @@ async def handle_compaction(call: RequestContext) -> Answer:
     await call.require_root()
     directory = call.node.directory
     replica = call.node.replicas[directory.owners[directory.find_range_index(request.key)]]
-    return await call.service.chores.compact_history(replica, request.revision)
+    return await call.service.chores.compact_to_revision(replica, request.revision)
 
 
 # -------------------------------------------------------------------------------- watches
@@ -345,7 +356,7 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
         except RetryRequest:
             await node.sleep_before_polling()
     if asked.start_revision and len(parts) > 1:
-        raise cross_range_error("a watch from a revision")
+        raise make_cross_range_error("a watch from a revision")
     if len(node.watches) >= node.limits.watches:
         raise EtcdError.BUSY()
     cursors = [
@@ -354,7 +365,7 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
     ]
 
     def check_permission() -> None:
-        node.state.access.check_permission(call.current_user(), keys)
+        node.state.access.check_permission(call.current_user_name(), keys)
 
     made = Watch(
         asked,
@@ -369,7 +380,7 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
     if call.requires_leader:
         made.fail = partial(send_error, call.client)
     made.send_response(max(m.keys.revision for _, m in machines), created=True)
-    made.catch_up(node.replicas, node.now)
+    made.resume_and_report_progress(node.replicas, node.now)
     node.watches.append(made)
     return made
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import msgspec
 
-from ..api import Answer, KeyValue, to_json_value
+from ..api import Answer, KeyValue, response_to_json_value
 from ..key_store import VERSION_BYTES
 from .request_context import RequestContext
 
@@ -55,7 +55,7 @@ def encode_in_chunks(x: Any) -> Iterator[bytes]:
         for n, kv in enumerate(x, 1):
             size += len(kv.key) + len(kv.value) + VERSION_BYTES
             if size >= PIECE_BYTES or n == len(x):
-                yield (b"," if first else b"[") + _encode(to_json_value(x[first:n]))[1:-1]
+                yield (b"," if first else b"[") + _encode(response_to_json_value(x[first:n]))[1:-1]
                 first, size = n, 0
         yield b"]"
     elif type(x) is list:
@@ -65,13 +65,13 @@ def encode_in_chunks(x: Any) -> Iterator[bytes]:
             yield from encode_in_chunks(item)
         yield b"]"
     else:
-        yield _encode(to_json_value(x))
+        yield _encode(response_to_json_value(x))
 
 
 async def send_in_chunks(answer: Answer, size: int, call: RequestContext) -> None:
     """Send a large response. **Errors** RequestError, only before anything is sent."""
     client, service, gathered = call.client, call.service, b""
-    with service.reserve_send_budget(size, done=call.wrote):
+    with service.reserve_send_buffer(size, done=call.wrote):
         await call.throttle_sending(0)
         for piece in encode_in_chunks(service.add_response_header(answer)):
             gathered += piece

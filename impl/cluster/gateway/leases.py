@@ -5,7 +5,7 @@ from __future__ import annotations
 from ..api import Answer, Delete, Int, Message, Range, parse_request
 from ..commands import Grant, Release, Renew, Revoke
 from ..errors import EtcdError, GrpcCode, RequestError
-from ..slow_work import sort_in_slices
+from ..slow_work import sort_releasing_gil
 from .kv import check_storage_quota, split_json_documents
 from .request_context import RequestContext, Route
 
@@ -48,14 +48,16 @@ async def list_attached_keys(
         await replica.read_barrier()
 
     def list_keys() -> list[bytes]:
-        keys = sort_in_slices({k for r in replicas for k in r.machine.keys.leased.get(lease, ())})
-        user, control = call.current_user(), call.node.state.access
+        keys = sort_releasing_gil(
+            {k for r in replicas for k in r.machine.keys.leased.get(lease, ())}
+        )
+        user, control = call.current_user_name(), call.node.state.access
         for key in keys if control.enabled else ():
             control.check_permission(user, access(key))
         return keys
 
     count = sum(len(r.machine.keys.leased.get(lease, ())) for r in replicas)
-    return await call.node.run_large_read(count, list_keys)
+    return await call.node.read_in_background_if_large(count, list_keys)
 
 
 async def handle_lease_revoke(call: RequestContext) -> Answer:
@@ -92,8 +94,8 @@ async def handle_lease_time_to_live(call: RequestContext) -> Answer:
 async def handle_lease_list(call: RequestContext) -> Answer:
     await call.authenticate()
     leases = call.node.state.leases
-    return await call.node.run_large_read(
-        len(leases), lambda: {"leases": [{"ID": name} for name in sort_in_slices(leases)]}
+    return await call.node.read_in_background_if_large(
+        len(leases), lambda: {"leases": [{"ID": name} for name in sort_releasing_gil(leases)]}
     )
 
 

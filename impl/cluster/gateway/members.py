@@ -9,14 +9,14 @@ from ...host.transport.address import Address, format_server_name, parse_host
 from ...raft.configuration import majority
 from ...raft.requests import Transfer
 from ..api import Answer, Int, Message, parse_request
-from ..backup import encode_backup, prepare_backup
+from ..backup import encode_backup, make_backup_encoder
 from ..directory import AddMember, Promote, Readdress, RemoveMember
 from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..node import Node
-from ..salvage import salvage_machines
+from ..salvage import rebuild_state_machines
 from .request_context import RequestContext, Route
 
-__all__ = ["API_VERSION", "ROUTES", "describe_members"]
+__all__ = ["API_VERSION", "ROUTES", "members_to_json"]
 
 API_VERSION = "3.4.0"
 """The etcd version whose API this implements. Clients choose their paths by it."""
@@ -44,7 +44,7 @@ class MemberRequest(Message, frozen=True):
         raise EtcdError.BAD_URLS()
 
 
-def describe_members(call: RequestContext) -> list[Answer]:
+def members_to_json(call: RequestContext) -> list[Answer]:
     node, scheme = call.node, call.service.chores.url.partition(":")[0]
     return [
         {
@@ -62,23 +62,23 @@ def is_voter_in_all_groups(node: Node, n: int) -> bool:
     return all(r.core.configuration.votes(n) for r in node.replicas.values())
 
 
-async def wait_until_bootstrapped(call: RequestContext) -> None:
+async def wait_for_initial_members(call: RequestContext) -> None:
     await call.wait_until(lambda: call.node.directory.named > 0)
 
 
 async def handle_member_list(call: RequestContext) -> Answer:
     await call.authorise_locally()
-    await wait_until_bootstrapped(call)
-    return {"members": describe_members(call)}
+    await wait_for_initial_members(call)
+    return {"members": members_to_json(call)}
 
 
 async def handle_member_add(call: RequestContext) -> Answer:
     """Add a member as a learner. Unless it is to remain one, it is promoted after catching up."""
     asked = parse_request(call.body, MemberRequest)
-    await wait_until_bootstrapped(call)
+    await wait_for_initial_members(call)
     await call.require_root()
     n = (await call.write(AddMember(asked.peer_address(), asked.is_learner)))["node"]
-    members = describe_members(call)
+    members = members_to_json(call)
     return {"member": next((x for x in members if x["ID"] == n + 1), None), "members": members}
 
 
@@ -86,7 +86,7 @@ async def handle_member_update(call: RequestContext) -> Answer:
     asked = parse_request(call.body, MemberRequest)
     await call.require_root()
     await call.write(Readdress(parse_requested_node_id(call), asked.peer_address()))
-    return {"members": describe_members(call)}
+    return {"members": members_to_json(call)}
 
 
 async def handle_member_promote(call: RequestContext) -> Answer:
@@ -94,7 +94,7 @@ async def handle_member_promote(call: RequestContext) -> Answer:
     await call.require_root()
     await call.write(Promote(n))
     await call.wait_until(lambda: is_voter_in_all_groups(call.node, n))
-    return {"members": describe_members(call)}
+    return {"members": members_to_json(call)}
 
 
 async def handle_member_remove(call: RequestContext) -> Answer:
@@ -102,12 +102,12 @@ async def handle_member_remove(call: RequestContext) -> Answer:
     await call.require_root()
     leaving = {n, *(k for k, m in node.directory.members.items() if m.leaving)}
     rest = set(node.first.core.configuration.voters) - leaving
-    if sum(map(node.seems_alive, rest)) < majority(rest):
+    if sum(map(node.is_peer_probably_alive, rest)) < majority(rest):
         raise EtcdError.FEW_MEMBERS()
     await call.write(RemoveMember(n))
     if n != node.me:  # a removed server never learns the outcome
         await call.wait_until(lambda: node.directory.is_removed(n))
-    return {"members": [x for x in describe_members(call) if x["ID"] != n + 1]}
+    return {"members": [x for x in members_to_json(call) if x["ID"] != n + 1]}
 
 
 def parse_requested_node_id(call: RequestContext) -> int:
@@ -153,21 +153,21 @@ async def stream_backup(call: RequestContext) -> None:
     range is being moved. If a group lacks a leader, stream what this server has, marked
     ``local``."""
     node = call.node
-    await call.catch_up_if_leader_exists()
+    await call.refresh_metadata_if_leader_exists()
     epoch, move, local = node.directory.epoch, node.directory.move, not call.fresh
     for replica in list(node.replicas.values()):
         local = local or not await call.try_read_barrier(replica)
-    if not node.state.access.is_root(call.current_user()):
+    if not node.state.access.has_root_privileges(call.current_user_name()):
         raise EtcdError.DENIED()
     machines = [r.machine for r in node.replicas.values()]
     moved = max(node.directory.epoch, *(m.state.epoch for m in machines)) > epoch
     if not local and (move is not None or moved):
         raise RetryRequest
-    with call.service.reserve_send_budget(sum(m.keys.size for m in machines)):
+    with call.service.reserve_send_buffer(sum(m.keys.size for m in machines)):
         if local:
             data = await build_backup_without_quorum(call)
         else:
-            data = await call.run_in_background(prepare_backup(call.service.cluster, machines))
+            data = await call.run_in_background(make_backup_encoder(call.service.cluster, machines))
         for at in range(0, len(data), BLOB_BYTES):
             blob = data[at : at + BLOB_BYTES]
             rest = len(data) - at - len(blob)
@@ -182,7 +182,7 @@ async def build_backup_without_quorum(call: RequestContext) -> bytes:
 
     def encode() -> bytes:
         try:
-            return encode_backup(call.service.cluster, salvage_machines(logs))
+            return encode_backup(call.service.cluster, rebuild_state_machines(logs))
         except ValueError as error:
             failures.append(str(error))
             return b""

@@ -12,13 +12,13 @@ __all__ = ["ROUTES"]
 
 async def handle_range_list(call: RequestContext) -> Answer:
     await call.authenticate()
-    return describe_ranges(call)
+    return ranges_to_json(call)
 
 
-def describe_ranges(call: RequestContext) -> Answer:
+def ranges_to_json(call: RequestContext) -> Answer:
     directory, ranges = call.node.directory, list[Answer]()
     for n, group in enumerate(directory.owners):
-        (start, end), leader = directory.range_span(n), call.node.replicas[group].core.leader
+        (start, end), leader = directory.span_of_range(n), call.node.replicas[group].core.leader
         ranges.append(
             {
                 "key": start,
@@ -32,7 +32,7 @@ def describe_ranges(call: RequestContext) -> Answer:
     return {"ranges": ranges, "groups": len(directory.groups) + 1}
 
 
-async def wait_until_no_move(call: RequestContext) -> None:
+async def wait_until_no_range_is_moving(call: RequestContext) -> None:
     await call.require_root()
     await call.wait_until(lambda: call.node.directory.move is None)
     await call.require_root()
@@ -41,12 +41,12 @@ async def wait_until_no_move(call: RequestContext) -> None:
 async def handle_range_split(call: RequestContext) -> Answer:
     """Split a range. Both halves stay in their group, so nothing is copied."""
     asked = parse_request(call.body, Split)
-    await wait_until_no_move(call)
+    await wait_until_no_range_is_moving(call)
     await call.write(asked)
-    return describe_ranges(call)
+    return ranges_to_json(call)
 
 
-async def move_and_wait(call: RequestContext, begin: Begin) -> None:
+async def move_range_and_wait(call: RequestContext, begin: Begin) -> None:
     await call.write(begin)
     mine = call.node.directory.move
     await call.wait_until(lambda: mine is None or call.node.directory.move != mine)
@@ -54,21 +54,21 @@ async def move_and_wait(call: RequestContext, begin: Begin) -> None:
 
 async def handle_range_move(call: RequestContext) -> Answer:
     asked = parse_request(call.body, Begin)
-    await wait_until_no_move(call)
-    await move_and_wait(call, asked)
-    return describe_ranges(call)
+    await wait_until_no_range_is_moving(call)
+    await move_range_and_wait(call, asked)
+    return ranges_to_json(call)
 
 
 async def handle_range_merge(call: RequestContext) -> Answer:
     """Merge two ranges, after moving the second to the group of the first."""
     asked = parse_request(call.body, Merge)
-    await wait_until_no_move(call)
+    await wait_until_no_range_is_moving(call)
     directory = call.node.directory
-    await move_and_wait(
+    await move_range_and_wait(
         call, Begin(asked.key, directory.owners[directory.find_range_starting_at(asked.key) - 1])
     )
     await call.write(asked)
-    return describe_ranges(call)
+    return ranges_to_json(call)
 
 
 ROUTES: dict[str, Route] = {

@@ -20,12 +20,12 @@ from ..key_store import VERSION_BYTES
 from ..maintenance import Maintenance
 from ..node import Node
 from ..replica import Replica
-from ..state_machine import find_commands
+from ..state_machine import find_commands_of_type
 from ..tasks import Task, suspend
 from ..transactions import Request
-from ..watches import Stream
+from ..watches import ResponseStream
 
-__all__ = ["Client", "GatewayState", "RequestContext", "Route", "send_error"]
+__all__ = ["GatewayState", "RequestContext", "ResponseWriter", "Route", "send_error"]
 
 BARE = b'{"header":{"cluster_id":"%d","member_id":"%d","revision":"%%d","raft_term":"%d"}}'
 
@@ -33,14 +33,14 @@ TURN_BYTES = 4 << 20
 """Once reads have scanned this much in one turn, further reads wait, so heartbeats continue."""
 
 
-class Client(Stream, Protocol):
+class ResponseWriter(ResponseStream, Protocol):
     """A waiting client. It gets a whole response, a response in chunks, or a stream."""
 
     def respond(self, status: int, body: bytes) -> None: ...
     def write_chunk(self, part: bytes) -> None: ...
 
 
-def send_error(client: Client, failure: RequestError) -> None:
+def send_error(client: ResponseWriter, failure: RequestError) -> None:
     client.respond(failure.status, msgspec.json.encode(failure.json_body))
 
 
@@ -73,7 +73,7 @@ class GatewayState:
     header_term: int = -1
     """The response to a put in that term, with a placeholder for the revision."""
 
-    def has_read_budget(self) -> bool:
+    def has_time_for_more_reads(self) -> bool:
         """Whether this turn has time for more reads. Scanned keys are counted automatically; a
         route that sends much data adds it to ``spent``."""
         scanned = VERSION_BYTES * sum([r.machine.keys.scanned for r in self.node.replicas.values()])
@@ -82,7 +82,7 @@ class GatewayState:
         return self.spent + scanned < TURN_BYTES
 
     @contextmanager
-    def reserve_send_budget(self, size: int, *, done: bool = False) -> Iterator[None]:
+    def reserve_send_buffer(self, size: int, *, done: bool = False) -> Iterator[None]:
         """Reserve room while ``size`` bytes are sent. The limit is doubled for the response to a
         write that is already ``done``.
 
@@ -111,7 +111,7 @@ class GatewayState:
         }
         return {"header": header, **answer}
 
-    def encode_body(self, answer: Answer) -> bytes:
+    def encode_response_with_header(self, answer: Answer) -> bytes:
         if len(answer) == 1 and "header" in answer:  # true for nearly every put
             return self.encode_header_only_response(answer["header"]["revision"])
         return encode_response(self.add_response_header(answer))
@@ -135,7 +135,7 @@ class RequestContext(Struct, eq=False):
     body: bytes
     token: str
     certified: str
-    client: Client
+    client: ResponseWriter
     requires_leader: bool = False
     wrote: bool = False
     fresh: bool = False
@@ -145,7 +145,7 @@ class RequestContext(Struct, eq=False):
     came: int = 0
     """The tracer's logical time at which the request arrived."""
 
-    async def catch_up(self) -> None:
+    async def await_fresh_metadata(self) -> None:
         if not self.fresh:
             await self.node.first.read_barrier()
             self.fresh = self.service.informed = True
@@ -159,31 +159,31 @@ class RequestContext(Struct, eq=False):
 
         task = self.node.start_task(wait(), results.append, self.node.limits.request_ms)
         try:
-            await self.wait_until(lambda: bool(results) or replica.lacks_leader)
+            await self.wait_until(lambda: bool(results) or replica.is_leaderless_too_long)
         finally:
             task.end(EtcdError.NO_LEADER())
-        if isinstance(results[0], RequestError) and not replica.lacks_leader:
+        if isinstance(results[0], RequestError) and not replica.is_leaderless_too_long:
             raise results[0]
         return results[0] is None
 
-    async def try_catch_up(self) -> bool:
+    async def try_await_fresh_metadata(self) -> bool:
         """Catch up, or return False if the first group lacks a leader."""
         if not self.fresh and await self.try_read_barrier(self.node.first):
             self.fresh = self.service.informed = True
         return self.fresh
 
-    async def catch_up_if_leader_exists(self) -> None:
+    async def refresh_metadata_if_leader_exists(self) -> None:
         """Catch up. Without a leader, make do with the users and roles that this server has, unless
         its log has later changes to them. **Errors** RequestError."""
-        if not await self.try_catch_up() and not self.service.informed:
+        if not await self.try_await_fresh_metadata() and not self.service.informed:
             first = self.node.first
             log, applied = first.core.log, first.machine.index
             if first.committed or applied < log.base:  # a snapshot may wait to be loaded
                 raise EtcdError.NO_LEADER()
-            if any(find_commands(log.between(applied, log.last_index), Manage)):
+            if any(find_commands_of_type(log.between(applied, log.last_index), Manage)):
                 raise EtcdError.NO_LEADER()
 
-    def current_user(self) -> str:
+    def current_user_name(self) -> str:
         """Return the user's name. **Errors** RequestError if authentication is on and the user
         unknown."""
         access = self.node.state.access
@@ -200,7 +200,7 @@ class RequestContext(Struct, eq=False):
     async def authorise(self, request: Request | None = None) -> None:
         """Authorise a request by the local state. Before refusing, catch up and check again."""
         if not self.service.informed:
-            await self.catch_up()
+            await self.await_fresh_metadata()
         while self.node.state.access.enabled:
             try:
                 self._check_access(request)
@@ -208,30 +208,30 @@ class RequestContext(Struct, eq=False):
             except RequestError:
                 if self.fresh:
                     raise
-            await self.catch_up()
+            await self.await_fresh_metadata()
 
     async def authorise_locally(self, request: Request | None = None) -> None:
         """Like :meth:`authorise`, for a request that is also served without a leader."""
         if self.service.informed:
             with suppress(RequestError):
                 return self._check_access(request)
-        await self.catch_up_if_leader_exists()
+        await self.refresh_metadata_if_leader_exists()
         if not (self.fresh or self.node.directory.named):
             raise EtcdError.NO_LEADER()  # an empty answer would pass for data
         return self._check_access(request)
 
     def _check_access(self, request: Request | None) -> None:
-        user, access = self.current_user(), self.node.state.access
+        user, access = self.current_user_name(), self.node.state.access
         if access.enabled and request is not None:
             access.check_permission(user, request)
 
     async def authenticate(self) -> str:
-        await self.catch_up()
-        return self.current_user()
+        await self.await_fresh_metadata()
+        return self.current_user_name()
 
     async def require_root(self) -> None:
         user = await self.authenticate()
-        if not self.node.state.access.is_root(user):
+        if not self.node.state.access.has_root_privileges(user):
             raise EtcdError.DENIED()
 
     async def run_in_background(
@@ -259,12 +259,14 @@ class RequestContext(Struct, eq=False):
     def encode_for_stream(self, answer: Answer) -> bytes:
         return encode_response({"result": self.service.add_response_header(answer)}) + b"\n"
 
-    async def wait_for_read_budget(self) -> None:
+    async def wait_for_large_read_slot(self) -> None:
         """Wait, in first-come order, for a turn that has time for a large read."""
         service, me = self.service, object()
         service.readers.append(me)
         try:
-            await self.wait_until(lambda: service.readers[0] is me and service.has_read_budget())
+            await self.wait_until(
+                lambda: service.readers[0] is me and service.has_time_for_more_reads()
+            )
         finally:
             service.readers.remove(me)
 
@@ -273,9 +275,9 @@ class RequestContext(Struct, eq=False):
         still connected."""
         client = self.client
         self.service.spent += sent
-        if client.full or not self.service.has_read_budget():
+        if client.full or not self.service.has_time_for_more_reads():
             await self.wait_until(lambda: client.closed or not client.full)
-            await self.wait_for_read_budget()
+            await self.wait_for_large_read_slot()
         return not client.closed
 
     async def wait_until(self, condition: Callable[[], bool]) -> None:

@@ -14,7 +14,7 @@ from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
 from ..maintenance import Maintenance
 from ..node import Node
 from . import auth, health, kv, large_responses, leases, members, ranges
-from .request_context import Client, GatewayState, RequestContext, Route, send_error
+from .request_context import GatewayState, RequestContext, ResponseWriter, Route, send_error
 
 __all__ = ["PATHS", "Gateway", "send_error"]
 
@@ -55,7 +55,7 @@ class Gateway:
         self,
         path: str,
         body: bytes,
-        client: Client,
+        client: ResponseWriter,
         token: str = "",
         certified: str = "",
         address: str = "",
@@ -91,12 +91,12 @@ class Gateway:
             if route is kv.handle_put and (put := kv.parse_fast_path_put(call)) is not None:
                 putting = PendingPut(self, call, node.now + limits.request_ms)
                 node.tasks[putting] = None
-                node.first.enqueue(put, node.first.machine.state.access.revision, putting)
+                node.first.enqueue_write(put, node.first.machine.state.access.revision, putting)
             else:
                 self.start_task(route, call, LONG_MS if route in LONG else limits.request_ms)
 
     def start_task(self, route: Route, call: RequestContext, within_ms: int) -> None:
-        steps, done = _run_with_retries(route, call), partial(self.finish_request, call)
+        steps, done = _run_with_retries(route, call), partial(self.send_request_result, call)
         self.node.start_task(steps, done, within_ms, uses_state=route not in PROMPT)
 
     def _count_request_for_rate_limit(self, address: str) -> int:
@@ -105,7 +105,9 @@ class Gateway:
         self._counts[address] = self._counts.get(address, 0) + 1
         return self._counts[address]
 
-    def finish_request(self, call: RequestContext, result: Answer | RequestError | None) -> None:
+    def send_request_result(
+        self, call: RequestContext, result: Answer | RequestError | None
+    ) -> None:
         if isinstance(result, dict) and (len(result) > 1 or "header" not in result):
             if (
                 size := large_responses.estimate_response_size(result)
@@ -119,7 +121,7 @@ class Gateway:
         if isinstance(result, RequestError):
             send_error(call.client, result)
         elif result is not None:
-            call.client.respond(200, self.service.encode_body(result))
+            call.client.respond(200, self.service.encode_response_with_header(result))
 
 
 class PendingPut(Struct, eq=False):
@@ -144,7 +146,7 @@ class PendingPut(Struct, eq=False):
         elif isinstance(value, RetryRequest):
             gateway.start_task(kv.handle_put, call, self.deadline - call.node.now)
         else:
-            gateway.finish_request(call, value)
+            gateway.send_request_result(call, value)
 
     def end(self, result: RequestError) -> None:
         self.resume(result)
@@ -165,7 +167,7 @@ async def _run_with_retries(route: Route, call: RequestContext) -> Answer | None
             raise RequestError(
                 GrpcCode.INTERNAL, f"internal error in ballotproof: {what}"
             ) from error
-        if call.node.first.lacks_leader:  # a serializable read needs none
+        if call.node.first.is_leaderless_too_long:  # a serializable read needs none
             await call.node.sleep_before_polling()
         else:
-            await call.catch_up()
+            await call.await_fresh_metadata()

@@ -17,16 +17,16 @@ from ...cluster.spans import ALL, format_key
 from ...cluster.state_machine import StateMachine
 from ..storage.system_calls import explain_unsupported_platform, sync_directory
 from .client import UNKNOWN_OUTCOME, Client, RequestFailed
-from .config import Misconfigured
+from .config import InvalidConfiguration
 
 __all__ = [
-    "check_health",
     "compact",
     "delete_keys",
     "describe_backup",
     "fetch_backup",
+    "fetch_status_table",
     "format_ranges",
-    "format_status",
+    "query_server_health",
     "validate_backup_destination",
     "write_backup",
 ]
@@ -39,14 +39,14 @@ def _format_table(rows: Sequence[Sequence[str]]) -> str:
     return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
 
 
-def format_status(client: Client) -> str:
+def fetch_status_table(client: Client) -> str:
     """Ask each member for its status, and return a table with their problems below it."""
     rows = [["name", "url", "role", "term", "committed"]]
     problems: list[str] = []
     for member in _list_members(client):
         urls = member.get("clientURLs", [])
         try:
-            said = _ask_one_server(client, urls, "maintenance/status")
+            said = _request_from_one_server(client, urls, "maintenance/status")
         except RequestFailed:
             found = ["unreachable" if urls else "not started", "", ""]
         else:
@@ -58,7 +58,7 @@ def format_status(client: Client) -> str:
     return "\n".join([_format_table(rows), *problems])
 
 
-def check_health(client: Client, *, all_members: bool) -> Iterator[tuple[bool, str]]:
+def query_server_health(client: Client, *, all_members: bool) -> Iterator[tuple[bool, str]]:
     """Ask each of the client's URLs, or each member, for ``/health``. Yield whether the server is
     healthy, and a line that says so."""
     servers = [(url, [url]) for url in client.urls]
@@ -70,7 +70,7 @@ def check_health(client: Client, *, all_members: bool) -> Iterator[tuple[bool, s
         try:
             if not at:
                 raise RequestFailed("it has never started")
-            problems = _ask_one_server(client, at, "/health").get("problems", [])
+            problems = _request_from_one_server(client, at, "/health").get("problems", [])
         except RequestFailed as error:
             why = str(error).removesuffix(UNKNOWN_OUTCOME).partition(f"{name}: ")
             yield False, f"{name} is unhealthy: {why[2] or why[0]}"
@@ -89,12 +89,14 @@ def _list_members(client: Client) -> list[dict[str, Any]]:
     members: list[dict[str, Any]] = []
     for url in client.urls:
         with suppress(RequestFailed):
-            number = _ask_one_server(client, [url], "maintenance/status")["header"]["member_id"]
+            number = _request_from_one_server(client, [url], "maintenance/status")["header"][
+                "member_id"
+            ]
             members.append({"ID": number, "name": f"s{number}", "clientURLs": [url]})
     return members
 
 
-def _ask_one_server(client: Client, urls: list[str], path: str) -> dict[str, Any]:
+def _request_from_one_server(client: Client, urls: list[str], path: str) -> dict[str, Any]:
     one = copy(client)
     one.urls, one.timeout_s, one.probes = urls, STATUS_S, False
     return one.ask(path)
@@ -161,9 +163,9 @@ def describe_backup(backup: Backup) -> str:
 def validate_backup_destination(file: Path) -> None:
     """Check that a backup can be written there. **Errors** Misconfigured."""
     if file.exists():
-        raise Misconfigured(f"{file} already exists; name another file")
+        raise InvalidConfiguration(f"{file} already exists; name another file")
     if not file.parent.is_dir():
-        raise Misconfigured(f"there is no folder {file.parent}")
+        raise InvalidConfiguration(f"there is no folder {file.parent}")
 
 
 def write_backup(data: bytes, file: Path) -> None:

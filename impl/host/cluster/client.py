@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 import msgspec
 
 from ..transport.address import parse_host
-from .config import Misconfigured
+from .config import InvalidConfiguration
 
 __all__ = ["UNKNOWN_OUTCOME", "Client", "RequestFailed"]
 
@@ -66,7 +66,9 @@ class Client:
                 self.context.load_cert_chain(certificate, key)
         except OSError as error:
             files = ", ".join(str(x) for x in (authority, certificate, key) if x is not None)
-            raise Misconfigured(f"{files}: not there, or not in PEM: {error.strerror}") from None
+            raise InvalidConfiguration(
+                f"{files}: not there, or not in PEM: {error.strerror}"
+            ) from None
 
     def ask(self, path: str, **request: object) -> dict[str, Any]:
         """Send a request and return the answer. ``path`` is relative to ``/v3/``; bytes are sent as
@@ -74,7 +76,7 @@ class Client:
         urls, failure = self.urls, None
         while True:
             try:
-                url, connection = self._choose_server(urls)
+                url, connection = self._connect_to_best_server(urls)
             except RequestFailed as error:
                 raise failure or error from None
             urls = [x for x in urls if x != url] if path in READS else []
@@ -113,9 +115,11 @@ class Client:
 
     def connect(self) -> http.client.HTTPConnection:
         """Connect to the best server. **Errors** RequestFailed, Misconfigured."""
-        return self._choose_server(self.urls)[1]
+        return self._connect_to_best_server(self.urls)[1]
 
-    def _choose_server(self, urls: Sequence[str]) -> tuple[str, http.client.HTTPConnection]:
+    def _connect_to_best_server(
+        self, urls: Sequence[str]
+    ) -> tuple[str, http.client.HTTPConnection]:
         failures: dict[str, str] = {}
         if self.probes or len(urls) > 1:
             urls = self._probe_servers(urls, failures)
@@ -166,4 +170,4 @@ class Client:
                 return http.client.HTTPConnection(at.hostname, at.port, timeout=wait)
         except (ValueError, http.client.InvalidURL):
             pass
-        raise Misconfigured(f"{url!r} is not https://HOST:PORT")
+        raise InvalidConfiguration(f"{url!r} is not https://HOST:PORT")

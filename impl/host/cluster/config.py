@@ -14,11 +14,11 @@ from msgspec import Struct
 
 from ...cluster.settings import Limits, Tuning
 from ...core import NodeId
-from ..transport.address import Address, format_server_name, parse_peers, parse_server_name
+from ..transport.address import Address, format_server_name, parse_peer_addresses, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import Credentials
 
-__all__ = ["Config", "Misconfigured", "parse_address", "parse_config"]
+__all__ = ["Config", "InvalidConfiguration", "parse_address", "parse_config"]
 
 EVERYWHERE = ("0.0.0.0", "::")
 PATH_SETTINGS = {
@@ -30,7 +30,7 @@ PATH_SETTINGS = {
 """The required paths, each with an example. An empty one would mean the configuration's folder."""
 
 
-class Misconfigured(Exception):
+class InvalidConfiguration(Exception):
     """The configuration is invalid, and nothing was started. The message says what to change."""
 
 
@@ -97,7 +97,7 @@ class Config:
         return self.data / "removed"
 
     @property
-    def outdated_marker_path(self) -> Path:
+    def stale_data_marker_path(self) -> Path:
         """The file in which a server notes why its data directory must not be served again: it is
         an older copy, or its log has diverged from the cluster's."""
         return self.data / "outdated"
@@ -107,7 +107,7 @@ def parse_address(text: str) -> Address:
     """Parse ``HOST:PORT``. **Errors** ValueError."""
     try:
         if "/" not in text:
-            return parse_peers([f"s1={text}"])[0]
+            return parse_peer_addresses([f"s1={text}"])[0]
     except ValueError:
         pass
     raise ValueError(f"{text!r} is not HOST:PORT")
@@ -120,7 +120,7 @@ def parse_config(text: str, path: Path) -> Config:
         _validate_setting_names(said, ConfigFile, "")
         return _build_config(msgspec.convert(said, ConfigFile), path.parent)
     except (ValueError, msgspec.ValidationError, RecursionError) as error:
-        raise Misconfigured(f"{path}: {str(error).replace('`$.', '`')}") from None
+        raise InvalidConfiguration(f"{path}: {str(error).replace('`$.', '`')}") from None
 
 
 def _validate_setting_names(said: dict[str, Any], kind: type[Struct], table: str) -> None:

@@ -12,27 +12,27 @@ from typing import BinaryIO
 
 from msgspec.structs import replace
 
-from ...cluster.backup import Backup, encode_backup, read_backup, restore_records
-from ...cluster.durable_state import DurableState, TurnRecord, apply_turn_record
-from ...cluster.salvage import choose_latest_logs, salvage_machines
+from ...cluster.backup import Backup, build_records_from_backup, encode_backup, read_backup
+from ...cluster.durable_state import AtomicDiskUpdate, DurableState, apply_disk_update
+from ...cluster.salvage import choose_most_up_to_date_logs, rebuild_state_machines
 from ...raft.records import Durable, Record
 from ..live import disk as earlier
 from ..storage.failures import StorageFailure
-from ..storage.file_names import filter_store_names
+from ..storage.file_names import filter_store_file_names
 from ..storage.files import RealFiles
 from ..storage.identity import read_identity
-from ..storage.in_memory_files import ModelledFiles
+from ..storage.in_memory_files import InMemoryFiles
 from ..storage.kept import Format, Kept
 from ..storage.owner import Owner
 from ..storage.store import Recovered, Store
 from ..storage.system_calls import hold_shared_lock
-from .config import Config, Misconfigured
+from .config import Config, InvalidConfiguration
 
 __all__ = [
     "FORM",
     "OBJECT_IDENTITY",
     "Disk",
-    "LegacyStoreFound",
+    "LegacyStoreError",
     "build_backup_from_stores",
     "convert_legacy_store",
     "create_store",
@@ -44,16 +44,16 @@ __all__ = [
     "validate_trace_path",
 ]
 
-FORM = Format(DurableState(), TurnRecord, apply_turn_record)
+FORM = Format(DurableState(), AtomicDiskUpdate, apply_disk_update)
 IDENTITY = b"cluster 1"
 OBJECT_IDENTITY = b"replicated object 1"
 """A store of ``ballotproof.raft`` has the same format, but a server would drop its commands."""
 SNAPSHOT_BYTES, LARGE_BYTES = 64 << 20, 8 << 20
 
-Disk = Kept[DurableState, TurnRecord]
+Disk = Kept[DurableState, AtomicDiskUpdate]
 
 
-class LegacyStoreFound(Exception):
+class LegacyStoreError(Exception):
     """The store was written by ``impl.host.live``. ``disk`` is that store, already open."""
 
     def __init__(self, disk: earlier.Disk) -> None:
@@ -62,7 +62,7 @@ class LegacyStoreFound(Exception):
 
 
 @contextmanager
-def _open_directory(config: Config) -> Iterator[RealFiles]:
+def _open_data_directory(config: Config) -> Iterator[RealFiles]:
     files = RealFiles(config.data)
     try:
         yield files
@@ -77,9 +77,9 @@ def _generate_disk_id() -> int:
 
 def create_store(config: Config, records: list[tuple[int, Record]], kind: bytes = IDENTITY) -> None:
     """Create a store with these records. **Errors** StorageFailure, also if one exists."""
-    with _open_directory(config) as files:
+    with _open_data_directory(config) as files:
         disk = Kept.create(FORM, files, kind, owner=Owner(config.name, config.cluster))
-        disk.persist(TurnRecord(records, config.founders, _generate_disk_id()))
+        disk.persist(AtomicDiskUpdate(records, config.founders, _generate_disk_id()))
         disk.sync()
     disk.close()
 
@@ -89,7 +89,7 @@ def load_backup(file: Path) -> Backup:
     try:
         return read_backup(file.read_bytes())
     except ValueError as error:
-        raise Misconfigured(f"{file}: {error}") from None
+        raise InvalidConfiguration(f"{file}: {error}") from None
 
 
 def build_backup_from_stores(folders: Sequence[Path]) -> bytes:
@@ -100,9 +100,11 @@ def build_backup_from_stores(folders: Sequence[Path]) -> bytes:
     clusters, servers = zip(*map(_read_stopped_server_logs, folders), strict=True)
     names = ", ".join(map(str, folders))
     if len(set(clusters)) > 1:
-        raise Misconfigured(f"{names} belong to different clusters: {', '.join(clusters)}")
+        raise InvalidConfiguration(f"{names} belong to different clusters: {', '.join(clusters)}")
     try:
-        return encode_backup(clusters[0], salvage_machines(choose_latest_logs(servers)))
+        return encode_backup(
+            clusters[0], rebuild_state_machines(choose_most_up_to_date_logs(servers))
+        )
     except ValueError as error:
         raise StorageFailure(f"{names}: {error}") from None
 
@@ -111,14 +113,14 @@ def _read_stopped_server_logs(folder: Path) -> tuple[str, dict[int, Durable]]:
     """Return a stopped server's cluster and logs. Its directory is only read: recovery runs on a
     copy in memory."""
     if not (folder / "identity").is_file():
-        raise Misconfigured(f"there is no store in {folder}; name a server's `data` folder")
+        raise InvalidConfiguration(f"there is no store in {folder}; name a server's `data` folder")
     with hold_shared_lock(folder / "lock"):
-        names = filter_store_names(sorted(os.listdir(folder)))
-        files = ModelledFiles(tuple((name, (folder / name).read_bytes()) for name in names))
+        names = filter_store_file_names(sorted(os.listdir(folder)))
+        files = InMemoryFiles(tuple((name, (folder / name).read_bytes()) for name in names))
     identity, owner = read_identity(files)
     found = Store.open(files, identity)
     if owner is None or owner.cluster is None or not _is_cluster_store(identity, found[1]):
-        raise Misconfigured(f"{folder} is not the store of a server of `ballotproof serve`")
+        raise InvalidConfiguration(f"{folder} is not the store of a server of `ballotproof serve`")
     return owner.cluster, Kept(FORM, *found).state.groups
 
 
@@ -132,25 +134,25 @@ def restore_backup(config: Config, file: Path, bump_revision: int = 0) -> None:
     """Create a store from a backup file. **Errors** Misconfigured, StorageFailure, OSError."""
     backup = load_backup(file)
     if backup.cluster == config.cluster:
-        raise Misconfigured(
+        raise InvalidConfiguration(
             f"{file} is of cluster {backup.cluster}. Give the restored cluster another name, so "
             "that no server of the old one is taken for one of its own"
         )
     if not config.founders:
-        raise Misconfigured(
+        raise InvalidConfiguration(
             "a server that joins gets its data from the others; start it with --new"
         )
-    create_store(config, restore_records(backup, config.founders, bump_revision))
+    create_store(config, build_records_from_backup(backup, config.founders, bump_revision))
 
 
 def open_store(config: Config, kind: bytes = IDENTITY) -> Disk:
-    """Open an existing store. **Errors** LegacyStoreFound; StorageFailure, Damaged."""
-    if config.outdated_marker_path.is_file():
-        why = config.outdated_marker_path.read_text(encoding="utf-8", errors="replace").strip()
+    """Open an existing store. **Errors** LegacyStoreError; StorageFailure, Damaged."""
+    if config.stale_data_marker_path.is_file():
+        why = config.stale_data_marker_path.read_text(encoding="utf-8", errors="replace").strip()
         raise StorageFailure(
-            f"{config.outdated_marker_path}: {why or 'this store is an older copy'}"
+            f"{config.stale_data_marker_path}: {why or 'this store is an older copy'}"
         )
-    with _open_directory(config) as files:
+    with _open_data_directory(config) as files:
         identity = read_identity(files)[0]
         if kind != IDENTITY or not identity.startswith(f"raft, {config.name} of ".encode()):
             identity = kind
@@ -165,7 +167,7 @@ def open_store(config: Config, kind: bytes = IDENTITY) -> Disk:
         if identity != f"raft, {config.name} of {len(config.founders)}".encode():
             raise StorageFailure(f"{config.data} is of {identity.decode()}; list all in [peers]")
         old = Kept(earlier.FORM, store, found)
-    raise LegacyStoreFound(old)
+    raise LegacyStoreError(old)
 
 
 def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
@@ -183,11 +185,11 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
         disk.snapshot_bytes = SNAPSHOT_BYTES + 3 * max(old, new)
         if 2 * new >= old:
             enough = _drop_redundant_snapshots(disk.state, records)
-            disk.rewrite(TurnRecord(records), TurnRecord(enough or []))
+            disk.rewrite(AtomicDiskUpdate(records), AtomicDiskUpdate(enough or []))
             if enough is None:
                 disk.wait()
             return
-    disk.persist(TurnRecord(records))
+    disk.persist(AtomicDiskUpdate(records))
     disk.sync()
 
 
@@ -202,7 +204,7 @@ def _drop_redundant_snapshots(
         if x.snapshot is not None and not log.holds(x.snapshot.index, x.snapshot.term):
             return None
         rest.append((group, replace(x, snapshot=None, base=0)))
-        state = apply_turn_record(state, TurnRecord(rest[-1:]))
+        state = apply_disk_update(state, AtomicDiskUpdate(rest[-1:]))
     return rest
 
 
@@ -222,14 +224,16 @@ def convert_legacy_store(config: Config, old: earlier.Disk) -> None:
 def validate_trace_path(path: Path, *, new: bool) -> None:
     """Check that this server may append to the file. **Errors** Misconfigured, OSError."""
     if not path.parent.is_dir():
-        raise Misconfigured(f"trace: there is no folder {path.parent}")
+        raise InvalidConfiguration(f"trace: there is no folder {path.parent}")
     if path.exists():
         with path.open("rb") as file:
             start = file.read(8)
         if not b'{"node":'.startswith(start):
-            raise Misconfigured(f"trace: {path} is not a trace; name another file")
+            raise InvalidConfiguration(f"trace: {path} is not a trace; name another file")
         if start and new:
-            raise Misconfigured(f"{path} is the trace of a server that has run; leave out --new")
+            raise InvalidConfiguration(
+                f"{path} is the trace of a server that has run; leave out --new"
+            )
 
 
 def open_trace_file(path: Path) -> BinaryIO:

@@ -65,10 +65,10 @@ class RequestParser:
             return [(head, body)]
         whole = self._parse(data)
         if len(whole) == 1 and body and whole[0][1] == body:
-            self._cache_head(text, whole[0][0])
+            self._cache_parsed_headers(text, whole[0][0])
         return whole
 
-    def _cache_head(self, text: bytes, head: RequestHead) -> None:
+    def _cache_parsed_headers(self, text: bytes, head: RequestHead) -> None:
         if self.between and len(text) <= CACHED_HEAD_BYTES and b"expect" not in self.headers:
             if len(self.known) >= CACHED_HEADS:
                 self.known.clear()

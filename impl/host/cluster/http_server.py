@@ -26,7 +26,7 @@ from ...cluster.settings import Limits
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.rate_limited_log import RateLimitedLog
 from ..transport.security import Credentials, TlsContexts, get_peer_dns_names
-from ..transport.tls import get_plain_transport
+from ..transport.tls import get_underlying_tcp_transport
 from .counters import Counters
 from .http_parser import HEAD_END, RequestHead, RequestParser
 
@@ -47,7 +47,7 @@ STATUS[429] += b"Retry-After: 1\r\n"
 
 
 @lru_cache(maxsize=256)
-def _format_head(status: int, headers: bytes, length: int) -> bytes:
+def _format_response_headers(status: int, headers: bytes, length: int) -> bytes:
     return b"%b%bContent-Length: %d\r\n\r\n" % (STATUS[status], headers, length)
 
 
@@ -87,11 +87,13 @@ class HttpExchange(Struct, eq=False):
             return
         head, web, now = self.head, self.connection.web, time.monotonic()
         web.counts.record_response(head.path, status, now - self.began)
-        data = _format_head(status, headers + CLOSE if head.last else headers, len(body))
+        data = _format_response_headers(
+            status, headers + CLOSE if head.last else headers, len(body)
+        )
         if head.method != b"HEAD":
             data += body
         if web.deferred is None:
-            self.finish_response(data, now)
+            self.write_last_bytes_and_finish(data, now)
         else:
             web.deferred.append((self, data))
 
@@ -113,9 +115,9 @@ class HttpExchange(Struct, eq=False):
         self.send(part)
 
     def finish(self) -> None:
-        self.finish_response(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
+        self.write_last_bytes_and_finish(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
 
-    def finish_response(self, data: bytes, now: float) -> None:
+    def write_last_bytes_and_finish(self, data: bytes, now: float) -> None:
         if not self.over:
             self.over, connection = True, self.connection
             connection.write(data)
@@ -144,7 +146,7 @@ class Connection(asyncio.Protocol):
         self.waiting: deque[tuple[RequestHead, bytes]] = deque()
         self.busy = self.gone = False
         self.held = 0
-        plain = get_plain_transport(self.transport)
+        plain = get_underlying_tcp_transport(self.transport)
         self.unsent, self.is_closing = plain.get_write_buffer_size, plain.is_closing
         self.until = time.monotonic() + REQUEST_S
 
@@ -249,14 +251,14 @@ class HttpServer:
     def send_deferred_responses(self) -> None:
         deferred, self.deferred, now = self.deferred, None, time.monotonic()
         for exchange, data in deferred or ():
-            exchange.finish_response(data, now)
+            exchange.write_last_bytes_and_finish(data, now)
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Serve a client. **Errors** ClusterMismatch if its certificate is for another cluster."""
         if writer.is_closing():
             return
         self.belonging.verify_peer("this client", None, get_peer_dns_names(writer))
-        _relax_tcp_timeouts(writer.get_extra_info("socket"))
+        _lengthen_tcp_timeouts(writer.get_extra_info("socket"))
         connection = Connection(self, writer)
         self.connections.add(connection)
         try:
@@ -300,7 +302,7 @@ class HttpServer:
                 x.abort()
 
 
-def _relax_tcp_timeouts(sock: socket.socket) -> None:
+def _lengthen_tcp_timeouts(sock: socket.socket) -> None:
     """Allow a client to be silent, or not to read, for longer than a server may."""
     for name, value in (("TCP_USER_TIMEOUT", 1000 * SILENT_S), ("TCP_KEEPIDLE", SILENT_S // 2)):
         with suppress(OSError, AttributeError):

@@ -15,7 +15,7 @@ from ..transport.address import Address, format_server_name
 from ..transport.demo_certificates import CLIENT, generate_certificates
 from ..transport.sockets import listen
 from .client import Client, RequestFailed
-from .config import Config, Misconfigured, parse_config
+from .config import Config, InvalidConfiguration, parse_config
 from .data_directory import create_store
 
 __all__ = ["HOST", "create_local_cluster", "run_server_processes", "spawn_server", "write_configs"]
@@ -75,14 +75,14 @@ def create_local_cluster(folder: Path, nodes: int, port: int, *, trace: bool) ->
     """Create the configurations and stores of a new cluster. **Errors** Misconfigured,
     StorageFailure, OSError."""
     if folder.exists() and any(folder.iterdir()):
-        raise Misconfigured(f"--dir: {folder} is not empty; name a new or empty folder")
+        raise InvalidConfiguration(f"--dir: {folder} is not empty; name a new or empty folder")
     ports = range(port, port + 2 * (nodes + SPARE), 2)
     addresses = [(Address(HOST, n), Address(HOST, n + 1)) for n in ports]
     for at in (x for pair in addresses[:nodes] for x in pair):
         try:
             listen(at)[0].close()
         except OSError as error:
-            raise Misconfigured(f"--port: {error}") from None
+            raise InvalidConfiguration(f"--port: {error}") from None
     for file in write_configs(folder, nodes, addresses, trace=trace)[:nodes]:
         create_store(parse_config(file.read_text(encoding="utf-8"), file), [])
 
@@ -123,7 +123,7 @@ def run_server_processes(
         while running and not signals:
             for file in [x for x, process in running.items() if process.poll() is not None]:
                 name, code = configs[file].name, running.pop(file).returncode
-                if configs[file].outdated_marker_path.exists():
+                if configs[file].stale_data_marker_path.exists():
                     say(f"{name} has ended, because its data is outdated; see {logs[file]}")
                     continue
                 if code > 0 and starting:

@@ -26,7 +26,7 @@ import msgspec
 
 from ...cluster.divergence import LogsDiverged
 from ...cluster.health import Problem
-from ...cluster.node import Node, TurnOutput
+from ...cluster.node import Node, PendingWritesAndMessages
 from ..storage.failures import StorageFailure
 from ..transport.address import format_server_name
 from ..transport.listener import Listener
@@ -91,7 +91,7 @@ class NodeHost(ABC):
         self.peers = PeerConnections(
             node, config, security, self.counts, self.wake, self._on_rejected_by_peers
         )
-        self._unsynced: SimpleQueue[TurnOutput | None] = SimpleQueue()
+        self._unsynced: SimpleQueue[PendingWritesAndMessages | None] = SimpleQueue()
         self._sync_s, self._background_syncs = 0.0, 0
         """A moving average of the syncs on the first thread, and the syncs since the last one."""
         self._awake = self._draining = False
@@ -105,20 +105,20 @@ class NodeHost(ABC):
         """The number of clients' requests that are not answered yet."""
 
     @abstractmethod
-    def _describe_divergence_recovery(self, group: int) -> str:
+    def _advise_on_diverged_writes(self, group: int) -> str:
         """Say which writes of a group only this server has, and how to get at them."""
 
-    def _hold_responses(self) -> None:  # noqa: B027 - an optional hook
+    def _defer_client_responses(self) -> None:  # noqa: B027 - an optional hook
         """Called before a turn with many waiting requests, whose entries should leave first."""
 
-    def _release_responses(self) -> None:  # noqa: B027 - an optional hook
+    def _send_deferred_client_responses(self) -> None:  # noqa: B027 - an optional hook
         """Called when the early messages of such a turn have left."""
 
     async def run_node(self, peers: Sequence[socket.socket]) -> None:
         """Serve until stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""
         most = compute_connection_limit() // 8
         listener = Listener(self.config.name, self.security, self.peers.handle_connection, most)
-        syncer = Thread(target=self._persist_in_background, name="sync", daemon=True)
+        syncer = Thread(target=self._run_disk_writer_thread, name="sync", daemon=True)
         syncer.start()
         try:
             listener.open(peers)
@@ -132,7 +132,7 @@ class NodeHost(ABC):
             self._unsynced.put(None)
             syncer.join()
             self._hints_changed = True
-            self._save_hints()
+            self._save_restart_hints()
             self._hint_file.close()
             self.node.close()
             await asyncio.gather(listener.close(), self.peers.close())
@@ -144,7 +144,7 @@ class NodeHost(ABC):
             self._stop_by = now_ms() + 3 * self.config.tuning.election_ms
             self.node.stopping.add(self.node.me)
 
-    def _finish(self, error: Exception | None = None) -> None:
+    def _finish_running(self, error: Exception | None = None) -> None:
         if self.ended.done():
             return
         if error is None:
@@ -158,7 +158,7 @@ class NodeHost(ABC):
                 f". {self.config.data} is an older copy, or its disk has lost writes. Remove "
                 f"{self.config.name} from the cluster, and add a new member"
             )
-            self._prevent_restart(why)
+            self._write_stale_data_marker(why)
         elif why == DISK_REPLACED:
             why = (
                 f"it had another disk before, and {self.config.data} is not that directory. If the "
@@ -169,36 +169,36 @@ class NodeHost(ABC):
         if why == REMOVED:
             with suppress(OSError):
                 self.config.removal_marker_path.touch()
-        self._finish(None if why == REMOVED else StorageFailure(why))
+        self._finish_running(None if why == REMOVED else StorageFailure(why))
 
     def _on_diverged(self, error: LogsDiverged) -> None:
-        why = f"{error}. {self._describe_divergence_recovery(error.group)}"
-        self._prevent_restart(why)
+        why = f"{error}. {self._advise_on_diverged_writes(error.group)}"
+        self._write_stale_data_marker(why)
         self.peers.report_divergence(error.peer)
         log.warning("%s ends: %s", self.config.name, why)
-        self._finish(StorageFailure(why))
+        self._finish_running(StorageFailure(why))
 
-    def _prevent_restart(self, why: str) -> None:
+    def _write_stale_data_marker(self, why: str) -> None:
         with suppress(OSError):  # the next start might meet only servers that cannot tell
-            self.config.outdated_marker_path.write_text(why + "\n", encoding="utf-8")
+            self.config.stale_data_marker_path.write_text(why + "\n", encoding="utf-8")
 
     # ------------------------------------------------------------------------------ batches
     def wake(self) -> None:
         if not self._awake:
             self._awake = True
-            self.loop.call_soon(self._process_batch)
+            self.loop.call_soon(self._process_input_batch)
 
-    def _process_batch(self) -> None:
+    def _process_input_batch(self) -> None:
         if self.ended.done():
             return
         node, waiting = self.node, self.waiting_request_count
         crowded = waiting >= CROWD
         if crowded:
-            self._hold_responses()
+            self._defer_client_responses()
         try:
-            output = node.run_turn(now_ms())
+            output = node.process_pending_inputs(now_ms())
             if self.trace is not None and node.tracer is not None:
-                said = node.tracer.take_page(
+                said = node.tracer.take_event_batch(
                     node.me, self.disk.store.last, stores=bool(output.records)
                 )
                 if said is not None:
@@ -216,7 +216,7 @@ class NodeHost(ABC):
                     self._unsynced.put(output)
                     return
             if crowded:
-                self._release_responses()
+                self._send_deferred_client_responses()
             if output.records:
                 self._sync_s += (self._persist(output) - self._sync_s) / 4
                 self._background_syncs = 0
@@ -224,31 +224,31 @@ class NodeHost(ABC):
             self._on_diverged(error)
             return
         except Exception as error:
-            self._finish(error)
+            self._finish_running(error)
             return
         finally:
             if crowded:
-                self._release_responses()
+                self._send_deferred_client_responses()
         self._on_persisted(output)
 
-    def _persist(self, output: TurnOutput) -> float:
+    def _persist(self, output: PendingWritesAndMessages) -> float:
         """Store a turn's records, and return how many seconds that took."""
         began = time.monotonic()
         persist_records(self.disk, output.records)
         self.counts.syncs.add(seconds := time.monotonic() - began)
         return seconds
 
-    def _persist_in_background(self) -> None:
+    def _run_disk_writer_thread(self) -> None:
         """The second thread. An executor's futures would cost as much as the sync itself."""
         while (output := self._unsynced.get()) is not None:
             try:
                 self._persist(output)
             except Exception as error:
-                self.loop.call_soon_threadsafe(self._finish, error)
+                self.loop.call_soon_threadsafe(self._finish_running, error)
             else:
                 self.loop.call_soon_threadsafe(self._on_persisted, output)
 
-    def _on_persisted(self, output: TurnOutput) -> None:
+    def _on_persisted(self, output: PendingWritesAndMessages) -> None:
         if self.ended.done():
             return
         try:
@@ -256,11 +256,11 @@ class NodeHost(ABC):
                 self.peers.send(output.late)
             self.node.on_records_synced()
         except Exception as error:
-            self._finish(error)
+            self._finish_running(error)
             return
         self._awake, self._hints_changed = False, True
         if self._hint_timer is None:
-            self._save_hints()
+            self._save_restart_hints()
         if self.node.has_pending_work:
             self.wake()
         else:
@@ -275,7 +275,7 @@ class NodeHost(ABC):
         with suppress(RuntimeError):  # the server has stopped, and its loop is closed
             self.loop.call_soon_threadsafe(self.wake)
 
-    def _save_hints(self) -> None:
+    def _save_restart_hints(self) -> None:
         node, self._hint_timer = self.node, None
         if self._hints_changed:
             self._hints_changed = False
@@ -288,7 +288,7 @@ class NodeHost(ABC):
             if self._hint_file.save(hints):
                 self._hint_writes += 1
                 wait = HINTS_S if self._hint_writes < HINTS_BURST else POLL_S
-                self._hint_timer = self.loop.call_later(wait, self._save_hints)
+                self._hint_timer = self.loop.call_later(wait, self._save_restart_hints)
                 return
         self._hint_writes = 0
 
@@ -306,8 +306,8 @@ class NodeHost(ABC):
     def _run_periodic_tasks(self) -> None:
         """Update links, log changes, and advance a shutdown."""
         node = self.node
-        self.peers.update_links()
-        self._log_problems()
+        self.peers.sync_links_with_members()
+        self._log_health_changes()
         for group, replica in node.replicas.items():
             core = replica.core
             if core.leader is not None:
@@ -325,11 +325,11 @@ class NodeHost(ABC):
         if self._stop_by is not None:
             handing = [r for r in node.replicas.values() if node.transfer_leadership(r)]
             if now_ms() > self._stop_by or (self._draining and not self.waiting_request_count):
-                self._finish()
+                self._finish_running()
             self._draining = not handing
         self.wake()
 
-    def _log_problems(self) -> None:
+    def _log_health_changes(self) -> None:
         before, self._problems = self._problems, self.node.health.problems
         for problem in self._problems:
             if problem not in before:

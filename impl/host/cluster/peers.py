@@ -35,10 +35,10 @@ from ..transport.frames import (
     encode_frame,
     parse_length_prefix,
 )
-from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_payload
+from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_frame_payload
 from ..transport.link import Link, PeerRefused, send_refusal_on_error
 from ..transport.security import TlsContexts
-from ..transport.tls import get_plain_transport
+from ..transport.tls import get_underlying_tcp_transport
 from ..transport.watchdog import IdleWatchdog
 from .config import Config, parse_address
 from .counters import Counters
@@ -69,7 +69,7 @@ class Here(Struct, frozen=True, tag=True):
     ends: dict[int, LogPosition] | None = None
 
 
-def describe_bootstrap(node: Node) -> str:
+def describe_initial_state(node: Node) -> str:
     """Describe this server's initial state, which Raft assumes to be the same on all initial
     members. The text is empty for a server that joined later."""
     data = f"backup {node.state.backup}" if node.state.backup else "no backup"
@@ -81,10 +81,10 @@ _decoder = msgspec.msgpack.Decoder(list[Letter] | Here | Beat | Refusal)
 _hello_decoder = msgspec.msgpack.Decoder(Hello)
 
 
-def encode_batch(what: list[Letter] | Here) -> bytes:
+def encode_message_frames(what: list[Letter] | Here) -> bytes:
     data = _encode(what)
     if len(data) > FRAME_BYTES and isinstance(what, list) and (half := len(what) // 2):
-        return encode_batch(what[:half]) + encode_batch(what[half:])
+        return encode_message_frames(what[:half]) + encode_message_frames(what[half:])
     return add_length_prefix(data)
 
 
@@ -107,9 +107,12 @@ class PeerLink(Link):
             raise ConnectionError("it is not upgraded yet")
         logs = self.peers.node.list_durable_raft_states()
         ends = {group: LogPosition(x.term, x.log.last_index) for group, x in logs.items()}
-        writer.write(encode_batch(replace(self.peers.here, ends=ends)))
-        writer.write(encode_batch([(0, self.peers.node.make_history_pulse())]))
-        self.transport, self.plain = writer.transport, get_plain_transport(writer.transport)
+        writer.write(encode_message_frames(replace(self.peers.here, ends=ends)))
+        writer.write(encode_message_frames([(0, self.peers.node.make_log_summary_heartbeat())]))
+        self.transport, self.plain = (
+            writer.transport,
+            get_underlying_tcp_transport(writer.transport),
+        )
         try:
             await super().exchange_frames(reader, writer, version)
         except PeerRefused as error:
@@ -141,7 +144,7 @@ class PeerConnections:
         self.node, self.security, self.counts = node, security, counts
         self.wake, self.on_rejected = wake, on_rejected
         self.belonging = ClusterIdentity(config.cluster)
-        self.here = Here(str(config.peer), node.disk, describe_bootstrap(node))
+        self.here = Here(str(config.peer), node.disk, describe_initial_state(node))
         self.logged_disks = find_announced_disk_ids(node.first.core.log.entries)
         """The disk IDs in the log. After a restart the directory lacks them until a leader is
         elected, which is too late."""
@@ -151,7 +154,7 @@ class PeerConnections:
         self._wanted: dict[NodeId, str] = {}
         self._receivers: set[PeerReceiver] = set()
 
-    def update_links(self) -> None:
+    def sync_links_with_members(self) -> None:
         """Keep exactly one link to each other member. An address that a server announced takes
         precedence, then the one in the configuration."""
         node = self.node
@@ -182,14 +185,14 @@ class PeerConnections:
                     not link.plain.is_closing()
                     and link.plain.get_write_buffer_size() < UNSENT_BYTES
                 ):
-                    data = encode_batch(some)
+                    data = encode_message_frames(some)
                     link.transport.write(data)
                     self.counts.record_sent_messages(some, len(data))
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Serve an incoming peer. **Errors** OSError, MalformedFrame: the connection is closed."""
         with send_refusal_on_error(writer):
-            payload = await read_first_payload(reader)
+            payload = await read_first_frame_payload(reader)
             if payload is None:
                 return
             try:
@@ -267,18 +270,18 @@ class PeerReceiver(asyncio.Protocol):
     def _handle_frame(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
         peers = self.peers
         if isinstance(frame, list):
-            peers.announced_addresses[self.sender] = self._verify_sender().peer
+            peers.announced_addresses[self.sender] = self._require_sender_announcement().peer
             peers.node.inbox.append((self.sender, frame))
             peers.wake()
         elif isinstance(frame, Beat):
-            peers.announced_addresses[self.sender] = self._verify_sender().peer
+            peers.announced_addresses[self.sender] = self._require_sender_announcement().peer
             echo_heartbeat(self.transport, peers.belonging)
         elif isinstance(frame, Here):
             self._handle_peer_announcement(frame)
         else:
             raise MalformedFrame(f"it refuses this server: {frame.why}")
 
-    def _verify_sender(self) -> Here:
+    def _require_sender_announcement(self) -> Here:
         """Return what the sender announced. **Errors** MalformedFrame if it was removed since, or
         is known to have had another disk."""
         here, directory = self.here, self.peers.node.directory
@@ -301,7 +304,7 @@ class PeerReceiver(asyncio.Protocol):
                 f"{name} began as {frame.began}, {me} as {peers.here.began}; "
                 "the first servers need the same [peers] and backup"
             )
-        here = self._verify_sender()
+        here = self._require_sender_announcement()
         if frame.ends is not None:
             cores = {group: replica.core for group, replica in node.replicas.items()}
             if (

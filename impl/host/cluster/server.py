@@ -60,7 +60,7 @@ class Server(NodeHost):
             await listener.close()
             self._helper.shutdown(cancel_futures=True)
 
-    def _describe_divergence_recovery(self, group: int) -> str:
+    def _advise_on_diverged_writes(self, group: int) -> str:
         revision = self.node.replicas[group].machine.keys.revision
         return (
             f"They are this server's last writes, up to revision {revision}. Save them with "
@@ -72,10 +72,10 @@ class Server(NodeHost):
     def waiting_request_count(self) -> int:
         return self.gateway.waiting
 
-    def _hold_responses(self) -> None:
+    def _defer_client_responses(self) -> None:
         self.web.deferred = []
 
-    def _release_responses(self) -> None:
+    def _send_deferred_client_responses(self) -> None:
         self.web.send_deferred_responses()
 
     def _run_in_background(self, work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:

@@ -18,9 +18,9 @@ from ..transport.certificate_validation import InvalidCredentials
 from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
 from ..transport.security import TlsContexts
 from ..transport.sockets import MOST_CONNECTIONS, listen
-from .config import Config, Misconfigured
+from .config import Config, InvalidConfiguration
 from .data_directory import (
-    LegacyStoreFound,
+    LegacyStoreError,
     convert_legacy_store,
     create_store,
     open_store,
@@ -28,7 +28,7 @@ from .data_directory import (
     validate_trace_path,
 )
 from .server import Server
-from .upgrade import UpgradingServer
+from .upgrade import LegacyServerAwaitingUpgrade
 
 __all__ = ["ServerLifecycle", "run"]
 
@@ -66,14 +66,14 @@ class ServerLifecycle:
     def __init__(self, config: Config) -> None:
         """**Errors** Misconfigured."""
         self.config, self.stopped = config, False
-        self.server: Server | UpgradingServer | None = None
+        self.server: Server | LegacyServerAwaitingUpgrade | None = None
         try:
             self.security = TlsContexts(config.credentials, config.name)
             if self.security.certificate is not None:
                 names = self.security.certificate.names
                 ClusterIdentity(config.cluster).verify_peer("the certificate", None, names)
         except (InvalidCredentials, ClusterMismatch) as error:
-            raise Misconfigured(str(error)) from None
+            raise InvalidConfiguration(str(error)) from None
 
     def stop(self) -> None:
         self.stopped = True
@@ -103,7 +103,7 @@ class ServerLifecycle:
             while not self.stopped:
                 try:
                     disk = open_store(config)
-                except LegacyStoreFound as earlier:
+                except LegacyStoreError as earlier:
                     await self._upgrade_legacy_store(earlier, peers)
                     continue
                 stack.callback(disk.close)
@@ -116,14 +116,14 @@ class ServerLifecycle:
                 return
 
     async def _upgrade_legacy_store(
-        self, earlier: LegacyStoreFound, peers: list[socket.socket]
+        self, earlier: LegacyStoreError, peers: list[socket.socket]
     ) -> None:
-        if isinstance(self.server, UpgradingServer) and self.server.over:
+        if isinstance(self.server, LegacyServerAwaitingUpgrade) and self.server.over:
             convert_legacy_store(self.config, earlier.disk)
             log.info("the store is upgraded")
         else:
             log.info("running as before, until all servers are upgraded")
-            self.server = UpgradingServer(
+            self.server = LegacyServerAwaitingUpgrade(
                 self.config, earlier.disk, self.security, [s.dup() for s in peers]
             )
             await self.server.run()

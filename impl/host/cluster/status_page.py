@@ -49,7 +49,7 @@ def render_status_page(node: Node, cluster: str, problems: Iterable[Problem] = (
             format_server_name(n),
             m.url or "not started",
             m.peer,
-            "yes" if node.seems_alive(n) else "no",
+            "yes" if node.is_peer_probably_alive(n) else "no",
         )
         for n, m in sorted(directory.members.items())
     ]
@@ -88,11 +88,15 @@ def _render_group(node: Node, replica: Replica) -> str:
     lines, servers, said = "", "", list[str]()
     for n, (x, y) in at.items():
         role = "follower" if core.configuration.votes(n) else "learner"
-        if not node.seems_alive(n):
+        if not node.is_peer_probably_alive(n):
             role = "silent"
         elif n == core.leader:
             role = "leader"
-        elif core.leader is not None and core.leader in at and node.seems_alive(core.leader):
+        elif (
+            core.leader is not None
+            and core.leader in at
+            and node.is_peer_probably_alive(core.leader)
+        ):
             lines += '<line x1="{}" y1="{}" x2="{}" y2="{}"/>'.format(x, y, *at[core.leader])
         said.append(f"{format_server_name(n)} {role}")
         servers += (

@@ -19,10 +19,10 @@ from ..transport.security import TlsContexts
 from .config import Config, parse_address
 from .peers import READY, VERSION
 
-__all__ = ["UpgradingServer"]
+__all__ = ["LegacyServerAwaitingUpgrade"]
 
 
-class UpgradingServer(Server):
+class LegacyServerAwaitingUpgrade(Server):
     """A minimal server that stops by itself, and sets ``over``, when it is time to convert the
     store."""
 

@@ -18,9 +18,9 @@ from ...cluster.node import Node
 from ...cluster.settings import Tuning
 from ...core import NodeId
 from ...embedded.errors import InvalidClass, InvalidSettings, ReplicationError, Stopped
-from ...embedded.replicated_class import Definition
-from ...embedded.service import Callback, ObjectService, Request, Status, prepare_request
-from ...embedded.state_machine import ObjectMachine, check_log_is_replayable
+from ...embedded.replicated_class import ReplicatedClass
+from ...embedded.service import Callback, ObjectService, Request, Status, validate_and_encode_call
+from ...embedded.state_machine import ObjectStateMachine, check_log_is_replayable
 from ...raft.records import Durable
 from ..cluster.config import Config
 from ..cluster.data_directory import Disk
@@ -57,11 +57,11 @@ class ReplicaOptions(TypedDict, total=False):
     replay_changed_commands: bool
 
 
-class ObjectHost(NodeHost):
+class ReplicatedObjectHost(NodeHost):
     """The host of ``serve``, with a replicated object in place of the key-value service."""
 
     def __init__(
-        self, definition: Definition[Any], config: Config, disk: Disk, security: TlsContexts
+        self, definition: ReplicatedClass[Any], config: Config, disk: Disk, security: TlsContexts
     ) -> None:
         node = Node(
             config.me,
@@ -70,7 +70,7 @@ class ObjectHost(NodeHost):
             config.limits,
             random.SystemRandom(),
             now_ms(),
-            create_machine=partial(ObjectMachine, definition, None),
+            create_machine=partial(ObjectStateMachine, definition, None),
         )
         super().__init__(config, disk, security, node)
         self.service = ObjectService(node, self._describe_link_failure)
@@ -79,10 +79,10 @@ class ObjectHost(NodeHost):
     def waiting_request_count(self) -> int:
         return len(self.node.tasks)
 
-    def _describe_divergence_recovery(self, group: int) -> str:
+    def _advise_on_diverged_writes(self, group: int) -> str:
         return (
             f"They are this replica's last commands, up to number {self.service.machine.commands}. "
-            f"To read them, delete {self.config.outdated_marker_path}, start this replica while "
+            f"To read them, delete {self.config.stale_data_marker_path}, start this replica while "
             "the others are stopped, and use read_stale. Then replace it with remove_member and "
             "add_member"
         )
@@ -92,7 +92,7 @@ class ObjectHost(NodeHost):
         failure = self.peers.links[peer].failure if peer in self.peers.links else ""
         return failure.removeprefix(f"{self.node.peers.get(peer)}: ")
 
-    def _finish(self, error: Exception | None = None) -> None:
+    def _finish_running(self, error: Exception | None = None) -> None:
         """Record why the replica stops, before the host ends the waiting calls."""
         name = self.config.name
         if isinstance(error, ReplicationError):
@@ -105,7 +105,7 @@ class ObjectHost(NodeHost):
         else:
             failure = Stopped(f"{name} is closed")
         self.service.failure = self.service.failure or failure
-        super()._finish(error)
+        super()._finish_running(error)
 
     async def try_snapshot_before_shutdown(self) -> None:
         """Try for a short while to get a snapshot of all commands, so that none is replayed."""
@@ -139,7 +139,7 @@ class AsyncReplica(Generic[T]):
         if unknown := options.keys() - ReplicaOptions.__optional_keys__:
             known = ", ".join(ReplicaOptions.__annotations__)
             raise InvalidSettings(f"there is no option {min(unknown)}; there are {known}")
-        self.definition, self._options = Definition(kind), options
+        self.definition, self._options = ReplicatedClass(kind), options
         self.config = build_config(
             self.definition,
             name,
@@ -156,7 +156,7 @@ class AsyncReplica(Generic[T]):
         """The seconds that a call waits for a quorum, or None for no limit."""
         if self.timeout is not None and not 0 < self.timeout < 1e12:
             raise InvalidSettings("timeout is a positive number of seconds, or None")
-        self._host: ObjectHost | None = None
+        self._host: ReplicatedObjectHost | None = None
         self._running: asyncio.Task[None] | None = None
         self._crashed = False
 
@@ -197,7 +197,7 @@ class AsyncReplica(Generic[T]):
             check_log_is_replayable(
                 self.definition, disk.state.groups.get(0, Durable()), changed=changed
             )
-            self._host = ObjectHost(self.definition, config, disk, security)
+            self._host = ReplicatedObjectHost(self.definition, config, disk, security)
             self._crashed = False
             self._running = asyncio.create_task(
                 self._run_host(self._host, sockets, stack.pop_all())
@@ -205,7 +205,7 @@ class AsyncReplica(Generic[T]):
         await asyncio.sleep(0)
 
     async def _run_host(
-        self, host: ObjectHost, sockets: list[socket.socket], stack: ExitStack
+        self, host: ReplicatedObjectHost, sockets: list[socket.socket], stack: ExitStack
     ) -> None:
         try:
             with stack:
@@ -235,12 +235,12 @@ class AsyncReplica(Generic[T]):
         if self._crashed:
             raise _copy_error(host.service.failure)
 
-    def _require_started(self) -> ObjectHost:
+    def _require_started(self) -> ReplicatedObjectHost:
         if self._host is None:
             raise Stopped(f"{self.config.name} is not started; use it in a `with` statement")
         return self._host
 
-    def _require_running(self) -> ObjectHost:
+    def _require_running(self) -> ReplicatedObjectHost:
         host = self._require_started()
         if host.service.failure is not None:
             raise _copy_error(host.service.failure)
@@ -255,7 +255,7 @@ class AsyncReplica(Generic[T]):
 
         **Errors** Whatever the method raises; EncodingError, Unavailable, OutcomeUnknown, Stopped.
         """
-        request = prepare_request(self.definition, method, args, kwargs)
+        request = validate_and_encode_call(self.definition, method, args, kwargs)
         future: asyncio.Future[R] = self._create_future()
         self.submit(request, partial(_resolve_future, future))
         return await future
@@ -270,7 +270,7 @@ class AsyncReplica(Generic[T]):
         self, method: Callable[Concatenate[T, P], R], /, *args: P.args, **kwargs: P.kwargs
     ) -> R:
         """Run a query on this replica's state without a quorum. It may miss recent commands."""
-        request = prepare_request(self.definition, method, args, kwargs)
+        request = validate_and_encode_call(self.definition, method, args, kwargs)
         if request.command is not None:
             raise InvalidClass(f"{request.method.title} is a command; read_stale takes a query")
         future: asyncio.Future[R] = self._create_future()
@@ -298,7 +298,7 @@ class AsyncReplica(Generic[T]):
 
     def status(self) -> Status:
         """Return what this replica knows about the cluster and about itself."""
-        return self._require_started().service.describe_status()
+        return self._require_started().service.build_status()
 
     def _create_future(self) -> asyncio.Future[Any]:
         loop = asyncio.get_running_loop()

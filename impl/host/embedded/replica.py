@@ -11,7 +11,7 @@ from concurrent.futures import Future
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, Unpack, cast
 
 from ...embedded.errors import InvalidClass, InvalidSettings, ReplicationError, Stopped
-from ...embedded.service import Request, Status, prepare_request
+from ...embedded.service import Request, Status, validate_and_encode_call
 from .async_replica import AsyncReplica, ReplicaOptions
 
 __all__ = ["Replica"]
@@ -21,7 +21,7 @@ R = TypeVar("R")
 P = ParamSpec("P")
 
 
-class BlockedCall:
+class BlockingCall:
     """A call that a thread waits for. A bare lock costs a fraction of a Future."""
 
     __slots__ = ("error", "finished", "request", "value")
@@ -54,7 +54,7 @@ class Replica(Generic[T]):
         self._lock = threading.Lock()
         """Guards ``_loop`` and ``_calls``, so that nothing is passed to a loop that has ended."""
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._calls: deque[BlockedCall] = deque()
+        self._calls: deque[BlockingCall] = deque()
         self._thread: threading.Thread | None = None
         self._closing = asyncio.Event()
         self._process = os.getpid()
@@ -118,19 +118,21 @@ class Replica(Generic[T]):
     ) -> R:
         """Run a command exactly once on every replica, or a linearizable query, and return its
         result."""
-        call = BlockedCall(prepare_request(self._replica.definition, method, args, kwargs))
+        call = BlockingCall(
+            validate_and_encode_call(self._replica.definition, method, args, kwargs)
+        )
         self._reject_deadlocking_caller()
         with self._lock:
             loop = self._require_loop()
             self._calls.append(call)
             if len(self._calls) == 1:
-                loop.call_soon_threadsafe(self._submit_calls)
+                loop.call_soon_threadsafe(self._submit_queued_calls)
         call.finished.acquire()
         if call.error is not None:
             raise call.error
         return cast("R", call.value)
 
-    def _submit_calls(self) -> None:
+    def _submit_queued_calls(self) -> None:
         with self._lock:
             calls, self._calls = self._calls, deque()
         for call in calls:

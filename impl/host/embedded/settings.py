@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from ...cluster.settings import Limits, Tuning
 from ...core import NodeId
 from ...embedded.errors import InvalidSettings
-from ...embedded.replicated_class import Definition
+from ...embedded.replicated_class import ReplicatedClass
 from ...raft.configuration import Configuration
 from ...raft.records import Durable
 from ..cluster.config import EVERYWHERE, Config, parse_address
@@ -45,7 +45,7 @@ def parse_member_address(text: str) -> Address:
 
 
 def build_config(
-    definition: Definition[Any],
+    definition: ReplicatedClass[Any],
     name: str,
     peers: Mapping[str, str],
     data: str | os.PathLike[str],
@@ -115,7 +115,10 @@ def open_or_create_store(config: Config, *, create: bool) -> Disk:
             )
         create_store(config, [], OBJECT_IDENTITY)
     disk = open_store(config, OBJECT_IDENTITY)
-    known = [*disk.state.founders, *_list_logged_members(disk.state.groups.get(0, Durable()))]
+    known = [
+        *disk.state.founders,
+        *_list_members_in_stored_log(disk.state.groups.get(0, Durable())),
+    ]
     if unknown := [n for n in config.founders if n > max(known, default=config.me)]:
         disk.close()
         raise InvalidSettings(
@@ -125,7 +128,7 @@ def open_or_create_store(config: Config, *, create: bool) -> Disk:
     return disk
 
 
-def _list_logged_members(stored: Durable) -> list[NodeId]:
+def _list_members_in_stored_log(stored: Durable) -> list[NodeId]:
     found = [x.payload for x in stored.log.entries if isinstance(x.payload, Configuration)]
     if stored.snapshot is not None:
         found.append(stored.snapshot.configuration)

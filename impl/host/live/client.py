@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from ...core import NodeId
 from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
-from ..transport.error_messages import describe_error
+from ..transport.error_messages import describe_connection_error
 from ..transport.frames import MalformedFrame, Refusal, encode_frame
 from ..transport.security import TlsContexts, get_peer_dns_names
 from ..transport.sockets import Dialer
@@ -60,15 +60,15 @@ class Client:
         self.refusals = 0
 
     async def write(self, key: str, value: str) -> None:
-        validate_text("name", key, NAME_LENGTH)
-        validate_text("value", value, VALUE_LENGTH)
+        validate_key_or_value("name", key, NAME_LENGTH)
+        validate_key_or_value("value", value, VALUE_LENGTH)
         self.number += 1
         await self.call_with_retries(
             Call(self.name, self.number, "write", key, value, self.belonging.name)
         )
 
     async def read(self, key: str) -> str | None:
-        validate_text("name", key, NAME_LENGTH)
+        validate_key_or_value("name", key, NAME_LENGTH)
         self.number += 1
         cluster = self.belonging.name
         return (
@@ -99,7 +99,7 @@ class Client:
         except TimeoutError:
             self.last = f"{at} takes too long"
         except (OSError, MalformedFrame) as error:
-            self.last = f"{at}: {describe_error(error)}"
+            self.last = f"{at}: {describe_connection_error(error)}"
             if isinstance(error, (ssl.SSLError, MalformedFrame)):
                 self.refusals = refusals + 1
         else:
@@ -147,7 +147,7 @@ class Client:
             await close_stream(writer)
 
 
-def validate_text(what: str, text: str, most: int) -> None:
+def validate_key_or_value(what: str, text: str, most: int) -> None:
     """Check the length and the encoding of a key or value. **Errors** InvalidRequest."""
     if len(text) > most:
         raise InvalidRequest(f"the {what} has {len(text):,} characters; the limit is {most:,}")

@@ -13,7 +13,7 @@ from ..storage.kept import Format, Kept
 from ..storage.owner import Owner
 from .journal import TimestampedLines
 
-__all__ = ["Disk", "StepRecord", "StoredState", "open_disk"]
+__all__ = ["Disk", "StepRecord", "StoredState", "open_or_create_server_store"]
 
 
 class StoredState(Struct, frozen=True):
@@ -39,7 +39,9 @@ FORM = Format(StoredState(), StepRecord, apply_record)
 Disk = Kept[StoredState, StepRecord]
 
 
-def open_disk(directory: Path, identity: str, *, new: bool, owner: Owner | None = None) -> Disk:
+def open_or_create_server_store(
+    directory: Path, identity: str, *, new: bool, owner: Owner | None = None
+) -> Disk:
     """Open the server's store, or create it if the server is ``new``.
 
     **Errors** StorageFailure, Damaged; also if the store is missing, or belongs to another server

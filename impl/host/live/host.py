@@ -81,7 +81,9 @@ class Host:
         self.core, effects = recovered(me, initial, disk.state.durable, CONFIG)
         if not new:
             journal.write(
-                journal.timestamp_step(self.build_observed_step(None, self.core, (), crashed=0))
+                journal.timestamp_step_lines(
+                    self.build_step_for_trace(None, self.core, (), crashed=0)
+                )
             )
         self.execute_effects(effects, TimestampedLines())
 
@@ -91,17 +93,17 @@ class Host:
         does not jump when the system clock is set, and it stops while the machine sleeps."""
         return int((self.loop.time() - self.began) / self.tick)
 
-    def build_observed_step(
+    def build_step_for_trace(
         self, given: Input | None, before: Server, effects: Effects, crashed: int | None = None
     ) -> Observed:
         return Observed(self.now, self.me, given, before, self.core, effects, crashed)
 
     # ------------------------------------------------------------------------------- inputs
     def receive(self, sender: NodeId, packet: Packet) -> None:
-        self.journal.advance_clock(packet.at)
+        self.journal.advance_lamport_clock(packet.at)
         self.step_core(Receive(sender, packet.message, self.now))
 
-    def handle_call(self, call: Call, reply: Reply) -> None:
+    def handle_client_call(self, call: Call, reply: Reply) -> None:
         """Handle a client's call. It is answered at most once; without an answer the client
         retries."""
         if call.name == "read":
@@ -129,7 +131,8 @@ class Host:
         before = self.core
         self.core, effects = step(before, given)
         self.execute_effects(
-            effects, self.journal.timestamp_step(self.build_observed_step(given, before, effects))
+            effects,
+            self.journal.timestamp_step_lines(self.build_step_for_trace(given, before, effects)),
         )
         self.propose_cluster_name()
 
@@ -169,7 +172,7 @@ class Host:
                 case SetTimer(timer, least, most):
                     self.set_timer(timer, self.chance.uniform(least, most))
                 case Deliver(value):
-                    self.handle_delivery(value)
+                    self.handle_core_output(value)
                 case _:
                     assert_never(effect)
 
@@ -182,7 +185,7 @@ class Host:
             old.cancel()
         self.timers[timer] = self.loop.call_later(ticks * self.tick, self.on_timer, timer)
 
-    def handle_delivery(self, value: object) -> None:
+    def handle_core_output(self, value: object) -> None:
         match value:
             case Applied(index, entry):
                 payload = entry.payload

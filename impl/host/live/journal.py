@@ -9,7 +9,7 @@ removed, and the missing lines of the last stored step are added. A step that st
 not in the file had no visible effect.
 
 The file is not synced. After a power failure it may lack lines from before the last step. It is
-then rejected (:class:`IncompleteTrace`), because it no longer shows what happened.
+then rejected (:class:`IncompleteTraceError`), because it no longer shows what happened.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from msgspec import Struct
 
 from ..simulator.results import Observed
 
-__all__ = ["IncompleteTrace", "Journal", "LogFormat", "TimestampedLines"]
+__all__ = ["IncompleteTraceError", "Journal", "TimestampedLines", "TraceFormat"]
 
 Line = Mapping[str, Any]
 
 
-class LogFormat(Protocol):
+class TraceFormat(Protocol):
     """Turns a server's steps into trace lines; for Raft, see
     :mod:`ballotproof.impl.refine.raft.live_server_log`."""
 
@@ -39,7 +39,7 @@ class LogFormat(Protocol):
     def lines_of(self, x: Observed) -> Sequence[dict[str, Any]]: ...
 
 
-class IncompleteTrace(Exception):
+class IncompleteTraceError(Exception):
     """The trace lacks lines of this server and cannot be repaired. Continue without a trace, or
     start a new one with a server whose disk is empty."""
 
@@ -70,9 +70,9 @@ class Journal:
     """
 
     def __init__(
-        self, path: Path | None, lines: LogFormat | None, stored: TimestampedLines
+        self, path: Path | None, lines: TraceFormat | None, stored: TimestampedLines
     ) -> None:
-        """**Errors** IncompleteTrace; OSError."""
+        """**Errors** IncompleteTraceError; OSError."""
         if (path is None) != (lines is None):
             raise ValueError("a file needs lines, and lines need a file")
         self.path, self.lines = path, lines
@@ -82,22 +82,22 @@ class Journal:
             there = path.exists()
             self.file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_APPEND, 0o644)
             try:
-                self.recover_file(path, lines.head, stored)
+                self.repair_trace_after_crash(path, lines.head, stored)
             except BaseException:
                 os.close(self.file)
                 if not there:
                     path.unlink()
                 raise
 
-    def recover_file(self, path: Path, head: Line, stored: TimestampedLines) -> None:
+    def repair_trace_after_crash(self, path: Path, head: Line, stored: TimestampedLines) -> None:
         content, first = path.read_bytes(), msgspec.json.encode(head)
         whole = content[: content.rfind(b"\n") + 1]
         found = [self.parse_line(path, i, text) for i, text in enumerate(whole.splitlines(), 1)]
         if not (is_compatible_trace_header(found[0], head) if found else first.startswith(content)):
-            raise IncompleteTrace(f"{path}:1: this is a log of something else")
+            raise IncompleteTraceError(f"{path}:1: this is a log of something else")
         last = max((line.get("at", 0) for line in found), default=0)
         if last < stored.before:
-            raise IncompleteTrace(
+            raise IncompleteTraceError(
                 f"{path}: it ends at {last}, and lacks what this server did up to {stored.before}"
             )
         os.ftruncate(self.file, len(whole))  # only now is it known to be this server's log
@@ -111,16 +111,16 @@ class Journal:
         try:
             return msgspec.json.decode(text, type=dict[str, Any])
         except msgspec.DecodeError as error:
-            raise IncompleteTrace(
+            raise IncompleteTraceError(
                 f"{path}:{number}: this is not a valid log line: {error}"
             ) from None
 
     # ------------------------------------------------------------------------------- a step
-    def advance_clock(self, at: int) -> None:
+    def advance_lamport_clock(self, at: int) -> None:
         """Advance the clock to a message's send time, so that its effects get later timestamps."""
         self.clock = max(self.clock, at)
 
-    def timestamp_step(self, x: Observed) -> TimestampedLines:
+    def timestamp_step_lines(self, x: Observed) -> TimestampedLines:
         """Give the lines of a step the next timestamps. The caller must then call :meth:`write`."""
         before = self.last
         if self.lines is None:

@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 
 import click
 
-from ..transport.address import Address, parse_peers
+from ..transport.address import Address, parse_peer_addresses
 from ..transport.certificate_validation import InvalidCredentials
 from ..transport.cluster_identity import (
     ClusterIdentity,
@@ -113,7 +113,7 @@ def add_connection_options(f: F) -> F:
 
 def parse_peer_options(peers: tuple[str, ...]) -> tuple[Address, ...]:
     try:
-        return parse_peers(peers)
+        return parse_peer_addresses(peers)
     except ValueError as error:
         raise InvalidUsage(f"--peer: {error}") from None
 

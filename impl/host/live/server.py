@@ -13,7 +13,7 @@ from ...core import NodeId
 from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import VERSION, Beat, Hello, MalformedFrame, Refusal, Welcome, encode_frame
-from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_payload
+from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_frame_payload
 from ..transport.link import Link, send_refusal_on_error
 from ..transport.listener import Listener
 from ..transport.security import TlsContexts, get_peer_dns_names
@@ -102,7 +102,7 @@ class Server:
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Serve a server or a client. **Errors** OSError, MalformedFrame: the connection is
         closed."""
-        payload = await read_first_payload(reader)
+        payload = await read_first_frame_payload(reader)
         match None if payload is None else decode_frame(payload):
             case Hello(sender, version, cluster) as hello:
                 with send_refusal_on_error(writer) if version > 1 else nullcontext():
@@ -148,7 +148,7 @@ class Server:
                 watch.reset()
             match frame:
                 case Packet() as packet:
-                    self.run_or_stop(partial(self.host.receive, sender, packet))
+                    self.call_host_or_stop_on_error(partial(self.host.receive, sender, packet))
                 case Beat(cluster):
                     self.belonging.verify_peer(format_server_name(sender), cluster)
                     echo_heartbeat(writer.transport, self.belonging)
@@ -175,7 +175,7 @@ class Server:
             return
         try:
             while not self.ended.done():
-                self.run_or_stop(partial(self.host.handle_call, call, reply))
+                self.call_host_or_stop_on_error(partial(self.host.handle_client_call, call, reply))
                 await asyncio.sleep(0)
                 idle = asyncio.timeout(IDLE_S)
                 try:
@@ -197,7 +197,7 @@ class Server:
         finally:
             self.host.drop_client_calls(reply)
 
-    def run_or_stop(self, act: Callable[[], None]) -> None:
+    def call_host_or_stop_on_error(self, act: Callable[[], None]) -> None:
         """Call into the host. Any error there stops the server."""
         try:
             act()

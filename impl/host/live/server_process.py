@@ -14,14 +14,14 @@ from pathlib import Path
 import click
 
 from ...core import NodeId, ProtocolError
-from ...refine.raft.live_server_log import LiveLog, TooManyTerms
+from ...refine.raft.live_server_log import LiveServerLogFormat, TooManyTerms
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.owner import Owner
 from ..transport.address import Address, format_server_name
 from ..transport.security import TlsContexts
 from ..transport.sockets import listen
-from .disk import open_disk
-from .journal import IncompleteTrace, Journal
+from .disk import open_or_create_server_store
+from .journal import IncompleteTraceError, Journal
 from .options import CommandFailed, InvalidUsage
 from .server import Server
 
@@ -56,7 +56,7 @@ def serve_until_signal(
         finally:
             for sock in sockets:
                 sock.close()
-    except (StorageFailure, Damaged, IncompleteTrace, TooManyTerms, OSError) as error:
+    except (StorageFailure, Damaged, IncompleteTraceError, TooManyTerms, OSError) as error:
         raise CommandFailed(f"{name} stops: {error}") from None
     except ProtocolError as error:
         raise CommandFailed(f"{name} stops, for a peer broke the protocol: {error}") from None
@@ -100,9 +100,13 @@ async def open_store_and_serve(
     for number in (signal.SIGTERM, signal.SIGINT):  # now, as opening the store may take a while
         asyncio.get_running_loop().add_signal_handler(number, stop)
     count = len(addresses)
-    stored = open_disk(data, f"raft, {format_server_name(me)} of {count}", new=new, owner=owner)
+    stored = open_or_create_server_store(
+        data, f"raft, {format_server_name(me)} of {count}", new=new, owner=owner
+    )
     try:
-        journal = Journal(log, None if log is None else LiveLog(count), stored.state.stamp)
+        journal = Journal(
+            log, None if log is None else LiveServerLogFormat(count), stored.state.stamp
+        )
     except BaseException:
         stored.discard()
         raise

@@ -20,17 +20,17 @@ from typing import Any
 import msgspec
 
 from ...cluster.divergence import TermStart
-from ...cluster.durable_state import DurableState, LogPosition, TurnRecord, apply_turn_record
+from ...cluster.durable_state import AtomicDiskUpdate, DurableState, LogPosition, apply_disk_update
 from ...cluster.gateway.routes import Gateway
 from ...cluster.messages import Letter
-from ...cluster.node import Node, TurnOutput
+from ...cluster.node import Node, PendingWritesAndMessages
 from ...cluster.settings import Limits, Tuning
 from ...cluster.state_machine import MachineFactory, StateMachine
-from ...cluster.trace import TracePage, Tracer
+from ...cluster.trace import TraceEventBatch, Tracer
 from ...core import NodeId
 from .event_loop import EventLoop
 
-__all__ = ["Reply", "SimulatedCluster", "WaitTimedOut"]
+__all__ = ["ReceivedResponse", "SimulatedCluster", "WaitTimedOut"]
 
 
 class WaitTimedOut(Exception):
@@ -38,10 +38,10 @@ class WaitTimedOut(Exception):
 
 
 @dataclass
-class Reply:
+class ReceivedResponse:
     """The response that a client has received so far; ``then`` is called when it is complete."""
 
-    then: Callable[[Reply], None] | None = None
+    then: Callable[[ReceivedResponse], None] | None = None
     status: int = 0
     parts: list[Any] = field(default_factory=list)
     closed: bool = False
@@ -80,7 +80,7 @@ class SimulatedServer:
     ahead: int = 0
     resumes: int = 0
     wakes: int | None = None
-    storing: TurnOutput | None = None
+    storing: PendingWritesAndMessages | None = None
 
 
 class SimulatedCluster(EventLoop[Callable[[], object]]):
@@ -116,7 +116,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         self.keeps_hints = False
         """Whether a server's latest commit indices survive a crash. They are never synced, so a
         power failure may lose them. Keeping them changes the run that a seed gives."""
-        self.pages: dict[NodeId, list[TracePage]] = {}
+        self.pages: dict[NodeId, list[TraceEventBatch]] = {}
         self.up: dict[NodeId, SimulatedServer] = {}
         for n in founders:
             self.start(n)
@@ -161,7 +161,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         url = f"https://s{n + 1}.invalid:2379"
         gateway = Gateway(node, "simulated", url, lambda: self.now / 1000, run_in_background)
         process = self.up[n] = SimulatedServer(node, gateway, rate)
-        self._wake(process, 0)
+        self._schedule_server_wakeup(process, 0)
 
     def crash(self, n: NodeId) -> None:
         """Simulate a power failure. A batch that was being synced may or may not survive."""
@@ -183,9 +183,9 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         return max(leaders())[1]
 
     # ------------------------------------------------------------------------------ clients
-    def ask(self, n: NodeId, path: str, request: object, token: str = "") -> Reply:
+    def ask(self, n: NodeId, path: str, request: object, token: str = "") -> ReceivedResponse:
         """Send a request, as bytes or encoded as JSON. A server that is down does not answer."""
-        reply = Reply()
+        reply = ReceivedResponse()
         body = request if isinstance(request, bytes) else msgspec.json.encode(request)
         if n in self.up:
             asking = partial(self.up[n].gateway.handle_request, f"/v3/{path}", body, reply, token)
@@ -211,9 +211,9 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
             return
         event()
         if wake:
-            self._wake(process, 0)
+            self._schedule_server_wakeup(process, 0)
 
-    def _wake(self, process: SimulatedServer, wait: int) -> None:
+    def _schedule_server_wakeup(self, process: SimulatedServer, wait: int) -> None:
         at = self.now + wait
         if process.storing is None and (process.wakes is None or at < process.wakes):
             process.wakes = at
@@ -222,18 +222,20 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
                 partial(
                     self._run_on_server,
                     process,
-                    partial(self._process_batch, process, at),
+                    partial(self._process_input_batch, process, at),
                     wake=False,
                 ),
             )
 
-    def _process_batch(self, process: SimulatedServer, at: int) -> None:
+    def _process_input_batch(self, process: SimulatedServer, at: int) -> None:
         if process.wakes != at:
             return
         node, process.wakes = process.node, None
-        output = process.storing = node.run_turn(int(self.now * process.rate) + process.ahead)
+        output = process.storing = node.process_pending_inputs(
+            int(self.now * process.rate) + process.ahead
+        )
         if node.tracer is not None:
-            page = node.tracer.take_page(
+            page = node.tracer.take_event_batch(
                 node.me, self.syncs.get(node.me, 0), stores=bool(output.records)
             )
             if page is not None:
@@ -250,17 +252,19 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         else:
             self._on_persisted(process, output)
 
-    def _on_persisted(self, process: SimulatedServer, output: TurnOutput) -> None:
+    def _on_persisted(self, process: SimulatedServer, output: PendingWritesAndMessages) -> None:
         node, process.storing = process.node, None
         self._persist_records(node.me, output)
         self._send_messages(node.me, output.late)
         node.on_records_synced()
         due = int((node.next_timer_ms - process.ahead) / process.rate)
-        self._wake(process, 0 if node.has_pending_work else max(due - self.now, 1))
+        self._schedule_server_wakeup(
+            process, 0 if node.has_pending_work else max(due - self.now, 1)
+        )
 
-    def _persist_records(self, n: NodeId, output: TurnOutput) -> None:
+    def _persist_records(self, n: NodeId, output: PendingWritesAndMessages) -> None:
         if output.records:
-            self.disks[n] = apply_turn_record(self.disks[n], TurnRecord(output.records))
+            self.disks[n] = apply_disk_update(self.disks[n], AtomicDiskUpdate(output.records))
             self.syncs[n] = self.syncs.get(n, 0) + 1
 
     def _send_messages(self, sender: NodeId, frames: dict[NodeId, list[Letter]]) -> None:

@@ -18,7 +18,7 @@ from typing import Any
 
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.file_systems import FileSystemKind
-from ..storage.in_memory_files import Fault, Image, ModelledFiles, make_disk_image
+from ..storage.in_memory_files import Fault, Image, InMemoryFiles, make_disk_image
 from ..storage.kept import Format, Kept
 
 __all__ = ["SimulatedDisk"]
@@ -43,7 +43,7 @@ class SimulatedDisk:
     ) -> None:
         self.form, self.identity = form, f"server {node}".encode()
         self.ends: Counter[str] = Counter()
-        self.files = ModelledFiles(sector_bytes=SECTOR_BYTES, family=family)
+        self.files = InMemoryFiles(sector_bytes=SECTOR_BYTES, family=family)
         self.kept = self._create_store()
         self.before = 0
         self.failed = False
@@ -95,9 +95,9 @@ class SimulatedDisk:
         """
         while True:
             old = self.files
-            self.files = ModelledFiles(content, SECTOR_BYTES, family=old.family)
-            self.files.faults = shift_pending_faults(old.faults, old.operations)
-            self.files.read_faults = shift_pending_faults(old.read_faults, old.reads)
+            self.files = InMemoryFiles(content, SECTOR_BYTES, family=old.family)
+            self.files.faults = renumber_pending_faults(old.faults, old.operations)
+            self.files.read_faults = renumber_pending_faults(old.read_faults, old.reads)
             try:
                 self.kept = self._open_store()
                 self.failed = False
@@ -139,7 +139,7 @@ class SimulatedDisk:
 
     def simulate_power_failure(self, writing: Sequence[Any], number: int) -> int:
         """Crash as in :meth:`crash`, losing the page cache."""
-        drawn, before = Random(number), self._write_partially(writing, number)
+        drawn, before = Random(number), self._write_until_random_crash(writing, number)
         self.ends["power failures"] += 1
         self._reopen_from_image(self.files.sample_crash_image(drawn), drawn)
         return self.kept.store.last - before
@@ -148,7 +148,7 @@ class SimulatedDisk:
         """Crash as in :meth:`crash`, keeping the page cache. Writeback of some of it may have
         failed unnoticed. If the file system no longer accepts writes, the machine is
         power-cycled."""
-        drawn, before = Random(number), self._write_partially(writing, number)
+        drawn, before = Random(number), self._write_until_random_crash(writing, number)
         self.ends["ends of processes"] += 1
         if drawn.random() < 0.5:
             self.files.fail_writeback_silently()
@@ -164,7 +164,7 @@ class SimulatedDisk:
             self._reopen_from_image(self.files.sample_crash_image(drawn), drawn)
         return self.kept.store.last - before
 
-    def _write_partially(self, writing: Sequence[Any], number: int) -> int:
+    def _write_until_random_crash(self, writing: Sequence[Any], number: int) -> int:
         """Start writing these records and stop at a random operation. Return the number of the last
         record before them."""
         self.refused = []
@@ -203,11 +203,11 @@ class SimulatedDisk:
 
     def replace_with_empty(self) -> None:
         """Replace the disk with an empty one."""
-        self.files = ModelledFiles(sector_bytes=SECTOR_BYTES, family=self.family)
+        self.files = InMemoryFiles(sector_bytes=SECTOR_BYTES, family=self.family)
         self.kept = self._create_store()
         self.failed, self.refused = False, []
 
 
-def shift_pending_faults(faults: dict[int, Fault], done: int) -> dict[int, Fault]:
+def renumber_pending_faults(faults: dict[int, Fault], done: int) -> dict[int, Fault]:
     """Return the faults that remain after ``done`` operations, renumbered from there."""
     return {number - done: fault for number, fault in faults.items() if number > done}

@@ -31,7 +31,7 @@ from .animation_frames import (
 )
 from .faults import Call, Crash, Cut, FaultProfile
 from .key_value_store import decode_command
-from .raft_properties import PROPERTIES, MonitoredRaft
+from .raft_properties import PROPERTIES, RaftWithSafetyChecks
 from .random_decisions import RandomDecisions
 from .results import Violation
 from .simulator import (
@@ -45,7 +45,7 @@ from .simulator import (
     Simulator,
 )
 
-__all__ = ["Command", "CommandName", "InteractiveCluster", "Script", "Session", "Variant"]
+__all__ = ["Command", "CommandName", "InteractiveCluster", "Script", "ScriptPlayer", "Variant"]
 
 SERVERS = 5
 SHOWN_ENTRIES = 12
@@ -92,7 +92,7 @@ class Script(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 # ----------------------------------------------------------------------------------- variants
-class RaftWithoutUpToDateCheck(MonitoredRaft):
+class RaftWithoutUpToDateCheck(RaftWithSafetyChecks):
     """A planted bug: voters take every candidate's log for up to date (against section 5.4.1)."""
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
@@ -101,28 +101,28 @@ class RaftWithoutUpToDateCheck(MonitoredRaft):
         return super().step(core, given)
 
 
-class RaftWithoutDisk(MonitoredRaft):
+class RaftWithoutPersistence(RaftWithSafetyChecks):
     """A planted bug: nothing is written to disk, so a server restarts with an empty state."""
 
     def written(self, disk: Durable, record: Record) -> Durable:
         return disk
 
 
-def create_raft_variant(variant: Variant) -> MonitoredRaft:
+def create_raft_variant(variant: Variant) -> RaftWithSafetyChecks:
     match variant:
         case "paper":
-            return MonitoredRaft(SERVERS, PAPER)
+            return RaftWithSafetyChecks(SERVERS, PAPER)
         case "pre_vote":
-            return MonitoredRaft(SERVERS, replace(PAPER, pre_vote=True, check_quorum=True))
+            return RaftWithSafetyChecks(SERVERS, replace(PAPER, pre_vote=True, check_quorum=True))
         case "no_log_check":
             return RaftWithoutUpToDateCheck(SERVERS, PAPER)
         case "no_disk":
-            return RaftWithoutDisk(SERVERS, PAPER)
+            return RaftWithoutPersistence(SERVERS, PAPER)
         case _:
             assert_never(variant)
 
 
-class VisibleDelays(RandomDecisions):
+class SlowMessageDecisions(RandomDecisions):
     """Random decisions under which every message is in flight long enough to be seen."""
 
     def choose_message_delays(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
@@ -135,7 +135,7 @@ class InteractiveCluster(Simulator):
 
     def __init__(self, seed: int, variant: Variant) -> None:
         self.raft = create_raft_variant(variant)
-        super().__init__(self.raft, (), VisibleDelays(seed, PROFILE), PROFILE)
+        super().__init__(self.raft, (), SlowMessageDecisions(seed, PROFILE), PROFILE)
         self.pending: dict[int, tuple[int, int, Event]] = {}
         """The queued events by ID: when each was scheduled, and for when."""
         self.repliers: dict[int, NodeId] = {}
@@ -235,7 +235,7 @@ class InteractiveCluster(Simulator):
                     host.give(TimerExpired(Timer.ELECTION, host.now()))
                 return
             case "request":
-                self.start_request(host.node)
+                self.start_client_write(host.node)
                 return
             case "partition" if host.node not in self.partitioned:
                 self.set_partition(self.partitioned | {host.node})
@@ -250,7 +250,7 @@ class InteractiveCluster(Simulator):
         (event_id,) = (i for i, (*_, e) in self.pending.items() if e[:2] == (RESTART, host.node))
         self.schedule(self.time, self.pending.pop(event_id)[2])
 
-    def start_request(self, node: NodeId) -> None:
+    def start_client_write(self, node: NodeId) -> None:
         """Let a new client write its own number. It asks this server first."""
         self.requests += 1
         client = self.callers[self.requests] = SimulatedClient(self.requests)
@@ -320,7 +320,7 @@ class InteractiveCluster(Simulator):
 
 
 # ------------------------------------------------------------------------------------ session
-class Session:
+class ScriptPlayer:
     """Computes frames of scripts. It continues the last run where it can, and otherwise repeats the
     run from its start; the frames are the same either way."""
 

@@ -11,16 +11,16 @@ from ...paxos.multi.server import (
     Compact,
     Durable,
     Effects,
-    Executed,
     Input,
-    Installed,
     Options,
     Propose,
     Record,
     Rejected,
     Server,
+    SlotChosen,
+    SnapshotInstalled,
     apply_record,
-    empty_disk,
+    initial_durable_state,
     recover,
 )
 from ...paxos.multi.step import step
@@ -51,7 +51,9 @@ class MultiPaxosProgram:
     ) -> None:
         self.nodes: tuple[NodeId, ...] = tuple(range(servers + spares))
         self.founders = self.nodes[:servers]
-        self.form = Format(empty_disk(self.founders), Record, apply_record) if stored else None
+        self.form = (
+            Format(initial_durable_state(self.founders), Record, apply_record) if stored else None
+        )
         self.options = options or Options()
         self.compact_every = compact_every
         self.executed: dict[Slot, Entry] = {}
@@ -59,7 +61,7 @@ class MultiPaxosProgram:
 
     # ------------------------------------------------------------------------------- program
     def blank(self) -> Durable:
-        return empty_disk(self.founders)
+        return initial_durable_state(self.founders)
 
     def written(self, disk: Durable, record: Record) -> Durable:
         return apply_record(disk, record)
@@ -83,7 +85,7 @@ class MultiPaxosProgram:
         member."""
         if not core.is_leader:
             return None
-        members = core.group_for_slot(core.last_executed + 1)
+        members = core.acceptors_for_slot(core.last_executed_slot + 1)
         if word == "join" and node not in members:
             return Change((*members, node))
         if word == "leave" and len(members) > 1 and node in members:
@@ -93,7 +95,7 @@ class MultiPaxosProgram:
     def delivered(self, host: SimulatedHost, value: Any) -> None:
         app = host.app
         match value:
-            case Executed(slot, entry):
+            case SlotChosen(slot, entry):
                 if slot != app.applied + 1:
                     raise Violation(
                         f"server {host.node} executes slot {slot} behind slot {app.applied}"
@@ -105,11 +107,11 @@ class MultiPaxosProgram:
                 if told is not None:
                     host.answer(*told)
                 self.compact(host, slot)
-            case Installed(snapshot):
+            case SnapshotInstalled(snapshot):
                 if snapshot.through:
                     app.restore(snapshot.state)
                     host.compacted = snapshot.through
-                    self.check_state_agreement(host.node, snapshot.through, snapshot.state)
+                    self.check_state_machines_agree(host.node, snapshot.through, snapshot.state)
             case Rejected(Execute(data), leader):
                 client, number, *_ = decode_command(data)
                 host.refuse(client, number, leader)
@@ -124,7 +126,7 @@ class MultiPaxosProgram:
             return
         host.compacted = slot
         state = host.app.snapshot()
-        self.check_state_agreement(host.node, slot, state)
+        self.check_state_machines_agree(host.node, slot, state)
         simulator = host.simulator
         simulator.push(simulator.time, GIVEN, host.node, host.life, Compact(slot, state))
 
@@ -133,9 +135,9 @@ class MultiPaxosProgram:
         old, new = before.durable, after.durable
         if old.promised is not None and (new.promised is None or new.promised < old.promised):
             raise Violation(f"server {node} takes back a promise")
-        if after.last_executed < before.last_executed:
+        if after.last_executed_slot < before.last_executed_slot:
             raise Violation(f"server {node} forgets what was chosen")
 
-    def check_state_agreement(self, node: NodeId, slot: Slot, state: bytes) -> None:
+    def check_state_machines_agree(self, node: NodeId, slot: Slot, state: bytes) -> None:
         if self.states.setdefault(slot, state) != state:
             raise Violation(f"server {node} is in another state after slot {slot} than others")

@@ -135,7 +135,7 @@ class RaftProgram:
         app = host.app
         match value:
             case Applied(index, entry):
-                self.check_entry_agreement(index, entry)
+                self.check_applied_entries_agree(index, entry)
                 if index != app.applied + 1:
                     raise Violation(
                         f"server {host.node} applies entry {index} behind entry {app.applied}"
@@ -148,7 +148,7 @@ class RaftProgram:
                 if every and index >= host.compacted + every:
                     host.compacted = index
                     data = app.snapshot()
-                    self.check_state_agreement(host.node, index, data)
+                    self.check_state_machines_agree(host.node, index, data)
                     simulator = host.simulator
                     given = Compact(index, data)
                     simulator.push(simulator.time, GIVEN, host.node, host.life, given)
@@ -173,7 +173,7 @@ class RaftProgram:
             case Restored(snapshot):
                 app.restore(snapshot.data)
                 host.compacted = snapshot.index
-                self.check_state_agreement(host.node, snapshot.index, snapshot.data)
+                self.check_state_machines_agree(host.node, snapshot.index, snapshot.data)
             case Accepted() | Rejected():
                 pass
             case _:
@@ -199,7 +199,7 @@ class RaftProgram:
             if after.configurations[0].configuration != snapshot.configuration:
                 raise Violation(f"server {node} goes by another configuration than its snapshot's")
         if after.configurations is not before.configurations:
-            self.check_configurations(node, before, after)
+            self.check_membership_rules(node, before, after)
         if (
             after.progress is not before.progress
             and before.role is after.role is Role.LEADER
@@ -213,7 +213,7 @@ class RaftProgram:
                 if p.next <= p.match:
                     raise Violation(f"server {node} would send server {n} what it has")
 
-    def check_configurations(self, node: NodeId, before: Server, after: Server) -> None:
+    def check_membership_rules(self, node: NodeId, before: Server, after: Server) -> None:
         """Check the membership rules of chapter 4 of Ongaro's thesis, as far as one server shows
         them."""
         latest = after.configurations[-1]
@@ -235,14 +235,14 @@ class RaftProgram:
         if after.commit < after.reads.first:
             raise Violation(f"server {node} changes the membership before its term has a commit")
 
-    def check_entry_agreement(self, index: Index, entry: Entry) -> None:
+    def check_applied_entries_agree(self, index: Index, entry: Entry) -> None:
         self.highest = max(self.highest, index)
         other = self.applied.setdefault(index, entry)
         if other != entry:
             message = f"entry {index} is applied as {other} and as {entry}"
             raise Violation(message, "state_machine_safety")
 
-    def check_state_agreement(self, node: NodeId, index: Index, data: bytes) -> None:
+    def check_state_machines_agree(self, node: NodeId, index: Index, data: bytes) -> None:
         if self.states.setdefault(index, data) != data:
             raise Violation(f"server {node} is in another state after entry {index} than others")
 

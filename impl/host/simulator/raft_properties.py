@@ -19,7 +19,7 @@ from ...raft.server import Role, Server
 from .raft import RaftProgram
 from .results import Violation
 
-__all__ = ["PROPERTIES", "MonitoredRaft"]
+__all__ = ["PROPERTIES", "RaftWithSafetyChecks"]
 
 PROPERTIES = (
     "election_safety",
@@ -30,7 +30,7 @@ PROPERTIES = (
 )
 
 
-class MonitoredRaft(RaftProgram):
+class RaftWithSafetyChecks(RaftProgram):
     """A cluster whose servers are numbered from 1. ``checks`` counts, for each property, the
     elections or entries on which it has been checked."""
 
@@ -62,9 +62,9 @@ class MonitoredRaft(RaftProgram):
             self.committed[after.term] = after.commit, after.log.term_at(after.commit)
         self.offender = None
 
-    def check_entry_agreement(self, index: Index, entry: Entry) -> None:
+    def check_applied_entries_agree(self, index: Index, entry: Entry) -> None:
         self.checks["state_machine_safety"] += 1
-        super().check_entry_agreement(index, entry)
+        super().check_applied_entries_agree(index, entry)
 
     def check_leader_append_only(self, leader: Server, kept: Index) -> None:
         """Check that a step has kept the whole log of a leader."""

@@ -56,7 +56,7 @@ class RandomDecisions:
         """Return the duration of a timer."""
         return least if least == most else least + int(self.draw() * (most - least + 1))
 
-    def choose_surviving_records(self, node: NodeId, records: int) -> int:
+    def choose_surviving_record_count(self, node: NodeId, records: int) -> int:
         """Return how many unsynced records survive a crash."""
         return int(self.draw() * (records + 1))
 
@@ -88,8 +88,8 @@ class RecordedDecisions(RandomDecisions):
         self.record("timer", node, node, (found,))
         return found
 
-    def choose_surviving_records(self, node: NodeId, records: int) -> int:
-        found = super().choose_surviving_records(node, records)
+    def choose_surviving_record_count(self, node: NodeId, records: int) -> int:
+        found = super().choose_surviving_record_count(node, records)
         self.record("survivors", node, node, (found,))
         return found
 
@@ -121,7 +121,7 @@ class ReplayedDecisions(RandomDecisions):
         found = self.next_recorded_decision("timer", node, node)
         return min(most, least + 10 * max(node, 0)) if found is None else found[0]
 
-    def choose_surviving_records(self, node: NodeId, records: int) -> int:
+    def choose_surviving_record_count(self, node: NodeId, records: int) -> int:
         found = self.next_recorded_decision("survivors", node, node)
         return 0 if found is None else min(found[0], records)
 

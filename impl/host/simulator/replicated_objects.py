@@ -25,9 +25,9 @@ from ...embedded.errors import (
     Stopped,
     Unavailable,
 )
-from ...embedded.replicated_class import Call, Definition, EncodedState
-from ...embedded.service import Callback, ObjectService, prepare_request
-from ...embedded.state_machine import ObjectMachine
+from ...embedded.replicated_class import Call, EncodedState, ReplicatedClass
+from ...embedded.service import Callback, ObjectService, validate_and_encode_call
+from ...embedded.state_machine import ObjectStateMachine
 from ..transport.address import format_server_name
 from .cluster import SimulatedCluster, WaitTimedOut
 
@@ -71,12 +71,12 @@ class SimulatedCall(Generic[R]):
         self.finished, self._value, self.error = now, value, error
 
 
-class ObjectCluster(SimulatedCluster):
+class ReplicatedObjectCluster(SimulatedCluster):
     """A simulated cluster whose servers hold a replicated object."""
 
     services: dict[NodeId, ObjectService]
 
-    def __init__(self, size: int, seed: int, create: Callable[..., ObjectMachine]) -> None:
+    def __init__(self, size: int, seed: int, create: Callable[..., ObjectStateMachine]) -> None:
         self.services = {}
         super().__init__(size, seed, TUNING, create_machine=create)
         self.delay, self.sync, self.keeps_hints = (1, 10), (1, 10), True
@@ -91,7 +91,7 @@ class ObjectCluster(SimulatedCluster):
 
     def run_on_service(self, n: NodeId, action: Callable[[ObjectService], object]) -> None:
         action(self.services[n])
-        self._wake(self.up[n], 0)
+        self._schedule_server_wakeup(self.up[n], 0)
 
 
 class Simulation(Generic[T]):
@@ -111,13 +111,15 @@ class Simulation(Generic[T]):
         self.seed, self.timeout, self.random = seed, timeout, Random(f"test {seed}")
         self.names = [format_server_name(n) for n in range(replicas)]
         self.events: list[str] = []
-        self._definition = Definition(kind)
+        self._definition = ReplicatedClass(kind)
         self._reference = self._definition.create_instance()
         self._history: list[tuple[Call, EncodedState, object]] = []
         self._calls: list[SimulatedCall[Any]] = []
         self._faults, self._injecting = Random(f"faults {seed}"), False
-        create = partial(ObjectMachine, self._definition, self._compare_with_reference_instance)
-        self._cluster = ObjectCluster(replicas, seed, create)
+        create = partial(
+            ObjectStateMachine, self._definition, self._compare_with_reference_instance
+        )
+        self._cluster = ReplicatedObjectCluster(replicas, seed, create)
 
     def __enter__(self) -> Self:
         return self
@@ -200,7 +202,7 @@ class Simulation(Generic[T]):
     ) -> SimulatedCall[R]:
         """Start a call on a replica, without waiting for it."""
         self._find_node(name)
-        request = prepare_request(self._definition, method, args, kwargs)
+        request = validate_and_encode_call(self._definition, method, args, kwargs)
         return self._start_call(
             name, lambda service, done, until: service.submit(request, done, until)
         )
@@ -330,12 +332,12 @@ class Simulation(Generic[T]):
 
     # ------------------------------------------------------------------------------- checks
     def _compare_with_reference_instance(
-        self, machine: ObjectMachine, call: Call, answer: Answer
+        self, machine: ObjectStateMachine, call: Call, answer: Answer
     ) -> None:
         title = f"command {machine.commands}, {self._definition.name}.{call.name}"
         try:
             if machine.commands > len(self._history):
-                result = _summarise_answer(machine.execute_call(self._reference, call))
+                result = _comparable_call_result(machine.execute_call(self._reference, call))
                 self._history.append((call, self._definition.encode_state(self._reference), result))
             found = self._definition.encode_state(machine.instance).attributes
         except EncodingError as error:
@@ -344,7 +346,7 @@ class Simulation(Generic[T]):
         assert logged == call, "two replicas applied different commands; this is a ballotproof bug"
         expected = state.attributes
         differing = [f"attribute {x}" for x in found | expected if found.get(x) != expected.get(x)]
-        if _summarise_answer(answer) != result:
+        if _comparable_call_result(answer) != result:
             differing.append("its result")
         if differing:
             raise Diverged(
@@ -353,6 +355,6 @@ class Simulation(Generic[T]):
             )
 
 
-def _summarise_answer(answer: Answer) -> object:
+def _comparable_call_result(answer: Answer) -> object:
     """Return the encoded value, or the class of the exception, whose text may hold an address."""
     return answer["error"].__class__.__qualname__ if "error" in answer else answer["value"]

@@ -154,7 +154,7 @@ class SimulatedHost:
             self.execute_effects(effects[: crash.effects])
             if not self.down:
                 if simulator.observe is not None:
-                    self.queue_interrupted_step(
+                    self.record_step_interrupted_by_crash(
                         (given, before, after, tuple(effects)), crash.effects or 0
                     )
                 simulator.stop(self, crash.down, crash.lost)
@@ -168,7 +168,7 @@ class SimulatedHost:
                 self.visible = after
                 simulator.tell(self, step, None)
 
-    def queue_interrupted_step(self, step: tuple[Any, ...], done: int) -> None:
+    def record_step_interrupted_by_crash(self, step: tuple[Any, ...], done: int) -> None:
         """Record the step that a crash interrupts."""
         self.queue.append((*step, done))
 
@@ -181,7 +181,7 @@ class SimulatedHost:
             elif kind is Persist:
                 if self.simulator.sync_ticks or self.has_pending_fault():
                     queue.append(effect)
-                    self.begin_sync()
+                    self.begin_disk_sync()
                 else:
                     self.disk = self.simulator.program.written(self.disk, effect.record)
                     if self.store is not None:
@@ -208,7 +208,7 @@ class SimulatedHost:
         """Return whether a storage fault is pending."""
         return self.fails is not None or (self.store is not None and self.store.has_pending_fault())
 
-    def begin_sync(self) -> None:
+    def begin_disk_sync(self) -> None:
         self.syncing = len(self.queue)
         simulator = self.simulator
         due = simulator.time + simulator.sync_ticks
@@ -240,14 +240,14 @@ class SimulatedHost:
                 self.disk = written(self.disk, effect.record)
         ready.reverse()
         while ready:
-            self.execute_queued(ready.pop())
+            self.execute_deferred_effect(ready.pop())
         queue = self.queue
         while queue and queue[0].__class__ is not Persist:
-            self.execute_queued(queue.pop(0))
+            self.execute_deferred_effect(queue.pop(0))
         if queue and not self.down:
-            self.begin_sync()
+            self.begin_disk_sync()
 
-    def execute_queued(self, effect: Any) -> None:
+    def execute_deferred_effect(self, effect: Any) -> None:
         kind = effect.__class__
         if kind is tuple:
             self.visible = effect[2]
@@ -345,7 +345,7 @@ class Simulator(EventLoop[Event]):
             survive = (
                 0
                 if lost or not records
-                else self.chance.choose_surviving_records(host.node, records)
+                else self.chance.choose_surviving_record_count(host.node, records)
             )
         else:
             writing = [x.record for x in queue[: host.syncing] if x.__class__ is Persist]

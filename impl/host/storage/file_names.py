@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from .frames import has_header_prefix
+from .frames import starts_with_possibly_torn_header
 
 __all__ = [
     "DRAFT_IDENTITY",
@@ -21,13 +21,13 @@ __all__ = [
     "SYNCED",
     "filter_segment_names",
     "filter_snapshot_names",
-    "filter_store_names",
+    "filter_store_file_names",
     "may_be_store_file",
-    "parse_record_number",
-    "segment_copy_name",
+    "record_number_from_file_name",
     "segment_name",
-    "snapshot_draft_name",
     "snapshot_name",
+    "temporary_segment_name",
+    "temporary_snapshot_name",
 ]  # fmt: skip
 
 SEGMENT, GROUP, SNAPSHOT, SYNCED, IDENTITY = b"BPS1", b"BPG1", b"BPN1", b"BPY1", b"BPI1"
@@ -45,42 +45,42 @@ def snapshot_name(number: int) -> str:
     return f"{number:016}.snapshot"
 
 
-def snapshot_draft_name(number: int) -> str:
+def temporary_snapshot_name(number: int) -> str:
     return f"{number:016}.draft"
 
 
-def segment_copy_name(first: int) -> str:
+def temporary_segment_name(first: int) -> str:
     """Return the temporary name of a segment that is being rewritten."""
     return f"{first:016}.copy"
 
 
-def parse_record_number(name: str) -> int:
+def record_number_from_file_name(name: str) -> int:
     """Return the record number in the name of a segment or a snapshot."""
     return int(name[:16])
 
 
-def filter_store_names(names: Iterable[str]) -> list[str]:
+def filter_store_file_names(names: Iterable[str]) -> list[str]:
     """Return the names that have the form of a store's files, sorted."""
     fixed = ("synced", "identity", DRAFT_IDENTITY)
     return sorted([x for x in names if x in fixed or NUMBERED.fullmatch(x)])
 
 
 def filter_segment_names(names: Iterable[str]) -> list[str]:
-    return filter_store_names([x for x in names if x.endswith(".log")])
+    return filter_store_file_names([x for x in names if x.endswith(".log")])
 
 
 def filter_snapshot_names(names: Iterable[str]) -> list[str]:
-    return filter_store_names([x for x in names if x.endswith(".snapshot")])
+    return filter_store_file_names([x for x in names if x.endswith(".snapshot")])
 
 
 def may_be_store_file(name: str, data: bytes) -> bool:
     """Return whether a store can have written this file. After a power failure, unwritten sectors
     read as zeros, or the file is shorter."""
     if name == DRAFT_IDENTITY:
-        return any(has_header_prefix(data, IDENTITY, 0, count) for count in (1, 3))
+        return any(starts_with_possibly_torn_header(data, IDENTITY, 0, count) for count in (1, 3))
     if NUMBERED.fullmatch(name):
-        number = parse_record_number(name)
+        number = record_number_from_file_name(name)
         if name.endswith((".log", ".copy")):
-            return has_header_prefix(data, SEGMENT, number, 0)
-        return has_header_prefix(data, SNAPSHOT, number, 1)
+            return starts_with_possibly_torn_header(data, SEGMENT, number, 0)
+        return starts_with_possibly_torn_header(data, SNAPSHOT, number, 1)
     return False

@@ -23,9 +23,9 @@ __all__ = [
     "decode_records",
     "encode_frame",
     "encode_frame_in_pieces",
-    "find_frames_after",
-    "has_header_prefix",
     "is_torn_write_of",
+    "scan_for_valid_frames",
+    "starts_with_possibly_torn_header",
 ]  # fmt: skip
 
 HEADER = struct.Struct(">4sQIIII")
@@ -112,14 +112,14 @@ def is_torn_write_of(data: bytes, whole: bytes) -> bool:
     return len(data) <= len(whole) and all(a in (0, b) for a, b in zip(data, whole, strict=False))
 
 
-def has_header_prefix(data: bytes, kind: bytes, number: int, count: int) -> bool:
+def starts_with_possibly_torn_header(data: bytes, kind: bytes, number: int, count: int) -> bool:
     """Return whether ``data`` starts with this header, or with a torn write of it. Lengths and
     checksums, which are not known in advance, are ignored."""
     known = HEADER.pack(kind, number, count, 0, 0, 0)[: struct.calcsize(">4sQI")]
     return is_torn_write_of(data[: len(known)], known)
 
 
-def find_frames_after(data: bytes, offset: int, kind: bytes) -> Iterable[Frame]:
+def scan_for_valid_frames(data: bytes, offset: int, kind: bytes) -> Iterable[Frame]:
     """Yield every valid frame of this kind that starts anywhere after an offset."""
     while (offset := data.find(kind, offset + 1)) >= 0:
         frame = decode_frame_at(data, offset, kind)

@@ -8,7 +8,7 @@ from .file_names import (
     DRAFT_IDENTITY,
     IDENTITY,
     SEGMENT,
-    filter_store_names,
+    filter_store_file_names,
     may_be_store_file,
     segment_name,
 )
@@ -82,7 +82,7 @@ def remove_unfinished_store(files: Files) -> None:
 
     **Errors** StorageFailure if there is such a file.
     """
-    names = filter_store_names(files.names())
+    names = filter_store_file_names(files.names())
     if "identity" not in names:
         check_case_collision(files)
     first, head = segment_name(1), encode_frame(SEGMENT, 1, [], 0)[0]
@@ -117,7 +117,7 @@ def check_case_collision(files: Files) -> None:
 def remove_empty_store(files: Files) -> None:
     """Remove the files of a store without records. The first segment is removed last, because it
     identifies the others as ours."""
-    names = filter_store_names(files.names())
+    names = filter_store_file_names(files.names())
     if "identity" in names:
         files.remove("identity")
         files.sync_names()  # from now on there is no store

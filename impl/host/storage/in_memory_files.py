@@ -11,7 +11,7 @@ After a power failure:
   rename is atomic.
 
 Killing a process loses nothing, and makes nothing durable. Background writeback may have failed
-without the next process being told (:meth:`ModelledFiles.fail_writeback_silently`).
+without the next process being told (:meth:`InMemoryFiles.fail_writeback_silently`).
 
 Operations can be made to fail by number, with a full disk, a short write or an I/O error; reads are
 numbered separately. The effect of a failed sync depends on the file system (:mod:`.file_systems`):
@@ -29,7 +29,7 @@ from random import Random
 from .failures import DiskFull, StorageFailure
 from .file_systems import FileSystemKind, PagesAfterFailedSync
 
-__all__ = ["Fault", "FileSystemKind", "Image", "ModelledFiles", "make_disk_image"]
+__all__ = ["Fault", "FileSystemKind", "Image", "InMemoryFiles", "make_disk_image"]
 
 Image = tuple[tuple[str, bytes], ...]
 """The contents of a disk: pairs of file name and data, sorted by name."""
@@ -57,7 +57,7 @@ _Write = tuple[int, bytes | None, _WriteState]
 
 
 @dataclass(slots=True)
-class _File:
+class _InMemoryFile:
     """``data`` is what a read returns, ``durable`` the last contents known to be on the disk, and
     ``written`` the writes since then."""
 
@@ -98,12 +98,12 @@ def _state_after_sync(state: _WriteState) -> _WriteState:
 class _DirectoryChange:
     """A rename; or a creation if ``old`` is None, or a removal if ``new`` is None."""
 
-    file: _File
+    file: _InMemoryFile
     old: str | None
     new: str | None
 
 
-class ModelledFiles:
+class InMemoryFiles:
     """Implements :class:`~.files.Files` in memory.
 
     ``before_change`` is called with the name of each modifying operation before it runs; a test can
@@ -123,7 +123,9 @@ class ModelledFiles:
         self.faults: dict[int, Fault] = {}
         self.reads = 0
         self.read_faults: dict[int, Fault] = {}
-        self.files = {name: _File(bytearray(content), content, []) for name, content in image}
+        self.files = {
+            name: _InMemoryFile(bytearray(content), content, []) for name, content in image
+        }
         self.durable_names = dict(self.files)
         self.renamed: list[_DirectoryChange] = []
         self.stopped = False
@@ -154,10 +156,10 @@ class ModelledFiles:
         return bytes(file.data)
 
     def create(self, name: str) -> None:
-        self._begin_operation("create")
+        self._count_operation_and_inject_fault("create")
         if name in self.files:
             raise FileExistsError(name)
-        file = self.files[name] = _File()
+        file = self.files[name] = _InMemoryFile()
         self.renamed.append(_DirectoryChange(file, None, name))
 
     def append(self, name: str, data: bytes) -> None:
@@ -169,14 +171,14 @@ class ModelledFiles:
     def truncate(self, name: str, size: int) -> None:
         file = self._get_file(name)
         if size != len(file.data):
-            self._begin_operation("truncate")
+            self._count_operation_and_inject_fault("truncate")
             del file.data[size:]
             file.written.append((size, None, _WriteState.DIRTY))
 
     def sync(self, name: str) -> None:
         file = self._get_file(name)
         try:
-            self._begin_operation("sync")
+            self._count_operation_and_inject_fault("sync")
         except StorageFailure:
             if not self.stopped:
                 gone = self.faults.get(self.operations) is Fault.GONE
@@ -186,19 +188,19 @@ class ModelledFiles:
         file.mark_synced()
 
     def rename(self, old: str, new: str) -> None:
-        self._begin_operation("rename")
+        self._count_operation_and_inject_fault("rename")
         file = self.files.pop(old)
         self.files[new] = file
         self.renamed.append(_DirectoryChange(file, old, new))
 
     def remove(self, name: str) -> None:
-        self._begin_operation("remove")
+        self._count_operation_and_inject_fault("remove")
         file = self.files.pop(name)
         self.renamed.append(_DirectoryChange(file, name, None))
 
     def sync_names(self) -> None:
         try:
-            self._begin_operation("sync_names")
+            self._count_operation_and_inject_fault("sync_names")
         except StorageFailure:
             self.stopped = True
             raise
@@ -215,18 +217,18 @@ class ModelledFiles:
         for file in {id(f): f for f in self._iter_all_files()}.values():
             file.mark_sync_failed(self.family.pages_after_failed_sync(gone=False))
 
-    def clear_zfs_suspension(self) -> None:
+    def resume_suspended_zfs_pool(self) -> None:
         """Resume a suspended ZFS pool, which continues with the data in memory."""
         if self.family is not FileSystemKind.ZFS:
             raise ValueError("other file systems must be remounted")
         self.stopped = False
 
-    def _get_file(self, name: str) -> _File:
+    def _get_file(self, name: str) -> _InMemoryFile:
         if name not in self.files:
             raise FileNotFoundError(name)
         return self.files[name]
 
-    def _begin_operation(self, name: str) -> None:
+    def _count_operation_and_inject_fault(self, name: str) -> None:
         if self.stopped:
             raise StorageFailure("read-only file system, until it is mounted again")
         if self.before_change is not None:
@@ -241,14 +243,14 @@ class ModelledFiles:
     def _write(self, name: str, offset: int, data: bytes) -> None:
         file = self._get_file(name)
         try:
-            self._begin_operation("write")
+            self._count_operation_and_inject_fault("write")
         except StorageFailure:
             if self.faults.get(self.operations) is Fault.SHORT:
                 self._write_to_cache(file, offset, data[: len(data) // 2])
             raise
         self._write_to_cache(file, offset, data)
 
-    def _write_to_cache(self, file: _File, offset: int, data: bytes) -> None:
+    def _write_to_cache(self, file: _InMemoryFile, offset: int, data: bytes) -> None:
         file.data[len(file.data) :] = bytes(max(0, offset - len(file.data)))
         file.data[offset : offset + len(data)] = data
         file.written.append((offset, data, _WriteState.DIRTY))
@@ -268,7 +270,7 @@ class ModelledFiles:
             found[name] = cache[id(file)]
         return make_disk_image(found)
 
-    def _sample_contents_after_crash(self, file: _File, random: Random) -> bytes:
+    def _sample_contents_after_crash(self, file: _InMemoryFile, random: Random) -> bytes:
         data = file.durable
         for offset, new, state in file.written:
             if state is _WriteState.STORED:
@@ -302,12 +304,12 @@ class ModelledFiles:
                     content = dict(zip(map(id, files), contents, strict=True))
                     yield make_disk_image({name: content[id(f)] for name, f in names.items()})
 
-    def _iter_all_files(self) -> Iterator[_File]:
+    def _iter_all_files(self) -> Iterator[_InMemoryFile]:
         yield from self.files.values()
         yield from self.durable_names.values()
         yield from (x.file for x in self.renamed)
 
-    def _apply_directory_changes(self, some: list[_DirectoryChange]) -> dict[str, _File]:
+    def _apply_directory_changes(self, some: list[_DirectoryChange]) -> dict[str, _InMemoryFile]:
         names = dict(self.durable_names)
         for x in some:
             if x.old is not None and names.get(x.old) is x.file:

@@ -64,13 +64,13 @@ from .file_names import (
     SYNCED,
     filter_segment_names,
     filter_snapshot_names,
-    filter_store_names,
+    filter_store_file_names,
     may_be_store_file,
-    parse_record_number,
-    segment_copy_name,
+    record_number_from_file_name,
     segment_name,
-    snapshot_draft_name,
     snapshot_name,
+    temporary_segment_name,
+    temporary_snapshot_name,
 )
 from .files import Files
 from .frames import (
@@ -80,8 +80,8 @@ from .frames import (
     decode_records,
     encode_frame,
     encode_frame_in_pieces,
-    find_frames_after,
     is_torn_write_of,
+    scan_for_valid_frames,
 )
 from .identity import (
     BLANK_SYNCED,
@@ -274,7 +274,7 @@ class Store:
     def write_snapshot(self, number: int, state: bytes) -> None:
         """Finish what :meth:`begin_snapshot` began. This touches no file that ``append`` and
         ``sync`` use, so it may run in another thread; but only one snapshot at a time."""
-        name, draft = snapshot_name(number), snapshot_draft_name(number)
+        name, draft = snapshot_name(number), temporary_snapshot_name(number)
         try:
             if name in self.files.names():
                 return  # a state after the same records is the same state
@@ -341,10 +341,14 @@ class Store:
 
     def _remove_obsolete_files(self, number: int, names: Collection[str]) -> None:
         """Remove temporary files, and the files that a snapshot replaces."""
-        needed = max(x for x in filter_segment_names(names) if parse_record_number(x) <= number + 1)
+        needed = max(
+            x for x in filter_segment_names(names) if record_number_from_file_name(x) <= number + 1
+        )
         superfluous = [x for x in filter_segment_names(names) if x < needed]
-        superfluous += [x for x in filter_snapshot_names(names) if parse_record_number(x) < number]
-        superfluous += filter_store_names(
+        superfluous += [
+            x for x in filter_snapshot_names(names) if record_number_from_file_name(x) < number
+        ]
+        superfluous += filter_store_file_names(
             [x for x in names if x.endswith((".draft", ".copy", ".new"))]
         )
         for name in superfluous:
@@ -360,7 +364,7 @@ class Store:
         synced = self._read_sync_marker(names)
         number, state = self._read_snapshot(names)
         log = filter_segment_names(names)
-        begin = [x for x in log if parse_record_number(x) <= number + 1]
+        begin = [x for x in log if record_number_from_file_name(x) <= number + 1]
         if not begin:
             raise Damaged(segment_name(number + 1), 0, "the segment is missing")
         log = log[log.index(begin[-1]) :]
@@ -378,7 +382,7 @@ class Store:
         if before.last < max(synced, number):
             raise Damaged(before.name, before.end, f"records up to {synced} are missing")
         self._segment = before
-        self._make_recovery_durable(number, log, content[: before.end])
+        self._sync_recovered_data(number, log, content[: before.end])
         first = before.last - len(records) + 1
         return Recovered(number, state, tuple(records[number + 1 - first :]))
 
@@ -407,7 +411,7 @@ class Store:
         """Return a segment with its records and its raw bytes; None if even its header is torn."""
         data = self.files.read(name)
         head = decode_frame_at(data, 0, SEGMENT)
-        first = parse_record_number(name)
+        first = record_number_from_file_name(name)
         if before is not None and first != before.last + 1:
             raise Damaged(before.name, before.end, f"records up to {first - 1} are missing")
         fits = before is None or (head is not None and head.before == before.checksum)
@@ -436,7 +440,7 @@ class Store:
             segment.end, segment.checksum = group.end, group.checksum
         return segment, records, data
 
-    def _make_recovery_durable(self, number: int, log: list[str], content: bytes) -> None:
+    def _sync_recovered_data(self, number: int, log: list[str], content: bytes) -> None:
         """Make exactly the recovered data durable, without any torn tail."""
         last = self._segment.name
         self.files.sync_names()  # before anything is removed that a new name makes superfluous
@@ -451,7 +455,7 @@ class Store:
         """Replace a segment with a fresh copy. If the disk has no room for both, overwrite it in
         place. That also makes the kernel write the bytes, but puts them at risk if the disk fails
         again."""
-        copy = segment_copy_name(parse_record_number(name))
+        copy = temporary_segment_name(record_number_from_file_name(name))
         try:
             if copy in self.files.names():
                 self._remove_if_store_file(copy)
@@ -481,7 +485,7 @@ def has_later_record_group(data: bytes, segment: _Segment) -> bool:
     numbers.
     """
     next_one = segment.last + 1
-    return any(x.number > next_one for x in find_frames_after(data, segment.end, GROUP))
+    return any(x.number > next_one for x in scan_for_valid_frames(data, segment.end, GROUP))
 
 
 assert SLOT_BYTES >= HEADER_BYTES

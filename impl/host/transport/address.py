@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from ...core import NodeId
 
-__all__ = ["Address", "format_server_name", "parse_peers", "parse_server_name"]
+__all__ = ["Address", "format_server_name", "parse_peer_addresses", "parse_server_name"]
 
 
 class Address(Struct, frozen=True):
@@ -33,7 +33,7 @@ def parse_server_name(name: str) -> NodeId:
     return int(name[1:]) - 1
 
 
-def parse_peers(peers: Iterable[str]) -> tuple[Address, ...]:
+def parse_peer_addresses(peers: Iterable[str]) -> tuple[Address, ...]:
     """Return the addresses of all servers in order, given ``NAME=HOST:PORT`` for each. **Errors**
     ValueError."""
     found: dict[NodeId, Address] = {}

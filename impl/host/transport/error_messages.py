@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 import ssl
 
-__all__ = ["describe_error"]
+__all__ = ["describe_connection_error"]
 
 ALERT = "_ALERT_"
 """Marks the OpenSSL errors that are alerts from the peer (RFC 8446, section 6.2)."""
@@ -23,7 +23,7 @@ MOST_CHARACTERS = 500
 """The length at which a message is cut; a frame could carry a megabyte of text."""
 
 
-def describe_error(error: BaseException) -> str:
+def describe_connection_error(error: BaseException) -> str:
     """Describe an error in one line. The text may come from the peer, so control characters are
     replaced: it must not forge a log line or affect a terminal."""
     text = _translate_error(error)[:MOST_CHARACTERS]

@@ -10,13 +10,13 @@ from .cluster_identity import ClusterIdentity
 from .frames import Beat, Hello, MalformedFrame, encode_frame, read_length_prefixed
 from .security import TlsContexts, get_peer_dns_names
 
-__all__ = ["authenticate_peer", "echo_heartbeat", "read_first_payload"]
+__all__ = ["authenticate_peer", "echo_heartbeat", "read_first_frame_payload"]
 
 FIRST_FRAME_S = 5.0
 """How long a peer may take to send its first frame."""
 
 
-async def read_first_payload(reader: StreamReader) -> bytes | None:
+async def read_first_frame_payload(reader: StreamReader) -> bytes | None:
     """Read the payload of a connection's first frame; None if the peer closed it before.
 
     **Errors** MalformedFrame, OSError.

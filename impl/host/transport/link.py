@@ -29,7 +29,7 @@ from msgspec import Struct
 from ...core import NodeId
 from .address import Address, format_server_name
 from .cluster_identity import ClusterIdentity
-from .error_messages import describe_error
+from .error_messages import describe_connection_error
 from .frames import (
     VERSION,
     Beat,
@@ -119,7 +119,7 @@ class Link:
                     self.connected = False
                     await close_stream(writer)
             except (OSError, MalformedFrame) as error:
-                why = describe_error(error)
+                why = describe_connection_error(error)
                 if isinstance(error, (PeerRefused, ssl.SSLError, MalformedFrame)):
                     most = REFUSED_DELAY_S
             if why != self.failure:

@@ -10,7 +10,7 @@ import socket
 from asyncio import StreamReader, StreamWriter
 from collections.abc import Awaitable, Callable, Sequence
 
-from .error_messages import describe_error
+from .error_messages import describe_connection_error
 from .frames import MalformedFrame
 from .rate_limited_log import RateLimitedLog
 from .security import TlsContexts
@@ -82,7 +82,8 @@ class Listener:
             if error.errno in GONE:
                 return
             self.complaints.warn(
-                "accept", f"{self.name} cannot accept connections: {describe_error(error)}"
+                "accept",
+                f"{self.name} cannot accept connections: {describe_connection_error(error)}",
             )
             self.pause_accepting()
             self.loop.call_later(REST_S, self.resume_accepting)
@@ -115,5 +116,5 @@ class Listener:
             await close_stream(writer)
 
     def log_connection_error(self, host: str, error: Exception) -> None:
-        why = describe_error(error)
+        why = describe_connection_error(error)
         self.complaints.warn(host, f"{self.name} closes the connection from {host}: {why}")

@@ -177,7 +177,7 @@ class Dialer:
         """Resolve the name; if that fails, return the addresses that it had before."""
         with contextlib.suppress(socket.gaierror):
             return _resolve_addresses(self.at, socket.AI_NUMERICHOST)
-        self.take_resolver_answer()
+        self.store_dns_result()
         if self.asked is None:
             loop = asyncio.get_running_loop()
             self.asked = loop.create_future()
@@ -186,12 +186,12 @@ class Dialer:
                 target=_resolve_in_thread, args=(self.at, loop, self.asked), daemon=True
             ).start()
         await asyncio.wait({self.asked}, timeout=LOOK_UP_AGAIN_S if self.known else LOOK_UP_S)
-        why = self.take_resolver_answer()
+        why = self.store_dns_result()
         if not self.known:
             raise OSError(f"{self.at}: {why}")
         return self.known
 
-    def take_resolver_answer(self) -> str:
+    def store_dns_result(self) -> str:
         """Store the resolver's answer and return "", or return why there is no answer."""
         if self.asked is None or not self.asked.done():
             return "the resolver does not answer"

@@ -12,7 +12,7 @@ import ssl
 from contextlib import suppress
 from typing import Any, cast
 
-__all__ = ["TlsTransport", "get_plain_transport"]
+__all__ = ["TlsTransport", "get_underlying_tcp_transport"]
 
 RECORD_BYTES = 1 << 14
 """The maximum size of a TLS record (RFC 8446, section 5.1), so one read consumes a whole record."""
@@ -158,7 +158,7 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
             self.plain.resume_reading()
 
 
-def get_plain_transport(transport: asyncio.WriteTransport) -> asyncio.WriteTransport:
+def get_underlying_tcp_transport(transport: asyncio.WriteTransport) -> asyncio.WriteTransport:
     """Return the transport below TLS, if there is one. It has the same write buffer, and is
     cheaper to ask."""
     return transport.plain if isinstance(transport, TlsTransport) else transport

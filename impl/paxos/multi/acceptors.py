@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ...core import NodeId, Send
-from .learners import learn_from_leader
+from .learners import learn_slots_chosen_by_leader
 from .messages import Accept, Accepted, Chosen, Entry, Prepare, Promise, Slot, Vote
 from .promises import abandon_own_lower_ballot, refuse_lower_ballot
 from .server import Effects, Server, election_timer
@@ -25,7 +25,7 @@ def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
     s, effects = abandon_own_lower_ballot(s, m.ballot)
     s = replace(s, durable=replace(s.durable, promised=m.ballot))
     promise = Promise(
-        m.ballot, s.last_executed, list_chosen_entries_since(s, m.start), s.durable.votes
+        m.ballot, s.last_executed_slot, list_chosen_entries_since(s, m.start), s.durable.votes
     )
     return s, (*effects, election_timer(s), Send(sender, promise))
 
@@ -37,16 +37,16 @@ def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
     s, effects = abandon_own_lower_ballot(s, m.ballot)
     s = replace(s, leader=m.ballot.leader)
     effects = (*effects, election_timer(s))
-    if m.slot <= s.last_executed:
+    if m.slot <= s.last_executed_slot:
         decided = list_chosen_entries_since(s, m.slot)
-        told = (Send(sender, Chosen(m.slot, decided, s.last_executed)),) if decided else ()
+        told = (Send(sender, Chosen(m.slot, decided, s.last_executed_slot)),) if decided else ()
         return s, (*effects, *told)
     votes = dict(s.durable.votes)
     votes[m.slot] = Vote(m.ballot, m.entry)
     s = replace(
         s, durable=replace(s.durable, promised=m.ballot, votes=tuple(sorted(votes.items())))
     )
-    s = learn_from_leader(s, m.ballot, m.through)
+    s = learn_slots_chosen_by_leader(s, m.ballot, m.through)
     return s, (*effects, Send(sender, Accepted(m.ballot, m.slot)))
 
 

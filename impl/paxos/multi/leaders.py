@@ -36,8 +36,8 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
     if s.is_leader:
         return s, (election_timer(s),)
     s, effects = step_down(s)
-    if s.me not in s.group_for_slot(s.last_executed + 1):
-        ask = tuple(Send(to, Missing(s.last_executed + 1)) for to in s.other_members)
+    if s.me not in s.acceptors_for_slot(s.last_executed_slot + 1):
+        ask = tuple(Send(to, Missing(s.last_executed_slot + 1)) for to in s.other_members)
         return s, (*effects, election_timer(s), *ask)
     promised = s.durable.promised
     above = max(s.durable.round, s.seen, 0 if promised is None else promised.round)
@@ -48,7 +48,7 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
         leader=None,
         leading=LeaderState(ballot),
     )
-    asked = tuple(Send(to, Prepare(ballot, s.last_executed + 1)) for to in s.all_members)
+    asked = tuple(Send(to, Prepare(ballot, s.last_executed_slot + 1)) for to in s.all_members)
     return s, (*effects, election_timer(s), heartbeat_timer(s), *asked)
 
 
@@ -57,7 +57,7 @@ def send_prepare_to_new_members(before: Server, s: Server) -> Effects:
     if s.leading is None:
         return ()
     new = [n for n in s.all_members if n not in before.all_members]
-    return tuple(Send(to, Prepare(s.leading.ballot, s.last_executed + 1)) for to in new)
+    return tuple(Send(to, Prepare(s.leading.ballot, s.last_executed_slot + 1)) for to in new)
 
 
 def on_refused(s: Server, m: Refused) -> tuple[Server, Effects]:
@@ -91,28 +91,30 @@ def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
     leading = s.leading
     if leading is None:
         return s, ()
-    if leading.overtaken or s.me not in s.group_for_slot(s.last_executed + 1):
+    if leading.overtaken or s.me not in s.acceptors_for_slot(s.last_executed_slot + 1):
         return step_down(s)
     effects: list[Send[Accept]] = []
     reported = dict(leading.reported)
     last = max(reported, default=0)
     proposals, waiting = list(leading.proposals), list(leading.waiting)
-    for slot in range(s.last_executed + len(proposals) + 1, s.last_executed + s.options.window + 1):
+    for slot in range(
+        s.last_executed_slot + len(proposals) + 1, s.last_executed_slot + s.options.window + 1
+    ):
         if not s.is_quorum(slot, leading.promised_by):
             break
-        entry = choose_entry_for_slot(reported, last, slot, waiting)
+        entry = choose_entry_to_propose(reported, last, slot, waiting)
         if entry is None:
             break
         proposals.append(Proposal(entry))
-        accept = Accept(leading.ballot, slot, entry, s.last_executed)
-        effects += [Send(to, accept) for to in s.group_for_slot(slot)]
+        accept = Accept(leading.ballot, slot, entry, s.last_executed_slot)
+        effects += [Send(to, accept) for to in s.acceptors_for_slot(slot)]
     if not effects:
         return s, ()
     leading = replace(leading, proposals=tuple(proposals), waiting=tuple(waiting))
     return replace(s, leading=leading), tuple(effects)
 
 
-def choose_entry_for_slot(
+def choose_entry_to_propose(
     reported: dict[Slot, Vote], last: Slot, slot: Slot, waiting: list[Entry]
 ) -> Entry | None:
     """Choose the entry to propose in a slot.
@@ -133,18 +135,18 @@ def on_heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
     leading = s.leading
     if leading is None:
         return s, ()
-    prepare = Prepare(leading.ballot, s.last_executed + 1)
+    prepare = Prepare(leading.ballot, s.last_executed_slot + 1)
     again: list[Send[Prepare | Heartbeat | Accept]] = [
         Send(to, prepare) for to in s.all_members if to not in leading.promised_by
     ]
     if s.is_leader:
         again += build_heartbeats(s, leading.ballot)
-    for slot, proposal in enumerate(leading.proposals, s.last_executed + 1):
-        accept = Accept(leading.ballot, slot, proposal.entry, s.last_executed)
-        again += [Send(to, accept) for to in s.group_for_slot(slot) if to not in proposal.votes]
+    for slot, proposal in enumerate(leading.proposals, s.last_executed_slot + 1):
+        accept = Accept(leading.ballot, slot, proposal.entry, s.last_executed_slot)
+        again += [Send(to, accept) for to in s.acceptors_for_slot(slot) if to not in proposal.votes]
     return s, (heartbeat_timer(s), *again)
 
 
 def build_heartbeats(s: Server, ballot: Ballot) -> tuple[Send[Heartbeat], ...]:
     """Build heartbeats, which show that the leader is alive and how far the log is decided."""
-    return tuple(Send(to, Heartbeat(ballot, s.last_executed)) for to in s.other_members)
+    return tuple(Send(to, Heartbeat(ballot, s.last_executed_slot)) for to in s.other_members)

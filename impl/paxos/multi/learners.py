@@ -11,11 +11,11 @@ from ..ballot import Ballot
 from .leaders import step_down
 from .messages import Chosen, Entry, Heartbeat, Install, Missing, Slot
 from .promises import abandon_own_lower_ballot, refuse_lower_ballot
-from .server import Effects, Server, append_chosen, election_timer
+from .server import Effects, Server, append_chosen_entry, election_timer
 
 __all__ = [
     "learn",
-    "learn_from_leader",
+    "learn_slots_chosen_by_leader",
     "on_chosen",
     "on_heartbeat",
     "on_install_snapshot",
@@ -30,9 +30,9 @@ def learn(s: Server, start: Slot, entries: Iterable[Entry]) -> Server:
     its proposals up to a slot would no longer be the chosen ones.
     """
     for slot, entry in enumerate(entries, start):
-        if slot > s.last_executed + 1:
+        if slot > s.last_executed_slot + 1:
             break  # there is a gap
-        if slot == s.last_executed + 1:
+        if slot == s.last_executed_slot + 1:
             s = execute_next_slot(s, entry)
     return s
 
@@ -45,18 +45,20 @@ def execute_next_slot(s: Server, entry: Entry) -> Server:
         leading = replace(
             leading,
             proposals=leading.proposals[1:],
-            reported=tuple((at, vote) for at, vote in leading.reported if at > s.last_executed + 1),
+            reported=tuple(
+                (at, vote) for at, vote in leading.reported if at > s.last_executed_slot + 1
+            ),
             overtaken=leading.overtaken or any(p.entry != entry for p in mine),
         )
-    return append_chosen(replace(s, leading=leading), entry)
+    return append_chosen_entry(replace(s, leading=leading), entry)
 
 
-def learn_from_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
+def learn_slots_chosen_by_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
     """Learn from a leader's report that its proposals up to slot ``through`` are chosen. A server
     that voted for them in that ballot knows the entries."""
     votes = dict(s.durable.votes)
-    while s.last_executed < through:
-        vote = votes.get(s.last_executed + 1)
+    while s.last_executed_slot < through:
+        vote = votes.get(s.last_executed_slot + 1)
         if vote is None or vote.ballot != ballot:
             break
         s = execute_next_slot(s, vote.entry)
@@ -68,8 +70,12 @@ def on_heartbeat(s: Server, sender: NodeId, m: Heartbeat) -> tuple[Server, Effec
     if refused := refuse_lower_ballot(s, sender, m.ballot):
         return s, refused
     s, effects = abandon_own_lower_ballot(s, m.ballot)
-    s = learn_from_leader(replace(s, leader=m.ballot.leader), m.ballot, m.through)
-    ask = (Send(sender, Missing(s.last_executed + 1)),) if s.last_executed < m.through else ()
+    s = learn_slots_chosen_by_leader(replace(s, leader=m.ballot.leader), m.ballot, m.through)
+    ask = (
+        (Send(sender, Missing(s.last_executed_slot + 1)),)
+        if s.last_executed_slot < m.through
+        else ()
+    )
     return s, (*effects, election_timer(s), *ask)
 
 
@@ -81,21 +87,21 @@ def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[S
     entries = s.durable.chosen[behind : behind + s.options.most_entries]
     if not entries:
         return s, ()
-    return s, (Send(sender, Chosen(m.start, entries, s.last_executed)),)
+    return s, (Send(sender, Chosen(m.start, entries, s.last_executed_slot)),)
 
 
 def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:
     """Learn the chosen entries, and ask for more if there are more."""
     after = learn(s, m.start, m.entries)
-    if s.last_executed < after.last_executed < m.through:
-        return after, (Send(sender, Missing(after.last_executed + 1)),)
+    if s.last_executed_slot < after.last_executed_slot < m.through:
+        return after, (Send(sender, Missing(after.last_executed_slot + 1)),)
     return after, ()
 
 
 def on_install_snapshot(s: Server, m: Install) -> tuple[Server, Effects]:
     """Install a snapshot, and continue after its last slot."""
     snapshot = m.snapshot
-    if snapshot.through <= s.last_executed:
+    if snapshot.through <= s.last_executed_slot:
         return s, ()
     s, effects = step_down(s)
     votes = tuple((at, vote) for at, vote in s.durable.votes if at > snapshot.through)

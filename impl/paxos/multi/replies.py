@@ -23,12 +23,12 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
         return s, ()
     s = learn(s, m.through - len(m.chosen) + 1, m.chosen)
     leading = s.leading
-    if s.last_executed < m.through or leading is None:
-        return s, (Send(sender, Missing(s.last_executed + 1)),)
+    if s.last_executed_slot < m.through or leading is None:
+        return s, (Send(sender, Missing(s.last_executed_slot + 1)),)
     reported = dict(leading.reported)
     for slot, vote in m.votes:
         known = reported.get(slot)
-        if slot > s.last_executed + len(leading.proposals) and (
+        if slot > s.last_executed_slot + len(leading.proposals) and (
             known is None or vote.ballot > known.ballot
         ):
             reported[slot] = vote
@@ -46,7 +46,7 @@ def on_accepted(s: Server, sender: NodeId, m: Accepted) -> tuple[Server, Effects
     leading = s.leading
     if leading is None or leading.ballot != m.ballot:
         return s, ()
-    place = m.slot - s.last_executed - 1
+    place = m.slot - s.last_executed_slot - 1
     if not 0 <= place < len(leading.proposals):
         return s, ()
     proposals = list(leading.proposals)
@@ -54,7 +54,7 @@ def on_accepted(s: Server, sender: NodeId, m: Accepted) -> tuple[Server, Effects
     s = replace(s, leading=replace(leading, proposals=tuple(proposals)))
     while s.leading is not None and s.leading.proposals:
         first = s.leading.proposals[0]
-        if not s.is_quorum(s.last_executed + 1, first.votes):
+        if not s.is_quorum(s.last_executed_slot + 1, first.votes):
             break
         s = execute_next_slot(s, first.entry)
     return s, ()

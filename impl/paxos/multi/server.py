@@ -17,9 +17,7 @@ __all__ = [
     "Durable",
     "Effect",
     "Effects",
-    "Executed",
     "Input",
-    "Installed",
     "LeaderState",
     "Options",
     "Proposal",
@@ -27,13 +25,15 @@ __all__ = [
     "Record",
     "Rejected",
     "Server",
+    "SlotChosen",
+    "SnapshotInstalled",
     "Timer",
-    "append_chosen",
+    "append_chosen_entry",
     "apply_record",
-    "compute_groups_after_slot",
+    "compute_acceptor_sets_after_slot",
     "election_timer",
-    "empty_disk",
     "heartbeat_timer",
+    "initial_durable_state",
     "recover",
 ]
 
@@ -95,7 +95,7 @@ class Record(Struct, frozen=True):
     votes: tuple[tuple[Slot, Vote], ...] = ()
 
 
-def empty_disk(members: tuple[NodeId, ...]) -> Durable:
+def initial_durable_state(members: tuple[NodeId, ...]) -> Durable:
     """Return the disk of a server that has never run. ``members`` are the group's founders, even
     for a server that joins later."""
     return Durable(Snapshot(0, ((1, members),)))
@@ -155,17 +155,17 @@ class Server(Struct, frozen=True):
     seen: int = 0
 
     @property
-    def last_executed(self) -> Slot:
+    def last_executed_slot(self) -> Slot:
         """The last slot up to which all entries are known to be chosen."""
         return self.durable.snapshot.through + len(self.durable.chosen)
 
-    def group_for_slot(self, slot: Slot) -> tuple[NodeId, ...]:
+    def acceptors_for_slot(self, slot: Slot) -> tuple[NodeId, ...]:
         """Return the group that decides a slot, at most ``window`` above the last executed one."""
         return next(members for start, members in reversed(self.groups) if start <= slot)
 
     def is_quorum(self, slot: Slot, servers: frozenset[NodeId]) -> bool:
         """Whether these servers are a quorum for the slot: a majority of its group."""
-        group = self.group_for_slot(slot)
+        group = self.acceptors_for_slot(slot)
         return 2 * sum(n in servers for n in group) > len(group)
 
     @property
@@ -181,7 +181,7 @@ class Server(Struct, frozen=True):
     def is_leader(self) -> bool:
         """Whether a quorum for the next slot has promised its ballot."""
         return self.leading is not None and self.is_quorum(
-            self.last_executed + 1, self.leading.promised_by
+            self.last_executed_slot + 1, self.leading.promised_by
         )
 
 
@@ -205,14 +205,14 @@ class Compact(Struct, frozen=True):
     state: bytes
 
 
-class Executed(Struct, frozen=True):
+class SlotChosen(Struct, frozen=True):
     """The entry of this slot is chosen, and so are those of all lower ones: execute it."""
 
     slot: Slot
     entry: Entry
 
 
-class Installed(Struct, frozen=True):
+class SnapshotInstalled(Struct, frozen=True):
     """Replace the application's state by that of the snapshot."""
 
     snapshot: Snapshot
@@ -230,8 +230,8 @@ Effect = (
     Persist[Record]
     | Send[Message]
     | SetTimer[Timer]
-    | Deliver[Executed]
-    | Deliver[Installed]
+    | Deliver[SlotChosen]
+    | Deliver[SnapshotInstalled]
     | Deliver[Rejected]
 )
 Effects = tuple[Effect, ...]
@@ -244,27 +244,31 @@ def recover(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effect
     s = Server(me, options, replace(disk, chosen=()), snapshot.groups)
     effects: list[Effect] = []
     if snapshot.through:
-        effects.append(Deliver(Installed(snapshot)))
+        effects.append(Deliver(SnapshotInstalled(snapshot)))
     for entry in disk.chosen:
-        s = append_chosen(s, entry)
-        effects.append(Deliver(Executed(s.last_executed, entry)))
+        s = append_chosen_entry(s, entry)
+        effects.append(Deliver(SlotChosen(s.last_executed_slot, entry)))
     return replace(s, durable=disk), (*effects, election_timer(s))
 
 
-def append_chosen(s: Server, entry: Entry) -> Server:
+def append_chosen_entry(s: Server, entry: Entry) -> Server:
     """Record the next slot as executed: forget its vote, and apply any change of the group."""
-    slot = s.last_executed + 1
+    slot = s.last_executed_slot + 1
     durable = replace(
         s.durable,
         chosen=(*s.durable.chosen, entry),
         votes=tuple((at, vote) for at, vote in s.durable.votes if at != slot),
     )
     return replace(
-        s, durable=durable, groups=compute_groups_after_slot(s.groups, slot, entry, s.options)
+        s,
+        durable=durable,
+        groups=compute_acceptor_sets_after_slot(s.groups, slot, entry, s.options),
     )
 
 
-def compute_groups_after_slot(groups: Groups, slot: Slot, entry: Entry, options: Options) -> Groups:
+def compute_acceptor_sets_after_slot(
+    groups: Groups, slot: Slot, entry: Entry, options: Options
+) -> Groups:
     """Return the groups known after a slot is executed, starting with that of the next slot."""
     if isinstance(entry, Reconfigure):
         groups += ((slot + options.window, entry.members),)

@@ -43,14 +43,14 @@ from .server import (
     Change,
     Compact,
     Effects,
-    Executed,
     Input,
-    Installed,
     Propose,
     Record,
     Server,
+    SlotChosen,
+    SnapshotInstalled,
     Timer,
-    compute_groups_after_slot,
+    compute_acceptor_sets_after_slot,
     election_timer,
 )
 
@@ -61,11 +61,11 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
     """Handle one input. The effects are ordered: persist, then send, then execute."""
     after, effects = handle_input(s, given)
     after, proposed = propose_in_free_slots(after)
-    news = announce_decisions(s, after) if not proposed else ()
+    news = announce_chosen_slots(s, after) if not proposed else ()
     effects = (*effects, *send_prepare_to_new_members(s, after), *proposed, *news)
     if s.leading is not None and after.leading is None:
         effects = (election_timer(after), *effects)  # it waits for another leader now
-    return after, (*persist_changes(s, after), *effects, *deliver_decisions(s, after))
+    return after, (*build_persist_effects(s, after), *effects, *deliver_chosen_entries(s, after))
 
 
 def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
@@ -114,47 +114,52 @@ def compact(s: Server, given: Compact) -> Server:
     """Replace the entries up to a slot with a snapshot, but never beyond the executed ones."""
     old = s.durable.snapshot
     entries = s.durable.chosen[: given.through - old.through]
-    if not old.through < given.through <= s.last_executed:
+    if not old.through < given.through <= s.last_executed_slot:
         return s
     groups = old.groups
     for slot, entry in enumerate(entries, old.through + 1):
-        groups = compute_groups_after_slot(groups, slot, entry, s.options)
+        groups = compute_acceptor_sets_after_slot(groups, slot, entry, s.options)
     snapshot = Snapshot(given.through, groups, given.state)
     chosen = s.durable.chosen[len(entries) :]
     return replace(s, durable=replace(s.durable, snapshot=snapshot, chosen=chosen))
 
 
-def announce_decisions(before: Server, s: Server) -> Effects:
+def announce_chosen_slots(before: Server, s: Server) -> Effects:
     """Send heartbeats when more slots have been decided, unless a proposal already says so."""
-    if s.leading is None or s.last_executed == before.last_executed or not s.is_leader:
+    if s.leading is None or s.last_executed_slot == before.last_executed_slot or not s.is_leader:
         return ()
     return build_heartbeats(s, s.leading.ballot)
 
 
-def persist_changes(before: Server, after: Server) -> Effects:
+def build_persist_effects(before: Server, after: Server) -> Effects:
     """Return one record with the step's changes to the state that must survive a crash."""
     old, new = before.durable, after.durable
     if old == new:
         return ()
     snapshot = None if old.snapshot == new.snapshot else new.snapshot
-    behind = max(before.last_executed, new.snapshot.through) - new.snapshot.through
+    behind = max(before.last_executed_slot, new.snapshot.through) - new.snapshot.through
     votes = tuple(x for x in new.votes if x not in old.votes)
     return (
         Persist(
             Record(
-                new.round, new.promised, after.last_executed, snapshot, new.chosen[behind:], votes
+                new.round,
+                new.promised,
+                after.last_executed_slot,
+                snapshot,
+                new.chosen[behind:],
+                votes,
             )
         ),
     )
 
 
-def deliver_decisions(before: Server, after: Server) -> Effects:
+def deliver_chosen_entries(before: Server, after: Server) -> Effects:
     """Deliver the newly decided entries in order, after a snapshot if one was installed."""
     snapshot = after.durable.snapshot
-    base = before.last_executed
+    base = before.last_executed_slot
     installed: Effects = ()
     if snapshot.through > base:
         base = snapshot.through
-        installed = (Deliver(Installed(snapshot)),)
+        installed = (Deliver(SnapshotInstalled(snapshot)),)
     entries = after.durable.chosen[base - snapshot.through :]
-    return (*installed, *(Deliver(Executed(n, e)) for n, e in enumerate(entries, base + 1)))
+    return (*installed, *(Deliver(SlotChosen(n, e)) for n, e in enumerate(entries, base + 1)))

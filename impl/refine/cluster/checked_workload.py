@@ -38,7 +38,7 @@ class ClientRequest:
     request: dict[str, Any]
     event: dict[str, Any]
 
-    def completion_event(self, status: int, answer: Any) -> dict[str, Any]:
+    def to_history_completion_event(self, status: int, answer: Any) -> dict[str, Any]:
         """Return the completion event. With ``status`` 0 or 503 the outcome is unknown. **Errors**
         ConsistencyViolation."""
         event, kind = self.event | {"type": "ok"}, self.event["f"]
@@ -63,7 +63,7 @@ class LinearizableWorkload:
         self.acknowledged: set[str] = set()
         self.asked = self.done = 0
 
-    def invoke(self) -> ClientRequest:
+    def generate_request(self) -> ClientRequest:
         """Generate the next request. Call this before sending it."""
         self.asked = number = self.asked + 1
         key, kind = (
@@ -89,7 +89,7 @@ class LinearizableWorkload:
 
     def record_response(self, asked: ClientRequest, status: int, answer: Any) -> None:
         """Record a response. **Errors** ConsistencyViolation."""
-        event, kind = asked.completion_event(status, answer), asked.event["f"]
+        event, kind = asked.to_history_completion_event(status, answer), asked.event["f"]
         self.done += status == 200
         if kind == "once":
             self.acknowledged |= {event["key"]} if status == 200 else set()
@@ -113,7 +113,7 @@ class LinearizableWorkload:
         if not (result := check_history(self.events)):
             raise ConsistencyViolation(str(result))
 
-    def check_watch(self, parts: Iterable[Any], everything: Any | None) -> None:
+    def check_watch_events(self, parts: Iterable[Any], everything: Any | None) -> None:
         """Check what a watch of all keys received. If ``everything`` is given, the watch lasted to
         the end, unless it reports being cancelled. **Errors** ConsistencyViolation."""
         last: dict[str, tuple[int, int]] = {}

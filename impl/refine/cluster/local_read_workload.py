@@ -31,7 +31,7 @@ class LocalReadWorkload:
         self.events: list[dict[str, Any]] = []
         self.clients: dict[Hashable, int] = {}
 
-    def invoke(self, connection: Hashable) -> ClientRequest:
+    def generate_request(self, connection: Hashable) -> ClientRequest:
         """Generate the next request on a connection, which has only one in flight."""
         number, key = len(self.events) + 1, self.chance.choice(KEYS)
         event = {"process": self.clients.setdefault(connection, number), "key": key}
@@ -47,7 +47,7 @@ class LocalReadWorkload:
     def record_response(self, asked: ClientRequest, status: int, answer: Any) -> None:
         """Record a response. After a write with an unknown outcome, the connection continues as a
         new client. **Errors** ConsistencyViolation."""
-        event = asked.completion_event(status, answer)
+        event = asked.to_history_completion_event(status, answer)
         if event["type"] == "info":
             self.clients = {c: n for c, n in self.clients.items() if n != event["process"]}
         self.events.append(event)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-__all__ = ["COMMANDS", "Line", "make_line"]
+__all__ = ["COMMANDS", "Line", "make_log_line"]
 
 Line = dict[str, Any]
 
@@ -12,5 +12,5 @@ COMMANDS = 61
 """The number of commands that a log distinguishes, by their checksums."""
 
 
-def make_line(step: str, **arguments: object) -> Line:
+def make_log_line(step: str, **arguments: object) -> Line:
     return {"step": step, "with": arguments, "state": {}}

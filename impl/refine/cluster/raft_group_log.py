@@ -10,17 +10,17 @@ from __future__ import annotations
 from collections import Counter, deque
 from collections.abc import Iterator, Mapping, Sequence
 
-from ...cluster.trace import Asked, CoreSummary, Event, Fed, Loaded, Ran, Step, Told
+from ...cluster.trace import Asked, Event, Fed, Loaded, RaftStateSummary, Ran, Step, Told
 from ...core import NodeId
 from ...host.transport.address import format_server_name
 from ...raft import messages as said
 from ...raft.configuration import Configuration
 from ...raft.log import Entry
 from ...raft.server import Role, Timer
-from .log_lines import COMMANDS, Line, make_line
-from .read_log import ReadLogWriter
+from .log_lines import COMMANDS, Line, make_log_line
+from .read_log import ReadTraceConverter
 
-__all__ = ["build_group_log"]
+__all__ = ["convert_group_trace_to_log"]
 
 HANDLERS = {
     said.RequestVote: "handle_request_vote",
@@ -40,13 +40,13 @@ NETWORKS = {
 }
 
 
-def build_group_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
+def convert_group_trace_to_log(steps: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
     """Return the log's header and lines. Time is logged only if some server uses leases."""
     every = [x for some in steps.values() for x in some if isinstance(x, Step)]
     founders = max(x.founders or () for x in every)
     lease, timeout = max(x.ticks or (0, 0) for x in every)
-    writer = GroupLogWriter(timed=lease > 0)
-    lines = [y for node, x in sort_causally(steps) for y in writer.event_lines(node, x)]
+    writer = GroupTraceConverter(timed=lease > 0)
+    lines = [y for node, x in sort_causally(steps) for y in writer.log_lines_for_event(node, x)]
     horizon = max(writer.reads.clock.values(), default=0)
     servers = {*steps, *founders, *(to for x in every for to, _ in x.sent)}
     members: list[object] = [f"{v}:{n + 1}" for voters, v in writer.voters.items() for n in voters]
@@ -72,7 +72,11 @@ def sort_causally(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[Nod
     No event waits for a message that is never sent, and if all servers wait for each other, one
     proceeds anyway. Validation then rejects those lines.
     """
-    left = {node: deque(pair_with_sent_items(node, some)) for node, some in steps.items() if some}
+    left = {
+        node: deque(pair_events_with_sent_messages(node, some))
+        for node, some in steps.items()
+        if some
+    }
     unsent = {m for some in left.values() for _, sent in some for m in sent}
     while left:
         ready = [n for n, q in left.items() if find_causal_predecessor(n, q[0][0]) not in unsent]
@@ -84,7 +88,7 @@ def sort_causally(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[Nod
                 del left[node]
 
 
-def pair_with_sent_items(
+def pair_events_with_sent_messages(
     node: NodeId, events: Sequence[Event]
 ) -> Iterator[tuple[Event, list[object]]]:
     """Pair each event with what it sends, for which other events may wait."""
@@ -108,7 +112,7 @@ def find_causal_predecessor(node: NodeId, x: Event) -> object:
     return x.took[1:] if isinstance(x, Step) and x.took is not None else None
 
 
-class GroupLogWriter:
+class GroupTraceConverter:
     """Converts trace events into log lines.
 
     In the specification a configuration is a value, and one that changes only learners is an
@@ -116,19 +120,19 @@ class GroupLogWriter:
     """
 
     def __init__(self, *, timed: bool) -> None:
-        self.timed, self.reads = timed, ReadLogWriter()
+        self.timed, self.reads = timed, ReadTraceConverter()
         self.voters: dict[tuple[NodeId, ...], int] = {}
         self.changes: dict[tuple[int, int], int] = {}
         self.match: Counter[tuple[NodeId, int]] = Counter()
-        self.known: dict[NodeId, CoreSummary] = {}
+        self.known: dict[NodeId, RaftStateSummary] = {}
 
-    def format_entry(self, index: int, entry: Entry) -> Line:
+    def entry_to_json(self, index: int, entry: Entry) -> Line:
         number = self.changes.get((index, entry.term), 1)
         if isinstance(entry.payload, bytes):
             number = 2 + int.from_bytes(entry.payload) % (COMMANDS - 1)
         return {"term": f"t{entry.term}", "value": f"v{number}"}
 
-    def format_message(self, sender: NodeId, to: NodeId, m: said.Message) -> Line:
+    def message_to_json(self, sender: NodeId, to: NodeId, m: said.Message) -> Line:
         found: Line = {
             "is": type(m).__name__,
             "source": format_server_name(sender),
@@ -146,7 +150,7 @@ class GroupLogWriter:
             case said.VoteReply():
                 return found | {"is": "Vote", "granted": m.granted}
             case said.AppendEntries():
-                entry = self.format_entry(m.prev_index + 1, *m.entries) if m.entries else None
+                entry = self.entry_to_json(m.prev_index + 1, *m.entries) if m.entries else None
                 before = {"prev_index": m.prev_index, "prev_term": f"t{m.prev_term}"}
                 return found | before | {"entry": entry, "commit": m.commit}
             case said.AppendReply():
@@ -156,27 +160,27 @@ class GroupLogWriter:
             case said.TimeoutNow():
                 return found
 
-    def event_lines(self, node: NodeId, x: Event) -> Iterator[Line]:
+    def log_lines_for_event(self, node: NodeId, x: Event) -> Iterator[Line]:
         s = format_server_name(node)
         match x:
             case Step():
                 if x.founders is not None:
-                    self.reads.record_start(node, x.now)
+                    self.reads.record_replica_start(node, x.now)
                 elif self.timed:
                     yield from self.reads.emit_clock_tick_lines(node, x.now)
-                yield from self.step_lines(node, x)
+                yield from self.log_lines_for_step(node, x)
             case Fed():
-                v = self.format_entry(x.index, x.entry)["value"]
-                yield make_line("execute", s=s, v=v) | {"state": {"executed_to": {s: x.index}}}
+                v = self.entry_to_json(x.index, x.entry)["value"]
+                yield make_log_line("execute", s=s, v=v) | {"state": {"executed_to": {s: x.index}}}
             case Loaded():
-                yield make_line("restore", s=s, n=x.index)
+                yield make_log_line("restore", s=s, n=x.index)
             case Ran():
                 pass  # it belongs to the session log
             case _:
                 yield from self.reads.emit_read_event_lines(node, x)
 
-    def step_lines(self, node: NodeId, x: Step) -> list[Line]:
-        s, old, new = format_server_name(node), self.known.get(node, CoreSummary()), x.after
+    def log_lines_for_step(self, node: NodeId, x: Step) -> list[Line]:
+        s, old, new = format_server_name(node), self.known.get(node, RaftStateSummary()), x.after
         self.known[node] = new
         state: Line = {
             "term": f"t{new.term}",
@@ -186,63 +190,70 @@ class GroupLogWriter:
             "snapshot": new.snapshot,
         }
         if x.founders is None:
-            lines = [*self.emit_input_lines(node, old, x), *self.emit_follow_up_lines(node, old, x)]
-            lines += self.reads.step_lines(node, old, x)
+            lines = [
+                *self.log_lines_for_step_input(node, old, x),
+                *self.log_lines_for_reactions(node, old, x),
+            ]
+            lines += self.reads.log_lines_for_step(node, old, x)
             if not lines and new == old:
                 return []
         else:
-            lines = [make_line("lose_tail", s=s, n=new.last)] if new.last < old.last else []
-            lines.append(make_line("restart", node=s))
-            lines += [make_line("load_snapshot", s=s)] if new.snapshot else []
+            lines = [make_log_line("lose_tail", s=s, n=new.last)] if new.last < old.last else []
+            lines.append(make_log_line("restart", node=s))
+            lines += [make_log_line("load_snapshot", s=s)] if new.snapshot else []
             base = new.last - len(x.entries)
             state["log"] = [{}] * base + [
-                self.format_entry(*e) for e in enumerate(x.entries, base + 1)
+                self.entry_to_json(*e) for e in enumerate(x.entries, base + 1)
             ]
         lines = lines or [{"state": {}}]
         lines[-1]["state"] |= {name: {s: value} for name, value in state.items()}
         for to, m in x.sent:
             network = lines[-1]["state"].setdefault(NETWORKS.get(type(m), "network"), {"has": []})
-            network["has"].append(self.format_message(node, to, m))
+            network["has"].append(self.message_to_json(node, to, m))
         return lines
 
-    def emit_input_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
+    def log_lines_for_step_input(
+        self, node: NodeId, old: RaftStateSummary, x: Step
+    ) -> Iterator[Line]:
         """Yield the lines for a step's input. An ignored request counts as lost."""
         s, new = format_server_name(node), x.after
         if x.received is not None:
             sender, m = x.received
-            heard = self.format_message(sender, node, m)
+            heard = self.message_to_json(sender, node, m)
             if isinstance(m, said.AppendReply):
                 self.match[sender, m.term] = max(self.match[sender, m.term], m.match)
             if isinstance(m, said.TimeoutNow):
                 if new.term > old.term:
-                    yield make_line("handle_timeout_now", m=heard, t=f"t{new.term}")
+                    yield make_log_line("handle_timeout_now", m=heard, t=f"t{new.term}")
                 return
             if any(isinstance(reply, said.SnapshotReply) for _, reply in x.sent):
-                yield make_line("handle_part", m=heard)
+                yield make_log_line("handle_part", m=heard)
             elif x.sent or not isinstance(m, said.RequestVote | said.PreVote):
-                yield make_line(HANDLERS[type(m)], m=heard)
+                yield make_log_line(HANDLERS[type(m)], m=heard)
         elif x.timer is Timer.ELECTION and old.hears:
-            yield make_line("lose_touch", s=s)
+            yield make_log_line("lose_touch", s=s)
         elif x.timer is Timer.ELECTION and (x.sent or new.term > old.term):
-            yield make_line("suspect", s=s)
+            yield make_log_line("suspect", s=s)
         elif x.timer is Timer.QUORUM and old.role is Role.LEADER:
-            yield make_line("check_quorum", s=s)
+            yield make_log_line("check_quorum", s=s)
         elif new.snapshot > old.snapshot:
-            yield make_line("take_snapshot", s=s, n=new.snapshot)
+            yield make_log_line("take_snapshot", s=s, n=new.snapshot)
         elif new.transfer is not None and old.transfer is None:
-            yield make_line("transfer_leadership", s=s, r=format_server_name(new.transfer))
+            yield make_log_line("transfer_leadership", s=s, r=format_server_name(new.transfer))
         elif new.transfer != old.transfer:
-            yield make_line("abandon_transfer", s=s)
+            yield make_log_line("abandon_transfer", s=s)
         if new.term > old.term and new.voted_for == node:
-            yield make_line("timeout", s=s, t=f"t{new.term}")
+            yield make_log_line("timeout", s=s, t=f"t{new.term}")
 
-    def emit_follow_up_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
+    def log_lines_for_reactions(
+        self, node: NodeId, old: RaftStateSummary, x: Step
+    ) -> Iterator[Line]:
         """Yield the lines for what the server does next in the same step, in the only valid
         order."""
         s, new = format_server_name(node), x.after
         led = old.role is Role.LEADER and old.term == new.term
         if new.role is Role.LEADER and not led:
-            yield make_line("become_leader", s=s)
+            yield make_log_line("become_leader", s=s)
         if led or new.role is Role.LEADER:
             for index, entry in enumerate(x.entries, old.last + 1):
                 if isinstance(entry.payload, Configuration) and entry.payload.voters != old.voters:
@@ -250,25 +261,27 @@ class GroupLogWriter:
                     self.changes[index, entry.term] = self.voters.setdefault(
                         entry.payload.voters, number
                     )
-                yield make_line("client_request", s=s, v=self.format_entry(index, entry)["value"])
+                yield make_log_line(
+                    "client_request", s=s, v=self.entry_to_json(index, entry)["value"]
+                )
             if new.commit > old.commit:
                 have = [r for r in new.voters if r == node or self.match[r, new.term] >= new.commit]
                 q = "{" + ", ".join(map(format_server_name, sorted(have))) + "}"
-                yield make_line("advance_commit", s=s, q=q, n=new.commit)
+                yield make_log_line("advance_commit", s=s, q=q, n=new.commit)
         for to, m in x.sent:
             r = format_server_name(to)
             match m:
                 case said.PreVote():
-                    yield make_line("request_pre_vote", s=s, r=r)
+                    yield make_log_line("request_pre_vote", s=s, r=r)
                 case said.RequestVote():
-                    yield make_line("request_vote", s=s, r=r)
+                    yield make_log_line("request_vote", s=s, r=r)
                 case said.TimeoutNow():
-                    yield make_line("timeout_now", s=s, r=r)
+                    yield make_log_line("timeout_now", s=s, r=r)
                 case said.AppendEntries():
-                    yield make_line("replicate", s=s, r=r, n=m.prev_index, empty=not m.entries)
+                    yield make_log_line("replicate", s=s, r=r, n=m.prev_index, empty=not m.entries)
                 case said.InstallSnapshot():
-                    yield make_line("send_snapshot", s=s, r=r, n=m.last_index)
+                    yield make_log_line("send_snapshot", s=s, r=r, n=m.last_index)
                 case _:
                     pass  # a reply is part of the step that handles the request
         if led and new.role is not Role.LEADER and x.timer is not Timer.QUORUM:
-            yield make_line("retire", s=s)
+            yield make_log_line("retire", s=s)

@@ -10,14 +10,14 @@ from collections import deque
 from collections.abc import Iterable, Iterator
 
 from ...cluster.trace import CommandEffect
-from .log_lines import COMMANDS, Line, make_line
+from .log_lines import COMMANDS, Line, make_log_line
 
-__all__ = ["build_move_logs"]
+__all__ = ["build_range_move_logs"]
 
 KEYS = 32
 
 
-def build_move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
+def build_range_move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
     """Yield the logs for the changes that all servers report alike; none if no range moved."""
     order = list(sort_causally(deeds))
     moves = [m for x in order for m in (x.frozen, x.adopted) if m is not None]
@@ -55,7 +55,7 @@ def emit_command_effect_lines(x: CommandEffect, names: dict[bytes, str]) -> Iter
     g, move = f"g{x.group + 1}", x.frozen or x.adopted or x.dropped
     values = {k: None if v is None else f"v{v % COMMANDS + 1}" for k, v in x.values if k in names}
     if move is None:
-        yield from (make_line("write", g=g, k=names[key], v=v) for key, v in values.items())
+        yield from (make_log_line("write", g=g, k=names[key], v=v) for key, v in values.items())
         return
     source, heir, e = f"g{move.source + 1}", f"g{move.target + 1}", f"e{move.epoch}"
     for key, k in names.items():
@@ -63,11 +63,11 @@ def emit_command_effect_lines(x: CommandEffect, names: dict[bytes, str]) -> Iter
             continue
         about = {"dest": g, "key": k, "epoch": e}
         if x.frozen is not None:
-            yield make_line("freeze", g=g, k=k, heir=heir, e=e)
-            yield make_line("offer", g=g, k=k, heir=heir)
+            yield make_log_line("freeze", g=g, k=k, heir=heir, e=e)
+            yield make_log_line("offer", g=g, k=k, heir=heir)
         elif x.adopted is not None:
             offer = {"is": "Offer", "source": source, "value": values.get(key), **about}
             held = {"serves": {f"{g}, {k}": True}, "value": {f"{g}, {k}": values.get(key)}}
-            yield make_line("adopt", m=offer) | {"state": held}
+            yield make_log_line("adopt", m=offer) | {"state": held}
         else:
-            yield make_line("drop", m={"is": "Receipt", "source": heir, **about})
+            yield make_log_line("drop", m={"is": "Receipt", "source": heir, **about})

@@ -11,17 +11,17 @@ from bisect import bisect_right, insort
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from ...cluster.trace import Asked, CoreSummary, Served, Step, Told
+from ...cluster.trace import Asked, RaftStateSummary, Served, Step, Told
 from ...core import NodeId
 from ...host.transport.address import format_server_name
 from ...raft.messages import AppendReply, SnapshotReply
 from ...raft.server import Role
-from .log_lines import Line, make_line
+from .log_lines import Line, make_log_line
 
-__all__ = ["ReadLogWriter"]
+__all__ = ["ReadTraceConverter"]
 
 
-class ReadLogWriter:
+class ReadTraceConverter:
     def __init__(self) -> None:
         self.clock: Counter[NodeId] = Counter()
         self.offset: dict[NodeId, int] = {}
@@ -35,32 +35,36 @@ class ReadLogWriter:
         self.moments: dict[NodeId, list[int]] = defaultdict(list)
         self.told: dict[NodeId, list[tuple[int, int]]] = defaultdict(list)
 
-    def record_start(self, node: NodeId, now: int) -> None:
+    def record_replica_start(self, node: NodeId, now: int) -> None:
         self.offset[node] = self.clock[node] - now
         self.moments[node], self.told[node] = [], []
 
     def emit_clock_tick_lines(self, node: NodeId, now: int) -> Iterator[Line]:
         if (now := now + self.offset[node]) != self.clock[node]:
             self.clock[node] = now
-            yield make_line("tick", s=format_server_name(node), now=now)
+            yield make_log_line("tick", s=format_server_name(node), now=now)
 
-    def format_round(self, term: int, number: int) -> Line:
+    def heartbeat_round_to_json(self, term: int, number: int) -> Line:
         return {"term": f"t{term}", "number": number, "began": self.began.get((term, number), 0)}
 
-    def step_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
+    def log_lines_for_step(self, node: NodeId, old: RaftStateSummary, x: Step) -> Iterator[Line]:
         """Yield a step's lines. Many messages echo a round, but only the first changes anything."""
         s, new = format_server_name(node), x.after
         for _, m in x.sent:
             if isinstance(m, AppendReply | SnapshotReply) and m.round:
                 if (node, m.term, m.round) not in self.echoes:
                     self.echoes.add((node, m.term, m.round))
-                    yield make_line("echo", s=s, m=self.format_round(m.term, m.round))
+                    yield make_log_line(
+                        "echo", s=s, m=self.heartbeat_round_to_json(m.term, m.round)
+                    )
         if new.role is Role.LEADER:
             yield from self.emit_leader_lines(node, old, x)
         for name, index in x.ready:
-            yield make_line("grant", s=s, p=self.pending.pop((node, name), {}) | {"index": index})
+            yield make_log_line(
+                "grant", s=s, p=self.pending.pop((node, name), {}) | {"index": index}
+            )
 
-    def emit_leader_lines(self, node: NodeId, old: CoreSummary, x: Step) -> Iterator[Line]:
+    def emit_leader_lines(self, node: NodeId, old: RaftStateSummary, x: Step) -> Iterator[Line]:
         s, new, term = format_server_name(node), x.after, f"t{x.after.term}"
         if x.received is not None:
             sender, m = x.received
@@ -68,7 +72,7 @@ class ReadLogWriter:
                 if m.round > self.echoed[sender, m.term]:
                     self.echoed[sender, m.term] = m.round
                     echo = {"source": format_server_name(sender), "term": term, "number": m.round}
-                    yield make_line("handle_echo", s=s, m=echo)
+                    yield make_log_line("handle_echo", s=s, m=echo)
         if x.took is not None:
             name, asker, question = x.took
             r, n = format_server_name(asker), self.numbers.get((asker, question), 0)
@@ -78,12 +82,14 @@ class ReadLogWriter:
                 "term": term,
                 "round": 0 if leased else old.round + 1,
             }
-            yield make_line("take_by_lease" if leased else "take", s=s, r=r, n=n)
+            yield make_log_line("take_by_lease" if leased else "take", s=s, r=r, n=n)
         for number in range(old.round + 1, new.round + 1):
             self.began[new.term, number] = self.clock[node]
-            yield make_line("begin_round", s=s)
+            yield make_log_line("begin_round", s=s)
         if new.confirmed > old.confirmed:
-            yield make_line("confirm", s=s, m=self.format_round(new.term, new.confirmed))
+            yield make_log_line(
+                "confirm", s=s, m=self.heartbeat_round_to_json(new.term, new.confirmed)
+            )
 
     def emit_read_event_lines(self, node: NodeId, x: Asked | Told | Served) -> Iterator[Line]:
         s, told, moments = format_server_name(node), self.told[node], self.moments[node]
@@ -91,7 +97,7 @@ class ReadLogWriter:
             case Asked():
                 self.numbers[node, x.name] = self.asked[node] = self.asked[node] + 1
                 moments.append(x.moment)
-                yield make_line("ask", s=s)
+                yield make_log_line("ask", s=s)
             case Told():
                 insort(told, (self.numbers.get((node, x.name), 0), x.index))
             case Served():
@@ -102,4 +108,6 @@ class ReadLogWriter:
                 since = told[bisect_right(told, (n, -1)) :] or told[-1:] or [(n, 0)]
                 number, index = min(since, key=lambda grant: grant[1])
                 grant = {"question": {"server": s, "number": number}, "index": index}
-                yield make_line("answer", g=grant, n=n) | {"state": {"executed_to": {s: x.index}}}
+                yield make_log_line("answer", g=grant, n=n) | {
+                    "state": {"executed_to": {s: x.index}}
+                }

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from ...cluster.trace import Event, Loaded, Ran, Step
 from ...core import NodeId
 from ...host.transport.address import format_server_name
-from .log_lines import Line, make_line
+from .log_lines import Line, make_log_line
 
 __all__ = ["build_session_log"]
 
@@ -30,23 +30,23 @@ def build_session_log(events: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
         if ran.number:
             places.append(index)
             lines.append(
-                make_line("commit", c=clients[ran.session], n=ran.number, oldest=ran.oldest)
+                make_log_line("commit", c=clients[ran.session], n=ran.number, oldest=ran.oldest)
             )
         else:
-            lines += [make_line("end", c=clients[name]) for name in ran.ended]
-            lines.append(make_line("open", c=clients[ran.session]))
+            lines += [make_log_line("end", c=clients[name]) for name in ran.ended]
+            lines.append(make_log_line("open", c=clients[ran.session]))
     for node, some in events.items():
         s = format_server_name(node)
         for x in some:
             if isinstance(x, Step) and x.founders is not None:
-                lines.append(make_line("restore", s=s, n=0))
+                lines.append(make_log_line("restore", s=s, n=0))
             elif isinstance(x, Loaded):
-                lines.append(make_line("restore", s=s, n=bisect_right(places, x.index)))
+                lines.append(make_log_line("restore", s=s, n=bisect_right(places, x.index)))
             elif isinstance(x, Ran) and x.number:
                 place = bisect_right(places, x.index)
                 it = {"place": place, "client": clients[x.session], "number": x.number}
-                lines += [make_line("execute", s=s, x=it)] * min(x.times, 2) or [
-                    make_line("skip", s=s, x=it)
+                lines += [make_log_line("execute", s=s, x=it)] * min(x.times, 2) or [
+                    make_log_line("skip", s=s, x=it)
                 ]
     head = {
         "spec": "raft.pipelined_sessions",

@@ -20,7 +20,7 @@ from random import Random
 import click
 
 from ...cluster.settings import Limits, Tuning
-from ...host.simulator.cluster import Reply, SimulatedCluster, WaitTimedOut
+from ...host.simulator.cluster import ReceivedResponse, SimulatedCluster, WaitTimedOut
 from .checked_workload import (
     EVERYTHING,
     REGISTERS,
@@ -29,7 +29,7 @@ from .checked_workload import (
     LinearizableWorkload,
 )
 from .local_read_workload import LocalReadWorkload
-from .trace_validation import Nonconforming, traces_to_logs, validate_logs
+from .trace_validation import ConformanceError, convert_traces_to_spec_logs, validate_logs
 
 __all__ = ["SoakRun", "main"]
 
@@ -60,27 +60,31 @@ class SoakRun:
         world.keeps_hints = seed % 4 > 0
         self.workload, self.nearby = LinearizableWorkload(chance), LocalReadWorkload(chance)
         self.counts: Counter[str] = Counter()
-        self.watches: list[tuple[object, Reply]] = []
+        self.watches: list[tuple[object, ReceivedResponse]] = []
         self.most = min(len(world.disks) + 2, 6)
 
     def run_and_check(self) -> Counter[str]:
         """Run and check it. **Errors** ConsistencyViolation, Nonconforming; Stuck if the cluster
         does not recover."""
         world = self.world
-        for event in (*[self.run_client] * CLIENTS, self.inject_fault, self.run_admin_operation):
+        for event in (
+            *[self.run_linearizable_client] * CLIENTS,
+            self.inject_fault,
+            self.run_admin_operation,
+        ):
             world.schedule_after(200, event)
         for n in range(3):
-            world.schedule_after(200, partial(self.run_local_client, n))
+            world.schedule_after(200, partial(self.run_local_read_client, n))
         world.run(DURATION_MS)
         self.counts["splits by traffic"] = len(world.up[world.leader()].node.directory.automatic)
         world.loss = 0.0
         world.run(PATIENCE_MS)
-        everything = self.wait_for_convergence()
+        everything = self.converge_and_read_all_keys()
         if any(x.node.health.diverged_peers for x in world.up.values()):
             raise ConsistencyViolation("a server reports that the logs have diverged")
         self.workload.check(everything)
         for process, reply in self.watches:
-            self.workload.check_watch(
+            self.workload.check_watch_events(
                 reply.parts, everything if process in world.up.values() else None
             )
         members = world.up[world.leader()].node.directory.members.keys() & world.up.keys()
@@ -89,10 +93,10 @@ class SoakRun:
         self.counts += self.nearby.check(copies, moved=self.counts["moves"] > 0)
         self.counts["answers"] = self.workload.done
         if world.traced:
-            self.counts += validate_logs(traces_to_logs(list(world.pages.values())))
+            self.counts += validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
         return self.counts
 
-    def wait_for_convergence(self) -> object:
+    def converge_and_read_all_keys(self) -> object:
         """Wait until all operations have finished and all replicas agree, then read all keys."""
         world = self.world
         for _ in range(100):
@@ -120,16 +124,21 @@ class SoakRun:
     def random_server(self) -> int:
         return self.chance.choice(list(self.world.up) or [0])
 
-    def run_client(self) -> None:
+    def run_linearizable_client(self) -> None:
         if self.world.now < DURATION_MS:
-            self.send(self.random_server(), self.workload, self.workload.invoke(), self.run_client)
+            self.send(
+                self.random_server(),
+                self.workload,
+                self.workload.generate_request(),
+                self.run_linearizable_client,
+            )
 
-    def run_local_client(self, number: int) -> None:
+    def run_local_read_client(self, number: int) -> None:
         """Run a client that stays with one server."""
         if self.world.now < DURATION_MS:
             n = number % len(self.world.disks)
-            asked = self.nearby.invoke((number, self.world.up.get(n)))
-            self.send(n, self.nearby, asked, partial(self.run_local_client, number))
+            asked = self.nearby.generate_request((number, self.world.up.get(n)))
+            self.send(n, self.nearby, asked, partial(self.run_local_read_client, number))
 
     def send(
         self,
@@ -141,7 +150,7 @@ class SoakRun:
         world = self.world
         reply = world.ask(n, asked.path, asked.request)
 
-        def on_finished(_: Reply | None = None) -> None:
+        def on_finished(_: ReceivedResponse | None = None) -> None:
             if reply.then is not None:
                 reply.then = None
                 of.record_response(asked, reply.status, reply.parts and reply.parts[0])
@@ -220,7 +229,7 @@ def main(runs: int, first: int, conform: int) -> None:
         try:
             counts += SoakRun(seed, traced=traced).run_and_check()
             counts["runs that conform"] += traced
-        except (ConsistencyViolation, Nonconforming, WaitTimedOut) as error:
+        except (ConsistencyViolation, ConformanceError, WaitTimedOut) as error:
             wrong += 1
             click.echo(f"run {seed}: {error}")
     click.echo(", ".join(f"{n:,} {name}" for name, n in sorted(counts.items())))

@@ -15,24 +15,30 @@ from ....model_check.observed.logs import read
 from ....model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ....model_check.text_files import read_byte_lines
 from ....spec.lang.errors import UsageError
-from ...cluster.trace import Asked, Event, Step, TracePage
+from ...cluster.trace import Asked, Event, Step, TraceEventBatch
 from ...core import NodeId
 from ...host.transport.address import format_server_name
 from .log_lines import Line
-from .raft_group_log import build_group_log
-from .range_move_log import build_move_logs
+from .raft_group_log import convert_group_trace_to_log
+from .range_move_log import build_range_move_logs
 from .session_log import build_session_log
 
-__all__ = ["Nonconforming", "read_trace", "traces_to_logs", "validate_logs", "write_logs"]
+__all__ = [
+    "ConformanceError",
+    "convert_traces_to_spec_logs",
+    "read_trace",
+    "validate_logs",
+    "write_logs",
+]
 
-_page = msgspec.json.Decoder(TracePage).decode
+_page = msgspec.json.Decoder(TraceEventBatch).decode
 
 
-class Nonconforming(Exception):
+class ConformanceError(Exception):
     """No behaviour of the specification explains a log."""
 
 
-def read_trace(path: Path) -> list[TracePage]:
+def read_trace(path: Path) -> list[TraceEventBatch]:
     """Read a trace file. A line truncated by a crash is skipped, because its turn had no effect.
 
     **Errors** UsageError.
@@ -51,7 +57,7 @@ def read_trace(path: Path) -> list[TracePage]:
     return pages
 
 
-def drop_unsynced_steps(pages: Sequence[TracePage]) -> Iterator[TracePage]:
+def drop_unsynced_steps(pages: Sequence[TraceEventBatch]) -> Iterator[TraceEventBatch]:
     """Trim the turns that a crash kept from the disk to what other servers could observe: a
     leader's steps up to the last that sent something early, and requests for a read index."""
     for page, following in zip_longest(pages, pages[1:]):
@@ -76,7 +82,9 @@ def is_server_start_event(x: Event) -> bool:
     return isinstance(x, Step) and x.founders is not None
 
 
-def traces_to_logs(traces: Sequence[Sequence[TracePage]]) -> dict[str, list[Line]]:
+def convert_traces_to_spec_logs(
+    traces: Sequence[Sequence[TraceEventBatch]],
+) -> dict[str, list[Line]]:
     """Build the logs by name, each with its header. **Errors** UsageError unless these are the
     traces of all servers of a cluster, since its creation."""
     pages = [page for trace in traces for page in drop_unsynced_steps(trace)]
@@ -100,9 +108,12 @@ def traces_to_logs(traces: Sequence[Sequence[TracePage]]) -> dict[str, list[Line
             steps.append(step)
     if not groups:
         raise UsageError("there is no step in these traces")
-    logs = {f"group-{group}": build_group_log(steps) for group, steps in sorted(groups.items())}
+    logs = {
+        f"group-{group}": convert_group_trace_to_log(steps)
+        for group, steps in sorted(groups.items())
+    }
     logs |= {f"sessions-{g}": log for g in sorted(groups) if (log := build_session_log(groups[g]))}
-    moves = build_move_logs(deed for page in pages for deed in page.deeds)
+    moves = build_range_move_logs(deed for page in pages for deed in page.deeds)
     return logs | {f"moves-{n}": log for n, log in enumerate(moves, 1)}
 
 
@@ -124,6 +135,6 @@ def validate_logs(logs: Mapping[str, list[Line]]) -> Counter[str]:
         found = validate_trace(model, msgspec.convert(lines, list[read.LogLine]), 0, ())
         if isinstance(found, TraceRejected):
             why = "; ".join(found.why)
-            raise Nonconforming(f"{name}:{found.number + 1}: {lines[found.number - 1]}: {why}")
+            raise ConformanceError(f"{name}:{found.number + 1}: {lines[found.number - 1]}: {why}")
         taken += found.taken
     return taken

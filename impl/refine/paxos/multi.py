@@ -23,10 +23,10 @@ from ...paxos.ballot import Ballot
 from ...paxos.multi import messages, server
 from ...paxos.multi import step as program
 from ..cluster_system import Event, Packet
-from ..specification import Action, Specification
+from ..specification import Action, SpecificationOracle
 from .value_mapping import ValueToSpecMapping
 
-__all__ = ["MultiPaxosCluster", "SimulatedMultiPaxos"]
+__all__ = ["MultiPaxosCluster", "MultiPaxosSimulationRefinement"]
 
 
 class MultiPaxosCluster:
@@ -72,7 +72,7 @@ class MultiPaxosCluster:
             },
             constants={"window": window},
         )
-        spec = Specification(self.model)
+        spec = SpecificationOracle(self.model)
         self.server = spec.elements(text.Server)
         self.ballot = dict(zip(self.ballots, spec.elements(voting.Ballot), strict=True))
         self.slot = dict(enumerate(spec.elements(multi.Slot), 1))
@@ -98,7 +98,7 @@ class MultiPaxosCluster:
 
     # ----------------------------------------------------------------------------- cluster
     def blank(self) -> server.Durable:
-        return server.empty_disk(self.founders)
+        return server.initial_durable_state(self.founders)
 
     def written(self, disk: server.Durable, record: server.Record) -> server.Durable:
         return server.apply_record(disk, record)
@@ -115,7 +115,7 @@ class MultiPaxosCluster:
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
         """Yield timeouts while a slot is undecided and a higher round is available, and client
         requests while a slot is free and the leader is below its limit."""
-        if core.last_executed >= self.slots or core.me not in self.leaders:
+        if core.last_executed_slot >= self.slots or core.me not in self.leaders:
             return
         leading = core.leading
         if leading is not None:
@@ -127,7 +127,7 @@ class MultiPaxosCluster:
         if leading is None or not core.is_leader:
             return
         mine = [p.entry for p in leading.proposals] + list(leading.waiting)
-        if core.last_executed + len(mine) >= self.slots:
+        if core.last_executed_slot + len(mine) >= self.slots:
             return
         command = self.commands_of[core.me]
         if mine.count(messages.Execute(command)) < self.commands:
@@ -137,7 +137,7 @@ class MultiPaxosCluster:
                 yield server.Change(group)
 
     # -------------------------------------------------------------------------- refinement
-    def abstract_entry(self, entry: messages.Entry) -> text.Entry:
+    def to_spec_entry(self, entry: messages.Entry) -> text.Entry:
         match entry:
             case messages.Execute(command):
                 return text.Execute(self.command[command])
@@ -146,11 +146,11 @@ class MultiPaxosCluster:
             case messages.Reconfigure(members):
                 return text.Reconfigure(self.group[tuple(sorted(members))])
 
-    def abstract_vote(self, vote: messages.Vote | None) -> text.Vote | None:
+    def to_spec_vote(self, vote: messages.Vote | None) -> text.Vote | None:
         return (
             None
             if vote is None
-            else text.Vote(self.ballot[vote.ballot], self.abstract_entry(vote.entry))
+            else text.Vote(self.ballot[vote.ballot], self.to_spec_entry(vote.entry))
         )
 
     def message(self, packet: Packet) -> tuple[Any, ...] | None:
@@ -163,15 +163,13 @@ class MultiPaxosCluster:
             case messages.Promise(ballot, through, _, votes):
                 known = dict(votes)
                 return tuple(
-                    text.Promise(
-                        sender, self.ballot[ballot], slot, self.abstract_vote(known.get(n))
-                    )
+                    text.Promise(sender, self.ballot[ballot], slot, self.to_spec_vote(known.get(n)))
                     for n, slot in self.slot.items()
                     if n > through and (n not in known or known[n].ballot < ballot)
                 )
             case messages.Accept(ballot, slot, entry):
                 return (
-                    text.Accept(self.ballot[ballot], self.slot[slot], self.abstract_entry(entry)),
+                    text.Accept(self.ballot[ballot], self.slot[slot], self.to_spec_entry(entry)),
                 )
             case messages.Accepted(ballot, slot):
                 return ((sender, self.ballot[ballot], self.slot[slot]),)
@@ -184,8 +182,8 @@ class MultiPaxosCluster:
     def local(self, core: server.Server) -> tuple[Any, ...]:
         durable = core.durable
         promised = None if durable.promised is None else self.ballot[durable.promised]
-        votes = tuple((self.slot[n], self.abstract_vote(vote)) for n, vote in durable.votes)
-        return promised, votes, tuple(self.abstract_entry(e) for e in durable.chosen)
+        votes = tuple((self.slot[n], self.to_spec_vote(vote)) for n, vote in durable.votes)
+        return promised, votes, tuple(self.to_spec_entry(e) for e in durable.chosen)
 
     def abstract(
         self, servers: Sequence[tuple[Any, ...]], messages: Iterable[Any]
@@ -254,10 +252,10 @@ class MultiPaxosCluster:
                     ("execute", (n, self.find_chosen_proposal(after, slot, executed)))
                 )
         proposals.sort(key=lambda m: [*self.slot.values()].index(m.slot))
-        for claimed in product(*(self.list_actions_for_proposal(m, after) for m in proposals)):
+        for claimed in product(*(self.candidate_actions_for_proposal(m, after) for m in proposals)):
             yield [*votes, *executions, *starts, *joins, *claimed]
 
-    def list_actions_for_proposal(
+    def candidate_actions_for_proposal(
         self, m: text.Accept, after: text.Reconfigurable
     ) -> Iterable[Action]:
         """Yield the actions that a proposal may be, which depends on the reported votes."""
@@ -281,7 +279,7 @@ class MultiPaxosCluster:
         return (found or proposals)[0]
 
 
-class SimulatedMultiPaxos(MultiPaxosCluster):
+class MultiPaxosSimulationRefinement(MultiPaxosCluster):
     """The servers of a simulated run without compaction. All may lead and propose up to
     ``commands`` arbitrary commands, and any subset may be a group. Check it with all messages."""
 
@@ -307,7 +305,7 @@ class SimulatedMultiPaxos(MultiPaxosCluster):
             slots=slots,
             window=window,
         )
-        self.command = ValueToSpecMapping(Specification(self.model).elements(multi.Command))
+        self.command = ValueToSpecMapping(SpecificationOracle(self.model).elements(multi.Command))
 
     def sizes(self) -> dict[type, int]:
         return {**super().sizes(), multi.Command: self.most}

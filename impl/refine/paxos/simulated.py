@@ -15,14 +15,14 @@ from ...host.simulator.multi_paxos import MultiPaxosProgram
 from ...host.simulator.paxos import PaxosProgram
 from ...host.simulator.runs import KINDS, TIGHT, Kind, run_of
 from ..stepwise import Stepwise
-from .multi import SimulatedMultiPaxos
-from .single_decree import SimulatedSingleDecree
+from .multi import MultiPaxosSimulationRefinement
+from .single_decree import SingleDecreeSimulationRefinement
 
-__all__ = ["CheckedSimulationKind", "list_checked_simulation_kinds"]
+__all__ = ["RefinementCheckedSimulation", "list_refinement_checked_simulations"]
 
 
 @dataclass(frozen=True)
-class CheckedSimulationKind:
+class RefinementCheckedSimulation:
     """One kind of run, with the specification against which it is checked."""
 
     specification: str
@@ -33,9 +33,9 @@ class CheckedSimulationKind:
         program = self.kind.program()
         match program:
             case PaxosProgram():
-                return Stepwise(SimulatedSingleDecree(len(program.nodes)), whole=True)
+                return Stepwise(SingleDecreeSimulationRefinement(len(program.nodes)), whole=True)
             case MultiPaxosProgram():
-                cluster = SimulatedMultiPaxos(
+                cluster = MultiPaxosSimulationRefinement(
                     len(program.nodes), founders=program.founders, window=program.options.window
                 )
                 return Stepwise(cluster, whole=True)
@@ -49,16 +49,16 @@ class CheckedSimulationKind:
         return checker
 
 
-def list_checked_simulation_kinds() -> Iterator[CheckedSimulationKind]:
+def list_refinement_checked_simulations() -> Iterator[RefinementCheckedSimulation]:
     for kind in KINDS:
         if isinstance(kind.program(), PaxosProgram):
-            yield CheckedSimulationKind("paxos.single_decree", kind)
+            yield RefinementCheckedSimulation("paxos.single_decree", kind)
     first, groups, *_ = (k for k in KINDS if isinstance(k.program(), MultiPaxosProgram))
-    yield CheckedSimulationKind("paxos.reconfiguration", first)
+    yield RefinementCheckedSimulation("paxos.reconfiguration", first)
     changing = replace(
         groups, name="multi-paxos, groups change", program=_make_reconfiguring_multi_paxos
     )
-    yield CheckedSimulationKind("paxos.reconfiguration", changing)
+    yield RefinementCheckedSimulation("paxos.reconfiguration", changing)
 
 
 def _make_reconfiguring_multi_paxos() -> MultiPaxosProgram:

@@ -21,13 +21,13 @@ from ....spec.voting import Acceptor, Ballot, Vote
 from ...core import Deliver, NodeId, Receive, Send, TimerExpired
 from ...paxos import single_decree as program
 from ..cluster_system import CLIENTS, Event, Packet
-from ..specification import Action, Specification
+from ..specification import Action, SpecificationOracle
 from .value_mapping import ValueToSpecMapping
 
 __all__ = [
     "ClusterWithNonMember",
-    "SimulatedSingleDecree",
     "SingleDecreeCluster",
+    "SingleDecreeSimulationRefinement",
     "split_vote_scenario",
 ]
 
@@ -72,7 +72,7 @@ class SingleDecreeCluster:
             protocol=SpecWithLearners,
             sizes=self.sizes(),
         )
-        spec = Specification(self.model)
+        spec = SpecificationOracle(self.model)
         self.acceptor = spec.elements(Acceptor)
         self.ballot = dict(zip(self.ballots, spec.elements(Ballot), strict=True))
         self.value = dict(zip(self.values, spec.elements(Value), strict=False))
@@ -116,7 +116,7 @@ class SingleDecreeCluster:
             yield TimerExpired(program.Retry())
 
     # -------------------------------------------------------------------------- refinement
-    def abstract_vote(self, vote: program.Vote | None) -> Vote | None:
+    def to_spec_vote(self, vote: program.Vote | None) -> Vote | None:
         return None if vote is None else Vote(self.ballot[vote.ballot], self.value[vote.value])
 
     def message(self, packet: Packet) -> text.Message | None:
@@ -127,7 +127,7 @@ class SingleDecreeCluster:
             case program.Prepare(ballot):
                 return text.Prepare(self.ballot[ballot])
             case program.Promise(ballot, vote):
-                return text.Promise(acceptor, self.ballot[ballot], self.abstract_vote(vote))
+                return text.Promise(acceptor, self.ballot[ballot], self.to_spec_vote(vote))
             case program.Accept(ballot, value):
                 return text.Accept(self.ballot[ballot], self.value[value])
             case program.Accepted(ballot, value):
@@ -142,7 +142,7 @@ class SingleDecreeCluster:
     def local(self, core: program.Server) -> tuple[Ballot | None, Vote | None]:
         promised = core.durable.promised
         joined = None if promised is None else self.ballot[promised]
-        return joined, self.abstract_vote(core.durable.vote)
+        return joined, self.to_spec_vote(core.durable.vote)
 
     def abstract(
         self,
@@ -226,14 +226,14 @@ class ClusterWithNonMember(SingleDecreeCluster):
         return super().abstract(servers[: len(self.members)], messages)
 
 
-class SimulatedSingleDecree(SingleDecreeCluster):
+class SingleDecreeSimulationRefinement(SingleDecreeCluster):
     """The servers of a simulated run, which may all propose up to ``values`` arbitrary values.
     Check it with all messages."""
 
     def __init__(self, servers: int = 3, rounds: int = 40, values: int = 60) -> None:
         self.most = values
         super().__init__(servers, servers, rounds)
-        self.value = ValueToSpecMapping(Specification(self.model).elements(Value))
+        self.value = ValueToSpecMapping(SpecificationOracle(self.model).elements(Value))
 
     def sizes(self) -> dict[type, int]:
         return {**super().sizes(), Value: self.most}

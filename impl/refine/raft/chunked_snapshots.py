@@ -2,7 +2,7 @@
 :class:`spec.raft.snapshots.SnapshotsInParts`.
 
 In the specification a snapshot is one message, and its earlier parts only show that there is a
-leader. Here each chunk is both. It is annotated with its whole snapshot (:class:`AnnotatedChunk`),
+leader. Here each chunk is both. It carries its whole snapshot (:class:`ChunkWithFullSnapshot`),
 which no core reads. The first chunk sent counts as sending the message, and the chunk that
 completes the snapshot as receiving it; the others change nothing.
 
@@ -37,7 +37,7 @@ ENTRIES = 16
 """The number of different entries that can be encoded, and also of marks."""
 
 
-class AnnotatedChunk(messages.InstallSnapshot, frozen=True):
+class ChunkWithFullSnapshot(messages.InstallSnapshot, frozen=True):
     """A chunk, annotated with all bytes of its snapshot."""
 
     whole: bytes = b""
@@ -77,13 +77,13 @@ class ChunkedSnapshotCluster(SnapshotCluster):
         self, core: server.Server, given: server.Input
     ) -> tuple[server.Server, Sequence[server.Effect]]:
         after, effects = program.step(core, given)
-        return after, [annotate_chunk(after, effect) for effect in effects]
+        return after, [attach_full_snapshot_to_chunk(after, effect) for effect in effects]
 
     # -------------------------------------------------------------------------- refinement
     def message(self, packet: Packet) -> Any:
         source, dest = self.server[packet.sender], self.server[packet.to]
         match packet.message:
-            case AnnotatedChunk(term, last_index, last_term, whole=whole):
+            case ChunkWithFullSnapshot(term, last_index, last_term, whole=whole):
                 entries = tuple(map(self.entry, self.decode_snapshot(whole)))
                 at, last = self.term[term], self.term[last_term]
                 return text.InstallSnapshot(source, dest, at, last_index, last, entries)
@@ -94,7 +94,7 @@ class ChunkedSnapshotCluster(SnapshotCluster):
 
     def signs(self, packet: Packet) -> Iterable[Hashable]:
         match packet.message:
-            case AnnotatedChunk(term):
+            case ChunkWithFullSnapshot(term):
                 source, dest = self.server[packet.sender], self.server[packet.to]
                 yield text.Part(source, dest, self.term[term])
             case _:
@@ -119,7 +119,7 @@ class ChunkedSnapshotCluster(SnapshotCluster):
         for steps in super().undisturbed(event, s, before, after, sent):
             yield [*steps, *parts]
             match event.given:
-                case Receive(sender, AnnotatedChunk() as m):
+                case Receive(sender, ChunkWithFullSnapshot() as m):
                     (part,) = self.signs(Packet(sender, event.node, m))
                     yield [("handle_part", (part,)), *steps[1:], *parts]
                 case _:
@@ -133,13 +133,13 @@ class ChunkedSnapshotCluster(SnapshotCluster):
                 return super().first(event, s, before)
 
 
-def annotate_chunk(s: server.Server, effect: server.Effect) -> server.Effect:
+def attach_full_snapshot_to_chunk(s: server.Server, effect: server.Effect) -> server.Effect:
     """Annotate an effect that sends a chunk with its whole snapshot."""
     match effect:
         case Send(to, messages.InstallSnapshot() as m):
             sending = s.progress_of(to).sending
             assert sending is not None
-            return Send(to, AnnotatedChunk(**asdict(m), whole=sending.snapshot.data))
+            return Send(to, ChunkWithFullSnapshot(**asdict(m), whole=sending.snapshot.data))
         case _:
             return effect
 

@@ -46,7 +46,7 @@ from ...raft.server import Effect, Effects, Input, Role, Server
 from ...raft.step import step
 from ..stepwise import sent_messages
 
-__all__ = ["ETCD", "EtcdTrace", "RaftWithDurableCommitIndex", "simulate_trace"]
+__all__ = ["ETCD", "EtcdTraceRecorder", "RaftWithDurableCommitIndex", "simulate_trace"]
 
 ROLES = {
     Role.FOLLOWER: "StateFollower",
@@ -97,7 +97,7 @@ class RaftWithDurableCommitIndex(RaftProgram):
         return replace(s, commit=commit), (*effects, *told)
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
-        after, effects = step(core, trim_committed_append(core, given))
+        after, effects = step(core, empty_append_below_commit_index(core, given))
         if effects and isinstance(effects[0], Persist):
             known, rest = asdict(effects[0].record), effects[1:]
         elif after.commit != core.commit:
@@ -107,7 +107,7 @@ class RaftWithDurableCommitIndex(RaftProgram):
         return after, (Persist(RecordWithCommitIndex(**known, commit=after.commit)), *rest)
 
 
-def trim_committed_append(s: Server, given: Input) -> Input:
+def empty_append_below_commit_index(s: Server, given: Input) -> Input:
     """Like etcd, treat an append that starts before the commit index as an empty one at that index.
     This is safe because a leader has all committed entries (5.4.3)."""
     match given:
@@ -122,7 +122,7 @@ def trim_committed_append(s: Server, given: Input) -> Input:
 
 
 # ------------------------------------------------------------------------------- the trace
-class EtcdTrace:
+class EtcdTraceRecorder:
     """Records a trace in ``lines``. Pass it to the simulator as ``observe``.
 
     **Errors** ValueError for an event that the format cannot express.
@@ -134,7 +134,7 @@ class EtcdTrace:
             raise ValueError("the etcd format has no PreVote and no CheckQuorum: turn them off")
         if servers < 2 or servers > program.first or program.compact_every:
             raise ValueError("traces are of two servers or more, the same all along, that keep all")
-        self.conf = [[etcd_id(n) for n in program.nodes], []]
+        self.conf = [[to_etcd_node_id(n) for n in program.nodes], []]
         self.lines: list[dict[str, Any]] = []
         self.network: Counter[tuple[Any, ...]] = Counter()
         for node in program.nodes:
@@ -145,10 +145,10 @@ class EtcdTrace:
         return "".join(msgspec.json.encode(line).decode() + "\n" for line in self.lines)
 
     def write(self, event: str, s: Server, msg: dict[str, Any] | None = None) -> None:
-        vote = "0" if s.voted_for is None else etcd_id(s.voted_for)
+        vote = "0" if s.voted_for is None else to_etcd_node_id(s.voted_for)
         told: dict[str, Any] = {
             "name": event,
-            "nid": etcd_id(s.me),
+            "nid": to_etcd_node_id(s.me),
             "state": {"term": s.term, "vote": vote, "commit": s.commit},
             "role": ROLES[s.role],
             "log": s.log.last_index,
@@ -162,19 +162,19 @@ class EtcdTrace:
     def __call__(self, x: Observed) -> None:
         stored = x.crashed is None or x.crashed > 0
         if x.given is not None and stored:
-            self.write_step(x)
+            self.record_step(x)
         if x.crashed is not None:
             self.write("InitState", x.after)
 
-    def write_step(self, x: Observed) -> None:
+    def record_step(self, x: Observed) -> None:
         """Write a step whose record, if it has one, is on disk."""
         before: Server = x.before
-        after, _ = step(before, trim_committed_append(before, x.given))
+        after, _ = step(before, empty_append_below_commit_index(before, x.given))
         begun = len(self.lines)
         stands = after.term > before.term and after.role is Role.CANDIDATE
         match x.given:
             case Receive(sender, message):
-                self.write_receive(before, after, sender, message)
+                self.record_receive_event(before, after, sender, message)
             case TimerExpired():
                 if stands:
                     self.write("BecomeCandidate", after)
@@ -183,9 +183,9 @@ class EtcdTrace:
                 pass
             case _:
                 raise ValueError(f"the etcd format cannot tell of {x.given!r}")
-        appended = list(self.write_appended_entries(before, after))
+        appended = list(self.record_appended_entries(before, after))
         for e in sent_messages(x.effects, x.crashed):
-            self.write_send(after, e)
+            self.record_send_event(after, e)
         if len(self.lines) == begun:
             if after.commit != before.commit or after.log is not before.log:
                 raise ValueError(f"the etcd format cannot tell what {x.given!r} has changed")
@@ -199,7 +199,7 @@ class EtcdTrace:
             self.write("ReceiveAppendEntriesResponse", after, self_ack_message(after, n))
             self.write("Commit", after)
 
-    def write_receive(
+    def record_receive_event(
         self, before: Server, after: Server, sender: NodeId, message: Message
     ) -> None:
         msg = to_etcd_message(sender, before.me, message)
@@ -227,7 +227,7 @@ class EtcdTrace:
         ):
             self.write("Commit", after)
 
-    def write_appended_entries(self, before: Server, after: Server) -> Iterator[Index]:
+    def record_appended_entries(self, before: Server, after: Server) -> Iterator[Index]:
         """Write each entry that a leader appended with its own acknowledgement; yield its index."""
         if after.role is not Role.LEADER:
             return
@@ -236,13 +236,13 @@ class EtcdTrace:
             self.write("SendAppendEntriesResponse", after, self_ack_message(after, n + 1))
             yield n + 1
 
-    def write_send(self, s: Server, e: Send[Message]) -> None:
+    def record_send_event(self, s: Server, e: Send[Message]) -> None:
         msg = to_etcd_message(s.me, e.to, e.message)
         self.network[tuple(msg.values())] += 1
         self.write("Send" + KINDS[msg["type"]], s, msg)
 
 
-def etcd_id(node: NodeId) -> str:
+def to_etcd_node_id(node: NodeId) -> str:
     return str(node + 1)
 
 
@@ -259,8 +259,8 @@ def to_etcd_message(sender: NodeId, to: NodeId, m: Message) -> dict[str, Any]:
     told: dict[str, Any] = {
         "type": "",
         "term": m.term,
-        "from": etcd_id(sender),
-        "to": etcd_id(to),
+        "from": to_etcd_node_id(sender),
+        "to": to_etcd_node_id(to),
         "entries": 0,
         "logTerm": 0,
         "index": 0,
@@ -293,12 +293,12 @@ ETCD = Kind(
 """Elections, lost messages and crashes, but no duplicates, which the format cannot express."""
 
 
-def simulate_trace(seed: int, kind: Kind = ETCD) -> EtcdTrace:
+def simulate_trace(seed: int, kind: Kind = ETCD) -> EtcdTraceRecorder:
     """Trace one simulated run. **Errors** ValueError, also if the run violates a property."""
     program = kind.program()
     if not isinstance(program, RaftWithDurableCommitIndex):
         raise ValueError(f"the hosts of {kind.name!r} do not store the commit index")
-    trace = EtcdTrace(program)
+    trace = EtcdTraceRecorder(program)
     result = run_of(seed, kind).run(trace)
     if result.violation is not None:
         raise ValueError(result.violation)

@@ -143,14 +143,14 @@ class TraceChecker:
         if e.nid not in self.started and e.name in BOOTSTRAP:
             if e.nid not in self.nodes:
                 require(e.name == "InitState", "a server begins with InitState")
-            self.bootstrap(e)
+            self.handle_bootstrap(e)
         else:
             require(e.nid in self.nodes, "a server begins with InitState")
             self.started.add(e.nid)
             self.step(self.nodes[e.nid], e)
         self.previous[e.nid] = e
 
-    def bootstrap(self, e: Event) -> None:
+    def handle_bootstrap(self, e: Event) -> None:
         """Handle a bootstrap line. The last one gives the server's initial state."""
         conf = frozenset(e.conf[0])
         if e.name == "ApplyConfChange":
@@ -175,7 +175,7 @@ class TraceChecker:
         if e.name.startswith("Receive"):
             assert e.msg is not None
             self.check_state_matches(n, e)
-            self.receive(n, e, e.msg)
+            self.handle_receive(n, e, e.msg)
             return
         getattr(self, WHAT[e.name])(n, e)
 
@@ -189,13 +189,13 @@ class TraceChecker:
             )
 
     # -------------------------------------------------------------------------- local steps
-    def init(self, n: ServerState, e: Event) -> None:
+    def handle_init_state(self, n: ServerState, e: Event) -> None:
         n.term, n.vote, n.log, n.commit = n.durable
         n.role, n.votes = FOLLOWER, frozenset()
         n.match, n.unsent, n.owed = {}, [], Counter()
         self.check_state_matches(n, e)
 
-    def follower(self, n: ServerState, e: Event) -> None:
+    def handle_become_follower(self, n: ServerState, e: Event) -> None:
         """Handle BecomeFollower. If the previous receive explains it, that already made the
         change."""
         before = self.previous[e.nid]
@@ -212,27 +212,27 @@ class TraceChecker:
         n.role = FOLLOWER
         self.check_state_matches(n, e)
 
-    def candidate(self, n: ServerState, e: Event) -> None:
+    def handle_become_candidate(self, n: ServerState, e: Event) -> None:
         require(n.role != LEADER, "a leader does not stand for election")
         require(e.nid in n.conf, "it has no vote")
         n.role, n.term, n.vote, n.votes = CANDIDATE, n.term + 1, e.nid, frozenset()
         self.check_state_matches(n, e)
 
-    def leader(self, n: ServerState, e: Event) -> None:
+    def handle_become_leader(self, n: ServerState, e: Event) -> None:
         require(n.role == CANDIDATE, f"it is {n.role}")
         votes = len(n.votes & n.conf)
         require(2 * votes > len(n.conf), f"{votes} of {len(n.conf)} votes are no majority")
         n.role, n.match = LEADER, {e.nid: len(n.log)}
         self.check_state_matches(n, e)
 
-    def replicate(self, n: ServerState, e: Event) -> None:
+    def handle_replicate(self, n: ServerState, e: Event) -> None:
         require(n.role == LEADER, f"it is {n.role}")
         require(
             e.log == len(n.log), f"the line must show the log before: {len(n.log)}, not {e.log}"
         )
         n.log += (n.term,)
 
-    def commit(self, n: ServerState, e: Event) -> None:
+    def handle_commit(self, n: ServerState, e: Event) -> None:
         require(n.role == LEADER, f"it is {n.role}")
         stored = sorted(n.match.get(k, 0) for k in n.conf)
         reached = stored[(len(stored) - 1) // 2]
@@ -240,7 +240,7 @@ class TraceChecker:
             n.commit = max(n.commit, reached)
         self.check_state_matches(n, e)
 
-    def ready(self, n: ServerState, _: Event) -> None:
+    def handle_ready(self, n: ServerState, _: Event) -> None:
         n.durable = (n.term, n.vote, n.log, n.commit)
         for key, entries in n.unsent:
             self.network[key] += 1
@@ -248,7 +248,7 @@ class TraceChecker:
         n.unsent = []
 
     # -------------------------------------------------------------------------------- sends
-    def send(self, n: ServerState, e: Event) -> None:
+    def handle_send(self, n: ServerState, e: Event) -> None:
         m = e.msg
         assert m is not None
         require(m.type not in UNJUDGED, "not supported: snapshots")
@@ -295,7 +295,7 @@ class TraceChecker:
         return n.log[m.index : last]
 
     # ----------------------------------------------------------------------------- receives
-    def receive(self, n: ServerState, e: Event, m: Msg) -> None:
+    def handle_receive(self, n: ServerState, e: Event, m: Msg) -> None:
         require(m.type not in UNJUDGED, "not supported: snapshots")
         require(
             self.network[m.compared_fields] > 0,
@@ -312,7 +312,7 @@ class TraceChecker:
                 granted = not stale and (m.log_term, m.index) >= last and n.vote in ("0", m.sender)
                 if granted:
                     n.vote = m.sender
-                self.expect_reply(n, e, m, "MsgVoteResp", not granted)
+                self.record_owed_reply(n, e, m, "MsgVoteResp", not granted)
             case "MsgVoteResp":
                 if not stale and not m.reject:
                     n.votes |= {m.sender}
@@ -332,10 +332,10 @@ class TraceChecker:
         require(stale or n.role == FOLLOWER, "two lead in one term")
         fits = not m.index or (m.index <= len(n.log) and n.log[m.index - 1] == m.log_term)
         if stale or not fits:
-            self.expect_reply(n, e, m, "MsgAppResp", True)
+            self.record_owed_reply(n, e, m, "MsgAppResp", True)
             return
         if m.index < n.commit and m.type == "MsgApp":  # nothing new, whatever it holds
-            self.expect_reply(n, e, m, "MsgAppResp", False, n.commit)
+            self.record_owed_reply(n, e, m, "MsgAppResp", False, n.commit)
             return
         last = m.index + len(entries)
         if n.log[m.index : last] != entries:
@@ -347,9 +347,9 @@ class TraceChecker:
             n.log = n.log[: m.index] + entries
         n.commit = max(n.commit, m.commit)
         answer = "MsgAppResp" if m.type == "MsgApp" else "MsgHeartbeatResp"
-        self.expect_reply(n, e, m, answer, False, last)
+        self.record_owed_reply(n, e, m, answer, False, last)
 
-    def expect_reply(
+    def record_owed_reply(
         self, n: ServerState, e: Event, m: Msg, kind: str, reject: bool, index: int = 0
     ) -> None:
         answer = Msg(kind, n.term, e.nid, m.sender, 0, 0, index, 0, reject)
@@ -357,14 +357,14 @@ class TraceChecker:
 
 
 WHAT = {
-    "InitState": "init",
-    "BecomeFollower": "follower",
-    "BecomeCandidate": "candidate",
-    "BecomeLeader": "leader",
-    "Replicate": "replicate",
-    "Commit": "commit",
-    "Ready": "ready",
-} | {event: "send" for event in MESSAGES if event.startswith("Send")}
+    "InitState": "handle_init_state",
+    "BecomeFollower": "handle_become_follower",
+    "BecomeCandidate": "handle_become_candidate",
+    "BecomeLeader": "handle_become_leader",
+    "Replicate": "handle_replicate",
+    "Commit": "handle_commit",
+    "Ready": "handle_ready",
+} | {event: "handle_send" for event in MESSAGES if event.startswith("Send")}
 
 
 def format_field(value: Any) -> str:

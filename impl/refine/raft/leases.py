@@ -32,7 +32,12 @@ from ...raft import step as program
 from ...raft.config import FIGURE_2
 from ..cluster_system import Event, Packet
 from ..specification import Action
-from .reads import DiskWithHistory, ReadCluster, ServerWithResponses, record_read_responses
+from .reads import (
+    DiskWithHistoryVariables,
+    ReadIndexCluster,
+    ServerWithReadResponses,
+    record_read_responses,
+)
 
 __all__ = ["CheckQuorumLeaseCluster", "LeaseCluster", "ServerWithClock", "Tick"]
 
@@ -56,7 +61,7 @@ class ReplyWithRoundStart(messages.AppendReply, frozen=True):
     reads: bool = False
 
 
-class ServerWithClock(ServerWithResponses, frozen=True):
+class ServerWithClock(ServerWithReadResponses, frozen=True):
     """A server and its host. ``clock`` counts ticks, and the election timer cannot fire before
     ``waits``.
 
@@ -73,7 +78,7 @@ class ServerWithClock(ServerWithResponses, frozen=True):
     asked: int = 0
 
 
-class LeaseSpec(text.EarlyLeaseReads):
+class LeaseSpecWithoutHistory(text.EarlyLeaseReads):
     """The specification without the history variables that only its properties use."""
 
     @action
@@ -87,15 +92,15 @@ class LeaseSpec(text.EarlyLeaseReads):
         self.read_after[x] = 0
 
 
-class CheckQuorumLeaseSpec(LeaseSpec, text.LoyalLeaseReads):
+class CheckQuorumLeaseSpec(LeaseSpecWithoutHistory, text.LoyalLeaseReads):
     """The lease specification with CheckQuorum."""
 
 
-class LeaseCluster(ReadCluster):
+class LeaseCluster(ReadIndexCluster):
     """Servers with clocks up to ``horizon``, and one read per leader at any time. A leader runs
     ``rounds`` heartbeat rounds, plus those that the read needs."""
 
-    protocol: ClassVar[type[Raft]] = LeaseSpec
+    protocol: ClassVar[type[Raft]] = LeaseSpecWithoutHistory
     clocks = "clock"
 
     def __init__(
@@ -148,7 +153,7 @@ class LeaseCluster(ReadCluster):
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
         """Restart a server. The host honours its first timer, which in a new cluster has
         expired."""
-        assert isinstance(disk, DiskWithHistory)
+        assert isinstance(disk, DiskWithHistoryVariables)
         core, effects = restart.recovered(node, self.initial, disk, self.config)
         if disk == self.blank():
             return ServerWithClock(**{**asdict(core), "recent": False})
@@ -161,7 +166,7 @@ class LeaseCluster(ReadCluster):
         if core.clock < self.horizon:
             yield Tick()
         leads = core.role is server.Role.LEADER
-        for given in super(ReadCluster, self).inputs(core):
+        for given in super(ReadIndexCluster, self).inputs(core):
             match given:
                 case TimerExpired(server.Timer.HEARTBEAT as timer):
                     if core.reads.round < self.rounds:
@@ -187,7 +192,7 @@ class LeaseCluster(ReadCluster):
         assert isinstance(s, ServerWithClock)
         after = self.update_history_variables(core, record_election_deadline(s, effects), given)
         after = record_read_responses(after, effects, after.asked)
-        written = [self.annotate_effect(after, given, effect) for effect in effects]
+        written = [self.attach_round_start_to_message(after, given, effect) for effect in effects]
         return after, self.persist_history_variables(core, after, written)
 
     def update_history_variables(
@@ -211,7 +216,7 @@ class LeaseCluster(ReadCluster):
                 pass
         return after
 
-    def annotate_effect(
+    def attach_round_start_to_message(
         self, s: ServerWithClock, given: Any, effect: server.Effect
     ) -> server.Effect:
         """Annotate an effect that sends a message of a round."""
@@ -266,12 +271,12 @@ class LeaseCluster(ReadCluster):
             if core.began and (n == core.me or t == core.latest)
         ]
         return (
-            *super(ReadCluster, self).local(core),
-            self.abstract_read_states(core, core.asked),
+            *super(ReadIndexCluster, self).local(core),
+            self.to_spec_read_states(core, core.asked),
             core.clock,
             core.promised,
             core.latest,
-            self.abstract_servers(answers),
+            self.to_spec_server_set(answers),
             tuple(since),
         )
 
@@ -304,7 +309,7 @@ class LeaseCluster(ReadCluster):
             if asks:
                 yield [*steps, ("begin_round", (s,)), *asks]
 
-    def heartbeat_steps(self, event: Event) -> list[Action]:
+    def spec_actions_for_heartbeat(self, event: Event) -> list[Action]:
         if not isinstance(event.given, Receive):
             return []
         packet = Packet(event.given.sender, event.node, event.given.message)
@@ -326,7 +331,7 @@ class CheckQuorumLeaseCluster(LeaseCluster):
 
     def local(self, core: server.Server) -> tuple[Any, ...]:
         leads = core.role is server.Role.LEADER
-        active = self.abstract_servers(n for n, p in core.progress if p.active and leads)
+        active = self.to_spec_server_set(n for n, p in core.progress if p.active and leads)
         return (*super().local(core), core.recent and core.leader is not None, active)
 
     def abstract(

@@ -19,7 +19,7 @@ from ...raft import log
 from .log import RaftLog
 from .replication import ROLES, ReplicationCluster
 
-__all__ = ["LiveCluster", "LiveLog", "TooManyTerms"]
+__all__ = ["LiveServerLogFormat", "LiveServerRefinement", "TooManyTerms"]
 
 TERMS, VALUES, RESTARTS = 1_000, 16, 1_000
 """The limits of such a log."""
@@ -29,7 +29,7 @@ class TooManyTerms(Exception):
     """The run has more terms than its log can express."""
 
 
-class LiveCluster(ReplicationCluster):
+class LiveServerRefinement(ReplicationCluster):
     """A running cluster. **Shapes** ``servers`` servers, TERMS terms, VALUES commands."""
 
     def __init__(self, servers: int) -> None:
@@ -50,11 +50,11 @@ class LiveCluster(ReplicationCluster):
         return self.values[1 + zlib.crc32(payload) % (VALUES - 1)]
 
 
-class LiveLog(RaftLog):
+class LiveServerLogFormat(RaftLog):
     """The log format to pass to a :class:`~ballotproof.impl.host.live.journal.Journal`."""
 
     def __init__(self, servers: int) -> None:
-        super().__init__(LiveCluster(servers))
+        super().__init__(LiveServerRefinement(servers))
 
     def lines_of(self, x: Observed) -> list[dict[str, Any]]:
         """Return the lines for one step. **Errors** TooManyTerms."""

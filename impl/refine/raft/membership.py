@@ -30,7 +30,7 @@ from ..specification import Action
 from .pipelining import PipeliningCluster
 from .replication import Message
 
-__all__ = ["JointCluster", "SingleChangeCluster"]
+__all__ = ["JointConsensusCluster", "SingleServerChangeCluster"]
 
 Group = tuple[NodeId, ...]
 
@@ -54,11 +54,11 @@ class SpecForgettingNonMembers(text.Reconfigurable, Pipelining):
                 self.match_index[s, r] = 0
 
 
-class SingleChangeSpec(SingleServerChange, SpecForgettingNonMembers):
+class SingleServerChangeSpec(SingleServerChange, SpecForgettingNonMembers):
     """One server at a time."""
 
 
-class JointChangeSpec(JointConsensus, SpecForgettingNonMembers):
+class JointConsensusSpec(JointConsensus, SpecForgettingNonMembers):
     """From any configuration to any other."""
 
 
@@ -116,7 +116,7 @@ class MembershipCluster(PipeliningCluster, ABC):
             return
         mine = [e.payload for e in core.log.entries if e.term == core.term]
         asked = sum(
-            isinstance(p, Configuration) and self.is_requested_configuration(p) for p in mine
+            isinstance(p, Configuration) and self.is_config_from_change_request(p) for p in mine
         )
         if asked < self.changes:
             for group in self.groups:
@@ -130,7 +130,7 @@ class MembershipCluster(PipeliningCluster, ABC):
     ) -> Iterator[requests.ChangeMembership]:
         """Yield the requests that change the configuration to a group."""
 
-    def is_requested_configuration(self, c: Configuration) -> bool:
+    def is_config_from_change_request(self, c: Configuration) -> bool:
         """Whether a configuration is in the log because a change was requested."""
         return True
 
@@ -161,10 +161,10 @@ class MembershipCluster(PipeliningCluster, ABC):
                 yield [*every, ("retire", (s,))]
 
 
-class SingleChangeCluster(MembershipCluster):
+class SingleServerChangeCluster(MembershipCluster):
     """A cluster in which one server joins or leaves at a time."""
 
-    protocol: ClassVar[type[Raft]] = SingleChangeSpec
+    protocol: ClassVar[type[Raft]] = SingleServerChangeSpec
 
     def generate_change_requests(
         self, here: Configuration, group: Group
@@ -174,10 +174,10 @@ class SingleChangeCluster(MembershipCluster):
             yield requests.ChangeMembership(membership_diff(old, new))
 
 
-class JointCluster(MembershipCluster):
+class JointConsensusCluster(MembershipCluster):
     """A cluster that uses joint consensus, and leaves it automatically or on request."""
 
-    protocol: ClassVar[type[Raft]] = JointChangeSpec
+    protocol: ClassVar[type[Raft]] = JointConsensusSpec
 
     def generate_change_requests(
         self, here: Configuration, group: Group
@@ -187,7 +187,7 @@ class JointCluster(MembershipCluster):
             for transition in (requests.Transition.JOINT, requests.Transition.EXPLICIT):
                 yield requests.ChangeMembership(membership_diff(old, new), transition)
 
-    def is_requested_configuration(self, c: Configuration) -> bool:
+    def is_config_from_change_request(self, c: Configuration) -> bool:
         return c.joint
 
 

@@ -26,11 +26,11 @@ from ...core import Deliver, NodeId, Persist, Receive
 from ...raft import log, messages, records, requests, server
 from ...raft import step as program
 from ..cluster_system import Event, Packet
-from ..local_steps import owner_of
-from ..specification import Action, Specification
+from ..local_steps import server_owning_key
+from ..specification import Action, SpecificationOracle
 from .replication import ReplicationCluster
 
-__all__ = ["ReadCluster", "ReadResponse", "ServerWithResponses"]
+__all__ = ["ReadIndexCluster", "ReadResponse", "ServerWithReadResponses"]
 
 ROUND = 1
 """The round of a term's only read."""
@@ -46,28 +46,28 @@ class ReadResponse(Struct, frozen=True):
     by: tuple[NodeId, ...]
 
 
-class ServerWithResponses(server.Server, frozen=True):
+class ServerWithReadResponses(server.Server, frozen=True):
     """A server with the history of its responses to clients."""
 
     told: tuple[ReadResponse, ...] = ()
 
 
-C = TypeVar("C", bound=ServerWithResponses)
+C = TypeVar("C", bound=ServerWithReadResponses)
 
 
-class DiskWithHistory(records.Durable, frozen=True):
+class DiskWithHistoryVariables(records.Durable, frozen=True):
     """A disk with the history variables that survive a crash."""
 
     beside: tuple[Any, ...] = ()
 
 
-class RecordWithHistory(records.Record, frozen=True):
+class RecordWithHistoryVariables(records.Record, frozen=True):
     """A step's changes to the disk and to the history variables."""
 
     beside: tuple[Any, ...] = ()
 
 
-class ReadSpec(text.EarlyReads):
+class ReadSpecWithoutHistory(text.EarlyReads):
     """The specification without the history variables that only its properties use."""
 
     @action
@@ -81,17 +81,17 @@ class ReadSpec(text.EarlyReads):
         self.read_after[x] = 0
 
 
-class ReadCluster(ReplicationCluster):
+class ReadIndexCluster(ReplicationCluster):
     """Figure 2 with one read per leader, at any time."""
 
-    protocol: ClassVar[type[Raft]] = ReadSpec
+    protocol: ClassVar[type[Raft]] = ReadSpecWithoutHistory
     constants: ClassVar[Mapping[str, Any]] = {"acknowledged": 0}
 
     def __init__(
         self, servers: int = 3, terms: int = 1, commands: int = 0, crashes: int = 0
     ) -> None:
         super().__init__(servers, terms, commands, crashes)
-        self.reads: tuple[text.Read, ...] = Specification(self.model).elements(text.Read)
+        self.reads: tuple[text.Read, ...] = SpecificationOracle(self.model).elements(text.Read)
         """The read of each server and term."""
         self.owners = {x: self.server[i // terms] for i, x in enumerate(self.reads)}
 
@@ -111,15 +111,17 @@ class ReadCluster(ReplicationCluster):
 
     # ----------------------------------------------------------------------------- cluster
     def blank(self) -> records.Durable:
-        return DiskWithHistory()
+        return DiskWithHistoryVariables()
 
     def written(self, disk: records.Durable, record: records.Record) -> records.Durable:
-        assert isinstance(record, RecordWithHistory)
-        return DiskWithHistory(**asdict(records.written(disk, record)), beside=record.beside)
+        assert isinstance(record, RecordWithHistoryVariables)
+        return DiskWithHistoryVariables(
+            **asdict(records.written(disk, record)), beside=record.beside
+        )
 
     def recovered(self, node: NodeId, disk: records.Durable) -> server.Server:
-        assert isinstance(disk, DiskWithHistory)
-        return ServerWithResponses(**asdict(super().recovered(node, disk)), told=disk.beside)
+        assert isinstance(disk, DiskWithHistoryVariables)
+        return ServerWithReadResponses(**asdict(super().recovered(node, disk)), told=disk.beside)
 
     def inputs(self, core: server.Server) -> Iterable[server.Input]:
         yield from super().inputs(core)
@@ -131,13 +133,13 @@ class ReadCluster(ReplicationCluster):
     ) -> tuple[server.Server, Sequence[server.Effect]]:
         """Run a step, and record at which entry the state machine was read."""
         after, effects = program.step(core, given)
-        assert isinstance(after, ServerWithResponses)
+        assert isinstance(after, ServerWithReadResponses)
         after = record_read_responses(after, effects, ROUND)
         return after, self.persist_history_variables(core, after, effects)
 
     def get_history_variables(self, core: server.Server) -> tuple[Any, ...]:
         """Return a server's history variables, which survive a crash without being on its disk."""
-        assert isinstance(core, ServerWithResponses)
+        assert isinstance(core, ServerWithReadResponses)
         return core.told
 
     def persist_history_variables(
@@ -149,13 +151,15 @@ class ReadCluster(ReplicationCluster):
         for effect in effects:
             match effect:
                 case Persist(record):
-                    found.append(Persist(RecordWithHistory(**asdict(record), beside=kept)))
+                    found.append(Persist(RecordWithHistoryVariables(**asdict(record), beside=kept)))
                 case _:
                     found.append(effect)
         if kept != self.get_history_variables(before) and not any(
             isinstance(x, Persist) for x in found
         ):
-            alone = RecordWithHistory(after.term, after.voted_for, counts=after.counts, beside=kept)
+            alone = RecordWithHistoryVariables(
+                after.term, after.voted_for, counts=after.counts, beside=kept
+            )
             found.insert(0, Persist(alone))
         return found
 
@@ -164,7 +168,7 @@ class ReadCluster(ReplicationCluster):
         """Return the server that owns an entry. Reads belong to servers too."""
         if isinstance(key, text.Read):
             return self.owners[key]
-        return owner_of(key)
+        return server_owning_key(key)
 
     def signs(self, packet: Packet) -> Iterable[Hashable]:
         source, dest = self.server[packet.sender], self.server[packet.to]
@@ -186,22 +190,22 @@ class ReadCluster(ReplicationCluster):
     def local(self, core: server.Server) -> tuple[Any, ...]:
         """Add the state of each read: its read index, who confirmed it, and where it was
         answered."""
-        return (*super().local(core), self.abstract_read_states(core, ROUND))
+        return (*super().local(core), self.to_spec_read_states(core, ROUND))
 
-    def abstract_read_states(self, core: server.Server, asked: int) -> tuple[Any, ...]:
-        assert isinstance(core, ServerWithResponses)
+    def to_spec_read_states(self, core: server.Server, asked: int) -> tuple[Any, ...]:
+        assert isinstance(core, ServerWithReadResponses)
         found: list[Any] = [None] * self.terms
         for x in core.told:
-            found[x.term - 1] = (x.index, self.abstract_servers(x.by), x.commit)
+            found[x.term - 1] = (x.index, self.to_spec_server_set(x.by), x.commit)
         for p in core.reads.pending:
             found[core.term - 1] = (
                 p.index,
-                self.abstract_servers(confirming_servers(core, asked)),
+                self.to_spec_server_set(servers_confirming_leadership(core, asked)),
                 None,
             )
         return tuple(found)
 
-    def abstract_servers(self, nodes: Iterable[NodeId]) -> frozenset[Server]:
+    def to_spec_server_set(self, nodes: Iterable[NodeId]) -> frozenset[Server]:
         return frozenset(self.server[n] for n in nodes)
 
     def abstract(
@@ -256,14 +260,14 @@ class ReadCluster(ReplicationCluster):
                 ("heartbeat", (s, m.dest, read)) for m in sent if isinstance(m, text.Heartbeat)
             ]
             ends = [asks, [*asks, ("answer", (read,))]]
-        heard = self.heartbeat_steps(event)
+        heard = self.spec_actions_for_heartbeat(event)
         for steps in super().undisturbed(event, s, before, after, sent):
             for end in ends:
                 yield [*steps[:1], *heard, *steps[1:], *end]
                 if heard:
                     yield [*steps, *end]
 
-    def heartbeat_steps(self, event: Event) -> list[Action]:
+    def spec_actions_for_heartbeat(self, event: Event) -> list[Action]:
         """Return the additional steps for receiving a message that belongs to a round."""
         if not isinstance(event.given, Receive):
             return []
@@ -292,7 +296,7 @@ def record_read_responses(after: C, effects: Iterable[server.Effect], asked: int
         match effect:
             case Deliver(requests.ReadReady(term, index)):
                 answer = ReadResponse(
-                    term, index, after.commit, tuple(confirming_servers(after, asked))
+                    term, index, after.commit, tuple(servers_confirming_leadership(after, asked))
                 )
                 after = replace(after, told=(*after.told, answer))
             case _:
@@ -300,7 +304,7 @@ def record_read_responses(after: C, effects: Iterable[server.Effect], asked: int
     return after
 
 
-def confirming_servers(core: server.Server, asked: int) -> Iterator[NodeId]:
+def servers_confirming_leadership(core: server.Server, asked: int) -> Iterator[NodeId]:
     """Yield the leader, and the servers that acknowledged this round or a later one, if any
     began."""
     for node, p in core.progress:

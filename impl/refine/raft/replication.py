@@ -22,7 +22,7 @@ from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.restart import recovered
 from ..cluster_system import Event, Packet
-from ..specification import Action, Specification
+from ..specification import Action, SpecificationOracle
 
 __all__ = ["ReplicationCluster"]
 
@@ -53,7 +53,7 @@ class ReplicationCluster:
         self.config = FIGURE_2
         self.initial = Configuration(self.nodes)
         self.model = self.instance()
-        spec = Specification(self.model)
+        spec = SpecificationOracle(self.model)
         self.server = spec.elements(Server)
         self.term = spec.elements(Term)
         self.values: tuple[Value, ...] = spec.elements(Value)

@@ -22,7 +22,7 @@ from ...raft import log, records, requests, server, sessions
 from ...raft import step as program
 from ...raft.sessions import Answered, Close, Closed, Operation, Perform, Session
 from ..cluster_system import CLIENTS, Event, Packet
-from ..specification import Action, Specification
+from ..specification import Action, SpecificationOracle
 from .replication import ReplicationCluster
 
 __all__ = ["SessionCluster"]
@@ -41,7 +41,7 @@ class ServerWithStateMachine(server.Server, frozen=True):
     applied: log.Index = 0
 
 
-def apply_command_to_counter(
+def append_command_and_count(
     state: tuple[bytes, ...], command: bytes
 ) -> tuple[tuple[bytes, ...], bytes]:
     """The state machine: append a command, and respond with the number of commands."""
@@ -64,7 +64,7 @@ class SessionCluster(ReplicationCluster):
             Close(SESSION),
         )
         self.payloads = tuple(map(sessions.encode, operations))
-        spec = Specification(self.model)
+        spec = SpecificationOracle(self.model)
         self.clients = spec.elements(text.Client)
 
     def instance(self) -> Model:
@@ -114,7 +114,7 @@ class SessionCluster(ReplicationCluster):
             return core, None
         operation = sessions.decode(entry.payload)
         table, state, outcome = sessions.apply(
-            core.table, core.executed, index, operation, apply_command_to_counter
+            core.table, core.executed, index, operation, append_command_and_count
         )
         core = replace(core, table=table, executed=state)
         match outcome:
@@ -196,13 +196,17 @@ class SessionCluster(ReplicationCluster):
             if event.crash is None:
                 yield [
                     *steps,
-                    *self.list_execute_actions(s, after.log[s][done : after.executed_to[s]]),
+                    *self.spec_actions_executing_entries(
+                        s, after.log[s][done : after.executed_to[s]]
+                    ),
                 ]
             else:
                 for n in range(done, len(before.log[s]) + 1):
-                    yield [*steps, *self.list_execute_actions(s, before.log[s][done:n])]
+                    yield [*steps, *self.spec_actions_executing_entries(s, before.log[s][done:n])]
 
-    def list_execute_actions(self, s: Server, entries: Iterable[Entry]) -> Iterator[Action]:
+    def spec_actions_executing_entries(
+        self, s: Server, entries: Iterable[Entry]
+    ) -> Iterator[Action]:
         for entry in entries:
             client = self.clients[1 if entry.value is self.nothing else 0]
             yield "execute", (s, client)

@@ -51,8 +51,8 @@ def test_the_old_leader_stops_with_its_log_intact(reuses_term, later_writes):
     assert (world.disks[leader].groups[0].log.base > index) == bool(later_writes)
     world.start(old)
     node, other = world.up[old].node, world.up[leader].node
-    other.inbox.append((old, [(0, node.make_history_pulse())]))  # as on a new connection
-    node.inbox.append((leader, [(0, other.make_history_pulse())]))
+    other.inbox.append((old, [(0, node.make_log_summary_heartbeat())]))  # as on a new connection
+    node.inbox.append((leader, [(0, other.make_log_summary_heartbeat())]))
     first = index - 1 if reuses_term else index  # the new session precedes the write
     with pytest.raises(LogsDiverged, match=f"entries {first} to {index} of group 0"):
         world.run(1000)
@@ -67,7 +67,7 @@ def test_the_old_leader_stops_with_its_log_intact(reuses_term, later_writes):
 
 @pytest.mark.parametrize("reuses_term", [False, True])
 def test_the_entries_of_a_leader_that_sends_no_history_are_checked(monkeypatch, reuses_term):
-    monkeypatch.setattr(Node, "_update_histories", lambda _: {})
+    monkeypatch.setattr(Node, "_update_log_summaries", lambda _: {})
     world, old, index = lose_a_write(reuses_term=reuses_term)
     log = world.disks[old].groups[0].log
     world.start(old)

@@ -62,7 +62,7 @@ def test_keys_are_what_a_copy_of_each_revision_says_after_compactions_and_snapsh
         for key in chance.sample([b"%d" % n for n in range(50)], 2):
             gone = now.pop(key, None) and chance.random() < 0.4
             kv = KeyValue(key, 0, revision, int(not gone), b"", 0 if gone else chance.randrange(3))
-            keys.record_change(kv)
+            keys.add_version_with_watch_event(kv)
             now |= {} if gone else {key: kv}
         if chance.random() < 0.05:
             keys.compact(chance.randint(max(keys.compacted + 1, 1), revision))

@@ -9,24 +9,24 @@ from random import Random
 import pytest
 
 from ballotproof.impl.cluster import lease_timers, maintenance, node, state_machine, watches
-from ballotproof.impl.cluster.backup import read_backup, restore_records
+from ballotproof.impl.cluster.backup import build_records_from_backup, read_backup
 from ballotproof.impl.cluster.durable_state import (
+    AtomicDiskUpdate,
     DurableState,
     LogPosition,
-    TurnRecord,
-    apply_turn_record,
+    apply_disk_update,
 )
 from ballotproof.impl.cluster.health import ProblemKind
-from ballotproof.impl.cluster.salvage import choose_latest_logs, salvage_machines
+from ballotproof.impl.cluster.salvage import choose_most_up_to_date_logs, rebuild_state_machines
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
-from ballotproof.impl.host.simulator.cluster import Reply, SimulatedCluster
+from ballotproof.impl.host.simulator.cluster import ReceivedResponse, SimulatedCluster
 
 from .test_node import ALL, content, events, isolate, sharded, started, watching
 
 
 def ask_with_headers(world, n, path, request=None, **options):
-    reply, server = Reply(), world.up[n]
+    reply, server = ReceivedResponse(), world.up[n]
     body = json.dumps(request or {}).encode()
     world._run_on_server(
         server, partial(server.gateway.handle_request, path, body, reply, **options)
@@ -51,8 +51,10 @@ def restored(backup, bump_revision=0):
     world = SimulatedCluster(1)
     world.crash(0)
     founders = world.disks[0].founders
-    records = TurnRecord(restore_records(backup, founders, bump_revision), founders, 1)
-    world.disks[0] = apply_turn_record(DurableState(), records)
+    records = AtomicDiskUpdate(
+        build_records_from_backup(backup, founders, bump_revision), founders, 1
+    )
+    world.disks[0] = apply_disk_update(DurableState(), records)
     world.start(0)
     return world
 
@@ -114,9 +116,11 @@ def test_of_two_survivors_the_later_term_wins_over_the_higher_revision():
     leader = world.leader()
     world.call(leader, "kv/put", key=b"acknowledged")
     logs = [world.disks[n].groups for n in (deposed, leader)]
-    revisions = [salvage_machines(x)[0].keys.revision for x in logs]
+    revisions = [rebuild_state_machines(x)[0].keys.revision for x in logs]
     assert revisions[0] > revisions[1]
-    assert list(salvage_machines(choose_latest_logs(logs))[0].keys.versions) == [b"acknowledged"]
+    assert list(rebuild_state_machines(choose_most_up_to_date_logs(logs))[0].keys.versions) == [
+        b"acknowledged"
+    ]
 
 
 def test_a_hint_for_another_entry_is_ignored():
@@ -145,7 +149,7 @@ def test_logs_that_end_at_any_stages_of_two_moves_give_each_key_once():
                 logs[group] += [] if disk in logs[group] else [disk]
     assert min(map(len, logs.values())) > 5
     for first, second in product(*logs.values()):
-        machines = salvage_machines({0: first, 1: second})
+        machines = rebuild_state_machines({0: first, 1: second})
         directory = machines[0].state.directory
         found = [(kv.key, m.group, kv.value) for m in machines for kv in m.keys.get_range(SPAN)]
         written = any(b"Put" in (x.payload or b"") for x in second.log.entries)

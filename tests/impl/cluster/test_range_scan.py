@@ -85,7 +85,7 @@ def test_reads_sizes_and_prepared_snapshots_agree_with_the_naive_ones(seed, monk
     monkeypatch.setattr(range_scan, "SLICE_KEYS", 5)
     chance, machine = Random(seed), StateMachine(0)
     for _ in range(50):
-        snapshot, prepared = machine.snapshot(), machine.prepare_snapshot()
+        snapshot, prepared = machine.snapshot(), machine.make_snapshot_encoder()
         for _ in range(20):
             change_randomly(chance, machine)
             keys, request = machine.keys, draw_read(chance, machine.keys)

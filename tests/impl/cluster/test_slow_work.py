@@ -15,7 +15,10 @@ from ballotproof.impl.cluster.gateway import large_responses
 from ballotproof.impl.cluster.messages import Forward
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.refine.cluster.soak import DURATION_MS, SoakRun
-from ballotproof.impl.refine.cluster.trace_validation import traces_to_logs, validate_logs
+from ballotproof.impl.refine.cluster.trace_validation import (
+    convert_traces_to_spec_logs,
+    validate_logs,
+)
 from ballotproof.raft import Simulation
 from tests.impl.embedded.objects import Item, Ledger
 
@@ -119,7 +122,9 @@ def test_a_traced_entry_that_also_changes_members_and_ranges_is_slow_work():
     world.run(JOB_MS)
     assert (busy.directory.starts, busy.peers[0]) == ((b"", b"z"), "moved.invalid:1")
     assert (len(jobs), results[1]["deleted"], terms(world)) == (3, len(KEYS), {1})
-    assert validate_logs(traces_to_logs(list(world.pages.values())))["execute"] > len(KEYS)
+    assert validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))["execute"] > len(
+        KEYS
+    )
 
 
 async def write(group, command):
@@ -255,8 +260,11 @@ def test_the_backlog_after_a_job_is_applied_in_slices_before_the_next_slow_read(
     busy, indices = world.up[leader].node, []
     for n in range(100):
         world.call((leader + 1) % 3, "kv/put", key=b"a", value=b"%d" % n)
-    run_turn = busy.run_turn
-    busy.run_turn = lambda now: (indices.append(busy.first.machine.index), run_turn(now))[1]
+    process_pending_inputs = busy.process_pending_inputs
+    busy.process_pending_inputs = lambda now: (
+        indices.append(busy.first.machine.index),
+        process_pending_inputs(now),
+    )[1]
     world.run_until(lambda: not busy.slow_work.is_running)
     read = world.ask(leader, "kv/range", {"key": b"a"})
     world.run(5)
@@ -362,9 +370,9 @@ def test_a_job_that_raises_system_exit_has_an_outcome():
     def leave():
         raise SystemExit
 
-    work = slow_work.SlowJobQueue()
+    work = slow_work.BackgroundJobQueue()
     work.start_thread = lambda job: job()
-    work.submit(leave, slow_work.unwrap_outcome)
+    work.submit(leave, slow_work.return_or_raise)
     work.start_next(0)
     with pytest.raises(RuntimeError, match="slow work raised SystemExit"):
         work.finish()
@@ -374,7 +382,7 @@ def test_sorting_in_slices_is_sorting(monkeypatch):
     monkeypatch.setattr(slow_work, "SORTED_AT_ONCE", 4)
     for size in range(14):
         numbers = Random(size).choices(range(9), k=size)
-        assert slow_work.sort_in_slices(numbers) == sorted(numbers)
+        assert slow_work.sort_releasing_gil(numbers) == sorted(numbers)
 
 
 def test_long_lists_of_keys_and_leases_are_large_responses():

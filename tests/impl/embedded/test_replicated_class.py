@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 import msgspec
 import pytest
 
-from ballotproof.impl.embedded.replicated_class import Definition
+from ballotproof.impl.embedded.replicated_class import ReplicatedClass
 from ballotproof.raft import IncompatibleClass, InvalidClass, command, query
 
 
@@ -91,7 +91,7 @@ class HoldsFunction(Base):
 )
 def test_invalid_classes(kind: Any, message: str) -> None:
     with pytest.raises(InvalidClass, match=message):
-        Definition(kind)
+        ReplicatedClass(kind)
 
 
 def test_a_command_runs_in_one_step() -> None:
@@ -115,7 +115,7 @@ class Seeded(Base):
 
 
 def test_methods_are_found_through_overrides() -> None:
-    definition = Definition(Seeded)
+    definition = ReplicatedClass(Seeded)
     assert definition.find_method(Base.put).function is Seeded.put
     assert not definition.find_method(Seeded.age).is_command
     with pytest.raises(InvalidClass, match=r"mark Seeded\.unmarked with @command"):
@@ -143,14 +143,14 @@ class Structured(msgspec.Struct):
 
 @pytest.mark.parametrize("kind", [Slotted, Structured])
 def test_slots_are_state(kind: Any) -> None:
-    definition = Definition(kind)
+    definition = ReplicatedClass(kind)
     assert definition.decode_state(definition.encode_state(kind([1]))) == kind([1])
 
 
 def test_attributes_may_be_added_but_not_dropped_silently() -> None:
     old, new = (
-        Definition(Base),
-        Definition(type("Base", (Base,), {"__annotations__": {"extra": int}, "extra": 7})),
+        ReplicatedClass(Base),
+        ReplicatedClass(type("Base", (Base,), {"__annotations__": {"extra": int}, "extra": 7})),
     )
     grown = new.decode_state(old.encode_state(old.create_instance()))
     assert vars(grown) == {"value": 0, "extra": 7}
@@ -168,5 +168,7 @@ def test_the_fingerprint_ignores_comments_and_annotations() -> None:
             """Store a value."""
             self.value = value  # a comment
 
-    same, base, other = (Definition(x).methods["put"].fingerprint for x in (Same, Base, Seeded))
+    same, base, other = (
+        ReplicatedClass(x).methods["put"].fingerprint for x in (Same, Base, Seeded)
+    )
     assert same == base != other

@@ -43,16 +43,16 @@ from ballotproof.impl.paxos.multi.server import (
     Compact,
     Durable,
     Effect,
-    Executed,
     Input,
-    Installed,
     Options,
     Propose,
     Rejected,
     Server,
+    SlotChosen,
+    SnapshotInstalled,
     Timer,
     apply_record,
-    empty_disk,
+    initial_durable_state,
     recover,
 )
 from ballotproof.impl.paxos.multi.step import step
@@ -63,7 +63,7 @@ MINE = Ballot(1, 0)
 
 
 def server(disk: Durable | None = None, me: NodeId = 0, options: Options | None = None) -> Server:
-    s, _ = recover(me, disk or empty_disk(MEMBERS), options or Options())
+    s, _ = recover(me, disk or initial_durable_state(MEMBERS), options or Options())
     return s
 
 
@@ -94,7 +94,7 @@ def leader(
     *votes: tuple[int, Vote], options: Options | None = None, members: tuple[NodeId, ...] = MEMBERS
 ) -> tuple[Server, tuple[Effect, ...]]:
     """Server 0, whose ballot 1 and 0 itself have joined; 1 has reported these votes."""
-    s = server(empty_disk(members), options=options)
+    s = server(initial_durable_state(members), options=options)
     promises = heard((0, Promise(MINE, 0, (), ())), (1, Promise(MINE, 0, (), votes)))
     return given(s, TIME_OUT, *promises)
 
@@ -178,16 +178,16 @@ def test_3_chosen_by_a_quorum_of_different_servers_and_executed_in_order() -> No
     s, effects = given(s, *heard((1, Accepted(MINE, 1)), (1, Accepted(MINE, 1))))
     assert told(effects) == []
     s, effects = given(s, *heard((0, Accepted(MINE, 1))))
-    assert told(effects) == [Executed(1, A), Executed(2, B)]
+    assert told(effects) == [SlotChosen(1, A), SlotChosen(2, B)]
     assert isinstance(effects[0], Persist)
     assert sent(effects) == [Heartbeat(MINE, 2)] * 2
-    assert s.last_executed == 2
+    assert s.last_executed_slot == 2
 
 
 def test_3_followers_learn_from_the_leader_what_they_voted_for_in_its_ballot() -> None:
     s, _ = given(server(me=1), *heard((0, Accept(MINE, 1, A, 0))))
     after, effects = given(s, *heard((0, Accept(MINE, 2, B, 1))))
-    assert told(effects) == [Executed(1, A)]
+    assert told(effects) == [SlotChosen(1, A)]
     assert after.durable.votes == ((2, Vote(MINE, B)),)
 
 
@@ -196,14 +196,14 @@ def test_a_vote_in_another_ballot_says_nothing_about_what_is_chosen() -> None:
     after, effects = given(s, *heard((2, Heartbeat(Ballot(2, 2), 1))))
     assert told(effects) == []
     assert sent(effects) == [Missing(1)]
-    assert after.last_executed == 0
+    assert after.last_executed_slot == 0
 
 
 def test_a_leader_that_learns_of_another_entry_in_its_slot_leads_no_more() -> None:
     s, _ = leader()
     s, _ = given(s, Propose(b"a"))
     s, effects = given(s, *heard((2, Chosen(1, (B,), 1))))
-    assert told(effects) == [Executed(1, B)]
+    assert told(effects) == [SlotChosen(1, B)]
     assert s.leading is None
 
 
@@ -234,7 +234,7 @@ def test_who_missed_something_asks_and_is_told_some_entries_at_a_time() -> None:
     _, effects = given(full, *heard((0, Missing(1))))
     assert sent(effects) == [Chosen(1, (A, B), 3)]
     s, effects = given(s, *heard((1, Chosen(1, (A, B), 3))))
-    assert told(effects) == [Executed(1, A), Executed(2, B)]
+    assert told(effects) == [SlotChosen(1, A), SlotChosen(2, B)]
     assert sent(effects) == [Missing(3)]
     s, effects = given(s, *heard((1, Chosen(3, (C,), 3)), (1, Chosen(3, (C,), 3))))
     assert effects == ()
@@ -263,14 +263,14 @@ def test_compacted_entries_are_told_as_what_they_led_to() -> None:
     _, effects = given(s, *heard((2, Missing(1))))
     assert sent(effects) == [Install(snapshot)]
     other, effects = given(server(me=2), *heard((0, Install(snapshot))))
-    assert told(effects) == [Installed(snapshot)]
-    assert (other.last_executed, other.group_for_slot(3), other.group_for_slot(4)) == (
+    assert told(effects) == [SnapshotInstalled(snapshot)]
+    assert (other.last_executed_slot, other.acceptors_for_slot(3), other.acceptors_for_slot(4)) == (
         2,
         MEMBERS,
         (0, 1),
     )
     again, effects = recover(0, s.durable, s.options)
-    assert told(effects) == [Installed(snapshot), Executed(3, B)]
+    assert told(effects) == [SnapshotInstalled(snapshot), SlotChosen(3, B)]
     assert again.groups == s.groups
 
 
@@ -286,8 +286,8 @@ def test_3_a_change_holds_window_slots_later() -> None:
     s, _ = leader(options=Options(window=2))
     s, _ = given(s, Change((1, 2)))
     s, effects = given(s, *heard((1, Accepted(MINE, 1)), (2, Accepted(MINE, 1))))
-    assert told(effects) == [Executed(1, Reconfigure((1, 2)))]
-    assert (s.group_for_slot(2), s.group_for_slot(3)) == (MEMBERS, (1, 2))
+    assert told(effects) == [SlotChosen(1, Reconfigure((1, 2)))]
+    assert (s.acceptors_for_slot(2), s.acceptors_for_slot(3)) == (MEMBERS, (1, 2))
 
 
 def test_3_nothing_is_proposed_where_the_group_is_not_known_yet() -> None:
@@ -306,14 +306,14 @@ def test_3_a_slot_is_decided_by_its_own_group() -> None:
     s, _ = leader(options=Options(window=1), members=(0, 1))
     s, _ = given(s, Change((0, 2, 3)))
     s, effects = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))), Propose(b"a"))
-    assert s.group_for_slot(2) == (0, 2, 3)
+    assert s.acceptors_for_slot(2) == (0, 2, 3)
     assert not s.is_leader
     assert told(effects) == [Rejected(A, leader=None)]
     s, _ = given(s, *heard((2, Promise(MINE, 1, (), ()))), Propose(b"a"))
     s, effects = given(s, *heard((1, Accepted(MINE, 2)), (0, Accepted(MINE, 2))))
     assert told(effects) == []
     s, effects = given(s, *heard((3, Accepted(MINE, 2))))
-    assert told(effects) == [Executed(2, A)]
+    assert told(effects) == [SlotChosen(2, A)]
 
 
 def test_new_members_are_asked_for_their_promise_at_once() -> None:
@@ -359,7 +359,7 @@ class Net:
 
     def __post_init__(self) -> None:
         self.random = random.Random(self.seed)
-        self.disks = {n: empty_disk((0, 1, 2)) for n in self.nodes}
+        self.disks = {n: initial_durable_state((0, 1, 2)) for n in self.nodes}
         self.packets: list[tuple[NodeId, NodeId, Message]] = []
         self.timers: dict[tuple[NodeId, Timer], int] = {}
         self.executed: dict[NodeId, dict[int, Entry]] = {n: {} for n in self.nodes}
@@ -386,9 +386,9 @@ class Net:
                     self.packets += [(n, to, message)] * copies
                 case SetTimer(timer, least, latest):
                     self.timers[n, timer] = self.now + self.random.randint(least, latest)
-                case Deliver(Executed(slot, entry)):
+                case Deliver(SlotChosen(slot, entry)):
                     self.learn(n, slot, entry)
-                case Deliver(Installed(snapshot)):
+                case Deliver(SnapshotInstalled(snapshot)):
                     self.executed[n] = {s: self.truth[s] for s in range(1, snapshot.through + 1)}
                 case Deliver():
                     pass
@@ -437,7 +437,7 @@ def test_servers_agree_and_come_far_whatever_the_network_does(seed: int) -> None
     net.run(4_000)
     reached = sorted(len(x) for x in net.executed.values())
     assert reached[-1] >= 20, reached
-    groups = max(net.servers.values(), key=lambda s: s.last_executed).all_members
+    groups = max(net.servers.values(), key=lambda s: s.last_executed_slot).all_members
     assert all(len(net.executed[n]) >= reached[-1] - 5 for n in groups), reached
 
 

@@ -33,11 +33,11 @@ from msgspec import structs
 from ballotproof.impl.core import Deliver, NodeId, Persist, Receive, Send, TimerExpired
 from ballotproof.impl.paxos import single_decree as decree
 from ballotproof.impl.paxos.multi import messages, server
-from ballotproof.impl.paxos.multi.server import Executed
+from ballotproof.impl.paxos.multi.server import SlotChosen
 from ballotproof.impl.refine.cluster_system import CLIENTS, Packet
 from ballotproof.impl.refine.paxos.multi import MultiPaxosCluster
 from ballotproof.impl.refine.paxos.single_decree import SingleDecreeCluster
-from ballotproof.impl.refine.specification import Specification
+from ballotproof.impl.refine.specification import SpecificationOracle
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.protocol import methods_of
 
@@ -45,7 +45,7 @@ NODES = st.integers(0, 3)
 
 
 @lru_cache(maxsize=4096)
-def judge(spec: Specification, before: Snapshot, after: Snapshot) -> None:
+def judge(spec: SpecificationOracle, before: Snapshot, after: Snapshot) -> None:
     """Remembered where all holds, for most runs begin as an earlier one did."""
     old, new = spec.state_to_protocol_object(before), spec.state_to_protocol_object(after)
     with spec.execution.universe:
@@ -60,7 +60,7 @@ class Anything(RuleBasedStateMachine):
     sees them; ``seen`` counts what has happened in all runs."""
 
     cluster: Any
-    spec: Specification
+    spec: SpecificationOracle
     starts_a_ballot: ClassVar[Sequence[Any]]
     seen: ClassVar[Counter[str]] = Counter()
 
@@ -191,7 +191,7 @@ class Decree(Anything):
     """Three servers that all propose, each up to four ballots."""
 
     cluster: Any = SingleDecreeCluster(3, 3, rounds=4)
-    spec = Specification(cluster.model)
+    spec = SpecificationOracle(cluster.model)
     starts_a_ballot = (TimerExpired(decree.Retry()),)
     seen: ClassVar[Counter[str]] = Counter()
 
@@ -218,7 +218,7 @@ class Log(Anything):
         window=2,
         commands=2,
     )
-    spec = Specification(cluster.model)
+    spec = SpecificationOracle(cluster.model)
     starts_a_ballot = (TimerExpired(server.Timer.ELECTION),)
     seen: ClassVar[Counter[str]] = Counter()
 
@@ -228,10 +228,10 @@ class Log(Anything):
 
     def start(self, n: NodeId) -> None:
         super().start(n)
-        self.executed[n] = self.cores[n].last_executed
+        self.executed[n] = self.cores[n].last_executed_slot
 
     def told(self, n: NodeId, value: Any) -> None:
-        if isinstance(value, Executed):
+        if isinstance(value, SlotChosen):
             assert value.slot == self.executed[n] + 1
             self.executed[n] = value.slot
             self.seen["executed"] += 1

@@ -23,7 +23,7 @@ from ballotproof.impl.raft.records import Durable
 from ballotproof.impl.raft.requests import Applied, Compact, Restored
 from ballotproof.impl.raft.restart import recovered
 from ballotproof.impl.raft.server import Incoming, Role, Timer
-from ballotproof.impl.raft.snapshots import add_chunk
+from ballotproof.impl.raft.snapshots import add_snapshot_chunk
 from ballotproof.impl.raft.step import step
 from tests.impl.raft.cluster import Cluster
 
@@ -119,7 +119,7 @@ def test_7_what_has_arrived_is_the_beginning_of_the_content(parts: list[tuple[in
     x = Incoming(1, 1)
     for at, size in parts:
         before = x.received
-        x = add_chunk(x, at, content[at : at + size])
+        x = add_snapshot_chunk(x, at, content[at : at + size])
         assert x.received >= before
         assert b"".join(x.parts) == content[: x.received]
         assert all(offset > x.received for offset, _ in x.ahead)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import Any
 
 from ballotproof.impl.core import Persist, Receive, Send
-from ballotproof.impl.refine.cluster_system import Cluster, Event, Packet
+from ballotproof.impl.refine.cluster_system import Event, ExplorableCluster, Packet
 
 
 class Script:
     """``events`` are what happened so far."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: ExplorableCluster) -> None:
         self.cluster = cluster
         self.disks = {n: cluster.blank() for n in cluster.nodes}
         self.cores = {n: cluster.recovered(n, self.disks[n]) for n in cluster.nodes}

@@ -124,7 +124,7 @@ def test_a_chunk_at_the_wrong_offset(monkeypatch: Patch) -> None:
     def received(x: Incoming, offset: int, data: bytes) -> Incoming:
         return replace(x, received=x.received + len(data), parts=(*x.parts, data))
 
-    monkeypatch.setattr(snapshots, "add_chunk", received)
+    monkeypatch.setattr(snapshots, "add_snapshot_chunk", received)
     torn(watched(3, 1, candidates=ONE))
 
 

@@ -23,8 +23,8 @@ from ballotproof.impl.refine.cluster.checked_workload import ConsistencyViolatio
 from ballotproof.impl.refine.cluster.local_read_workload import LocalReadWorkload
 from ballotproof.impl.refine.cluster.soak import SoakRun
 from ballotproof.impl.refine.cluster.trace_validation import (
-    Nonconforming,
-    traces_to_logs,
+    ConformanceError,
+    convert_traces_to_spec_logs,
     validate_logs,
 )
 from ballotproof.model_check.observed.logs import shared_sequences
@@ -45,7 +45,7 @@ async def at_once(_):
     pass
 
 
-def forgetting(self, command, hand_over=StateMachine._apply_move_step):
+def forgetting(self, command, hand_over=StateMachine._apply_range_move_step):
     hand_over(
         self, replace(command, kvs=command.kvs[:-1]) if isinstance(command, Install) else command
     )
@@ -56,7 +56,7 @@ def forgetting(self, command, hand_over=StateMachine._apply_move_step):
     [
         (Replica, "read_barrier", at_once, "linearizable"),
         (sessions, "touch_session", lambda s, *_: replace(s, responses=()), "done twice"),
-        (StateMachine, "_apply_move_step", forgetting, "are lost"),
+        (StateMachine, "_apply_range_move_step", forgetting, "are lost"),
         (
             Watch,
             "_encode_events",
@@ -92,7 +92,7 @@ def short_run():
     world.call(0, "kv/put", key=b"a")
     world.cuts = {(a, b) for a in range(3) for b in range(3)}
     world.run(2200)
-    return validate_logs(traces_to_logs(list(world.pages.values())))
+    return validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
 
 
 def test_a_leader_that_loses_what_it_has_sent_conforms():
@@ -102,7 +102,7 @@ def test_a_leader_that_loses_what_it_has_sent_conforms():
 @pytest.mark.parametrize(
     ("where", "name", "mistake", "said"),
     [
-        (StateMachine, "_apply_move_step", forgetting, "moves-1:.*adopt"),
+        (StateMachine, "_apply_range_move_step", forgetting, "moves-1:.*adopt"),
         (
             Configuration,
             "reached",
@@ -115,7 +115,7 @@ def test_a_leader_that_loses_what_it_has_sent_conforms():
 )
 def test_a_trace_shows_a_mistake(monkeypatch, where, name, mistake, said):
     monkeypatch.setattr(where, name, mistake)
-    with pytest.raises(Nonconforming, match=said):
+    with pytest.raises(ConformanceError, match=said):
         short_run()
 
 
@@ -145,7 +145,7 @@ def reading_run(leases):
     world.run(2500)
     world.ask(leader, "kv/range", {"key": b"a"})
     world.run(10)
-    return validate_logs(traces_to_logs(list(world.pages.values())))
+    return validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
 
 
 @pytest.mark.parametrize("leases", [False, True])
@@ -211,7 +211,7 @@ MISTAKES = {
 def test_a_trace_shows_a_mistake_of_reads_or_sessions(monkeypatch, what):
     *mistake, said = MISTAKES[what]
     monkeypatch.setattr(*mistake)
-    with pytest.raises(Nonconforming, match=said):
+    with pytest.raises(ConformanceError, match=said):
         reading_run(leases="lease" in what)
 
 
@@ -224,8 +224,8 @@ def test_a_trace_shows_a_promise_that_is_broken(monkeypatch):
     world.call(0, "kv/put", key=b"a")
     world.crash(world.leader())
     world.leader()
-    with pytest.raises(Nonconforming, match=r"timeout.*self\.promised"):
-        validate_logs(traces_to_logs(list(world.pages.values())))
+    with pytest.raises(ConformanceError, match=r"timeout.*self\.promised"):
+        validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
 
 
 def test_an_old_read_is_wrong_only_at_rest_or_behind_a_newer_one():
@@ -276,7 +276,7 @@ def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
     for writes in (3, 27):
         for _ in range(writes):
             world.call(leader, "kv/put", key=b"a")
-        logs = traces_to_logs(list(world.pages.values()))
+        logs = convert_traces_to_spec_logs(list(world.pages.values()))
         assert logs["group-0"][0]["constants"]["members"]
         work.clear()
         work["entries"] = validate_logs({"group": logs["group-0"]})["client_request"]

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from ballotproof.impl.refine.cluster_system import MOST_CRASHES, ClusterSystem
+from ballotproof.impl.refine.cluster_system import MOST_CRASHES, ClusterTransitionSystem
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 
 
 def test_a_world_is_unpacked_as_it_was_packed() -> None:
-    worlds = ClusterSystem(ReplicationCluster(2, 2, 0, 1))
+    worlds = ClusterTransitionSystem(ReplicationCluster(2, 2, 0, 1))
     found = [worlds.initial()]
     for world in found:
         found += [new for _, new in worlds.successors(world)][:40]
@@ -23,6 +23,6 @@ def test_a_world_is_unpacked_as_it_was_packed() -> None:
 
 
 def test_more_crashes_than_can_be_packed_are_refused() -> None:
-    ClusterSystem(ReplicationCluster(2, 1, 0, MOST_CRASHES))
+    ClusterTransitionSystem(ReplicationCluster(2, 1, 0, MOST_CRASHES))
     with pytest.raises(ValueError, match="at most 15 crashes"):
-        ClusterSystem(ReplicationCluster(2, 1, 0, MOST_CRASHES + 1))
+        ClusterTransitionSystem(ReplicationCluster(2, 1, 0, MOST_CRASHES + 1))

@@ -20,7 +20,7 @@ from ballotproof.impl.raft.config import Config
 from ballotproof.impl.refine.raft import etcd, etcd_rules
 from ballotproof.impl.refine.raft.etcd import (
     ETCD,
-    EtcdTrace,
+    EtcdTraceRecorder,
     RaftWithDurableCommitIndex,
     simulate_trace,
 )
@@ -274,9 +274,9 @@ def test_other_lines_are_dropped_and_no_lines_are_refused() -> None:
 # ------------------------------------------------------------- what the format cannot tell
 def test_pre_vote_and_copies_and_members_that_come_are_refused() -> None:
     with pytest.raises(ValueError, match="no PreVote"):
-        EtcdTrace(RaftWithDurableCommitIndex(3, Config(check_quorum=False)))
+        EtcdTraceRecorder(RaftWithDurableCommitIndex(3, Config(check_quorum=False)))
     with pytest.raises(ValueError, match="two servers or more"):
-        EtcdTrace(RaftWithDurableCommitIndex(3, ALIKE, spares=1))
+        EtcdTraceRecorder(RaftWithDurableCommitIndex(3, ALIKE, spares=1))
     copies = replace(SHORT, dose=replace(SHORT.dose, copies=300))
     with pytest.raises(ValueError, match="has no copies"):
         simulate_trace(1, copies)

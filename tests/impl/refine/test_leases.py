@@ -22,7 +22,7 @@ from ballotproof.impl.refine.raft.leases import (
     ServerWithClock,
     Tick,
 )
-from ballotproof.impl.refine.raft.reads import ServerWithResponses
+from ballotproof.impl.refine.raft.reads import ServerWithReadResponses
 
 from .script import Script
 
@@ -87,7 +87,7 @@ def test_reads_are_answered_under_a_lease_and_without() -> None:
     class Watched(LeaseCluster):
         def step(self, core: Server, given: Any) -> tuple[Server, Sequence[Any]]:
             after, effects = super().step(core, given)
-            assert isinstance(after, ServerWithResponses)
+            assert isinstance(after, ServerWithReadResponses)
             seen.update((x.by == (after.me,), x.commit > 0) for x in after.told)
             return after, effects
 
@@ -177,7 +177,7 @@ def test_a_lease_that_is_kept_by_who_leads_no_more(monkeypatch: Patch) -> None:
 
     right_read, leased = reads.read, reads.has_valid_lease
     monkeypatch.setattr(program, "read", read)
-    monkeypatch.setattr(program, "clear_leader_state", lambda s: (s, ()))
+    monkeypatch.setattr(program, "clean_up_after_step_down", lambda s: (s, ()))
 
     class AnybodyIsAsked(CheckQuorumLeaseCluster):
         def inputs(self, core: Server) -> Iterable[Any]:

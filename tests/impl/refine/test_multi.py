@@ -139,7 +139,7 @@ def test_a_noop_where_a_vote_was_reported_is_refused(monkeypatch: Patch) -> None
     def next_entry(reported: Any, last: int, slot: int, waiting: list[Entry]) -> Entry | None:
         return Noop() if slot <= last else waiting.pop(0) if waiting else None
 
-    monkeypatch.setattr(leaders, "choose_entry_for_slot", next_entry)
+    monkeypatch.setattr(leaders, "choose_entry_to_propose", next_entry)
     wrong = deviation_of(MultiPaxosCluster(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "fill_gap"
@@ -150,7 +150,7 @@ def test_a_quorum_of_any_group_is_refused(monkeypatch: Patch) -> None:
     right = Server.is_quorum
 
     def decides(s: Server, slot: int, servers: frozenset[int]) -> bool:
-        return right(s, s.last_executed + 1, servers)
+        return right(s, s.last_executed_slot + 1, servers)
 
     monkeypatch.setattr(Server, "is_quorum", decides)
     wrong = deviation_of(MultiPaxosCluster(**REPLACED, leaders=(0,), window=2, slots=3, commands=2))

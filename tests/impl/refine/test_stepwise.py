@@ -18,8 +18,8 @@ from ballotproof.impl.paxos.multi import server
 from ballotproof.impl.raft.config import FIGURE_2
 from ballotproof.impl.raft.messages import AppendReply
 from ballotproof.impl.refine.paxos.simulated import (
-    CheckedSimulationKind,
-    list_checked_simulation_kinds,
+    RefinementCheckedSimulation,
+    list_refinement_checked_simulations,
 )
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 from ballotproof.impl.refine.stepwise import Deviates, Stepwise
@@ -83,7 +83,7 @@ def test_a_message_that_nobody_sent() -> None:
 
 
 # ------------------------------------------------------------------------------------- Paxos
-JUDGED = {judged.kind.name: judged for judged in list_checked_simulation_kinds()}
+JUDGED = {judged.kind.name: judged for judged in list_refinement_checked_simulations()}
 DECREE = [x for x in JUDGED.values() if x.specification == "paxos.single_decree"]
 MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration"]
 
@@ -94,7 +94,7 @@ MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration
     ids=["one", "many"],
 )
 def test_every_step_of_paxos(
-    judged: list[CheckedSimulationKind], runs: int, never: set[str]
+    judged: list[RefinementCheckedSimulation], runs: int, never: set[str]
 ) -> None:
     """With crashes, lost messages and groups that change; gaps are left to smaller clusters."""
     taken: Counter[str] = Counter()
@@ -105,7 +105,7 @@ def test_every_step_of_paxos(
     assert set(taken) == {*judged[0].make_checker().spec.actions} - never
 
 
-def deviates(judged: CheckedSimulationKind) -> Deviates:
+def deviates(judged: RefinementCheckedSimulation) -> Deviates:
     """Of the first runs, one has to deviate."""
     for seed in range(40):
         try:
@@ -145,11 +145,11 @@ def test_a_promise_that_is_sent_before_it_is_stored() -> None:
     kind = DECREE[1].kind
     dose = type(kind.dose)(calls=2, crashes=20, sync=0, longest=50, loss=50, ticks=1500)
     late = type(kind)(kind.name, lambda: Late(5), dose)
-    deviation = deviates(CheckedSimulationKind("paxos.single_decree", late)).deviation
+    deviation = deviates(RefinementCheckedSimulation("paxos.single_decree", late)).deviation
     assert any(event.crash is not None for event in deviation.events)
 
 
 def test_a_quorum_of_another_group(monkeypatch: pytest.MonkeyPatch) -> None:
     """A slot is decided by the group that was there before."""
-    monkeypatch.setattr(server, "compute_groups_after_slot", lambda groups, *_: groups)
+    monkeypatch.setattr(server, "compute_acceptor_sets_after_slot", lambda groups, *_: groups)
     assert deviates(MULTI[1]).deviation.refused is not None

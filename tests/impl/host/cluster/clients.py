@@ -14,8 +14,8 @@ from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.refine.cluster.checked_workload import EVERYTHING, LinearizableWorkload
 from ballotproof.impl.refine.cluster.local_read_workload import LocalReadWorkload
 from ballotproof.impl.refine.cluster.trace_validation import (
+    convert_traces_to_spec_logs,
     read_trace,
-    traces_to_logs,
     validate_logs,
 )
 from benchmarks.servers import eventually
@@ -49,7 +49,9 @@ class Clients:
                 continue
             connection.auto_open = False  # a client has one connection, and so one process
             with self.lock:
-                asked = of.invoke(connection) if of is self.nearby else of.invoke()
+                asked = (
+                    of.generate_request(connection) if of is self.nearby else of.generate_request()
+                )
             try:
                 connection.request("POST", f"/v3/{asked.path}", msgspec.json.encode(asked.request))
                 response = connection.getresponse()
@@ -79,5 +81,7 @@ class Clients:
     def conformed(self):
         """When they have ended: how often each action of the specifications was taken."""
         return validate_logs(
-            traces_to_logs([read_trace(x) for x in self.cluster.folder.glob("*.trace")])
+            convert_traces_to_spec_logs(
+                [read_trace(x) for x in self.cluster.folder.glob("*.trace")]
+            )
         )

@@ -20,14 +20,14 @@ from pathlib import Path
 
 from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.refine.cluster.checked_workload import ConsistencyViolation
-from ballotproof.impl.refine.cluster.trace_validation import Nonconforming
+from ballotproof.impl.refine.cluster.trace_validation import ConformanceError
 from tests.impl.host.cluster.disasters import DisasterRun
 from tests.impl.host.cluster.fault_run import FORKS, Run, UnexpectedExit
 from tests.impl.host.live.network import Network, ip
 from tests.impl.host.quick import quick_handshakes
 
 MODULE = "tests.impl.host.cluster.faults"
-FAILURES = ConsistencyViolation, Nonconforming, TimeoutError, RequestFailed, UnexpectedExit
+FAILURES = ConsistencyViolation, ConformanceError, TimeoutError, RequestFailed, UnexpectedExit
 
 
 def runs(names, seeds, disasters):

@@ -15,7 +15,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.cluster_commands import read_config
-from ballotproof.impl.host.cluster.config import TABLES, ConfigFile, Misconfigured
+from ballotproof.impl.host.cluster.config import TABLES, ConfigFile, InvalidConfiguration
 from ballotproof.impl.host.cluster.server_process import ServerLifecycle
 from ballotproof.impl.host.storage.failures import StoreMissing
 from ballotproof.model_check.cli import main
@@ -129,7 +129,7 @@ def test_the_reference_has_each_setting_with_its_default():
 def test_a_wrong_configuration_is_told_and_makes_nothing(tmp_path, old, new, said):
     file = Ours(tmp_path, 2).files[0]
     file.write_text(re.sub(old, new, file.read_text()))
-    with pytest.raises(Misconfigured, match=re.escape(said)):
+    with pytest.raises(InvalidConfiguration, match=re.escape(said)):
         asyncio.run(ServerLifecycle(read_config(file)).run(new=True))
     assert not (tmp_path / "s1").exists()
 

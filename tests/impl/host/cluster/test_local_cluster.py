@@ -16,7 +16,7 @@ def supervise_with_a_failing_server(tmp_path, monkeypatch, *, outdated):
     failing, said = list(configs)[2], []
     if outdated:
         configs[failing].data.mkdir(exist_ok=True)
-        configs[failing].outdated_marker_path.touch()
+        configs[failing].stale_data_marker_path.touch()
 
     def spawn(file, log):
         log.write_text("Error: the disk is full\n")

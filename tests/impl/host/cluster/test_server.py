@@ -29,7 +29,7 @@ from ballotproof.impl.host.cluster.client import Client, RequestFailed
 from ballotproof.impl.host.cluster.server_process import JsonLogFormatter
 from ballotproof.impl.host.live import wire
 from ballotproof.impl.host.storage.failures import StorageFailure
-from ballotproof.impl.host.storage.in_memory_files import ModelledFiles
+from ballotproof.impl.host.storage.in_memory_files import InMemoryFiles
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.transport import frames
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
@@ -296,7 +296,7 @@ def test_a_leader_hands_over_before_it_stops(tmp_path):
         for n in range(3):
             c.start(n, "--new")
         node = eventually(lambda: c.processes[0][0].server).node
-        node.seems_alive = lambda _: True  # also on a busy machine
+        node.is_peer_probably_alive = lambda _: True  # also on a busy machine
         eventually(
             lambda: (
                 len(node.detectors) == 2
@@ -375,7 +375,7 @@ def test_a_store_of_version_1_is_converted(tmp_path, name):
         int, re.search(rb"raft, s(\d) of (\d)", (data / "identity").read_bytes()).groups()
     )
     config = replace(read_config(Ours(tmp_path, count).files[me - 1]), data=data)
-    with pytest.raises(data_directory.LegacyStoreFound) as found:
+    with pytest.raises(data_directory.LegacyStoreError) as found:
         data_directory.open_store(config)
     durable = found.value.disk.state.durable
     data_directory.convert_legacy_store(config, found.value.disk)
@@ -385,7 +385,7 @@ def test_a_store_of_version_1_is_converted(tmp_path, name):
 
 def test_a_large_snapshot_is_stored_whole_or_not_at_all_whenever_power_fails(monkeypatch):
     monkeypatch.setattr(data_directory, "LARGE_BYTES", 10)
-    files, images, chance = ModelledFiles(), [], Random(0)
+    files, images, chance = InMemoryFiles(), [], Random(0)
     kept = Kept.create(data_directory.FORM, files, b"")
     data_directory.persist_records(kept, [(0, Record(1, 0))])
     before = kept.state
@@ -396,7 +396,7 @@ def test_a_large_snapshot_is_stored_whole_or_not_at_all_whenever_power_fails(mon
         kept, [(0, Record(2, 1, snapshot=Snapshot(5, 1, Configuration((0,)), bytes(2000))))]
     )
     images.append(files.sample_crash_image(chance))
-    found = [Kept.open(data_directory.FORM, ModelledFiles(x), b"").state for x in images]
+    found = [Kept.open(data_directory.FORM, InMemoryFiles(x), b"").state for x in images]
     assert all(x in (before, kept.state) for x in found)
     assert found[-1] == kept.state != before
     assert any(name.endswith(".snapshot") for name in files.names())
@@ -406,11 +406,11 @@ def test_a_large_snapshot_is_stored_whole_or_not_at_all_whenever_power_fails(mon
 def test_only_a_snapshot_of_what_the_log_has_is_stored_later(monkeypatch, index, waits):
     def sample_crash_image():
         return Kept.open(
-            data_directory.FORM, ModelledFiles(files.sample_crash_image(Random(0))), b""
+            data_directory.FORM, InMemoryFiles(files.sample_crash_image(Random(0))), b""
         ).state
 
     monkeypatch.setattr(data_directory, "LARGE_BYTES", 10)
-    files, entry = ModelledFiles(), Entry(1, b"x")
+    files, entry = InMemoryFiles(), Entry(1, b"x")
     kept = Kept.create(data_directory.FORM, files, b"")
     kept.aside = SimpleNamespace(submit=lambda *work: SimpleNamespace(result=partial(*work)))
     data_directory.persist_records(kept, [(0, Record(1, 0, 0, (entry,)))])

@@ -24,7 +24,7 @@ from msgspec import Struct
 from ballotproof.impl.embedded.consistency_audit import StartAudit
 from ballotproof.impl.embedded.state_machine import encode_operation
 from ballotproof.impl.host.cluster import data_directory
-from ballotproof.impl.host.cluster.config import Misconfigured
+from ballotproof.impl.host.cluster.config import InvalidConfiguration
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
 from ballotproof.raft import (
@@ -216,7 +216,7 @@ def test_a_replica_and_a_server_refuse_each_others_directories(tmp_path: Path) -
     with cluster.replica("s1") as replica:
         replica.call(Ledger.append, Item(0))
     config = replica._replica.config
-    with pytest.raises(Misconfigured, match="is not the store of a server"):
+    with pytest.raises(InvalidConfiguration, match="is not the store of a server"):
         data_directory.build_backup_from_stores([config.data])
     with pytest.raises(StorageFailure, match=r"belongs to .replicated object"):
         data_directory.open_store(config)

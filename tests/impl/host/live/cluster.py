@@ -8,13 +8,13 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from ballotproof.impl.host.live.client import Client
-from ballotproof.impl.host.live.disk import open_disk
+from ballotproof.impl.host.live.disk import open_or_create_server_store
 from ballotproof.impl.host.live.journal import Journal
 from ballotproof.impl.host.live.server import Server
 from ballotproof.impl.host.storage.owner import Owner
 from ballotproof.impl.host.transport.address import Address
 from ballotproof.impl.host.transport.security import Credentials, TlsContexts
-from ballotproof.impl.refine.raft.live_server_log import LiveLog
+from ballotproof.impl.refine.raft.live_server_log import LiveServerLogFormat
 
 TICK_S = 0.002
 
@@ -54,8 +54,10 @@ class Cluster:
     async def start(self, n: int, *, new: bool = False) -> Server:
         name = f"s{n + 1}"
         identity = f"raft, {name} of {len(self.addresses)}"
-        stored = open_disk(self.folder / name, identity, new=new, owner=Owner(name, self.name))
-        lines = LiveLog(len(self.addresses)) if self.logs else None
+        stored = open_or_create_server_store(
+            self.folder / name, identity, new=new, owner=Owner(name, self.name)
+        )
+        lines = LiveServerLogFormat(len(self.addresses)) if self.logs else None
         journal = Journal(self.log(n) if self.logs else None, lines, stored.state.stamp)
         security = self.security(f"s{n + 1}")
         server = Server(n, self.addresses, stored, journal, security, TICK_S, new=new)

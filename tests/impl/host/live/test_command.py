@@ -16,8 +16,8 @@ from click.testing import CliRunner
 
 from ballotproof.impl.host.live import server_process
 from ballotproof.impl.host.live.__main__ import main
-from ballotproof.impl.host.live.disk import open_disk
-from ballotproof.impl.host.transport.address import Address, parse_peers
+from ballotproof.impl.host.live.disk import open_or_create_server_store
+from ballotproof.impl.host.transport.address import Address, parse_peer_addresses
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
 
 from .cluster import free
@@ -104,13 +104,13 @@ def test_a_port_in_use_leaves_nothing_behind(tmp_path: Path) -> None:
 def test_told_to_end_while_it_starts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Opening a store may take a while. The server ends as ever, and can be started again; also
     with its log among the files of the store."""
-    real = server_process.open_disk
+    real = server_process.open_or_create_server_store
 
     def late(*arguments: Any, **named: Any) -> Any:
         os.kill(os.getpid(), signal.SIGTERM)
         return real(*arguments, **named)
 
-    monkeypatch.setattr(server_process, "open_disk", late)
+    monkeypatch.setattr(server_process, "open_or_create_server_store", late)
     (port,) = free(1)
     serve = ["serve", "--id=s1", f"--peer=s1=127.0.0.1:{port}", "--data=data", "--insecure"]
     for arguments in (["--new"], []):
@@ -124,7 +124,7 @@ def test_a_log_that_cannot_be_written_is_named(tmp_path: Path) -> None:
     (port,) = free(1)
     peer = f"--peer=s1=127.0.0.1:{port}"
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
-    real = server_process.open_disk
+    real = server_process.open_or_create_server_store
 
     def full(*arguments: Any, **named: Any) -> Any:
         stored = real(*arguments, **named)
@@ -132,7 +132,7 @@ def test_a_log_that_cannot_be_written_is_named(tmp_path: Path) -> None:
         return stored
 
     with pytest.MonkeyPatch.context() as patched:
-        patched.setattr(server_process, "open_disk", full)
+        patched.setattr(server_process, "open_or_create_server_store", full)
         try:
             serve = ["serve", "--id=s1", peer, "--data=data", "--insecure", "--new", "--log=log"]
             code, output = told(*serve)
@@ -171,7 +171,7 @@ def test_a_server_without_its_store_is_not_taken_for_a_new_one(tmp_path: Path) -
     code, output = told(*SERVE, "--insecure")
     assert code == 1
     assert "s1 stops: " in output
-    open_disk(tmp_path / "data", "raft, s1 of 1", new=True).close()
+    open_or_create_server_store(tmp_path / "data", "raft, s1 of 1", new=True).close()
     code, output = told(*SERVE, "--insecure", "--new")
     assert (code, "there is a store already" in output) == (1, True), output
 
@@ -184,7 +184,7 @@ def test_nobody_answers() -> None:
 
 
 def test_addresses() -> None:
-    assert parse_peers(["s2=[::1]:7102", "s1=localhost:7101", "s3=fe80::1%eth0:7103"]) == (
+    assert parse_peer_addresses(["s2=[::1]:7102", "s1=localhost:7101", "s3=fe80::1%eth0:7103"]) == (
         Address("localhost", 7101),
         Address("::1", 7102),
         Address("fe80::1%eth0", 7103),

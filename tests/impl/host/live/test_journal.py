@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from ballotproof.impl.host.live.disk import Disk, StepRecord, open_disk
-from ballotproof.impl.host.live.journal import IncompleteTrace, Journal, TimestampedLines
+from ballotproof.impl.host.live.disk import Disk, StepRecord, open_or_create_server_store
+from ballotproof.impl.host.live.journal import IncompleteTraceError, Journal, TimestampedLines
 from ballotproof.impl.host.simulator.simulator import Observed
 from ballotproof.impl.raft.records import Record
-from ballotproof.impl.refine.raft.live_server_log import TERMS, LiveLog, TooManyTerms
+from ballotproof.impl.refine.raft.live_server_log import TERMS, LiveServerLogFormat, TooManyTerms
 from ballotproof.model_check.observed.logs.read import read_logs
 
 
@@ -37,12 +37,12 @@ def ats(path: Path) -> list[int]:
 
 
 def started(folder: Path, *, new: bool = False) -> tuple[Disk, Journal]:
-    stored = open_disk(folder / "disk", "s1", new=new)
+    stored = open_or_create_server_store(folder / "disk", "s1", new=new)
     return stored, Journal(folder / "log", Plain(), stored.state.stamp)
 
 
 def take(stored: Disk, journal: Journal, lines: int, *, stores: bool) -> None:
-    stamp = journal.timestamp_step(step(lines))
+    stamp = journal.timestamp_step_lines(step(lines))
     if stores:
         stored.persist(StepRecord(Record(1, None), stamp))
         stored.sync()
@@ -52,9 +52,9 @@ def take(stored: Disk, journal: Journal, lines: int, *, stores: bool) -> None:
 def test_lines_follow_the_clock(tmp_path: Path) -> None:
     stored, journal = started(tmp_path, new=True)
     take(stored, journal, 2, stores=False)
-    journal.advance_clock(10)
+    journal.advance_lamport_clock(10)
     take(stored, journal, 1, stores=True)
-    journal.advance_clock(3)
+    journal.advance_lamport_clock(3)
     take(stored, journal, 1, stores=False)
     assert ats(tmp_path / "log") == [0, 1, 2, 11, 12]
     assert stored.state.stamp.at == 11
@@ -78,7 +78,7 @@ def test_killed_anywhere(tmp_path: Path) -> None:
         log.write_bytes(whole[:size])
         stored, journal = started(tmp_path)
         assert log.read_bytes() == whole
-        assert journal.timestamp_step(step(1)).at == 7
+        assert journal.timestamp_step_lines(step(1)).at == 7
         journal.close()
         stored.close()
 
@@ -110,8 +110,8 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
     whole = log.read_bytes()
     for altered in (b"", whole[: whole.index(b"\n") + 1]):
         log.write_bytes(altered)
-        stored = open_disk(tmp_path / "disk", "s1", new=False)
-        with pytest.raises(IncompleteTrace, match="lacks what this server did up to 1"):
+        stored = open_or_create_server_store(tmp_path / "disk", "s1", new=False)
+        with pytest.raises(IncompleteTraceError, match="lacks what this server did up to 1"):
             Journal(log, Plain(), stored.state.stamp)
         stored.close()
     for altered, said in (
@@ -119,37 +119,37 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
         (whole + b"{\n", "4: this is not a valid log line"),
     ):
         log.write_bytes(altered)
-        stored = open_disk(tmp_path / "disk", "s1", new=False)
-        with pytest.raises(IncompleteTrace, match=said):
+        stored = open_or_create_server_store(tmp_path / "disk", "s1", new=False)
+        with pytest.raises(IncompleteTraceError, match=said):
             Journal(log, Plain(), stored.state.stamp)
         stored.close()
 
 
 def test_what_was_done_without_a_log_is_missing_in_it(tmp_path: Path) -> None:
-    stored = open_disk(tmp_path / "disk", "s1", new=True)
+    stored = open_or_create_server_store(tmp_path / "disk", "s1", new=True)
     journal = Journal(None, None, stored.state.stamp)
     take(stored, journal, 1, stores=True)
-    with pytest.raises(IncompleteTrace, match="lacks what this server did"):
+    with pytest.raises(IncompleteTraceError, match="lacks what this server did"):
         Journal(tmp_path / "log", Plain(), stored.state.stamp)
     stored.close()
 
 
 def test_a_log_with_unseen_client_requests_is_continued_and_merged(tmp_path: Path) -> None:
     """Earlier versions did not log a leader's no-op."""
-    head, old, new = LiveLog(3).head, tmp_path / "old", tmp_path / "new"
+    head, old, new = LiveServerLogFormat(3).head, tmp_path / "old", tmp_path / "new"
     unseen = ["become_leader", "client_request", "advance_commit"]
     old.write_text(json.dumps(head | {"unseen": unseen}) + "\n")
     for path in (old, new):
-        Journal(path, LiveLog(3), TimestampedLines()).close()
+        Journal(path, LiveServerLogFormat(3), TimestampedLines()).close()
     assert read_logs([new]).head.unseen == ["become_leader", "advance_commit"]
     assert set(read_logs([new, old]).head.unseen or ()) == set(unseen)
-    with pytest.raises(IncompleteTrace, match="a log of something else"):
-        Journal(old, LiveLog(5), TimestampedLines())
+    with pytest.raises(IncompleteTraceError, match="a log of something else"):
+        Journal(old, LiveServerLogFormat(5), TimestampedLines())
 
 
 def test_a_log_has_an_end() -> None:
     """A run with more terms than the log can name is not written wrongly."""
-    log = LiveLog(3)
+    log = LiveServerLogFormat(3)
     core = log.cluster.recovered(0, log.cluster.blank())
     after = type(core)(core.me, core.config, core.configurations, term=TERMS + 1)
     with pytest.raises(TooManyTerms, match="term 1001"):
@@ -162,6 +162,6 @@ def test_a_file_that_is_no_log_stays_as_it_is(tmp_path: Path, notes: bytes) -> N
     journal.close()
     stored.close()
     (tmp_path / "log").write_bytes(notes)
-    with pytest.raises(IncompleteTrace):
+    with pytest.raises(IncompleteTraceError):
         started(tmp_path)
     assert (tmp_path / "log").read_bytes() == notes

@@ -22,7 +22,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.impl.host.live.client import Client
-from ballotproof.impl.host.transport.address import Address, parse_peers
+from ballotproof.impl.host.transport.address import Address, parse_peer_addresses
 from ballotproof.impl.host.transport.demo_certificates import generate_certificates
 from ballotproof.impl.host.transport.security import Credentials, TlsContexts
 from ballotproof.model_check.commands.group import main
@@ -45,7 +45,7 @@ class Cluster:
 
     @property
     def addresses(self) -> tuple[Address, ...]:
-        return parse_peers(self.peers)
+        return parse_peer_addresses(self.peers)
 
     def credentials(self, name: str) -> Credentials:
         certs = self.folder / "certs"

@@ -15,7 +15,7 @@ from ballotproof.impl.host.transport.certificate_validation import (
     InvalidCredentials,
     load_ssl_context,
 )
-from ballotproof.impl.host.transport.error_messages import describe_error
+from ballotproof.impl.host.transport.error_messages import describe_connection_error
 from ballotproof.impl.host.transport.frames import MalformedFrame
 from ballotproof.impl.host.transport.security import Credentials, TlsContexts
 
@@ -169,7 +169,7 @@ def test_each_refusal_is_told_on_both_sides(
 
 
 def test_what_others_say_stays_in_its_line() -> None:
-    said = describe_error(MalformedFrame("no\x1b[31m\ns1 is well" + "." * 10_000))
+    said = describe_connection_error(MalformedFrame("no\x1b[31m\ns1 is well" + "." * 10_000))
     assert said.startswith("no?[31m?s1 is well...")
     assert len(said) == 500
 

@@ -21,7 +21,7 @@ from ballotproof.impl.host.simulator.simulator import Simulator
 from ballotproof.impl.host.storage import store
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.frames import HEADER, Frame
-from ballotproof.impl.host.storage.in_memory_files import Fault, ModelledFiles
+from ballotproof.impl.host.storage.in_memory_files import Fault, InMemoryFiles
 from ballotproof.impl.host.storage.kept import Format
 from ballotproof.impl.host.storage.store import Store
 from ballotproof.impl.raft.log import Entry
@@ -173,7 +173,7 @@ def violations(kind: Kind, runs: int = 30) -> list[str]:
 
 @pytest.mark.parametrize("kind", STORED, ids=lambda k: k.name)
 def test_a_store_that_does_not_sync(kind: Kind, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ModelledFiles, "sync", lambda self, name: None)
+    monkeypatch.setattr(InMemoryFiles, "sync", lambda self, name: None)
     found = violations(kind, 10)
     assert found
     assert all(re.search(r"finds -?\d+ of|takes a torn write for damage", x) for x in found)
@@ -235,15 +235,15 @@ def test_a_store_that_relies_on_what_is_in_memory(monkeypatch: pytest.MonkeyPatc
 
 
 def test_a_store_that_takes_an_error_for_an_empty_file(monkeypatch: pytest.MonkeyPatch) -> None:
-    right = ModelledFiles.read
+    right = InMemoryFiles.read
 
-    def read(self: ModelledFiles, name: str) -> bytes:
+    def read(self: InMemoryFiles, name: str) -> bytes:
         try:
             return right(self, name)
         except StorageFailure:
             return b""
 
-    monkeypatch.setattr(ModelledFiles, "read", read)
+    monkeypatch.setattr(InMemoryFiles, "read", read)
     assert any(run_of(seed, kind).run().violation for kind in ERRORS for seed in range(30))
 
 

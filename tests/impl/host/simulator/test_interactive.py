@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from ballotproof.impl.host.simulator.interactive import SHOWN_ENTRIES, Command, Script, Session
+from ballotproof.impl.host.simulator.interactive import SHOWN_ENTRIES, Command, Script, ScriptPlayer
 
 NODES = (1, 2, 3, 4, 5)
 
@@ -18,7 +18,7 @@ class Reader:
     """Operates a cluster as the page does, and keeps its frames."""
 
     def __init__(self, variant="paper", seed=1):
-        self.session, self.script, self.now = Session(), Script(seed, variant), 0
+        self.session, self.script, self.now = ScriptPlayer(), Script(seed, variant), 0
         self.frames = self.session.compute_frames(self.script, 0, 0)
 
     def wait(self, ticks):
@@ -179,7 +179,7 @@ def test_continuing_and_rewinding_give_the_frames_of_one_run_from_the_start(vari
         else:
             reader.wait(wait)
         reader.give(name, node)
-    assert reader.frames == Session().compute_frames(reader.script, 0, reader.now)
+    assert reader.frames == ScriptPlayer().compute_frames(reader.script, 0, reader.now)
     assert reader.frames[-1].failure is None
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from ballotproof.impl.host.simulator.raft_properties import PROPERTIES, MonitoredRaft
+from ballotproof.impl.host.simulator.raft_properties import PROPERTIES, RaftWithSafetyChecks
 from ballotproof.impl.host.simulator.results import Violation
 from ballotproof.impl.raft.config import FIGURE_2
 from ballotproof.impl.raft.log import Entry, Log
@@ -20,7 +20,7 @@ def log(*terms):
 
 def watch(*changes):
     """Show the monitor these changes, each a server and its new fields."""
-    raft = MonitoredRaft(3, FIGURE_2)
+    raft = RaftWithSafetyChecks(3, FIGURE_2)
     servers = {node: raft.recovered(node, Durable(), False)[0] for node in raft.nodes}
     for node, fields in changes:
         before, servers[node] = servers[node], replace(servers[node], **fields)
@@ -48,10 +48,10 @@ def test_only_the_last_change_violates_the_property(name, changes):
 
 
 def test_different_entries_at_one_index_violate_state_machine_safety():
-    raft = MonitoredRaft(3, FIGURE_2)
-    raft.check_entry_agreement(1, Entry(1, b"a"))
+    raft = RaftWithSafetyChecks(3, FIGURE_2)
+    raft.check_applied_entries_agree(1, Entry(1, b"a"))
     with pytest.raises(Violation) as raised:
-        raft.check_entry_agreement(1, Entry(2, b"b"))
+        raft.check_applied_entries_agree(1, Entry(2, b"b"))
     assert raised.value.property_name == "state_machine_safety"
 
 

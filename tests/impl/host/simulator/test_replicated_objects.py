@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 
 from ballotproof.impl.embedded import state_machine
-from ballotproof.impl.embedded.replicated_class import Definition
-from ballotproof.impl.embedded.service import prepare_request
-from ballotproof.impl.embedded.state_machine import ObjectMachine
-from ballotproof.impl.host.simulator.replicated_objects import ObjectCluster
+from ballotproof.impl.embedded.replicated_class import ReplicatedClass
+from ballotproof.impl.embedded.service import validate_and_encode_call
+from ballotproof.impl.embedded.state_machine import ObjectStateMachine
+from ballotproof.impl.host.simulator.replicated_objects import ReplicatedObjectCluster
 from ballotproof.raft import (
     CommandFailed,
     Diverged,
@@ -205,12 +205,14 @@ def test_members_change_under_faults(seed: int) -> None:
 
 
 # ---------------------------------------------- what a real replica does, without the reference
-def start_unobserved() -> ObjectCluster:
-    return ObjectCluster(3, 1, partial(ObjectMachine, Definition(Ledger), None))
+def start_unobserved() -> ReplicatedObjectCluster:
+    return ReplicatedObjectCluster(3, 1, partial(ObjectStateMachine, ReplicatedClass(Ledger), None))
 
 
-def call_on(cluster: ObjectCluster, n: int, method: Any, *arguments: object) -> Any:
-    request = prepare_request(cluster.services[n].machine.definition, method, arguments, {})
+def call_on(cluster: ReplicatedObjectCluster, n: int, method: Any, *arguments: object) -> Any:
+    request = validate_and_encode_call(
+        cluster.services[n].machine.definition, method, arguments, {}
+    )
     answers: list[Any] = []
 
     def finish(value: object, error: object) -> None:
@@ -243,13 +245,13 @@ def test_a_state_that_cannot_be_saved_keeps_the_log(caplog: pytest.LogCaptureFix
     call_on(cluster, 0, Ledger.store_lock, True)
     call_on(cluster, 0, Ledger.append, Item(1))
     cluster.run(3000)
-    status = cluster.services[1].describe_status()
+    status = cluster.services[1].build_status()
     assert (status.commands, status.snapshot_commands) == (2, 0)
     assert "attribute notes: a value of type lock" in str(status.problem)
     assert len(caplog.records) == 3
     call_on(cluster, 0, Ledger.store_lock, False)
     cluster.run(4000)
-    status = cluster.services[1].describe_status()
+    status = cluster.services[1].build_status()
     assert (status.snapshot_commands, status.problem) == (3, None)
 
 
@@ -262,7 +264,7 @@ def test_a_change_by_a_query_is_undone(size: int) -> None:
         assert call_on(cluster, 0, Ledger.append, Item(n)) == n + 1
         assert isinstance(call_on(cluster, 0, Ledger.look_up, "x"), InvalidClass)
     cluster.run(3000)
-    assert [x.describe_status().snapshot_commands for x in cluster.services.values()] == [5] * 3
+    assert [x.build_status().snapshot_commands for x in cluster.services.values()] == [5] * 3
 
 
 def test_no_result_or_exception_stops_a_replica() -> None:
@@ -277,19 +279,19 @@ def test_no_result_or_exception_stops_a_replica() -> None:
 def test_a_leader_announces_an_audit_before_it_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = start_unobserved()
     leader, told, announced = cluster.leader(), dict[int, int](), list[bool]()
-    start_audit = ObjectMachine._start_audit
+    start_audit = ObjectStateMachine._start_audit
 
     def record_commits(sender: int, to: int, letters: Any) -> None:
         for _, message in letters if sender == leader else ():
             told[to] = max(told.get(to, 0), getattr(message, "commit", 0))
 
-    def record_audit(self: ObjectMachine, *given: Any) -> None:
+    def record_audit(self: ObjectStateMachine, *given: Any) -> None:
         if self is cluster.services[leader].machine:
             announced.append(min(told.values()) >= self.index)
         start_audit(self, *given)
 
     cluster.tap, cluster.delay, cluster.sync = record_commits, (1, 1), (1, 1)
-    monkeypatch.setattr(ObjectMachine, "_start_audit", record_audit)
+    monkeypatch.setattr(ObjectStateMachine, "_start_audit", record_audit)
     for n in range(3):
         call_on(cluster, leader, Ledger.append, Item(n))
         cluster.run(2000)
@@ -299,7 +301,7 @@ def test_a_leader_announces_an_audit_before_it_pauses(monkeypatch: pytest.Monkey
 def test_a_query_does_not_encode_a_large_state(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = start_unobserved()
     call_on(cluster, 0, Ledger.append, Item(0, frozenset({"x" * state_machine.LARGE_BYTES})))
-    monkeypatch.delattr(ObjectMachine, "_try_encode_state")
+    monkeypatch.delattr(ObjectStateMachine, "_try_encode_state")
     assert len(call_on(cluster, 0, Ledger.read)) == 1
     cluster.run(2000)
     assert len(call_on(cluster, 0, Ledger.read)) == 1

@@ -92,7 +92,7 @@ def test_what_was_not_synced_is_lost_in_a_crash() -> None:
     """A sync takes for ever, so the only servers that have a term have it in memory."""
     dose = FaultProfile(sync=10_000)
     simulator = simulated((Crash(1000, 0, 10), Crash(1000, 1, 10), Crash(1000, 2, 10)), dose)
-    simulator.chance.choose_surviving_records = lambda node, records: 0  # type: ignore[method-assign]  # the worst
+    simulator.chance.choose_surviving_record_count = lambda node, records: 0  # type: ignore[method-assign]  # the worst
     simulator.ticks = 1009
     simulator.run()
     assert [host.core.term for host in simulator.hosts.values()] == [0, 0, 0]

@@ -9,7 +9,7 @@ import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged, StorageFailure
 from ballotproof.impl.host.storage.files import RealFiles
-from ballotproof.impl.host.storage.in_memory_files import Image, ModelledFiles, make_disk_image
+from ballotproof.impl.host.storage.in_memory_files import Image, InMemoryFiles, make_disk_image
 from ballotproof.impl.host.storage.store import Store
 
 OTHERS = {
@@ -53,14 +53,14 @@ NEEDED = ["0000000000000001.log", "0000000000000003.snapshot", "synced", "identi
 @pytest.mark.parametrize("name", [*NEEDED, "0000000000000009.draft"])
 @pytest.mark.parametrize("content", [b"mine", b"BPS1 and so on"])
 def test_a_file_that_has_a_name_of_ours_is_told_and_kept(name: str, content: bytes) -> None:
-    files = ModelledFiles(make_disk_image({name: content, "other": b"x"}))
+    files = InMemoryFiles(make_disk_image({name: content, "other": b"x"}))
     with pytest.raises(StorageFailure, match=f"^{name} in a modelled disk is in the way"):
         Store.create(files, b"s1")
     assert (files.operations, files.read(name)) == (0, content)
 
 
 def test_drafts_that_are_not_ours_outlive_a_snapshot() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     store = Store.create(files, b"s1")
     mine = {"0000000000000009.draft": b"a draft of mine", "0000000000000000.log": b"mine"}
     for name, content in mine.items():
@@ -74,7 +74,7 @@ def test_drafts_that_are_not_ours_outlive_a_snapshot() -> None:
 
 def test_a_note_that_is_called_like_the_next_segment_stays() -> None:
     """The store cannot go on beside it, and says where it is."""
-    files = ModelledFiles()
+    files = InMemoryFiles()
     store = Store.create(files, b"s1")
     store.append(b"x")
     store.sync()
@@ -87,7 +87,7 @@ def test_a_note_that_is_called_like_the_next_segment_stays() -> None:
 
 def test_what_is_left_of_a_store_without_identity_is_not_made_anew() -> None:
     """Its server has run; whoever asks for a new one must say so with another directory."""
-    files = ModelledFiles()
+    files = InMemoryFiles()
     store = Store.create(files, b"s1")
     store.append(b"a vote")
     store.sync()
@@ -111,7 +111,7 @@ def test_power_fails_again_and_again_while_a_store_is_made() -> None:
 
         for disk in sorted(disks):
             if not any(name == "identity" for name, _ in disk):
-                files = ModelledFiles(disk, 16, power_fails)
+                files = InMemoryFiles(disk, 16, power_fails)
                 Store.create(files, b"s1")
                 assert files.read("1.log") == b"mine"
         disks = set(drawn.sample(left, 60))
@@ -120,13 +120,13 @@ def test_power_fails_again_and_again_while_a_store_is_made() -> None:
 
 def test_names_that_differ_in_case_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     """On a disk that takes them for the same, as those of macOS and Windows usually do."""
-    files = ModelledFiles((("Identity", b"a novel"),))
-    same = ModelledFiles.read
+    files = InMemoryFiles((("Identity", b"a novel"),))
+    same = InMemoryFiles.read
 
-    def read(self: ModelledFiles, name: str) -> bytes:
+    def read(self: InMemoryFiles, name: str) -> bytes:
         return same(self, next((x for x in self.names() if x.lower() == name.lower()), name))
 
-    monkeypatch.setattr(ModelledFiles, "read", read)
+    monkeypatch.setattr(InMemoryFiles, "read", read)
     with pytest.raises(StorageFailure, match=r"^Identity in a modelled disk is in the way"):
         Store.create(files, b"s1")
     assert (files.names(), files.operations) == (["Identity"], 0)

@@ -19,7 +19,7 @@ from ballotproof.impl.host.storage.in_memory_files import (
     Fault,
     FileSystemKind,
     Image,
-    ModelledFiles,
+    InMemoryFiles,
 )
 from ballotproof.impl.host.storage.store import Recovered, Store
 
@@ -40,7 +40,7 @@ def killed_at(operation: int, family: FileSystemKind) -> Run:
         if not left:
             raise Killed
 
-    run = Run(SCRIPTS[1], ModelledFiles((), SECTOR, change, family))
+    run = Run(SCRIPTS[1], InMemoryFiles((), SECTOR, change, family))
     with pytest.raises(Killed):
         run.run()
     run.files.before_change = None
@@ -49,7 +49,7 @@ def killed_at(operation: int, family: FileSystemKind) -> Run:
 
 def fails_at(operation: int, fault: Fault, family: FileSystemKind) -> Run:
     """A script in which one operation fails, and the host stops."""
-    run = Run(SCRIPTS[1], ModelledFiles((), SECTOR, family=family))
+    run = Run(SCRIPTS[1], InMemoryFiles((), SECTOR, family=family))
     run.files.faults[operation] = fault
     with pytest.raises(StorageFailure):
         run.run()
@@ -58,7 +58,7 @@ def fails_at(operation: int, fault: Fault, family: FileSystemKind) -> Run:
 
 
 def operations() -> int:
-    whole = ModelledFiles((), SECTOR)
+    whole = InMemoryFiles((), SECTOR)
     Run(SCRIPTS[1], whole).run()
     return whole.operations
 
@@ -96,7 +96,7 @@ def starts_again(run: Run, drawn: Random) -> str:
 def survived(disk: Image, run: Run, least: int) -> None:
     """All records up to ``least`` are on this disk."""
     if not run.made and not any(name == "identity" for name, _ in disk):
-        Store.create(ModelledFiles(disk, SECTOR), b"s1")
+        Store.create(InMemoryFiles(disk, SECTOR), b"s1")
     else:
         right(opened(disk)[2], least, run.appended)
 
@@ -131,7 +131,7 @@ def test_a_pool_that_waited_goes_on_with_what_it_has() -> None:
     for operation in range(1, operations() + 1):
         run = fails_at(operation, Fault.IO, FileSystemKind.ZFS)
         if run.files.stopped:
-            run.files.clear_zfs_suspension()
+            run.files.resume_suspended_zfs_pool()
         assert starts_again(run, Random(operation)) != "refused"
 
 
@@ -141,7 +141,7 @@ def test_what_a_failed_sync_leaves() -> None:
     found = {}
     for family in FileSystemKind:
         for fault in (Fault.IO, Fault.GONE):
-            files = ModelledFiles((("log", b"old"),), family=family)
+            files = InMemoryFiles((("log", b"old"),), family=family)
             files.overwrite("log", 0, b"new")
             files.faults[files.operations + 1] = fault
             with pytest.raises(StorageFailure):
@@ -149,7 +149,7 @@ def test_what_a_failed_sync_leaves() -> None:
             if files.stopped:
                 with pytest.raises(StorageFailure, match="until it is mounted again"):
                     files.sync("log")
-                files.clear_zfs_suspension()
+                files.resume_suspended_zfs_pool()
             read = files.read("log")
             files.sync("log")
             disks = {dict(disk)["log"] for disk in files.enumerate_crash_images()}
@@ -171,7 +171,7 @@ def test_what_a_failed_sync_leaves() -> None:
     }
 
 
-class Full(ModelledFiles):
+class Full(InMemoryFiles):
     """No file gets longer, and none is made; what is there can be written over."""
 
     def create(self, name: str) -> None:
@@ -187,8 +187,8 @@ def test_a_server_starts_on_a_full_disk(family: FileSystemKind) -> None:
     files = Full((), SECTOR, family=family)
     run = Run(SCRIPTS[0], files)
     with pytest.MonkeyPatch.context() as room:
-        room.setattr(Full, "create", ModelledFiles.create)
-        room.setattr(Full, "append", ModelledFiles.append)
+        room.setattr(Full, "create", InMemoryFiles.create)
+        room.setattr(Full, "append", InMemoryFiles.append)
         run.run()
     last = max(name for name in files.names() if name.endswith(".log"))
     files.overwrite(last, len(files.read(last)), b"BPG1 torn")
@@ -209,7 +209,7 @@ def test_long_lives(family: FileSystemKind, seeds: int) -> None:
     on one disk: none ever forgets what it relied on."""
     for seed in range(seeds):
         drawn = Random(seed)
-        files = ModelledFiles((), SECTOR, family=family)
+        files = InMemoryFiles((), SECTOR, family=family)
         count = 0
         Store.create(files, b"s1", 150)
         for _ in range(150):
@@ -232,7 +232,7 @@ def test_long_lives(family: FileSystemKind, seeds: int) -> None:
             if drawn.random() < 0.3:
                 files.fail_writeback_silently()
             if files.stopped or drawn.random() < 0.3:
-                files = ModelledFiles(files.sample_crash_image(drawn), SECTOR, family=family)
+                files = InMemoryFiles(files.sample_crash_image(drawn), SECTOR, family=family)
 
 
 def appended_before(found: Recovered, count: int) -> int:

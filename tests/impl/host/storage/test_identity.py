@@ -13,7 +13,7 @@ import pytest
 from ballotproof.impl.host.live.disk import FORM, StoredState
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.files import RealFiles
-from ballotproof.impl.host.storage.in_memory_files import ModelledFiles
+from ballotproof.impl.host.storage.in_memory_files import InMemoryFiles
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.storage.owner import Owner, new_cluster
 from ballotproof.impl.host.storage.store import Store
@@ -24,7 +24,7 @@ STATES = json.loads((STORES / "states.json").read_text())
 
 
 def test_a_store_of_another_server_or_cluster_is_refused_by_name() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     assert Store.create(files, b"raft", owner=S1).owner == S1
     assert Store.open(files, b"raft", owner=S1)[0].owner == S1
     assert Store.open(files, b"raft", owner=Owner("s1"))[0].owner == S1
@@ -39,7 +39,7 @@ def test_a_store_of_another_server_or_cluster_is_refused_by_name() -> None:
 
 
 def test_a_cluster_may_be_heard_of_later() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     store = Store.create(files, b"raft", owner=Owner("s1"))
     store.append(b"x")
     store.sync()
@@ -56,7 +56,7 @@ def test_power_fails_while_a_store_takes_on_its_owner() -> None:
     drawn = random.Random(1)
     seen = set()
     for _ in range(40):
-        files = ModelledFiles(sector_bytes=16)
+        files = InMemoryFiles(sector_bytes=16)
         store = Store.create(files, b"raft", owner=Owner("s1"))
         store.append(b"x")
         store.sync()
@@ -68,10 +68,10 @@ def test_power_fails_while_a_store_takes_on_its_owner() -> None:
         files.before_change = power_fails
         store.belongs_to("blue")
         for disk in left:
-            store, found = Store.open(ModelledFiles(disk, 16), b"raft")
+            store, found = Store.open(InMemoryFiles(disk, 16), b"raft")
             assert found.records == (b"x",)
             seen.add(store.owner)
-            assert Store.open(ModelledFiles(disk, 16), b"raft", owner=S1)[0].owner == S1
+            assert Store.open(InMemoryFiles(disk, 16), b"raft", owner=S1)[0].owner == S1
     assert seen == {None, S1}
 
 

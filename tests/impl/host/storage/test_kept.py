@@ -13,7 +13,7 @@ import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged
 from ballotproof.impl.host.storage.files import RealFiles
-from ballotproof.impl.host.storage.in_memory_files import ModelledFiles
+from ballotproof.impl.host.storage.in_memory_files import InMemoryFiles
 from ballotproof.impl.host.storage.kept import Format, Kept
 from ballotproof.impl.paxos import single_decree
 from ballotproof.impl.paxos.ballot import Ballot
@@ -154,7 +154,7 @@ R = TypeVar("R")
 
 def comes_back(form: Format[D, R], *records: R) -> None:
     for snapshot_bytes in (1, 1 << 20):
-        files = ModelledFiles()
+        files = InMemoryFiles()
         kept = Kept.create(form, files, b"s1", snapshot_bytes=snapshot_bytes)
         expected = form.blank
         for record in records:
@@ -183,7 +183,7 @@ def test_what_paxos_persists_comes_back_as_it_was() -> None:
     noop = messages.Vote(ballot, messages.Noop())
     command = messages.Vote(ballot, messages.Execute(b"c"))
     comes_back(
-        Format(server.empty_disk((1, 2, 3)), server.Record, server.apply_record),
+        Format(server.initial_durable_state((1, 2, 3)), server.Record, server.apply_record),
         server.Record(1, ballot, 0, votes=((1, noop),)),
         server.Record(1, ballot, 1, chosen=(messages.Reconfigure((1, 2)),)),
         server.Record(1, None, 4, messages.Snapshot(4, ((1, (1, 2)),), b"y"), (), ((6, command),)),
@@ -191,7 +191,7 @@ def test_what_paxos_persists_comes_back_as_it_was() -> None:
 
 
 def test_records_that_a_state_has_made_superfluous_go() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     kept = Kept.create(RAFT, files, b"s1", segment_bytes=300, snapshot_bytes=1000)
     for term in range(1, 2000):
         kept.persist(Record(term, term % 3))
@@ -201,7 +201,7 @@ def test_records_that_a_state_has_made_superfluous_go() -> None:
 
 
 def test_what_another_program_has_stored_is_refused() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     kept = Kept.create(RAFT, files, b"s1")
     kept.persist(Record(1, None, 0, (Entry(1, b"x"),)))
     kept.sync()

@@ -18,7 +18,7 @@ from ballotproof.impl.host.storage.in_memory_files import (
     Fault,
     FileSystemKind,
     Image,
-    ModelledFiles,
+    InMemoryFiles,
     make_disk_image,
 )
 from ballotproof.impl.host.storage.store import Recovered, Store
@@ -39,7 +39,7 @@ def state(n: int) -> bytes:
 class Run:
     """Runs a script, and knows what has been acknowledged at every instant."""
 
-    def __init__(self, script: Script, files: ModelledFiles, segment_bytes: int = 150) -> None:
+    def __init__(self, script: Script, files: InMemoryFiles, segment_bytes: int = 150) -> None:
         self.script, self.files, self.segment_bytes = script, files, segment_bytes
         self.acknowledged = 0
         self.appended = 0
@@ -84,8 +84,8 @@ def right(found: Recovered, acknowledged: int, appended: int) -> int:
     return count
 
 
-def opened(disk: Image) -> tuple[ModelledFiles, Store, Recovered]:
-    files = ModelledFiles(disk, SECTOR)
+def opened(disk: Image) -> tuple[InMemoryFiles, Store, Recovered]:
+    files = InMemoryFiles(disk, SECTOR)
     store, found = Store.open(files, b"s1", 150)
     return files, store, found
 
@@ -126,7 +126,7 @@ def crashes(
             disks = [files.sample_crash_image(drawn) for _ in range(20)]
         found.extend((disk, run.acknowledged, run.appended, run.made) for disk in disks)
 
-    files = ModelledFiles((), SECTOR, power_fails, family)
+    files = InMemoryFiles((), SECTOR, power_fails, family)
     run = Run(script, files)
     run.run()
     power_fails("the end")
@@ -136,7 +136,7 @@ def crashes(
 def left_by_opening(disk: Image, drawn: random.Random) -> list[Image]:
     """A disk for each change that recovery makes, as if power failed just before it."""
     left: list[Image] = []
-    files = ModelledFiles(disk, SECTOR, lambda _: left.append(files.sample_crash_image(drawn)))
+    files = InMemoryFiles(disk, SECTOR, lambda _: left.append(files.sample_crash_image(drawn)))
     Store.open(files, b"s1", 150)
     return left
 
@@ -146,13 +146,13 @@ def survives(disk: Image, acknowledged: int, appended: int, *, made: bool) -> in
     if not made and not any(name == "identity" for name, _ in disk):
         with pytest.raises(Damaged, match="there is no store in"):
             opened(disk)
-        Store.create(ModelledFiles(disk, SECTOR), b"s1")
+        Store.create(InMemoryFiles(disk, SECTOR), b"s1")
         return 1
     files, store, found = opened(disk)
     count = right(found, acknowledged, appended)
     store.append(record(count + 1))
     store.sync()
-    again = ModelledFiles(files.sample_crash_image(random.Random(count)), SECTOR)
+    again = InMemoryFiles(files.sample_crash_image(random.Random(count)), SECTOR)
     _, found = Store.open(again, b"s1")
     assert right(found, count + 1, count + 1) == count + 1
     return 2
@@ -209,7 +209,7 @@ def test_a_crash_during_recovery() -> None:
 
 def test_whatever_a_power_failure_may_leave_is_drawn() -> None:
     """Nothing else, and also what remains of the first sectors of a long write."""
-    files = ModelledFiles((("log", b"head"),), sector_bytes=4)
+    files = InMemoryFiles((("log", b"head"),), sector_bytes=4)
     files.append("log", bytes(range(1, 15)))
     files.truncate("log", 10)
     files.rename("log", "kept")
@@ -232,7 +232,7 @@ def test_a_hundred_thousand_crashes() -> None:
 # ---------------------------------------------------------------------------------- damage
 def closed(script: Script) -> tuple[Image, int]:
     """A disk after everything was synced, and how many records are in it."""
-    files = ModelledFiles((), SECTOR)
+    files = InMemoryFiles((), SECTOR)
     run = Run(script, files)
     run.run()
     return make_disk_image({name: files.read(name) for name in files.names()}), run.appended
@@ -274,7 +274,7 @@ def test_what_is_missing_is_refused(script: Script) -> None:
 
 def test_an_older_group_does_not_pass_for_a_later_one() -> None:
     """A disk that left one group out: each that is there is whole, and yet it is noticed."""
-    files = ModelledFiles((), SECTOR)
+    files = InMemoryFiles((), SECTOR)
     store = Store.create(files, b"s1")
     for word in (b"one", b"two", b"six"):
         store.append(word)
@@ -290,7 +290,7 @@ def test_an_older_group_does_not_pass_for_a_later_one() -> None:
 
 def test_what_follows_tells_damage_from_torn_writes() -> None:
     """Without ``synced``, too: a group with others behind it was synced; the last may be torn."""
-    files = ModelledFiles((), SECTOR)
+    files = InMemoryFiles((), SECTOR)
     store = Store.create(files, b"s1")
     for n in (1, 2, 3):
         store.append(record(n))
@@ -314,10 +314,10 @@ def test_what_follows_tells_damage_from_torn_writes() -> None:
 def test_a_store_that_failed_takes_nothing_more(fault: Fault) -> None:
     """Each operation fails once. What was acknowledged before is there; nothing is tried again."""
     script = SCRIPTS[1]
-    whole = ModelledFiles((), SECTOR)
+    whole = InMemoryFiles((), SECTOR)
     Run(script, whole).run()
     for operation in range(1, whole.operations + 1):
-        files = ModelledFiles((), SECTOR)
+        files = InMemoryFiles((), SECTOR)
         files.faults[operation] = fault
         run = Run(script, files)
         with pytest.raises(StorageFailure):
@@ -334,26 +334,26 @@ def test_a_store_that_failed_takes_nothing_more(fault: Fault) -> None:
 def test_what_cannot_be_read_is_not_taken_for_missing() -> None:
     """Each reading and each other operation of opening a store fails once. The store is refused,
     not emptied and not called damaged, and the next attempt finds everything."""
-    files = ModelledFiles((), SECTOR)
+    files = InMemoryFiles((), SECTOR)
     Run(SCRIPTS[1], files).run()
     left = make_disk_image({name: files.read(name) for name in files.names()})
-    whole = ModelledFiles(left, SECTOR)
+    whole = InMemoryFiles(left, SECTOR)
     _, found = Store.open(whole, b"s1", 150)
     assert (whole.reads, whole.operations) >= (4, 2)
     for reading in (True, False):
         for number in range(1, (whole.reads if reading else whole.operations) + 1):
-            broken = ModelledFiles(left, SECTOR)
+            broken = InMemoryFiles(left, SECTOR)
             (broken.read_faults if reading else broken.faults)[number] = Fault.IO
             with pytest.raises(StorageFailure, match="input/output error"):
                 Store.open(broken, b"s1", 150)
             assert broken.has_faulted
             for seed in range(5):
-                again = ModelledFiles(broken.sample_crash_image(random.Random(seed)), SECTOR)
+                again = InMemoryFiles(broken.sample_crash_image(random.Random(seed)), SECTOR)
                 assert Store.open(again, b"s1", 150)[1] == found
 
 
 def test_fsync_is_not_tried_again() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     store = Store.create(files, b"s1")
     store.append(b"x")
     files.faults[files.operations + 2] = Fault.GONE
@@ -366,7 +366,7 @@ def test_fsync_is_not_tried_again() -> None:
 
 # ----------------------------------------------------------------------------------- names
 def test_a_store_is_made_once_and_belongs_to_one() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     with pytest.raises(Damaged, match="there is no store in"):
         Store.open(files, b"s1")
     Store.create(files, b"s1").close()
@@ -378,7 +378,7 @@ def test_a_store_is_made_once_and_belongs_to_one() -> None:
 
 def test_group_commit() -> None:
     """However many records: one write and one sync of the log, and one write of the mark."""
-    files = ModelledFiles()
+    files = InMemoryFiles()
     store = Store.create(files, b"s1")
     for n in range(1, 101):
         store.append(record(n))
@@ -389,7 +389,7 @@ def test_group_commit() -> None:
 
 
 def test_snapshots_keep_the_log_short() -> None:
-    files = ModelledFiles()
+    files = InMemoryFiles()
     store = Store.create(files, b"s1", segment_bytes=200)
     for n in range(1, 101):
         store.append(record(n))
@@ -408,7 +408,7 @@ def test_snapshots_keep_the_log_short() -> None:
 def test_what_was_in_blocks_before_does_not_pass_for_later_groups() -> None:
     """A file may have grown, and show what was in those blocks: here, groups of a segment that a
     snapshot has made superfluous. They are older than what is torn, and that is no damage."""
-    files = ModelledFiles((), SECTOR)
+    files = InMemoryFiles((), SECTOR)
     store = Store.create(files, b"s1")
     for n in (1, 2, 3):
         store.append(record(n))
