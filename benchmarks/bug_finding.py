@@ -144,7 +144,7 @@ def is_due_to_the_bug(failure: SearchAttempt) -> bool:
             (state, move.target)
             for state in states
             for move in system.successors(state)
-            if move.action == step.action and system.show_arguments(move) == step.arguments
+            if move.action == step.action and system.arguments_by_name(move) == step.arguments
         ]
         if any(claims.check_step(*move) or claims.check_state(move[1]) for move in moves):
             return False

@@ -19,7 +19,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Self
 
-from ballotproof.model_check.answers.verdict import Holds, Unknown, headline, verdict_word
+from ballotproof.model_check.answers.verdict import Holds, Unknown, headline, verdict_json_keyword
 from ballotproof.model_check.check import check
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
@@ -95,7 +95,7 @@ def our_answer(
         return Answer("unsupported", detail=str(error))
     except Exception:
         return Answer("internal error", detail=traceback.format_exc()[-1500:])
-    word, evidence = verdict_word(verdict), verdict.evidence
+    word, evidence = verdict_json_keyword(verdict), verdict.evidence
     if isinstance(verdict, Unknown) and verdict.why is StopReason.TIME:
         return Answer("timeout")
     if isinstance(verdict, Holds | Unknown):

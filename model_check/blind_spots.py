@@ -165,7 +165,7 @@ def _warn_of_larger_quorums(
 
 
 def _describe_unexplored_step(larger: Interpreter, step: Transition) -> tuple[str, Span]:
-    call = render_call(step.action, larger.show_arguments(step).values())
+    call = render_call(step.action, larger.arguments_by_name(step).values())
     span = next(a.span for a in larger.spec.actions if a.name == step.action)
     return f"with larger quorums, {call} takes a step that was not explored", span
 

@@ -16,7 +16,7 @@ from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.model import Violated as ExpectViolated
 from ..spec.lang.protocol import methods_of
 from ..spec.lang.stack import with_deep_stack
-from .answers.counterexample import Behaviour, behaviour_of
+from .answers.counterexample import Behaviour, behaviour_from_path
 from .answers.evidence import software_versions
 from .answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from .explore.property_checks import PropertyKind
@@ -142,9 +142,9 @@ def sample(
             path = generate_walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
         except RuntimeErrorFound as found:
             raise RuntimeErrorReport(
-                found.error, None if found.path is None else behaviour_of(system, found.path)
+                found.error, None if found.path is None else behaviour_from_path(system, found.path)
             ) from found
-        return None if path is None else behaviour_of(system, path)
+        return None if path is None else behaviour_from_path(system, path)
 
     return run_with_large_stack_if_tla(model, take_walk)
 
@@ -159,9 +159,9 @@ def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) ->
             loaded.compile()
             found = with_deep_stack(search, loaded)
     except LimitReached as stop:  # outside a search, which would have returned its counts
-        return Unknown(loaded.build_instance_evidence(), stop.why)
+        return Unknown(loaded.build_evidence_before_search(), stop.why)
     except RuntimeErrorFound as error:
-        behaviour = None if error.path is None else behaviour_of(loaded.system, error.path)
+        behaviour = None if error.path is None else behaviour_from_path(loaded.system, error.path)
         raise RuntimeErrorReport(error.error, behaviour) from error
     if found.expanded and not found.halted and found.stopped not in ABORTED:
         with_deep_stack(loaded.validate, found)
@@ -181,7 +181,7 @@ def _load_model(model: AnyModel, plan: Plan) -> Loaded:
 def _search_all_states(loaded: Loaded) -> Exploration:
     found = loaded.search()
     if found.complete and (loaded.plan.keep_going or not found.findings):
-        found = loaded.check_behaviours(found)
+        found = loaded.check_liveness_after_search(found)
     discard_checkpoint(loaded.plan, found)
     return found
 
@@ -275,9 +275,9 @@ def _require_known_properties(model: Model, names: Sequence[str]) -> None:
     known = property_names(model)
     for name in names:
         if name not in known:
-            from .answers.spelling_suggestions import suggest_name  # noqa: PLC0415  # only for an error
+            from .answers.spelling_suggestions import did_you_mean_hint_unquoted  # noqa: PLC0415  # only for an error
 
-            hint = suggest_name(name, known, "it has")
+            hint = did_you_mean_hint_unquoted(name, known, "it has")
             raise UsageError(f"{model.protocol.__name__} has no property {name}; {hint}")
 
 

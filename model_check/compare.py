@@ -17,7 +17,7 @@ from typing import Any
 from ..spec.lang.errors import Unsupported, UsageError
 from ..spec.lang.model import Model, constants_of
 from ..spec.lang.protocol import Protocol, fields_of, methods_of
-from .answers.counterexample import behaviour_of
+from .answers.counterexample import behaviour_from_path
 from .backends.codec import all_record_sorts
 from .backends.interpret import Interpreter
 from .explore.property_checks import PropertyChecker
@@ -173,7 +173,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
         if found.stopped is StopReason.INTERRUPTED:
             raise KeyboardInterrupt
         if found.findings and (path := found.findings[0].path) is not None:
-            return InclusionResult(behaviour_of(system, path))
+            return InclusionResult(behaviour_from_path(system, path))
         cross_checked = validate_trace_inclusion(system, (one, other), found, symmetry)
         return InclusionResult(None, found.complete, max(0, found.depth - 2), cross_checked)
 

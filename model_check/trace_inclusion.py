@@ -16,7 +16,7 @@ from itertools import pairwise
 from typing import Any, Generic, NamedTuple, TypeVar, cast
 
 from ..spec.lang.classes import dataclass
-from .answers.counterexample import Behaviour, behaviour_of
+from .answers.counterexample import Behaviour, behaviour_from_path
 from .explore.reachable import ReachableStates
 from .explore.search import Path
 from .explore.system import State, System, Transition
@@ -207,7 +207,7 @@ class TraceInclusion(ABC, Generic[S]):
             next(s for s in self.base.successors(here) if s.target == there)
             for here, there in pairwise(run)
         ]
-        return behaviour_of(self.base, Path(run[0], tuple(steps)))
+        return behaviour_from_path(self.base, Path(run[0], tuple(steps)))
 
     def variant_behaviour(self, run: list[State]) -> Behaviour:
         """Find a shortest behaviour of the second protocol with these observations."""
@@ -227,5 +227,5 @@ class TraceInclusion(ABC, Generic[S]):
             path = nodes.path_to(visit) if cast("Any", visit.state)[1] == len(run) - 1 else None
             if path is not None:
                 steps = tuple(s._replace(target=cast("Any", s.target)[0]) for s in path.steps)
-                return behaviour_of(self.mine, Path(cast("Any", path.initial)[0], steps))
+                return behaviour_from_path(self.mine, Path(cast("Any", path.initial)[0], steps))
         raise AssertionError("a run that was found cannot be taken again")

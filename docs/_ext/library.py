@@ -221,7 +221,10 @@ def id_key(name: str) -> tuple[int, str, int]:
 
 def instance(model: Model) -> list[str]:
     """The bounds of a model, in the words the checker uses."""
-    return [f"`{phrase}`" for phrase in instance_bounds_of(model, model.universe()).phrases()]
+    return [
+        f"`{phrase}`"
+        for phrase in instance_bounds_of(model, model.universe()).describe_each_bound()
+    ]
 
 
 def expectation(model: Model) -> str:

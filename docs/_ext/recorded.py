@@ -56,7 +56,10 @@ def counterexample(found: FoundModel, claim: str | None = None) -> tuple[Behavio
         check(model, engine=Engine.INTERPRET, limits=Limits(states=FEW))
     ):
         if violation.counterexample.behaviour is not None:
-            return violation.counterexample.behaviour, violation.counterexample.verdict_lines()
+            return (
+                violation.counterexample.behaviour,
+                violation.counterexample.describe_violated_property_lines(),
+            )
     raise ExtensionError(f"{found.identity}: no behaviour to show within {FEW:,} states")
 
 

@@ -126,7 +126,7 @@ class Explore(OfModel):
 
     def run(self) -> list[nodes.Node]:
         found = self.found()
-        world = Explorer(found.identity, found.model).full_page_data(MOST)
+        world = Explorer(found.identity, found.model).page_data_with_all_states(MOST)
         if world is None:
             raise self.error(f"{found.identity} has more than {MOST:,} states")
         self.name_the_hub(world)

@@ -187,7 +187,7 @@ def _sarif_result(e: ReportEntry, most_steps: int) -> dict[str, object]:
         "level": "error",
         "message": _sarif_message(f"{e.name}: {_truncated_headline(e)}\n\n{text}"),
         "locations": [_sarif_location(e.at)],
-        "partialFingerprints": {"model/v1": _finding_fingerprint(e)},
+        "partialFingerprints": {"model/v1": _stable_finding_id(e)},
     }
     steps = list(e.steps)
     if len(steps) > most_steps:
@@ -216,7 +216,7 @@ def _sarif_location(at: SourceLocation) -> dict[str, object]:
     return {"physicalLocation": {"artifactLocation": {"uri": quote(at.file)}, "region": region}}
 
 
-def _finding_fingerprint(e: ReportEntry) -> str:
+def _stable_finding_id(e: ReportEntry) -> str:
     """Identify a finding independently of its position in the file."""
     return hashlib.sha256(f"{e.name}\0{e.rule}".encode()).hexdigest()
 
@@ -229,7 +229,7 @@ def format_code_quality(entries: Sequence[ReportEntry]) -> str:
             "type": "issue",
             "categories": ["Bug Risk"],
             "check_name": e.rule,
-            "fingerprint": _finding_fingerprint(e),
+            "fingerprint": _stable_finding_id(e),
             "severity": "critical",
             "location": {"path": e.at.file, "lines": {"begin": e.at.line}},
         }

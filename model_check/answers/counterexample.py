@@ -16,10 +16,17 @@ from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
 from ..explore.system import Notation, System, SystemWithCustomNotation
 from .ansi_colours import PLAIN, Colouriser
-from .state_diff import differences, initial_lines
+from .state_diff import differences, format_whole_state
 from .value_formatting import render, render_call
 
-__all__ = ["Behaviour", "Counterexample", "Step", "ViolatedProperty", "behaviour_of", "notation_of"]
+__all__ = [
+    "Behaviour",
+    "Counterexample",
+    "Step",
+    "ViolatedProperty",
+    "behaviour_from_path",
+    "notation_of",
+]
 
 State = Mapping[str, Any]
 
@@ -33,8 +40,8 @@ class PythonNotation:
     def call(self, action: str, arguments: Iterable[Any]) -> str:
         return render_call(action, arguments)
 
-    def initial_lines(self, state: State) -> list[str]:
-        return initial_lines(state)
+    def format_whole_state(self, state: State) -> list[str]:
+        return format_whole_state(state)
 
     def differences(self, before: State, after: State) -> list[str]:
         return differences(before, after)
@@ -96,7 +103,7 @@ class Behaviour:
     def states(self) -> list[State]:
         return [self.initial, *(step.state for step in self.steps)]
 
-    def variable_values(self) -> list[State]:
+    def unaliased_states(self) -> list[State]:
         """Return the values of the variables in each state, whatever an ALIAS shows."""
         return self.states() if self.unaliased is None else list(self.unaliased)
 
@@ -109,7 +116,7 @@ class Behaviour:
         width = len(str(len(self.steps)))
         indent = " " * (width + 4)
         lines = [f"  {0:>{width}}  {paint('action', 'initial state')}"]
-        lines += [indent + line for line in self.notation.initial_lines(self.initial)]
+        lines += [indent + line for line in self.notation.format_whole_state(self.initial)]
         before = self.initial
         for number, step in enumerate(self.steps, start=1):
             place = step.place
@@ -161,7 +168,7 @@ class ViolatedProperty:
             lines = ["the mapping makes of it"]
             changed = differences(first, rest[0])
         else:
-            changed = initial_lines(first)
+            changed = format_whole_state(first)
         return replace(self, because=(*lines, *(f"  {line}" for line in changed)))
 
 
@@ -191,9 +198,9 @@ class Counterexample:
     def text(self, paint: Colouriser = PLAIN) -> list[str]:
         """Return the steps, followed by the violated property and the reasons."""
         steps = [] if self.behaviour is None else [*self.behaviour.text(paint), ""]
-        return [*steps, *self.verdict_lines(paint)]
+        return [*steps, *self.describe_violated_property_lines(paint)]
 
-    def verdict_lines(self, paint: Colouriser = PLAIN) -> list[str]:
+    def describe_violated_property_lines(self, paint: Colouriser = PLAIN) -> list[str]:
         """Say which property is violated, where, and with which values."""
         claim = self.claim
         steps = self.steps
@@ -236,29 +243,35 @@ def notation_of(system: System) -> Notation:
     return system.notation if isinstance(system, SystemWithCustomNotation) else PYTHON_NOTATION
 
 
-def behaviour_of(system: System, path: Path, loop: int | None = None) -> Behaviour:
+def behaviour_from_path(system: System, path: Path, loop: int | None = None) -> Behaviour:
     """Convert a path of opaque states to a printable behaviour."""
     if isinstance(system, SystemWithCustomNotation):
-        return _behaviour_in_own_notation(system, system, path, loop)
+        return _behaviour_with_custom_notation(system, system, path, loop)
     return Behaviour(
         system.show(path.initial),
         tuple(
-            Step(step.action, system.show_arguments(step), system.show(step.target))
+            Step(step.action, system.arguments_by_name(step), system.show(step.target))
             for step in path.steps
         ),
         loop,
     )
 
 
-def _behaviour_in_own_notation(
+def _behaviour_with_custom_notation(
     system: System, presentation: SystemWithCustomNotation, path: Path, loop: int | None
 ) -> Behaviour:
     variables = tuple(system.show(state) for state in path.states())
-    aliases = presentation.show_aliases(path.states())
+    aliases = presentation.aliased_state_values(path.states())
     initial, *rest = aliases or variables
     notation = presentation.notation
     steps = tuple(
-        Step(step.action, system.show_arguments(step), state, presentation.place_of(step), notation)
+        Step(
+            step.action,
+            system.arguments_by_name(step),
+            state,
+            presentation.action_source_span(step),
+            notation,
+        )
         for step, state in zip(path.steps, rest, strict=True)
     )
     return Behaviour(initial, steps, loop, notation, variables if aliases else None)

@@ -16,7 +16,7 @@ from .player import TraceData, player_script, player_style, render_player_html
 from .sequence_chart import NOBODY, Event, Message, SequenceChart
 from .value_formatting import render
 
-__all__ = ["render_fragment", "render_page", "render_svg", "wrap_in_page"]
+__all__ = ["render_fragment", "render_page", "render_svg", "wrap_in_html_page"]
 
 COLUMN, LINE, CHARACTER, MARGIN, NUMBERS = 130, 18, 7.3, 16, 30
 """Pixels: between two nodes, between two lines, a character's width, around all, for the numbers of
@@ -47,10 +47,10 @@ def render_page(
 ) -> str:
     """Return an HTML page with a player for the behaviour, and the text report."""
     figure = _render_player(behaviour, story, "step")
-    return wrap_in_page(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
+    return wrap_in_html_page(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
 
 
-def wrap_in_page(title: str, content: str, *, bad: bool = False) -> str:
+def wrap_in_html_page(title: str, content: str, *, bad: bool = False) -> str:
     """Wrap HTML content in a complete page."""
     mark = ' class="bad"' if bad else ""
     return f"""\
@@ -122,7 +122,9 @@ class _SvgChart:
             self.add_text(self.column_x(i), y, name, "node", middle=True)
         top = y + LINE // 2
         notation = self.behaviour.notation
-        y = self.write_step(y, "initial state", notation.initial_lines(self.behaviour.initial))
+        y = self.add_step_caption(
+            y, "initial state", notation.format_whole_state(self.behaviour.initial)
+        )
         before = self.behaviour.initial
         for number, (step, event) in enumerate(
             zip(self.behaviour.steps, self.events, strict=True), start=1
@@ -132,11 +134,13 @@ class _SvgChart:
             drawn = y if event is None else self.draw_event(event, y + LINE - 4)
             y = max(
                 drawn,
-                self.write_step(y + LINE, step.call(), notation.differences(before, step.state)),
+                self.add_step_caption(
+                    y + LINE, step.call(), notation.differences(before, step.state)
+                ),
             )
             before = step.state
         if self.behaviour.loop is not None:
-            y = self.write_step(y + LINE, self.behaviour.for_ever(), ())
+            y = self.add_step_caption(y + LINE, self.behaviour.for_ever(), ())
         bottom = y + LINE // 2
         lives = [
             f'<line class="life" x1="{x}" y1="{top}" x2="{x}" y2="{bottom}"/>'
@@ -163,7 +167,7 @@ class _SvgChart:
         anchor = ' text-anchor="middle"' if middle else ""
         self.parts.append(f'<text class="{kind}" x="{x:g}" y="{y:g}"{anchor}>{escape(text)}</text>')
 
-    def write_step(self, y: int, call: str, changes: Sequence[str]) -> int:
+    def add_step_caption(self, y: int, call: str, changes: Sequence[str]) -> int:
         """Write a step and its changes, and return the position of the last line."""
         self.add_text(self.words, y, call, "call")
         for change in changes:

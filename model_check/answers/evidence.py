@@ -158,7 +158,7 @@ class Evidence:
         return self.states / self.seconds if self.seconds > 0 else 0.0
 
     @property
-    def state_count_unit(self) -> str:
+    def states_or_orbits_label(self) -> str:
         """What ``states`` counts."""
         return "state" if self.permutations is None else "orbit"
 

@@ -50,7 +50,7 @@ class InstanceBounds:
     restrictions: tuple[str, ...] = ()
     deadlock: bool = False
 
-    def phrases(self) -> list[str]:
+    def describe_each_bound(self) -> list[str]:
         """Return each bound as a phrase."""
         said = [", ".join(f"{sort}={size}" for sort, size in self.sizes)] if self.sizes else []
         said += [f"{sort}: {sets}" for sort, sets in self.quorums]
@@ -79,7 +79,7 @@ class InstanceBounds:
         return said
 
     def __str__(self) -> str:
-        phrases = self.phrases()
+        phrases = self.describe_each_bound()
         if not (self.sizes or self.quorums or self.constants):
             phrases.insert(0, "this model")
         said = "; ".join(phrases)

@@ -130,7 +130,7 @@ class ItfDocument(msgspec.Struct, kw_only=True):
         return msgspec.json.format(self.encode(), indent=1).decode() + "\n"
 
 
-class _LazyDocument(ItfDocument, kw_only=True):
+class _DocumentWithUnparsedStates(ItfDocument, kw_only=True):
     """A file whose states are not parsed yet."""
 
     states: Collection[dict[str, Any]] = msgspec.field(default=(), name="#unread")
@@ -162,7 +162,7 @@ def read_document(path: Path) -> ItfDocument:
     """Read an ITF file. **Errors** UsageError if it cannot be read or is not ITF."""
     refuse_large_trace([path])
     try:
-        found = msgspec.json.decode(read_text(path), type=_LazyDocument)
+        found = msgspec.json.decode(read_text(path), type=_DocumentWithUnparsedStates)
     except msgspec.DecodeError as error:
         raise UsageError(f"{path}: this is no ITF trace: {error}") from None
     except RecursionError:
@@ -424,7 +424,7 @@ class ItfCodec:
                 )
                 return found if origin is frozenset else Set(found)
             case origin if origin is Bag:
-                counts = self._decode_counts(map_entries(), arguments[0], where)
+                counts = self._decode_bag_multiplicities(map_entries(), arguments[0], where)
                 return Bag(x for x, n in counts.items() for _ in range(n))
             case origin if origin is Map:
                 entries = {
@@ -457,7 +457,9 @@ class ItfCodec:
             raise wrong()
         return self.decode(raw, others[0], where)
 
-    def _decode_counts(self, pairs: list[tuple[Any, Any]], t: Any, where: str) -> dict[Any, int]:
+    def _decode_bag_multiplicities(
+        self, pairs: list[tuple[Any, Any]], t: Any, where: str
+    ) -> dict[Any, int]:
         counts = {}
         for i, (x, n) in enumerate(pairs):
             count = decode_integer(n)
@@ -487,7 +489,7 @@ class ItfCodec:
                     )
                     network._queues[messages[0].source, messages[0].dest] = messages
             case _:
-                network._bag = self._decode_counts(pairs(), t, where)
+                network._bag = self._decode_bag_multiplicities(pairs(), t, where)
         return network
 
 

@@ -172,7 +172,8 @@ class _ValueConverter:
             case origin if origin is Bag:
                 return {
                     "#map": [
-                        [self.convert_value(x, arguments[0]), n] for x, n in _element_counts(raw)
+                        [self.convert_value(x, arguments[0]), n]
+                        for x, n in _element_multiplicities(raw)
                     ]
                 }
             case origin if origin is Network:
@@ -235,7 +236,7 @@ class _ValueConverter:
         keys = get_args(key) if get_origin(key) is tuple else (key,)
         self.keys.update(k for k in keys if isinstance(k, type) and issubclass(k, Sort))
         entries = []
-        for parts, x in _flatten_entries(raw, len(keys)):
+        for parts, x in _uncurry_map_entries(raw, len(keys)):
             names = [self.convert_value(part, k) for part, k in zip(parts, keys, strict=True)]
             entries.append(
                 [names[0] if len(keys) == 1 else {"#tup": names}, self.convert_value(x, to)]
@@ -248,9 +249,11 @@ class _ValueConverter:
             case FifoNetwork():
                 return raw
             case BagNetwork():
-                return {"#map": [[self.convert_value(x, t), n] for x, n in _element_counts(raw)]}
+                return {
+                    "#map": [[self.convert_value(x, t), n] for x, n in _element_multiplicities(raw)]
+                }
             case _:
-                return {"#set": [self.convert_value(x, t) for x, _ in _element_counts(raw)]}
+                return {"#set": [self.convert_value(x, t) for x, _ in _element_multiplicities(raw)]}
 
 
 def _variant_tag(raw: Any) -> Any:
@@ -291,7 +294,7 @@ def _key_value_pairs(raw: Any) -> list[tuple[Any, Any]]:
             return list(enumerate(_collection_items(raw), 1))
 
 
-def _flatten_entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
+def _uncurry_map_entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
     """Yield entries whose keys have ``parts`` components, uncurrying nested functions."""
     for key, x in _key_value_pairs(raw):
         whole = _collection_items(key)
@@ -300,10 +303,10 @@ def _flatten_entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
         elif len(whole) == parts:
             yield whole, x
         else:
-            yield from (([key, *rest], y) for rest, y in _flatten_entries(x, parts - 1))
+            yield from (([key, *rest], y) for rest, y in _uncurry_map_entries(x, parts - 1))
 
 
-def _element_counts(raw: Any) -> list[tuple[Any, Any]]:
+def _element_multiplicities(raw: Any) -> list[tuple[Any, Any]]:
     """The elements of a bag with their multiplicities; each element of a set counts once."""
     if isinstance(raw, dict) and "#map" in raw:
         return _key_value_pairs(raw)
@@ -328,7 +331,7 @@ def _infer_actions(model: Model, states: Sequence[State], loop: int | None) -> B
         for found in execution.successors(start):
             if found.state[:fields] == end[:fields]:
                 taken = Transition(found.action, found.arguments, found.state)
-                steps.append(Step(found.action, system.show_arguments(taken), after))
+                steps.append(Step(found.action, system.arguments_by_name(taken), after))
                 restarts += found.action == "restart"
                 return
         if start != end:

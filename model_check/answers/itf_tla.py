@@ -23,7 +23,7 @@ MOST_NUMBER = 2**53
 def encode_behaviour(behaviour: Behaviour, source: str) -> dict[str, Any]:
     """Return the behaviour as an ITF document. It has the variables, whatever ALIAS shows."""
     calls = ["", *(step.call() for step in behaviour.steps)]
-    states = behaviour.variable_values()
+    states = behaviour.unaliased_states()
     document: dict[str, Any] = {
         "#meta": {"format": "ITF", "source": source},
         "vars": list(states[0]),

@@ -30,7 +30,7 @@ from .verdict import (
     Unknown,
     Verdict,
     Violated,
-    verdict_word,
+    verdict_json_keyword,
     violations_of,
 )
 
@@ -47,11 +47,11 @@ __all__ = [
     "encode_document",
     "encode_model_list",
     "error_to_json",
-    "failed_model_to_json",
     "first_counterexample_as_itf",
-    "format_first_trace",
+    "first_counterexample_as_itf_text",
     "model_result_to_json",
-    "verdict_word",
+    "unchecked_model_error_to_json",
+    "verdict_json_keyword",
     "violation_to_json",
     "violations_of",
 ]
@@ -220,7 +220,7 @@ def _encode_indented(answer: msgspec.Struct) -> bytes:
     return msgspec.json.format(msgspec.json.encode(answer), indent=1)
 
 
-def reason_of_verdict(verdict: Verdict) -> str | None:
+def stop_reason_or_false_assumption(verdict: Verdict) -> str | None:
     match verdict:
         case AssumptionFalse(_, assumption):
             return assumption
@@ -260,7 +260,7 @@ def fingerprint_to_json(fingerprint: Fingerprint | None) -> FingerprintJson | No
     )
 
 
-def failed_model_to_json(
+def unchecked_model_error_to_json(
     found: FoundModel | FoundModule, error: BaseException, code: ExitCode
 ) -> ModelResultJson:
     """Return the entry of a model that could not be checked."""
@@ -281,16 +281,16 @@ def model_result_to_json(found: FoundModel | FoundModule, outcome: Outcome) -> M
     evidence = verdict.evidence
     violations = []
     for violation in violations_of(verdict):
-        trace = _encode_trace(violation.counterexample, found, evidence)
+        trace = _violation_to_itf_json(violation.counterexample, found, evidence)
         violations.append(violation_to_json(violation.counterexample, trace))
     return ModelResultJson(
         module=found.module,
         model=found.model.name,
         slug=found.slug,
         protocol=evidence.protocol,
-        verdict=verdict_word(verdict),
+        verdict=verdict_json_keyword(verdict),
         exit_code=int(outcome.code),
-        why=reason_of_verdict(verdict),
+        why=stop_reason_or_false_assumption(verdict),
         expected=None if outcome.expect is None else format_expectation(outcome.expect),
         as_expected=outcome.as_expected,
         differences=list(outcome.differences),
@@ -371,7 +371,9 @@ def first_counterexample_as_itf(found: FoundModel, verdict: Verdict) -> ItfDocum
     return next(filter(None, traces), None)
 
 
-def format_first_trace(found: FoundModel | FoundModule, verdict: Verdict) -> str | None:
+def first_counterexample_as_itf_text(
+    found: FoundModel | FoundModule, verdict: Verdict
+) -> str | None:
     """Return the first counterexample that has a behaviour as the text of an ITF file."""
     if not isinstance(found, FoundModule):
         document = first_counterexample_as_itf(found, verdict)
@@ -384,7 +386,7 @@ def format_first_trace(found: FoundModel | FoundModule, verdict: Verdict) -> str
     return None
 
 
-def _encode_trace(
+def _violation_to_itf_json(
     broken: Counterexample, found: FoundModel | FoundModule, evidence: Evidence
 ) -> msgspec.Raw | None:
     if not isinstance(found, FoundModule):
@@ -402,7 +404,11 @@ def _violation_to_itf(
 ) -> ItfDocument | None:
     if broken.behaviour is None:
         return None
-    said = {"description": broken.verdict_lines()[0], "engine": seen.engine, "seed": seen.seed}
+    said = {
+        "description": broken.describe_violated_property_lines()[0],
+        "engine": seen.engine,
+        "seed": seen.seed,
+    }
     return behaviour_to_document(found.model, broken.behaviour, found.source, broken.claim, **said)
 
 

@@ -61,9 +61,9 @@ class Progress:
             self._stream.write(
                 "\n  ".join(["warning: " + so_far.growing[0], *so_far.growing[1:]]) + "\n"
             )
-        self.report_text(lambda: format_progress(so_far))
+        self.report_lazy_text_if_due(lambda: format_progress(so_far))
 
-    def report_text(self, figures: Callable[[], str]) -> None:
+    def report_lazy_text_if_due(self, figures: Callable[[], str]) -> None:
         """Like :meth:`report`, with a text that ``figures`` computes only when it is due."""
         now = self._clock()
         if self._quiet or now - self._last_s < self._every_s:
@@ -147,11 +147,14 @@ def estimate_remaining_states(levels: Sequence[int], frontier: int) -> tuple[int
     c = min(1.0, (r * sizes[-5] / sizes[-4]) ** (1 / 3))
     if r > STILL_GROWING or (r >= 1 and c > NO_END_IN_SIGHT):
         return None
-    low, high = (waiting + _sum_shrinking_levels(sizes[-1], r, pace) for pace in (c, math.sqrt(c)))
+    low, high = (
+        waiting + _estimate_total_of_shrinking_levels(sizes[-1], r, pace)
+        for pace in (c, math.sqrt(c))
+    )
     return round(low), round(high)
 
 
-def _sum_shrinking_levels(size: float, r: float, c: float) -> float:
+def _estimate_total_of_shrinking_levels(size: float, r: float, c: float) -> float:
     """Sum the sizes after ``size``; each is ``r`` times the last, and ``r`` shrinks by ``c``."""
     total = 0.0
     for _ in range(MORE_LEVELS):

@@ -166,7 +166,10 @@ class _Replayer:
         reasons = ["this is no initial state"]
         if len(initial) == 1:
             there = self.system.show(initial[0])
-            reasons += [f"  {line}" for line in differences(there, self.declared_fields(state))]
+            reasons += [
+                f"  {line}"
+                for line in differences(there, self.restrict_state_to_declared_fields(state))
+            ]
         return ReplayedState("initial state", False, tuple(reasons), tuple(broken))
 
     def _successors_by_action(
@@ -183,13 +186,17 @@ class _Replayer:
         reasons: list[str] = []
         if not step.action:
             return ReplayedState(
-                "no action", False, self.describe_nearest_step(steps, step.state), tuple(broken)
+                "no action",
+                False,
+                self.describe_closest_enabled_step(steps, step.state),
+                tuple(broken),
             )
         if same and not real:
             reasons.append("the specification leads to another state; here, other than there:")
             there = self.system.show(same[0])
             reasons += [
-                f"  {line}" for line in differences(there, self.declared_fields(step.state))
+                f"  {line}"
+                for line in differences(there, self.restrict_state_to_declared_fields(step.state))
             ]
         elif not real:
             reasons.append("this is not enabled")
@@ -199,11 +206,13 @@ class _Replayer:
                 reasons.append(f"the state is reached by {others[0]}")
         return ReplayedState(step.call(), real, tuple(reasons), tuple(broken))
 
-    def describe_nearest_step(self, steps: Sequence[execute.Step], state: State) -> tuple[str, ...]:
+    def describe_closest_enabled_step(
+        self, steps: Sequence[execute.Step], state: State
+    ) -> tuple[str, ...]:
         """Describe the enabled step whose target is closest to a state, and how the two differ."""
         if not steps:
             return ("nothing is possible in the state before",)
-        here = self.declared_fields(state)
+        here = self.restrict_state_to_declared_fields(state)
         found = [(differences(self.system.show(s.state), here), s) for s in steps]
         other, step = min(found, key=lambda x: len(x[0]))
         call = render_call(step.action, step.arguments)
@@ -213,7 +222,7 @@ class _Replayer:
             *(f"  {line}" for line in other),
         )
 
-    def declared_fields(self, state: State) -> State:
+    def restrict_state_to_declared_fields(self, state: State) -> State:
         return {name: state[name] for name in self.execution.fields}
 
     def describe_failed_guard(self, before: Snapshot, step: Step) -> list[str]:

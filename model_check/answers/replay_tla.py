@@ -91,7 +91,7 @@ class _TraceReplayer:
         return [f"  {x}" for x in self.system.notation.differences(show(expected), show(found))]
 
     def format_call(self, step: Transition) -> str:
-        return self.system.notation.call(step.action, self.system.show_arguments(step).values())
+        return self.system.notation.call(step.action, self.system.arguments_by_name(step).values())
 
     # ----------------------------------------------------------------------------------- steps
     def append_replayed_state(
@@ -142,9 +142,13 @@ class _TraceReplayer:
         else:
             state = self.continue_from_invalid_state(recorded)
             name = call if isinstance(call, str) and call else "no action"
-            self.append_replayed_state(name, state, self.describe_nearest_step(steps, state))
+            self.append_replayed_state(
+                name, state, self.describe_closest_enabled_step(steps, state)
+            )
 
-    def describe_nearest_step(self, steps: Sequence[Transition], state: TlaState) -> list[str]:
+    def describe_closest_enabled_step(
+        self, steps: Sequence[Transition], state: TlaState
+    ) -> list[str]:
         if not steps:
             return ["no step is enabled in the previous state"]
         found = [(self.describe_differences(step.target, state), step) for step in steps]
@@ -219,7 +223,7 @@ class _Lasso:
                 results = self.system.evaluate(action, source.level, source.values)
                 enabled.append(bool(results))
                 taken |= source != target and any(
-                    _has_assigned_values(x, target.values) for x in results
+                    _matches_partial_assignment(x, target.values) for x in results
                 )
             if not taken and (any(enabled) if condition.strong else all(enabled)):
                 strength = "strong" if condition.strong else "weak"
@@ -228,6 +232,6 @@ class _Lasso:
             yield "a temporal conjunct of the specification"
 
 
-def _has_assigned_values(partial: Sequence[Value], values: Values) -> bool:
+def _matches_partial_assignment(partial: Sequence[Value], values: Values) -> bool:
     """Whether a state has the values that an action assigns; None is a variable that it omits."""
     return all(a is None or values_equal(a, b) for a, b in zip(partial, values, strict=True))

@@ -17,7 +17,7 @@ from .ansi_colours import PLAIN
 from .counterexample import Behaviour, Counterexample
 from .counterexample_drawing import render_fragment, render_page, render_svg
 from .expectation import outcome_of
-from .json_output import format_first_trace, violations_of
+from .json_output import first_counterexample_as_itf_text, violations_of
 from .player import TraceData, build_trace_data
 from .terminal import chart_characters_for, width
 from .text_report import ModelResult, format_full_report, format_warnings
@@ -103,7 +103,7 @@ class Result:
                 assert self._behaviour is not None
                 write_text(file, render_svg(self._behaviour))
             case ".json":
-                text = format_first_trace(self._model_with_origin(), self.verdict)
+                text = first_counterexample_as_itf_text(self._model_with_origin(), self.verdict)
                 assert text is not None
                 write_text(file, text)
             case _:

@@ -16,7 +16,13 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 from .counterexample import Behaviour, Step
-from .value_formatting import count_elements, is_record, record_fields, render_call, sort_values
+from .value_formatting import (
+    element_multiplicities,
+    is_record,
+    record_fields,
+    render_call,
+    sort_values,
+)
 
 __all__ = ["NOBODY", "Event", "Message", "SequenceChart"]
 
@@ -100,7 +106,7 @@ def detect_node_sort(behaviour: Behaviour) -> type[Sort] | None:
                 votes[type(first)] += 1
     if not votes:
         for step in behaviour.steps:
-            for record in (*step.arguments.values(), *_records_in_state(step.state)):
+            for record in (*step.arguments.values(), *_elements_of_state_collections(step.state)):
                 for name, value in record_fields(record) if is_record(record) else ():
                     if name in (*SOURCES, *DESTINATIONS, *NODES) and isinstance(value, Sort):
                         votes[type(value)] += 1
@@ -124,10 +130,10 @@ def find_message_fields(behaviour: Behaviour) -> tuple[str, ...]:
     return tuple(n for n in collections if not used or n in used)
 
 
-def _records_in_state(state: Mapping[str, Any]) -> Iterator[Any]:
+def _elements_of_state_collections(state: Mapping[str, Any]) -> Iterator[Any]:
     for value in state.values():
         if isinstance(value, Set | Bag | Network):
-            yield from count_elements(value)
+            yield from element_multiplicities(value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,12 +164,18 @@ class EventExtractor:
                 x
                 for x in arguments
                 if is_record(x)
-                and any(x in before[n] or x in count_elements(before[n]) for n in self.fields)
+                and any(
+                    x in before[n] or x in element_multiplicities(before[n]) for n in self.fields
+                )
             ]
             node = next((x for x in arguments if isinstance(x, self.sort)), None)
             if node is None:
                 node = next((d for d in map(self.receiver_of, records) if d is not None), None)
-            added = [] if step.action in FAULTS else list(self.added_messages(before, step.state))
+            added = (
+                []
+                if step.action in FAULTS
+                else list(self.messages_sent_in_step(before, step.state))
+            )
             if node is None:
                 node = next((s for s in map(self.sender_of, added) if s is not None), None)
             received = (
@@ -181,10 +193,12 @@ class EventExtractor:
             yield Event(step, node, received, sent)
             before = step.state
 
-    def added_messages(self, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Any]:
+    def messages_sent_in_step(
+        self, before: Mapping[str, Any], after: Mapping[str, Any]
+    ) -> Iterator[Any]:
         for name in self.fields:
             if before[name] is not after[name]:
-                old, new = count_elements(before[name]), count_elements(after[name])
+                old, new = element_multiplicities(before[name]), element_multiplicities(after[name])
                 yield from sort_values(
                     x for x, n in new.items() if n > old.get(x, 0) and is_record(x)
                 )

@@ -67,7 +67,8 @@ class _TextChart:
         columns = len(chart.nodes)
         room = width - self.gutter - min(words, width // 2) - 4
         wanted = max(
-            (self.column_distance_for(m) for e in chart.events for m in e.messages()), default=0
+            (self.column_spacing_for_label(m) for e in chart.events for m in e.messages()),
+            default=0,
         )
         least = max(NARROWEST, (None in chart.nodes) * (len(NOBODY) + 2))
         self.pitch = max(least, min(wanted, room // max(1, columns - 1)))
@@ -76,14 +77,14 @@ class _TextChart:
         self.beside = width - self.end - 4 >= 16
 
     def lines(self) -> list[str]:
-        rows = [self.header(), "".join(self.empty_row()).rstrip()]
+        rows = [self.header(), "".join(self.lifeline_only_row()).rstrip()]
         for number, event in enumerate(self.chart.events, start=1):
             rows += self.event_rows(number, event)
         if self.chart.for_ever:
-            rows += self.add_caption(self.empty_row(), self.chart.for_ever)
+            rows += self.add_caption(self.lifeline_only_row(), self.chart.for_ever)
         return [row if len(row) <= self.width else self.clip(row, self.width) for row in rows]
 
-    def column_distance_for(self, message: Message) -> int:
+    def column_spacing_for_label(self, message: Message) -> int:
         """Return the column distance that the whole label of a message needs."""
         nodes = self.chart.nodes
         if message.source not in nodes or message.dest not in nodes:
@@ -105,7 +106,7 @@ class _TextChart:
         nodes = self.chart.nodes
         return self.gutter + nodes.index(node) * self.pitch if node in nodes else None
 
-    def empty_row(self) -> list[str]:
+    def lifeline_only_row(self) -> list[str]:
         row = [" "] * self.end
         for place in self.column_positions():
             row[place] = self.marks.life
@@ -130,13 +131,13 @@ class _TextChart:
         if self.beside and words:
             yield f"{line}   {words}"
         else:
-            if row != self.empty_row():  # else it shows nothing
+            if row != self.lifeline_only_row():  # else it shows nothing
                 yield line.rstrip()
             if words:
                 yield " " * self.gutter + words
 
     def draw_event(self, event: Event) -> list[str]:
-        row = self.empty_row()
+        row = self.lifeline_only_row()
         place = self.column_position(event.node)
         if place is not None:
             lost = event.step.action == "lose"
@@ -145,7 +146,7 @@ class _TextChart:
 
     def draw_receive(self, message: Message) -> list[str]:
         """Draw a solid arrow from the sender to the receiver."""
-        row = self.empty_row()
+        row = self.lifeline_only_row()
         start, end = self.column_position(message.source), self.column_position(message.dest)
         if end is None:
             end = start
@@ -164,7 +165,7 @@ class _TextChart:
 
     def draw_send(self, message: Message) -> list[str]:
         """Draw a dashed arrow to the destination. A broadcast has no arrow, only its text."""
-        row = self.empty_row()
+        row = self.lifeline_only_row()
         start, end = self.column_position(message.source), self.column_position(message.dest)
         if start is not None and end is not None and start != end and message.dest is not None:
             heads = (self.marks.sent_left, self.marks.sent_right)

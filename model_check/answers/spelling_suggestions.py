@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from difflib import get_close_matches
 
-__all__ = ["suggest_name", "suggest_word"]
+__all__ = ["did_you_mean_hint", "did_you_mean_hint_unquoted"]
 
 
-def suggest_word(word: str, known: Iterable[str]) -> str:
+def did_you_mean_hint(word: str, known: Iterable[str]) -> str:
     """Suggest the nearest known word, or list all of them if none is near.
 
-    >>> suggest_word("sate", ["step", "with", "state"])
+    >>> did_you_mean_hint("sate", ["step", "with", "state"])
     'did you mean `state`?'
-    >>> suggest_word("x", ["has", "lacks"])
+    >>> did_you_mean_hint("x", ["has", "lacks"])
     'there are has, lacks'
     """
     known = list(known)
@@ -24,7 +24,9 @@ def suggest_word(word: str, known: Iterable[str]) -> str:
     return f"there are {', '.join(known)}" if known else "there are none"
 
 
-def suggest_name(word: str, known: Sequence[str], otherwise: str = "there are") -> str:
-    """Like :func:`suggest_word`, for a name on the command line, shown without backquotes."""
+def did_you_mean_hint_unquoted(
+    word: str, known: Sequence[str], otherwise: str = "there are"
+) -> str:
+    """Like :func:`did_you_mean_hint`, for a name on the command line, shown without backquotes."""
     near = get_close_matches(word, known, n=1)
     return f"did you mean {near[0]}?" if near else f"{otherwise} {', '.join(known)}"

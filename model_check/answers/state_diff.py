@@ -12,7 +12,7 @@ from typing import Any
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set
 from .value_formatting import (
-    count_elements,
+    element_multiplicities,
     is_record,
     record_fields,
     render,
@@ -20,7 +20,7 @@ from .value_formatting import (
     sort_values,
 )
 
-__all__ = ["diff_values", "differences", "initial_lines"]
+__all__ = ["diff_values", "differences", "format_whole_state"]
 
 COLLECTIONS = (Set, frozenset, Bag, Network)
 WHOLE = 32
@@ -42,7 +42,9 @@ def diff_values(place: str, old: Any, new: Any) -> Iterator[str]:
             for key, value in new.items():
                 yield from diff_values(f"{place}[{render_key(key)}]", entries.get(key), value)
         case _ if isinstance(old, COLLECTIONS) and isinstance(new, COLLECTIONS):
-            yield from _diff_collections(place, count_elements(old), count_elements(new))
+            yield from _diff_collections(
+                place, element_multiplicities(old), element_multiplicities(new)
+            )
         case tuple(), tuple() if not is_record(new):
             yield from _diff_sequences(place, old, new)
         case _ if is_record(new) and type(old) is type(new) and not _both_fit_on_a_line(old, new):
@@ -61,13 +63,13 @@ def _both_fit_on_a_line(old: Any, new: Any) -> bool:
 def _diff_collections(place: str, old: Mapping[Any, int], new: Mapping[Any, int]) -> Iterator[str]:
     for x in sort_values(old):
         if new.get(x, 0) < old[x]:
-            yield f"{place}: - {render(x)}{_describe_copies(old[x] - new.get(x, 0), new.get(x, 0))}"
+            yield f"{place}: - {render(x)}{_copies_suffix(old[x] - new.get(x, 0), new.get(x, 0))}"
     for x in sort_values(new):
         if old.get(x, 0) < new[x]:
-            yield f"{place}: + {render(x)}{_describe_copies(new[x] - old.get(x, 0), new[x])}"
+            yield f"{place}: + {render(x)}{_copies_suffix(new[x] - old.get(x, 0), new[x])}"
 
 
-def _describe_copies(moved: int, now: int) -> str:
+def _copies_suffix(moved: int, now: int) -> str:
     """Say how many copies were added or removed and how many there are now, where it is not one."""
     times = f" x{moved}" if moved > 1 else ""
     return f"{times} (now {now})" if now > 1 else times
@@ -89,7 +91,7 @@ def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> I
         yield f"{place}: + [{i}] {render(new[i])}"
 
 
-def initial_lines(state: Mapping[str, Any]) -> list[str]:
+def format_whole_state(state: Mapping[str, Any]) -> list[str]:
     """Return a whole state, one line for each field. A constant map shows its value once."""
     return [f"{name} = {_render_initial_value(value)}" for name, value in state.items()]
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, TextIO
 if TYPE_CHECKING:
     from .space_time import Marks
 
-__all__ = ["can_encode", "chart_characters_for", "width", "wrap_list"]
+__all__ = ["can_encode", "chart_characters_for", "width", "wrap_comma_separated"]
 
 
 def width() -> int:
@@ -37,7 +37,7 @@ def can_encode(stream: TextIO, text: str) -> bool:
     return True
 
 
-def wrap_list(indent: str, words: Sequence[str]) -> Iterator[str]:
+def wrap_comma_separated(indent: str, words: Sequence[str]) -> Iterator[str]:
     """Join words with commas, wrapped to the terminal's width."""
     line = ""
     for word in words:

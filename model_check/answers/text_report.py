@@ -30,7 +30,7 @@ from .verdict import (
     Violation,
     headline,
     holds_vacuously,
-    verdict_word,
+    verdict_json_keyword,
     violations_of,
 )
 
@@ -42,11 +42,11 @@ __all__ = [
     "ModelResult",
     "align_columns",
     "format_action_counts",
-    "format_closing_line",
     "format_full_report",
     "format_result_line",
     "format_result_paragraph",
     "format_results_table",
+    "format_run_summary_line",
     "format_violation",
 ]
 
@@ -101,7 +101,7 @@ def colour_role_of(code: ExitCode, verdict: Verdict | None) -> str:
     return "open" if isinstance(verdict, Holds | Unknown) else "bad"
 
 
-def headline_with_assumption(verdict: Verdict) -> str:
+def headline_with_unverified_assumption(verdict: Verdict) -> str:
     """Return the headline, with the unverified assumption on which "holds" depends, if any."""
     proviso = verdict.evidence.remarks.proviso if isinstance(verdict, Holds) else ""
     return f"{headline(verdict)}, {proviso}," if proviso else headline(verdict)
@@ -111,7 +111,9 @@ def format_statistics(evidence: Evidence) -> str:
     """Format the counts and the time of a search."""
     if evidence.gates is not None:
         return f"{count(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
-    said = ["at least " * evidence.at_least + count(evidence.states, evidence.state_count_unit)]
+    said = [
+        "at least " * evidence.at_least + count(evidence.states, evidence.states_or_orbits_label)
+    ]
     if evidence.depth is not None:
         said.append(f"depth {evidence.depth}")
     said.append(count(evidence.transitions, "transition"))
@@ -123,7 +125,7 @@ def format_statistics(evidence: Evidence) -> str:
     if evidence.seed is not None and evidence.seconds > 0:
         rate = f"{evidence.transitions / evidence.seconds:,.0f} steps/s"
     else:
-        rate = f"{evidence.states_per_s:,.0f} {evidence.state_count_unit}s/s"
+        rate = f"{evidence.states_per_s:,.0f} {evidence.states_or_orbits_label}s/s"
     said.append(f"{format_duration(evidence.seconds)} ({rate})")
     return ", ".join(said)
 
@@ -153,10 +155,10 @@ def format_result_line(result: ModelResult, paint: Colouriser) -> str:
         mark = paint("open", "open ")  # neither refuted nor shown
     expected = ", as expected" if result.outcome.as_expected else ""
     if evidence.gates is None:
-        seen = count(evidence.states, evidence.state_count_unit)
+        seen = count(evidence.states, evidence.states_or_orbits_label)
     else:
         seen = f"at most {count(evidence.bounds.steps or 0, 'step')}"
-    said = f"{headline_with_assumption(verdict).rstrip(',')}{expected}, {seen}"
+    said = f"{headline_with_unverified_assumption(verdict).rstrip(',')}{expected}, {seen}"
     if result.same_as is not None:
         return f"{mark}  {name}: {said}, the same instance as {result.same_as.slug}"
     return f"{mark}  {name}: {said}, {format_duration(evidence.seconds)}"
@@ -186,7 +188,7 @@ def format_result_paragraph(
         if (
             shown is not None and counterexample.behaviour == shown
         ):  # it violates several properties
-            lines += [*counterexample.verdict_lines(paint), ""]
+            lines += [*counterexample.describe_violated_property_lines(paint), ""]
             continue
         shown = counterexample.behaviour
         lines += [*format_violation(violation, paint, width=width, marks=marks), ""]
@@ -194,7 +196,7 @@ def format_result_paragraph(
     if warned:
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
     role = colour_role_of(outcome.code, verdict)
-    head = headline_with_assumption(verdict)
+    head = headline_with_unverified_assumption(verdict)
     lines += format_headline_with_bounds(paint(role, head), evidence, width, len(head))
     if isinstance(verdict, AssumptionFalse):
         lines.append(f"{INDENT}{verdict.doc}" if verdict.doc else "")
@@ -369,13 +371,13 @@ def format_violation(
 
             if chart := space_time(behaviour, width=width, marks=marks):
                 lines += [*chart, ""]
-    return lines + counterexample.verdict_lines(paint)
+    return lines + counterexample.describe_violated_property_lines(paint)
 
 
 # ------------------------------------------------------------------------------------- tables
 def format_action_counts(evidence: Evidence) -> list[str]:
     """Format the table of action counts."""
-    rows = [("action", "steps", "enabled in", f"new {evidence.state_count_unit}s")]
+    rows = [("action", "steps", "enabled in", f"new {evidence.states_or_orbits_label}s")]
     rows += [
         (a.name, f"{a.transitions:,}", f"{a.enabled_in:,}", f"{a.discovered:,}")
         for a in evidence.actions
@@ -399,12 +401,16 @@ def format_results_table(results: Sequence[ModelResult], *, width: int) -> list[
         if e.gates is None:
             depth = "" if e.depth is None else str(e.depth)
             states = (
-                f"{e.states:,}" if e.permutations is None else count(e.states, e.state_count_unit)
+                f"{e.states:,}"
+                if e.permutations is None
+                else count(e.states, e.states_or_orbits_label)
             )
             seen = (states, depth, f"{e.transitions:,}")
         figures.append((seen[0], seen[1], seen[2], format_duration(e.seconds)))
         differences = "".join(f"; NOT AS EXPECTED: {d}" for d in result.outcome.differences)
-        verdicts.append(f"{headline_with_assumption(verdict)} for {e.bounds}{differences}")
+        verdicts.append(
+            f"{headline_with_unverified_assumption(verdict)} for {e.bounds}{differences}"
+        )
     middle = align_columns([("", *row) for row in figures])
     names = ["model", *(r.found.identity for r in results)]
     room = width - max(map(len, middle))
@@ -436,7 +442,9 @@ def align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     ]
 
 
-def format_closing_line(results: Sequence[ModelResult], code: ExitCode, paint: Colouriser) -> str:
+def format_run_summary_line(
+    results: Sequence[ModelResult], code: ExitCode, paint: Colouriser
+) -> str:
     """Format the last line of a run over several models."""
     good = sum(not r.needs_attention for r in results)
     if good == len(results):
@@ -457,4 +465,4 @@ def _failure_category(result: ModelResult) -> str:
         return "not as expected"
     if result.code is ExitCode.VACUOUS:
         return "vacuous"
-    return verdict_word(result.outcome.verdict)
+    return verdict_json_keyword(result.outcome.verdict)

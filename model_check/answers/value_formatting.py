@@ -15,7 +15,7 @@ from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf
 
 __all__ = [
-    "count_elements",
+    "element_multiplicities",
     "is_record",
     "messages_in_flight",
     "record_fields",
@@ -82,7 +82,7 @@ def messages_in_flight(network: Network[Any]) -> Iterator[tuple[Any, int]]:
         yield message, counts[message]
 
 
-def count_elements(collection: Any) -> dict[Any, int]:
+def element_multiplicities(collection: Any) -> dict[Any, int]:
     """Count each element of a set, bag or network."""
     match collection:
         case Network():
@@ -130,5 +130,5 @@ def render_call(name: str, arguments: Iterable[Any]) -> str:
 
 def render_elements(collection: Any) -> list[str]:
     """Format the elements of a set, bag or network in order, with their counts if above one."""
-    counts = count_elements(collection)
+    counts = element_multiplicities(collection)
     return [render(x) + f" x{counts[x]}" * (counts[x] != 1) for x in sort_values(counts)]

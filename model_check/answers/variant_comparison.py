@@ -19,7 +19,7 @@ __all__ = [
     "InstanceComparison",
     "ProofReuseResult",
     "ProtocolResult",
-    "summarise_verdict",
+    "verdict_to_protocol_result",
 ]
 
 MOST_NAMED = 8
@@ -59,7 +59,7 @@ class ProtocolResult(msgspec.Struct, frozen=True, kw_only=True):
         return [name for name in broken if not other.claims.get(name, ABSENT).is_violated]
 
 
-def summarise_verdict(verdict: Verdict, claimed: Iterable[str]) -> ProtocolResult:
+def verdict_to_protocol_result(verdict: Verdict, claimed: Iterable[str]) -> ProtocolResult:
     evidence = verdict.evidence
     complete = evidence.complete and not evidence.unjudged and evidence.states > 0
     claims = dict.fromkeys(claimed, HOLDS if complete else UNKNOWN)
@@ -117,7 +117,7 @@ class InstanceComparison(msgspec.Struct, frozen=True, kw_only=True):
     remarked: tuple[str, ...] = ()
 
     @property
-    def dropped_properties(self) -> list[str]:
+    def base_properties_missing_in_variant(self) -> list[str]:
         """The properties that hold in the base and that the variant does not state."""
         kept = (name for name, fate in self.base.claims.items() if not fate.is_violated)
         return [name for name in kept if name not in self.mine.claims or name in self.remarked]
@@ -128,7 +128,7 @@ class InstanceComparison(msgspec.Struct, frozen=True, kw_only=True):
         refused = any(fate.code is ExitCode.ASSUMPTION for fate in self.mine.claims.values())
         if not self.mine.complete:
             codes.append(ExitCode.ASSUMPTION if refused else ExitCode.LIMIT)
-        if self.dropped_properties:
+        if self.base_properties_missing_in_variant:
             codes.append(ExitCode.INCONCLUSIVE)
         return worst_exit_code(codes)
 
@@ -187,11 +187,13 @@ class Comparison(msgspec.Struct, kw_only=True):
         yield paint("action", f"{self.mine} beside {self.base}")
         for part in (
             self._state_count_table(),
-            self._coverage_table(),
-            self._describe_inclusion(
+            self._action_coverage_table(),
+            self._describe_trace_inclusion(
                 self.mine, self.base, [x.gained for x in self.instances], paint
             ),
-            self._describe_inclusion(self.base, self.mine, [x.lost for x in self.instances], paint),
+            self._describe_trace_inclusion(
+                self.base, self.mine, [x.lost for x in self.instances], paint
+            ),
             () if self.proof is None else self.proof.text(),
             self._property_table(paint),
         ):
@@ -210,7 +212,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         if states := sum(x.cross_checked for one in self.instances for x in (one.gained, one.lost)):
             yield f"native search: {count(states, 'state')} cross-checked against plain Python"
 
-    def _coverage_table(self) -> Iterator[str]:
+    def _action_coverage_table(self) -> Iterator[str]:
         there, here = Counter[str](), Counter[str]()
         for one in self.instances:
             there.update(one.base.coverage)
@@ -221,7 +223,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         ]
         yield from align_columns([("steps out of these states", self.base, self.mine), *rows])
 
-    def _describe_inclusion(
+    def _describe_trace_inclusion(
         self, one: str, other: str, found: Sequence[DistinguishingRun], paint: Colouriser
     ) -> Iterator[str]:
         if runs := [run for run in found if run.found]:
@@ -266,7 +268,9 @@ class Comparison(msgspec.Struct, kw_only=True):
             yield "An instance was not checked, since an assumption is false of it."
         elif self.code is ExitCode.INCONCLUSIVE:
             names = ", ".join(
-                dict.fromkeys(x for one in self.instances for x in one.dropped_properties)
+                dict.fromkeys(
+                    x for one in self.instances for x in one.base_properties_missing_in_variant
+                )
             )
             yield paint("open", f"Unknown: {self.mine} drops {names}, so that was not checked.")
         elif self.code:

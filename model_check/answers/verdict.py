@@ -32,9 +32,9 @@ __all__ = [
     "Deadlocked",
     "Evidence",
     "ExitCode",
+    "FailsWithOtherConstantsError",
     "FalseAssumptionError",
     "Holds",
-    "OtherConfigurationFailsError",
     "Unknown",
     "Verdict",
     "Violated",
@@ -43,7 +43,7 @@ __all__ = [
     "exit_code_of_verdict",
     "headline",
     "holds_vacuously",
-    "verdict_word",
+    "verdict_json_keyword",
     "violations_of",
     "worst_exit_code",
 ]
@@ -86,7 +86,7 @@ class FalseAssumptionError(UsageError):
     """A false assumption stops a command before it has a model to give a verdict on."""
 
 
-class OtherConfigurationFailsError(UsageError):
+class FailsWithOtherConstantsError(UsageError):
     """A TLA+ module fails with other constants, so that it has no proof for every size."""
 
 
@@ -317,7 +317,7 @@ def exit_code_of_kind(kind: PropertyKind) -> ExitCode:
             return ExitCode.DEADLOCK
 
 
-def verdict_word(verdict: Verdict) -> str:
+def verdict_json_keyword(verdict: Verdict) -> str:
     """Return the verdict's word in JSON output."""
     match verdict:
         case Holds():

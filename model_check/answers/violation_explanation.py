@@ -142,7 +142,7 @@ class _ViolationExplainer:
         """Return the smallest part of ``e`` that accounts for its ``value``."""
         self.levels += 1
         if self.levels > DEEPEST:
-            return self.describe_value(e, value)
+            return self.describe_truth_value(e, value)
 
         def descend(part: ast.expr, inner: dict[str, Any], *, is_value: bool) -> str | None:
             return self.find_deciding_subexpression(part, namespace, inner, value=is_value)
@@ -152,13 +152,15 @@ class _ViolationExplainer:
                 return descend(operand, scope, is_value=not value)
             case ast.BoolOp(op=ast.And(), values=parts) if not value:
                 return descend(
-                    self.first_with_value(parts, namespace, scope, value=False),
+                    self.first_operand_with_truth_value(parts, namespace, scope, value=False),
                     scope,
                     is_value=False,
                 )
             case ast.BoolOp(op=ast.Or(), values=parts) if value:
                 return descend(
-                    self.first_with_value(parts, namespace, scope, value=True), scope, is_value=True
+                    self.first_operand_with_truth_value(parts, namespace, scope, value=True),
+                    scope,
+                    is_value=True,
                 )
             case ast.Call(func=ast.Name(id="implies"), args=[_, conclusion]) if not value:
                 return descend(conclusion, scope, is_value=False)
@@ -173,16 +175,16 @@ class _ViolationExplainer:
             ) if isinstance(scope.get(owner), Protocol):
                 helper = getattr(self.protocol, name, None)
                 if not inspect.isfunction(helper):
-                    return self.describe_value(e, value)
+                    return self.describe_truth_value(e, value)
                 names = list(inspect.signature(helper).parameters)
                 values = [scope[owner], *(_evaluate_in_scope(a, namespace, scope) for a in args)]
                 inner = dict(zip(names, values, strict=True))
-                text = self.describe_value(e, value)
+                text = self.describe_truth_value(e, value)
                 return self.explain_method_body(helper, inner, value=value) or text
             case _:
-                return self.describe_value(e, value)
+                return self.describe_truth_value(e, value)
 
-    def first_with_value(
+    def first_operand_with_truth_value(
         self,
         parts: list[ast.expr],
         namespace: dict[str, Any],
@@ -221,7 +223,7 @@ class _ViolationExplainer:
             self.bound[name] = render(witness)
         return scope | dict(zip(names, found, strict=True))
 
-    def describe_value(self, e: ast.expr, value: bool) -> str:
+    def describe_truth_value(self, e: ast.expr, value: bool) -> str:
         return f"`{ast.unparse(e)}` is {str(value).lower()}"
 
 

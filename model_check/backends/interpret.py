@@ -203,7 +203,7 @@ class Interpreter:
     def show(self, state: State) -> Mapping[str, Any]:
         return self.codec.decode_for_display(self.cells.cells_to_fields(_as_cells(state)))
 
-    def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
+    def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
         action = next(a for a in self.spec.actions if a.name == transition.action)
         return {
             p.name: self.codec.decode(p.sort, x)
@@ -281,7 +281,9 @@ class Interpreter:
             )
         return broken
 
-    def all_hold(self, states: Collection[State], invariants: Iterable[str]) -> bool:
+    def all_states_satisfy_invariants(
+        self, states: Collection[State], invariants: Iterable[str]
+    ) -> bool:
         """Return whether these invariants and the constraints hold in all states without an
         error."""
         self._of_states.count += len(states)
@@ -291,7 +293,9 @@ class Interpreter:
         except Exception:
             return False
 
-    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachability_properties(
+        self, state: State, names: Iterable[str]
+    ) -> Sequence[str]:
         names = tuple(names)
         false = self._false_properties(state, names)
         return [name for name in names if name not in false]
@@ -345,7 +349,7 @@ class Interpreter:
     def premises(self) -> Sequence[str]:
         return tuple(self._premises)
 
-    def premise_true(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:
         found = []
         for name in names:
             known = self._premises[name]
@@ -364,7 +368,9 @@ class Interpreter:
         form = TemporalOperator(p.kind.value)
         return [LivenessInstance(name, form, chosen) for chosen in itertools.product(*domains)]
 
-    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
+    def evaluate_premise_and_conclusion(
+        self, claim: LivenessInstance, state: State
+    ) -> tuple[bool, bool]:
         if claim not in self._liveness_values:
             routine, tally = self._emitted.properties[claim.name], _QueryCounter()
             function = partial(self._compiled_function(routine), *claim.arguments)
@@ -375,14 +381,14 @@ class Interpreter:
         try:
             found = known[known.before(state)]
         except Exception as error:
-            arguments = tuple(self.show_choice(claim).values())
+            arguments = tuple(self.liveness_arguments_by_name(claim).values())
             snapshot = self.decode(state)
             self._raise_explained_error(
                 error, lambda plain: plain.judge(claim.name, arguments, snapshot)
             )
         return found if claim.form is TemporalOperator.LEADS_TO else (True, found)
 
-    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
+    def liveness_arguments_by_name(self, claim: LivenessInstance) -> Mapping[str, Any]:
         parameters = self._long_run[claim.name].parameters
         return {
             p.name: self.codec.decode(p.sort, x)
@@ -450,7 +456,9 @@ class Interpreter:
         return known[state]
 
     # -------------------------------------------------------------------------- diagnosis
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
+    def guard_statistics_of_action(
+        self, action: str, states: Iterable[State]
+    ) -> Sequence[GuardStatistics]:
         count = self._guard_counting_actions[action]
         guards = self._emitted.guards[action]
         asked, held = [0] * len(guards), [0] * len(guards)

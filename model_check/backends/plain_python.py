@@ -146,25 +146,29 @@ class PlainPythonSystem:
             if (only is None or name in only) and not holds(name, before, after)
         ]
 
-    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachability_properties(
+        self, state: State, names: Iterable[str]
+    ) -> Sequence[str]:
         return [name for name in names if self._holds(name, state)]
 
     def liveness_instances(self, name: str) -> Sequence[LivenessInstance]:
         choices = self.execution.choices_of_claim(name)
         return [LivenessInstance(name, self._forms[name], chosen) for chosen in choices]
 
-    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
+    def evaluate_premise_and_conclusion(
+        self, claim: LivenessInstance, state: State
+    ) -> tuple[bool, bool]:
         found = self.execution.judge(claim.name, claim.arguments, _as_snapshot(state))
         return found if isinstance(found, tuple) else (True, found)
 
-    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
+    def liveness_arguments_by_name(self, claim: LivenessInstance) -> Mapping[str, Any]:
         names = list(inspect.signature(getattr(self.model.protocol, claim.name)).parameters)[1:]
         return dict(zip(names, claim.arguments, strict=True))
 
     def premises(self) -> Sequence[str]:
         return ()
 
-    def premise_true(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:
         return ()
 
     # ------------------------------------------------------------------------- refinements
@@ -212,7 +216,7 @@ class PlainPythonSystem:
             shown["restarts"] = snapshot[-1]
         return shown
 
-    def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
+    def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
         method = self.execution.actions.get(transition.action)
         if method is not None:
             names = list(action_parameters(self.model.protocol, method))
@@ -220,7 +224,9 @@ class PlainPythonSystem:
             names = ["node" if transition.action == "restart" else "m"]
         return dict(zip(names, transition.arguments, strict=True))
 
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
+    def guard_statistics_of_action(
+        self, action: str, states: Iterable[State]
+    ) -> Sequence[GuardStatistics]:
         return []
 
 

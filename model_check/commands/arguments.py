@@ -125,7 +125,7 @@ RESOURCES = click.option(
 )
 
 
-def validate_assignments(
+def require_name_equals_value(
     _: click.Context, option: click.Parameter, given: tuple[str, ...]
 ) -> tuple[str, ...]:
     """Require NAME=VALUE before targets are resolved: in `--size Client 2`, the 2 is a target."""
@@ -149,7 +149,7 @@ INSTANCE = combine_options(
         "--size",
         "sizes",
         metavar="SORT=N",
-        callback=validate_assignments,
+        callback=require_name_equals_value,
         multiple=True,
         help="Number of elements of a sort, such as Acceptor=3. May be repeated.",
     ),
@@ -157,7 +157,7 @@ INSTANCE = combine_options(
         "--quorum",
         "quorums",
         metavar="SORT=SYSTEM",
-        callback=validate_assignments,
+        callback=require_name_equals_value,
         multiple=True,
         help="Quorum system of a sort: majority, at_least:2, explicit:1,2/2,3, weighted:2,1,1, "
         "rows:2x3, columns:2x3, grid:2x3, any_set.",
@@ -166,7 +166,7 @@ INSTANCE = combine_options(
         "--const",
         "constants",
         metavar="NAME=VALUE",
-        callback=validate_assignments,
+        callback=require_name_equals_value,
         multiple=True,
         help="Value of a constant; give elements by number, and separate several by commas. "
         "For a TLA+ module, any TLA+ expression.",

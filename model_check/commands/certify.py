@@ -19,7 +19,7 @@ from ..induction.prover import ProverSettings
 from ..prove import ProofResult, Report
 from ..validation.proofs.instances import validate_proof
 
-__all__ = ["CertificateJson", "Certifier", "with_inherited_proofs"]
+__all__ = ["CertificateJson", "Certifier", "prepend_inherited_proofs"]
 
 LONGEST_STEM = 120
 """The name of a user's proof begins with its path; file systems limit the length of a name."""
@@ -36,7 +36,7 @@ class CertificateJson(msgspec.Struct, frozen=True, kw_only=True):
     reason: str = ""
 
 
-def with_inherited_proofs(found: Sequence[FoundProof]) -> list[FoundProof]:
+def prepend_inherited_proofs(found: Sequence[FoundProof]) -> list[FoundProof]:
     """Put each proof behind the one that it inherits from, whose certificate it needs.
 
     **Errors** UsageError if that gives two proofs the same name.
@@ -80,7 +80,7 @@ class Certifier:
         from ..induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
 
         if p.code is not ExitCode.HOLDS or p.scope is None:
-            self.record_refusal(
+            self.record_certification_failure(
                 name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})"
             )
             return
@@ -88,7 +88,9 @@ class Certifier:
         if p.conditions.inherited:
             earlier = self._names.get(id(p.conditions.proof.inherits), "")
             if earlier not in self.answers or not self.answers[earlier].verified:
-                self.record_refusal(name, "the proof that it inherits from is not certified")
+                self.record_certification_failure(
+                    name, "the proof that it inherits from is not certified"
+                )
                 return
             parent = self.directory.reference_to(earlier)
         try:
@@ -96,7 +98,7 @@ class Certifier:
                 name, p.conditions, p.results, p.scope, settings, report, parent=parent
             )
         except Unsupported as error:
-            self.record_refusal(name, str(error))
+            self.record_certification_failure(name, str(error))
             return
         # The statement has its own formulas, so they are compared with plain Python as well.
         validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
@@ -110,7 +112,7 @@ class Certifier:
             reason=lacking if made.missing else "",
         )
 
-    def record_refusal(self, name: str, reason: str) -> None:
+    def record_certification_failure(self, name: str, reason: str) -> None:
         self.directory.record_failure(name, reason)
         place = str(self.directory.path)
         self.answers[name] = CertificateJson(directory=place, verified=False, reason=reason)

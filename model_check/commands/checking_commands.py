@@ -209,9 +209,9 @@ def bound(**given: Any) -> int:
       ballotproof bound broken.paxos_own_value --depth 12
       ballotproof bound Foo.tla --depth 10
     """
-    from .run_models import run_bound  # noqa: PLC0415  # keeps --help quick
+    from .run_models import run_bounded_model_check  # noqa: PLC0415  # keeps --help quick
 
-    return run_bound(Options(**given))
+    return run_bounded_model_check(Options(**given))
 
 
 @main.command(epilog=EXIT_CODES, short_help="Run check, bound and prove; show one table.")

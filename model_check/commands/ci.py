@@ -45,7 +45,7 @@ from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..text_files import read_text, write_text
 from .arguments import Duration
 from .options import Options
-from .repository_paths import find_repository_root, relocate_entry
+from .repository_paths import find_repository_root, make_entry_paths_relative
 
 __all__ = ["run_ci"]
 
@@ -203,12 +203,12 @@ def unchecked_protocol_entry(file: Path, reason: str) -> ReportEntry:
 def run_jobs(new: Sequence[Job], options: Options) -> Iterator[tuple[Job, ReportEntry]]:
     """Run the models in parallel, then the proofs one by one, since each uses all processors."""
     from ..induction.worker_pool import run_in_parallel  # noqa: PLC0415  # only when something is new
-    from .report_entries import check_for_report  # noqa: PLC0415  # likewise
+    from .report_entries import check_and_build_report_entry  # noqa: PLC0415  # likewise
 
     options = replace(options, jobs=options.jobs or count_processors())
     for kind, jobs in (((FoundModel, Path), options.jobs), (FoundProof, 1)):
         some = [q for q in new if isinstance(q.found, kind)]
-        tasks = [partial(check_for_report, q.found, q.at, options) for q in some]
+        tasks = [partial(check_and_build_report_entry, q.found, q.at, options) for q in some]
         yield from zip(some, run_in_parallel(tasks, jobs), strict=True)
 
 
@@ -230,7 +230,7 @@ def write_reports(entries: list[ReportEntry], reports: Mapping[str, str | None])
     """Write the requested files. On GitHub, also annotate the change and write the job summary
     (``GITHUB_STEP_SUMMARY``). **Errors** UsageError if a file cannot be written."""
     root = find_repository_root()
-    entries = [relocate_entry(e, root) for e in entries]
+    entries = [make_entry_paths_relative(e, root) for e in entries]
     for form, file in reports.items():
         if file is not None:
             write_text(Path(file), FORMATS[form](entries), folders=True)

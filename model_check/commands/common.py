@@ -15,16 +15,16 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ..answers.phrases import count
-from ..answers.verdict import ExitCode, FalseAssumptionError, OtherConfigurationFailsError
+from ..answers.verdict import ExitCode, FailsWithOtherConstantsError, FalseAssumptionError
 from ..explore.search import Limits, SimulationSettings
 from ..explore.system import UnusedCodeWarning
 from .options import Options
 
 __all__ = [
-    "describe_error",
     "echo_json",
     "echo_lines",
-    "note_skipped_slow",
+    "error_message_and_exit_code",
+    "print_count_of_skipped_slow",
     "print_error",
     "print_warnings",
     "search_limits",
@@ -43,7 +43,7 @@ def print_warnings(warnings: Iterable[UnusedCodeWarning]) -> None:
         click.echo(f"warning: {place}{warning.message}\n  {warning.advice}", err=True)
 
 
-def note_skipped_slow(number: int, what: str) -> None:
+def print_count_of_skipped_slow(number: int, what: str) -> None:
     """Print on stderr how many slow models, proofs or instances were skipped, if any."""
     if number:
         them = "it" if number == 1 else "them"
@@ -56,7 +56,7 @@ def echo_json(answer: object) -> None:
     echo_lines(msgspec.json.format(msgspec.json.encode(answer)).decode())
 
 
-def describe_error(error: BallotproofError) -> tuple[str, ExitCode]:
+def error_message_and_exit_code(error: BallotproofError) -> tuple[str, ExitCode]:
     """Return the message and exit code of an error."""
     match error:
         case SpecError():
@@ -65,7 +65,7 @@ def describe_error(error: BallotproofError) -> tuple[str, ExitCode]:
             return f"error: {error}", ExitCode.SPEC
         case FalseAssumptionError():
             return f"error: {error}", ExitCode.ASSUMPTION
-        case OtherConfigurationFailsError():
+        case FailsWithOtherConstantsError():
             return f"error: {error}", ExitCode.SAFETY
         case UsageError() | Unsupported():
             return f"error: {error}", ExitCode.USAGE
@@ -75,7 +75,7 @@ def describe_error(error: BallotproofError) -> tuple[str, ExitCode]:
 
 def print_error(error: BallotproofError) -> ExitCode:
     """Print an error on stderr, and return its exit code."""
-    text, code = describe_error(error)
+    text, code = error_message_and_exit_code(error)
     click.echo(text, err=True)
     return code
 

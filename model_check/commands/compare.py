@@ -26,7 +26,7 @@ from ..answers.variant_comparison import (
     InstanceComparison,
     ProofReuseResult,
     ProtocolResult,
-    summarise_verdict,
+    verdict_to_protocol_result,
 )
 from ..answers.verdict import ExitCode, exit_code_of_verdict
 from ..cache_keys import CacheKeys, verdict_cache
@@ -40,11 +40,11 @@ from ..induction.worker_pool import run_in_parallel
 from ..prove import validate_encodings
 from ..tla_model import AnyModel, FoundModule, TlaModel, is_tla, run_with_large_stack_if_tla
 from ..trace_inclusion import InclusionResult
-from .common import describe_error, echo_lines, print_warnings
+from .common import echo_lines, error_message_and_exit_code, print_warnings
 from .options import Options
 from .run_models import apply_options
-from .targets import import_one_of_several, models_of_target
-from .tla import refuse_misplaced_options
+from .targets import import_file_of_target, models_of_target
+from .tla import reject_options_invalid_for_tla
 
 __all__ = ["run_compare"]
 
@@ -98,16 +98,19 @@ def plan_protocol_comparison(
         else variant_instances(last, options)
     )
     for target in (last, *first) if first else ():
-        import_one_of_several(target)
+        import_file_of_target(target)
     mine = found[0].model.protocol
     print_warnings(warn_of_cross_step_aliases(found[0].model))
     if first and is_tla(first[0]):
         base = import_tla_for_comparison(first[0], options).model.protocol
     else:
-        base = nearest_base_protocol(mine, first[0]) if first else parent_of(mine, last)
+        base = (
+            nearest_base_protocol(mine, first[0]) if first else base_protocol_of_variant(mine, last)
+        )
     # Files list their large models last; started first, they leave no processor idle at the end.
     tasks: list[Task] = [
-        partial(compare_instance, base, one.model, options, paint) for one in reversed(found)
+        partial(compare_protocols_in_instance, base, one.model, options, paint)
+        for one in reversed(found)
     ]
     if proof_s is not None:
         reuse = partial(check_proof_on_variant, base, found[0].model, proof_s, validate_encodings)
@@ -134,7 +137,7 @@ def import_tla_for_comparison(target: str, options: Options) -> FoundModel:
 
 
 def select_tla_module(target: str, options: Options) -> FoundModule:
-    refuse_misplaced_options(options, 1, 0)
+    reject_options_invalid_for_tla(options, 1, 0)
     return apply_options(FoundModule(target, TlaModel(Path(target))), options)
 
 
@@ -164,9 +167,11 @@ def compare_modules(
     return InstanceComparison(
         name=mine.name,
         base=there,
-        mine=check_variant(partial(check_every_property, mine, here_names, options), there),
-        gained=describe_difference(found.gained, base, paint),
-        lost=describe_difference(found.lost, mine, paint),
+        mine=check_variant_with_early_stop(
+            partial(check_every_property, mine, here_names, options), there
+        ),
+        gained=build_distinguishing_run(found.gained, base, paint),
+        lost=build_distinguishing_run(found.lost, mine, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
     )
@@ -176,7 +181,7 @@ def run_catching_errors(task: Task) -> InstanceComparison | ProofReuseResult | F
     try:
         return task()
     except BallotproofError as error:
-        return describe_error(error)
+        return error_message_and_exit_code(error)
 
 
 # ----------------------------------------------------------------------------- what is meant
@@ -204,7 +209,7 @@ def nearest_base_protocol(mine: type[Protocol], target: str) -> type[Protocol]:
     return near[0] if near else there[0]
 
 
-def parent_of(mine: type[Protocol], target: str) -> type[Protocol]:
+def base_protocol_of_variant(mine: type[Protocol], target: str) -> type[Protocol]:
     """The protocol that a variant extends. **Errors** UsageError if it extends none."""
     if (base := base_protocol_of(mine)) is not None:
         return base
@@ -215,7 +220,7 @@ def parent_of(mine: type[Protocol], target: str) -> type[Protocol]:
 
 
 # ------------------------------------------------------------------------------ one instance
-def compare_instance(
+def compare_protocols_in_instance(
     base: type[Protocol], model: Model, options: Options, paint: Colouriser
 ) -> InstanceComparison:
     ours, theirs = with_protocol(model, model.protocol), with_protocol(model, base)
@@ -227,15 +232,15 @@ def compare_instance(
     if found.identical:  # by their translations, so that of the variant is validated all the same
         check(ours, limits=Limits(states=FEW_STATES), cache=options.cache)
     else:
-        here = check_variant(
+        here = check_variant_with_early_stop(
             partial(check_with_cache, replace(ours, symmetry=orbits), options), there
         )
     return InstanceComparison(
         name=model.name,
         base=there,
         mine=here,
-        gained=describe_difference(found.gained, theirs, paint),
-        lost=describe_difference(found.lost, ours, paint),
+        gained=build_distinguishing_run(found.gained, theirs, paint),
+        lost=build_distinguishing_run(found.lost, ours, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
         remarked=tuple(
@@ -244,7 +249,7 @@ def compare_instance(
     )
 
 
-def check_variant(
+def check_variant_with_early_stop(
     check_up_to: Callable[[int | None], ProtocolResult], base: ProtocolResult
 ) -> ProtocolResult:
     """Check the variant, but stop early if it has many more states and a new violation."""
@@ -283,10 +288,10 @@ def check_every_property(
         verdict = check(model, limits=limits, cache=options.cache)
     if exit_code_of_verdict(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
-    return summarise_verdict(verdict, names)
+    return verdict_to_protocol_result(verdict, names)
 
 
-def describe_difference(
+def build_distinguishing_run(
     found: InclusionResult, other: AnyModel, paint: Colouriser
 ) -> DistinguishingRun:
     if found.run is None:

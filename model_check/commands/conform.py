@@ -127,7 +127,7 @@ def _describe_instance(model: Model, head: LogHeader) -> str:
     bounds = replace(
         instance_bounds_of(model, model.universe()), constraints=(), fairness=(), only=None
     )
-    said = "; ".join(bounds.phrases())
+    said = "; ".join(bounds.describe_each_bound())
     silent = [s.__name__ for s in model.sizes if s.__name__ not in head.sizes]
     if not silent:
         return said

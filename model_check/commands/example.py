@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 
 from ...spec.lang.errors import UsageError
-from ..answers.spelling_suggestions import suggest_name
+from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..frontend.discover import EXAMPLES, example_modules
 from ..text_files import write_text
 
@@ -29,7 +29,9 @@ def run_example(name: str | None, *, save: bool) -> int:
         return 0
     wanted = name.removeprefix("examples.").removesuffix(".py")
     if wanted not in known:
-        raise UsageError(f"there is no example {name!r}; {suggest_name(wanted, known)}")
+        raise UsageError(
+            f"there is no example {name!r}; {did_you_mean_hint_unquoted(wanted, known)}"
+        )
     text = (folder / f"{wanted}.py").read_text(encoding="utf-8")
     if not save:
         click.echo(text, nl=False)

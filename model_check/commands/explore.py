@@ -13,7 +13,7 @@ from threading import Lock
 import click
 
 from ...spec.lang.errors import SpecError, UsageError
-from ..answers.counterexample_drawing import wrap_in_page
+from ..answers.counterexample_drawing import wrap_in_html_page
 from ..answers.player import Explorer, ExplorerData, player_script, player_style, render_player_html
 from ..answers.verdict import ExitCode
 from ..text_files import write_text
@@ -39,7 +39,7 @@ def run_explore(options: Options, html: str | None, port: int) -> int:
     explorer = run_with_large_stack_if_tla(model, lambda: Explorer(found[0].identity, model))
     if html is None:
         return serve(explorer, port)
-    world = run_with_large_stack_if_tla(model, lambda: explorer.full_page_data(MOST))
+    world = run_with_large_stack_if_tla(model, lambda: explorer.page_data_with_all_states(MOST))
     if world is None:
         raise UsageError(
             f"the model has more than {MOST:,} states, too many for a page; leave --html out, or "
@@ -59,7 +59,7 @@ def render_page(world: ExplorerData) -> str:
         render_player_html(world, without, "step"),
         f"<script>{player_script()}</script>",
     ]
-    return wrap_in_page(world["title"], "\n".join(parts))
+    return wrap_in_html_page(world["title"], "\n".join(parts))
 
 
 def serve(explorer: Explorer, port: int) -> int:

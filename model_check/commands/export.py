@@ -10,7 +10,7 @@ from pathlib import Path
 from ...spec.lang.errors import UsageError
 from ...spec.lang.proof import Proof
 from ..answers.itf import behaviour_to_document
-from ..answers.json_output import format_first_trace
+from ..answers.json_output import first_counterexample_as_itf_text
 from ..answers.verdict import AssumptionFalse, ExitCode, exit_code_of_verdict, headline
 from ..check import SimulationSettings, check, sample
 from ..convert.dot import MOST_STATES, export_dot
@@ -83,7 +83,7 @@ def render_export_files(
         draw = partial(export_dot, found.model, steps=steps, most=options.max_states or MOST_STATES)
         return {f"{name}.dot": run_with_large_stack_if_tla(found.model, draw)}, []
     if to == "itf":
-        return export_trace(found, steps, options.max_states or SEARCHED)
+        return export_counterexample_or_sample(found, steps, options.max_states or SEARCHED)
     assert isinstance(found, FoundModel)
     model = found.model
     match to:
@@ -116,14 +116,16 @@ def export_obligations(found: FoundModel, options: Options) -> Written:
     return {f"{protocol.__name__}.smt2": export_smt2(proof)}, [said]
 
 
-def export_trace(found: FoundModel | FoundModule, steps: int | None, most: int) -> Written:
+def export_counterexample_or_sample(
+    found: FoundModel | FoundModule, steps: int | None, most: int
+) -> Written:
     """Export a shortest counterexample, or else a reproducible sample behaviour."""
     model = found.model
     verdict = check(model, limits=Limits(states=most, depth=None if steps is None else steps + 1))
     if exit_code_of_verdict(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
     said, file = headline(verdict), f"{_file_stem(found)}.itf.json"
-    if (text := format_first_trace(found, verdict)) is not None:
+    if (text := first_counterexample_as_itf_text(found, verdict)) is not None:
         return {file: text}, [said]
     walks = SimulationSettings(seed=0, steps=30 if steps is None else steps)
     run = None if isinstance(verdict, AssumptionFalse) else sample(model, walks)

@@ -29,10 +29,10 @@ from ..tla_model import is_tla
 from .options import ProveOptions
 from .proof_runs import Lookup
 
-__all__ = ["InferenceJson", "InferenceRunner", "StartingProofFinder", "format_inference"]
+__all__ = ["InferenceInputFinder", "InferenceJson", "InferenceRunner", "format_inference"]
 
 
-class StartingProofFinder:
+class InferenceInputFinder:
     """Looks up the proofs of a target, and makes one for each protocol if the target has none.
 
     With ``auto``, every proof may gain lemmas; otherwise only those made here, for a file, and
@@ -86,7 +86,7 @@ class InferenceRunner:
     """
 
     def __init__(
-        self, starts: StartingProofFinder, options: ProveOptions, found: Sequence[FoundProof]
+        self, starts: InferenceInputFinder, options: ProveOptions, found: Sequence[FoundProof]
     ) -> None:
         self._starts, self._options = starts, options
         self._written: Path | None = None
@@ -110,7 +110,7 @@ class InferenceRunner:
         if options.write is not None:
             _check_safe_to_overwrite(Path(options.write), found)
 
-    def prove(
+    def infer_and_prove(
         self, one: FoundProof, settings: ProverSettings, progress: Progress
     ) -> ProofResult | None:
         """Infer and prove the lemmas of a proof; return None if it is not one for inference."""
@@ -124,7 +124,7 @@ class InferenceRunner:
             seconds=None if options.time_s is None else options.time_s - spent_s,
             cache=options.cache,
             least=options.minimise,
-            report=lambda text: progress.report_text(lambda: text),
+            report=lambda text: progress.report_lazy_text_if_due(lambda: text),
         )
         if options.write is not None and not made.result.witnesses.broken:
             self._written = Path(options.write)

@@ -64,7 +64,7 @@ def run_linearize(
     match verdict:
         case Linearizable(order):
             click.echo(
-                f"  {_guarantee_name(shared)}: {len(order)} operations in an order that fits"
+                f"  {_consistency_name(shared)}: {len(order)} operations in an order that fits"
             )
             code = ExitCode.HOLDS
         case NotLinearizable():
@@ -85,7 +85,7 @@ def run_linearize(
     return int(code)
 
 
-def _guarantee_name(shared: SharedObject) -> str:
+def _consistency_name(shared: SharedObject) -> str:
     return "linearizable" + " (strictly serializable)" * (shared.step is TRANSACTIONS.step)
 
 
@@ -93,7 +93,7 @@ def _describe_violation(found: NotLinearizable, shared: SharedObject) -> list[st
     where = "" if found.key is None else f"key {format_value(found.key)}: "
     client = format_value(found.last.client)
     lines = [
-        f"  not {_guarantee_name(shared)}: {where}client {client} gets {found.last},",
+        f"  not {_consistency_name(shared)}: {where}client {client} gets {found.last},",
         f"  and no order of the {len(found.history)} operations so far explains that",
         "",
         f"  the longest order that fits, and what the {shared.name} then holds",

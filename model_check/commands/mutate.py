@@ -15,7 +15,7 @@ from ...spec.lang.errors import UsageError
 from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
-from ..answers.spelling_suggestions import suggest_name
+from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
@@ -30,7 +30,7 @@ from ..induction.prover import ProverSettings
 from ..induction.worker_pool import run_in_parallel
 from ..prove import ProofResult, cpu_time_s, prove
 from .common import echo_json, echo_lines
-from .proof_runs import attempt_proofs, find_target_proofs
+from .proof_runs import apply_to_each_proof, find_target_proofs
 
 __all__ = ["MutateOptions", "run_mutate"]
 
@@ -87,7 +87,7 @@ def run_mutate(options: MutateOptions) -> int:
     codes: list[ExitCode] = []
     results: list[MutationResult] = []
     work = partial(_classify_mutants, options=options, progress=progress)
-    attempts = attempt_proofs(
+    attempts = apply_to_each_proof(
         find_target_proofs(options.targets), work, lambda made: made.code, progress
     )
     for number, attempt in enumerate(attempts):
@@ -132,7 +132,7 @@ def _classify_mutants(
     jobs = options.jobs or count_processors()
     proved = prove(
         found.proof, ProverSettings(jobs=jobs), cache=options.cache,
-        report=lambda done, of, name: progress.report_text(
+        report=lambda done, of, name: progress.report_lazy_text_if_due(
             lambda: f"{done} of {of} obligations: {name}"
         ),
     )  # fmt: skip
@@ -152,7 +152,7 @@ def _classify_mutants(
     remembered = CachingClassifier(classifier, settings, enabled=options.cache)
     for one in run_in_parallel([partial(remembered.classify, m) for m in mutants], jobs):
         done.append(one)
-        progress.report_text(
+        progress.report_lazy_text_if_due(
             lambda: f"{len(done)} of {len(mutants)} mutants: {_format_counts(done)}"
         )
     return MutationResult(found, mutants, done, len(every), cpu_time_s() - start_s)
@@ -167,7 +167,7 @@ def _select_mutants(
         known = [a.name for a in proved.conditions.spec.actions]
         for name in options.actions:
             if name not in known:
-                hint = suggest_name(name, known, "it has")
+                hint = did_you_mean_hint_unquoted(name, known, "it has")
                 raise UsageError(f"{proved.conditions.spec.name} has no action {name}; {hint}")
         mutants = [
             m for m in mutants if m.kind.changes_behaviour and m.actions & set(options.actions)
@@ -186,7 +186,7 @@ def _format_result(r: MutationResult, paint: Colouriser, options: MutateOptions)
         return
     yield paint("action", head)
     for m, j in zip(r.mutants, r.classified, strict=True):
-        definitions = _format_affected_definitions(m)
+        definitions = _format_mutated_definition_names(m)
         yield f"  {m.location}: {m.kind.value} in {definitions}{_describe_mutation(m)}"
         if m.source_line:
             yield f"      {m.source_line}"
@@ -209,7 +209,7 @@ def _format_counts(classified: Iterable[MutantResult]) -> str:
     return ", ".join(f"{counted[c]} {c.value}" for c in MutantOutcome if counted[c])
 
 
-def _format_affected_definitions(m: Mutant) -> str:
+def _format_mutated_definition_names(m: Mutant) -> str:
     """Name the mutated action, invariant or law, and the others that change with it."""
     others = sorted(m.actions - {m.place}) + sorted(m.claims - {m.place})
     return ", ".join([m.place, *others])

@@ -17,7 +17,7 @@ import click
 from ...spec import lang
 from ...spec.lang.errors import UsageError
 from ...spec.lang.protocol import Protocol, methods_of
-from ..answers.spelling_suggestions import suggest_name
+from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..frontend.discover import find_models
 from ..text_files import write_text
 
@@ -114,13 +114,13 @@ def run_new(name: str, base: str | None, change: str | None) -> int:
         if not name.startswith("_") and not hasattr(method, "__kind__")
     ]
     if change is not None and change not in (rules := [*actions, *helpers]):
-        advice = suggest_name(change, rules)
+        advice = did_you_mean_hint_unquoted(change, rules)
         raise UsageError(f"{protocol.__name__} has no action or helper {change!r}; {advice}")
     changed = change or next(iter(actions), "init")
     if own == protocol.__name__ or own in getattr(protocol, changed).__globals__:
         raise UsageError(f"the base has a {own} already; choose another name: my_{module}")
     files = {
-        Path(f"{module}.py"): variant_source(own, protocol, changed),
+        Path(f"{module}.py"): generate_variant_source(own, protocol, changed),
         Path(f"test_{module}.py"): test,
     }
     write_new_files(files)
@@ -158,13 +158,13 @@ def write_new_files(files: dict[Path, str]) -> None:
         write_text(file, text, "x")
 
 
-def variant_source(name: str, protocol: type[Protocol], action: str) -> str:
+def generate_variant_source(name: str, protocol: type[Protocol], action: str) -> str:
     """Generate a subclass with a copy of one action, and with the models of the protocol."""
     method = getattr(protocol, action)
     home = sys.modules[method.__module__]
     source = textwrap.dedent(inspect.getsource(method)).rstrip()
     if "super" in method.__code__.co_names:
-        source = make_delegating_method(source)
+        source = replace_body_with_super_call(source)
     models = getattr(sys.modules[protocol.__module__], "MODELS", ())
     slow = [model.slow for model in models if model.protocol is protocol]
     if not slow:
@@ -201,7 +201,11 @@ def variant_source(name: str, protocol: type[Protocol], action: str) -> str:
             textwrap.indent(source, "    "),
             "",
             "",
-            *(generate_extension_variants(name, extensions, needed) if extensions else own_models),
+            *(
+                generate_variants_of_subclasses(name, extensions, needed)
+                if extensions
+                else own_models
+            ),
             "",
         ]
     )
@@ -222,7 +226,7 @@ def subclasses_needed_by_models(name: str, protocol: type[Protocol]) -> dict[typ
     }
 
 
-def generate_extension_variants(
+def generate_variants_of_subclasses(
     name: str, extensions: dict[type[Protocol], str], models: Iterable[str]
 ) -> Iterator[str]:
     """Generate the variant of each extension, and the named models for these variants."""
@@ -235,7 +239,7 @@ def generate_extension_variants(
     yield from ("    for model in KNOWN", f"    if model.name in {json.dumps(list(models))}", "]")
 
 
-def make_delegating_method(source: str) -> str:
+def replace_body_with_super_call(source: str) -> str:
     """Replace a method's body by a call of ``super()``. A copy of a method that itself calls
     ``super()`` would reach the original and do its work twice."""
     (method,) = ast.parse(source).body

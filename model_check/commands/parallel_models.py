@@ -17,10 +17,10 @@ import click
 
 from ...spec.lang.classes import dataclass
 from ..answers.progress import Progress, format_duration
-from ..answers.verdict import ExitCode, holds_vacuously, verdict_word
+from ..answers.verdict import ExitCode, holds_vacuously, verdict_json_keyword
 from ..frontend.discover import FoundModel
 from ..induction.worker_pool import can_fork, submit_tasks
-from .run_models import CommandRun
+from .run_models import ModelCommandRunner
 
 __all__ = ["ModelSummary", "check_models"]
 
@@ -42,7 +42,9 @@ class ModelSummary:
     """The output on stderr."""
 
 
-def check_models(run: CommandRun, found: Sequence[FoundModel], jobs: int) -> Iterator[ModelSummary]:
+def check_models(
+    run: ModelCommandRunner, found: Sequence[FoundModel], jobs: int
+) -> Iterator[ModelSummary]:
     """Check the models, ``jobs`` at a time, and yield results in order until one is interrupted."""
     jobs = min(jobs, len(found))
     results = (
@@ -57,14 +59,16 @@ def check_models(run: CommandRun, found: Sequence[FoundModel], jobs: int) -> Ite
             break
 
 
-def _check_sequentially(run: CommandRun, found: Sequence[FoundModel]) -> Iterator[ModelSummary]:
+def _check_sequentially(
+    run: ModelCommandRunner, found: Sequence[FoundModel]
+) -> Iterator[ModelSummary]:
     for number, one in enumerate(found, start=1):
         run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
         yield _check_capturing_output(run, one)
 
 
 def _check_in_parallel(
-    run: CommandRun, found: Sequence[FoundModel], jobs: int
+    run: ModelCommandRunner, found: Sequence[FoundModel], jobs: int
 ) -> Iterator[ModelSummary]:
     start_s = time.monotonic()
     with submit_tasks(
@@ -74,8 +78,8 @@ def _check_in_parallel(
             for number, (one, future) in enumerate(zip(found, waiting, strict=True), start=1):
                 run.progress.start_phase(f"{number}/{len(found)} {one.identity}")
                 try:
-                    while not _is_done(future):
-                        run.progress.report_text(
+                    while not _wait_briefly_for_future(future):
+                        run.progress.report_lazy_text_if_due(
                             lambda: format_duration(time.monotonic() - start_s)
                         )
                     result = future.result()
@@ -87,11 +91,11 @@ def _check_in_parallel(
                 future.cancel()
 
 
-def _is_done(one: Future[ModelSummary]) -> bool:
+def _wait_briefly_for_future(one: Future[ModelSummary]) -> bool:
     return one in wait_for([one], timeout=LOOK_S).done
 
 
-def _check_in_worker(run: CommandRun, here: FoundModel) -> ModelSummary:
+def _check_in_worker(run: ModelCommandRunner, here: FoundModel) -> ModelSummary:
     """Check one model in a worker process."""
     run.progress = Progress(sys.stderr, quiet=True)
     if _InterruptHandler.met:
@@ -124,7 +128,7 @@ def interrupted_summary(found: FoundModel) -> ModelSummary:
     return ModelSummary(found.module, ExitCode.INTERRUPTED, "unknown", 0, 0.0, "", "")
 
 
-def _check_capturing_output(run: CommandRun, found: FoundModel) -> ModelSummary:
+def _check_capturing_output(run: ModelCommandRunner, found: FoundModel) -> ModelSummary:
     said, mistakes = io.StringIO(), io.StringIO()
     context = click.get_current_context(silent=True)
     if context is not None:
@@ -141,7 +145,7 @@ def _check_capturing_output(run: CommandRun, found: FoundModel) -> ModelSummary:
         if verdict is None
         else "vacuous"
         if holds_vacuously(verdict)
-        else verdict_word(verdict),
+        else verdict_json_keyword(verdict),
         0 if evidence is None else evidence.states,
         0.0 if evidence is None else evidence.seconds,
         said.getvalue(),

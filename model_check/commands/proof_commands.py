@@ -205,9 +205,11 @@ def prove(**given: Any) -> int:
     if given["bounded"]:
         if given["solver"] == "both":
             raise click.UsageError("--solver both is not for --bounded; there are z3 and cadical")
-        from .prove_bounded import run_bounded  # noqa: PLC0415  # keeps --help quick
+        from .prove_bounded import run_bounded_induction_check  # noqa: PLC0415  # keeps --help quick
 
-        return run_bounded(Options(**{x: v for x, v in given.items() if x not in elsewhere}))
+        return run_bounded_induction_check(
+            Options(**{x: v for x, v in given.items() if x not in elsewhere})
+        )
     if given["solver"] == "cadical":
         raise click.UsageError("--solver cadical is for --bounded")
     from .prove import run_prove  # noqa: PLC0415  # keeps --help quick

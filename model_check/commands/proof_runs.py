@@ -24,9 +24,9 @@ from .targets import resolve_targets
 
 __all__ = [
     "ProofAttempt",
-    "attempt_proofs",
+    "apply_to_each_proof",
     "find_target_proofs",
-    "make_proof_lookup",
+    "make_target_to_proofs_resolver",
     "select_proofs_skipping_slow",
     "warn_of_unchecked_parts",
 ]
@@ -45,7 +45,9 @@ class ProofAttempt(Generic[T]):
     error: BallotproofError | None = None
 
 
-def make_proof_lookup(options: Options | ProveOptions, *, for_every_size: bool = True) -> Lookup:
+def make_target_to_proofs_resolver(
+    options: Options | ProveOptions, *, for_every_size: bool = True
+) -> Lookup:
     """Return a function that finds the proofs of a target, and imports a TLA+ module as one.
 
     **Errors** UsageError for options of TLA+ with another target.
@@ -59,11 +61,15 @@ def make_proof_lookup(options: Options | ProveOptions, *, for_every_size: bool =
             return [
                 replace(f, proof=reorder_bases_lemmas_first(f.proof)) for f in find_proofs(target)
             ]
-        from .tla_import import import_proof  # noqa: PLC0415  # loads the parser
+        from .tla_import import import_module_as_inductive_proof  # noqa: PLC0415  # loads the parser
 
         configuration = Path(options.config) if options.config else None
         model = TlaModel(Path(target), configuration, options.constants)
-        return [import_proof(FoundModule(target, model), for_every_size=for_every_size)]
+        return [
+            import_module_as_inductive_proof(
+                FoundModule(target, model), for_every_size=for_every_size
+            )
+        ]
 
     return lookup
 
@@ -110,7 +116,7 @@ def warn_of_unchecked_parts(one: FoundProof, *, has_results: bool) -> Iterator[U
         )
 
 
-def attempt_proofs(
+def apply_to_each_proof(
     found: Sequence[FoundProof],
     work: Callable[[FoundProof], T],
     code: Callable[[T], ExitCode],

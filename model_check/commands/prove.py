@@ -14,7 +14,7 @@ from ...spec.lang.errors import UsageError
 from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
-from ..answers.terminal import can_encode, wrap_list
+from ..answers.terminal import can_encode, wrap_comma_separated
 from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import cvc5_version, z3_version
@@ -30,14 +30,14 @@ from ..induction.proof_obligations import RefinementPremise
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
 from ..infer import InferenceResult
 from ..prove import ProofResult, prove
-from .certify import CertificateJson, Certifier, with_inherited_proofs
-from .common import echo_json, echo_lines, note_skipped_slow, print_warnings
-from .lemma_inference import InferenceJson, InferenceRunner, StartingProofFinder, format_inference
+from .certify import CertificateJson, Certifier, prepend_inherited_proofs
+from .common import echo_json, echo_lines, print_count_of_skipped_slow, print_warnings
+from .lemma_inference import InferenceInputFinder, InferenceJson, InferenceRunner, format_inference
 from .options import ProveOptions
 from .proof_runs import (
     ProofAttempt,
-    attempt_proofs,
-    make_proof_lookup,
+    apply_to_each_proof,
+    make_target_to_proofs_resolver,
     select_proofs_skipping_slow,
     warn_of_unchecked_parts,
 )
@@ -54,14 +54,14 @@ def run_prove(options: ProveOptions) -> int:
         from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
 
         invalidate_certificates(Path(options.certify), options.targets)
-    starts = StartingProofFinder(
-        make_proof_lookup(options), auto=options.auto, selected=bool(options.cells)
+    starts = InferenceInputFinder(
+        make_target_to_proofs_resolver(options), auto=options.auto, selected=bool(options.cells)
     )
     found, slow = select_proofs_skipping_slow(
         options.targets, slow=options.every_model, lookup=starts
     )
     if options.certify is not None:
-        found = with_inherited_proofs(found)
+        found = prepend_inherited_proofs(found)
     inferrer = InferenceRunner(starts, options, found)
     if options.solver == "both" and cvc5_version() is None:
         raise UsageError("cvc5 is not installed; `pip install cvc5`, or leave out --solver both")
@@ -69,10 +69,10 @@ def run_prove(options: ProveOptions) -> int:
         raise UsageError("--minimise needs the whole proof; leave out --cell")
     if options.certify is not None and options.cells:
         raise UsageError("--certify needs every proof obligation; leave out --cell")
-    graph = validate_graph_file(options, len(found))
+    graph = validate_lemma_graph_path(options, len(found))
     certifier = None if options.certify is None else Certifier(Path(options.certify), found)
     if options.smtlib is not None:
-        make_folder(Path(options.smtlib))
+        make_writable_folder(Path(options.smtlib))
     settings = ProverSettings(
         resources=options.resources or RESOURCES,
         jobs=options.jobs or count_processors(),
@@ -97,7 +97,9 @@ def run_prove(options: ProveOptions) -> int:
             break
     code = worst_exit_code(a.code for a in attempts)
     if graph is not None:
-        write_graphs(graph, [lemma_graph(a.found, a.made) for a in attempts if a.made is not None])
+        write_lemma_graphs(
+            graph, [lemma_graph(a.found, a.made) for a in attempts if a.made is not None]
+        )
     if options.json:
         answers = [proof_to_json(a.found, a.made) for a in attempts if a.made is not None]
         tried = [a for a in attempts if a.made is not None]
@@ -123,7 +125,7 @@ def run_prove(options: ProveOptions) -> int:
     elif len(attempts) > 1:
         echo_lines(["", *proofs_table(attempts, paint)])
     if not options.json:
-        note_skipped_slow(slow, "proof")
+        print_count_of_skipped_slow(slow, "proof")
     return int(code)
 
 
@@ -139,14 +141,14 @@ def run_proofs(
     certified is inconclusive."""
 
     def report_progress(done: int, of: int, name: str) -> None:
-        progress.report_text(lambda: f"{done} of {of}: {name}")
+        progress.report_lazy_text_if_due(lambda: f"{done} of {of}: {name}")
 
     earlier: list[ProofResult] = []
     warnings: dict[str, list[UnusedCodeWarning]] = {}
 
     def prove_one(one: FoundProof) -> ProofResult:
-        own = settings_for_proof(settings, one, found)
-        made = (inferrer and inferrer.prove(one, own, progress)) or prove(
+        own = settings_with_own_query_folder(settings, one, found)
+        made = (inferrer and inferrer.infer_and_prove(one, own, progress)) or prove(
             one.proof, own, selection=options.cells, cache=options.cache, least=options.minimise,
             report=report_progress, earlier=earlier,
         )  # fmt: skip
@@ -158,7 +160,7 @@ def run_proofs(
             certifier.certify(one.identity, made, settings, report_progress)
         return made
 
-    for a in attempt_proofs(
+    for a in apply_to_each_proof(
         found, prove_one, lambda made: made.code, progress, keep_errors=options.json
     ):
         if inferrer and (inference := inferrer.results.get(a.found.identity)) and not a.error:
@@ -172,7 +174,7 @@ def run_proofs(
             yield a
 
 
-def validate_graph_file(options: ProveOptions, proofs: int) -> Path | None:
+def validate_lemma_graph_path(options: ProveOptions, proofs: int) -> Path | None:
     """Return the path of --graph. **Errors** UsageError for an unknown format, or for several
     proofs in a format that takes one."""
     if options.graph is None:
@@ -193,7 +195,7 @@ def validate_graph_file(options: ProveOptions, proofs: int) -> Path | None:
     return file
 
 
-def make_folder(folder: Path) -> None:
+def make_writable_folder(folder: Path) -> None:
     """Create a folder and check that it is writable. **Errors** UsageError."""
     try:
         folder.mkdir(parents=True, exist_ok=True)
@@ -212,7 +214,7 @@ def lemma_graph(one: FoundProof, p: ProofResult) -> LemmaGraph:
     return LemmaGraph.from_lemmas(one.identity, conditions, lemmas)
 
 
-def write_graphs(file: Path, graphs: Sequence[LemmaGraph]) -> None:
+def write_lemma_graphs(file: Path, graphs: Sequence[LemmaGraph]) -> None:
     """Write the dependency graphs. **Errors** UsageError if the file cannot be written."""
     try:
         file.write_text("\n".join([*render_file(graphs, file.suffix), ""]), encoding="utf-8")
@@ -220,7 +222,7 @@ def write_graphs(file: Path, graphs: Sequence[LemmaGraph]) -> None:
         raise UsageError(f"{file} cannot be written: {error.strerror}") from error
 
 
-def settings_for_proof(
+def settings_with_own_query_folder(
     settings: ProverSettings, one: FoundProof, found: Sequence[FoundProof]
 ) -> ProverSettings:
     """Give each of several proofs its own folder for SMT-LIB queries."""
@@ -242,7 +244,7 @@ def format_proof_report(
     yield format_headline(one, p, paint)
     if options.quiet:
         if p.minimal is not None:
-            yield summarise_minimisation(p.minimal)
+            yield summarise_needed_lemmas(p.minimal)
         return
     if p.results or p.witnesses.broken or p.witnesses.false or inference is None:
         yield from format_vacuity_check(p, paint)
@@ -401,7 +403,7 @@ def format_obligation_matrix(p: ProofResult, paint: Colouriser) -> Iterator[str]
                 marks.append(paint(mark[2], mark[column]))
         yield f"  {claim:{size}}  {' '.join(marks)}".rstrip()
     legend = [f"{x} {a}" for x, a in zip(letters, order, strict=True)]
-    yield from wrap_list("  ", legend)
+    yield from wrap_comma_separated("  ", legend)
     there = {r.status for r in p.results.values()}
     there |= {ProofStatus.PROVED} if ProofStatus.KNOWN in there else set()
     yield "  " + "; ".join(f"{MARKS[s][column]} {text}" for s, text in LEGEND if s in there)
@@ -432,7 +434,7 @@ def format_statistics(p: ProofResult) -> Iterator[str]:
         yield f"  cvc5 {cvc5_version()} confirms {agreed} of {len(confirmed)}"
         missing = [r.name for r in confirmed if not r.confirmed]
         if missing:
-            yield from wrap_list("    and gives up on ", missing)
+            yield from wrap_comma_separated("    and gives up on ", missing)
     if p.fragment is not None:
         yield f"  quantifiers: {p.fragment.describe()}"
     slow = sorted((r for r in results if r.seconds >= 0.5), key=lambda r: -r.seconds)[:SLOW]
@@ -443,12 +445,12 @@ def format_statistics(p: ProofResult) -> Iterator[str]:
     if stable:
         yield from format_seed_stability(stable)
     if p.unused_lemmas:
-        yield from wrap_list("  true, and not needed for the goals: ", p.unused_lemmas)
+        yield from wrap_comma_separated("  true, and not needed for the goals: ", p.unused_lemmas)
     if p.minimal is not None:
-        yield from format_minimisation(p.minimal)
+        yield from format_lemma_minimisation(p.minimal)
 
 
-def format_minimisation(m: MinimalProof) -> Iterator[str]:
+def format_lemma_minimisation(m: MinimalProof) -> Iterator[str]:
     """Which lemmas are not needed, and why the others are."""
     if not m.dropped:
         yield "  every lemma is needed"
@@ -464,7 +466,7 @@ def format_minimisation(m: MinimalProof) -> Iterator[str]:
         yield f"    {name} is needed: without it {lost}"
 
 
-def summarise_minimisation(m: MinimalProof) -> str:
+def summarise_needed_lemmas(m: MinimalProof) -> str:
     """Which lemmas are needed, and which not, without the reasons."""
     kept = ", ".join(m.needed) or "none"
     if not m.dropped:
@@ -536,7 +538,7 @@ def format_obligation_details(results: Iterable[ObligationResult]) -> Iterator[s
     for line, used in zip(align_columns(rows), lemmas, strict=True):
         yield f"  {line}"
         if used:
-            yield from wrap_list("      from ", used.split(", "))
+            yield from wrap_comma_separated("      from ", used.split(", "))
 
 
 def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colouriser) -> list[str]:

@@ -39,11 +39,11 @@ from ..induction.proof_obligations import VerificationConditions, generate_oblig
 from ..induction.worker_pool import run_in_parallel
 from ..system_loading import Engine
 from ..validation.proofs.bounded import validate_finite_instance
-from .common import describe_error, echo_json, note_skipped_slow, print_error
+from .common import echo_json, error_message_and_exit_code, print_count_of_skipped_slow, print_error
 from .options import Options
-from .proof_runs import find_target_proofs, make_proof_lookup
+from .proof_runs import find_target_proofs, make_target_to_proofs_resolver
 
-__all__ = ["run_bounded"]
+__all__ = ["run_bounded_induction_check"]
 
 STATES_BEYOND_LIMITS = 1_000
 """After an inductive result, this many reachable states are searched without the limits."""
@@ -70,11 +70,11 @@ class _InstanceResult:
     answer: InstanceResultJson | FailedProofJson
 
 
-def run_bounded(options: Options) -> int:
+def run_bounded_induction_check(options: Options) -> int:
     """``ballotproof prove --bounded``."""
     proofs: list[tuple[FoundProof, VerificationConditions]] = []
     errors: list[FailedProofJson] = []
-    lookup = make_proof_lookup(options, for_every_size=False)
+    lookup = make_target_to_proofs_resolver(options, for_every_size=False)
     for found in find_target_proofs(options.targets, slow=options.every_model, lookup=lookup):
         try:
             proofs.append((found, _build_obligations(found, options)))
@@ -104,7 +104,7 @@ def run_bounded(options: Options) -> int:
             BoundedOutputJson(exit_code=int(code), proofs=answers, errors=errors, versions=tools)
         )
     elif options.targets:
-        note_skipped_slow(
+        print_count_of_skipped_slow(
             sum(len(found.proof.instances) for found, _ in proofs) - len(tasks), "instance"
         )
     return int(code)
@@ -163,7 +163,7 @@ def _check_instance(
         if made.outcome is InstanceOutcome.INDUCTIVE:
             _search_reachable_violations(conditions, made)
     except (SpecError, Unsupported) as error:
-        said, code = describe_error(error)
+        said, code = error_message_and_exit_code(error)
         return _InstanceResult(
             found.identity, code, said, failure_to_json(found, error, code, model)
         )

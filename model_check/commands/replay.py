@@ -21,7 +21,7 @@ from ..frontend.discover import FoundModel, find_models, find_protocol, own_or_i
 from ..tla_model import FoundModule, TlaModel, is_tla, run_with_large_stack_if_tla
 from .common import echo_lines
 from .options import Options
-from .run_models import print_chart
+from .run_models import print_sequence_chart
 
 __all__ = ["run_replay"]
 
@@ -35,7 +35,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
         raise UsageError("--config and --const are for TLA+ modules; name one with --protocol")
     is_known = protocol is not None or "::" in source or is_tla(source)
     if is_tla(module) and protocol is None:
-        module = str(_locate_recorded_file(module, file))
+        module = str(_locate_file_named_in_trace(module, file))
         is_known = Path(module).is_file()
     if not is_known:
         raise UsageError(
@@ -45,15 +45,19 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     model, behaviour = None, None
     try:
         if is_tla(source):
-            taken = _replay_module(document, _tla_model_from_trace(document, module, file, options))
+            taken = _replay_tla_trace(
+                document, _tla_model_from_trace(document, module, file, options)
+            )
         elif is_tla(module):  # written by `bound`, in the terms of the imported protocol
             from .tla_import import import_model  # noqa: PLC0415  # loads the parser
 
             settings = _tla_model_from_trace(ItfDocument(vars=[], states=[]), module, file, options)
             imported = import_model(FoundModule(module, settings)).model.protocol
-            model, behaviour, taken = _replay_document(document, imported)
+            model, behaviour, taken = _replay_itf_against_protocol(document, imported)
         else:
-            model, behaviour, taken = _replay_document(document, _resolve_protocol(source))
+            model, behaviour, taken = _replay_itf_against_protocol(
+                document, _resolve_protocol(source)
+            )
     except UsageError as error:
         raise UsageError(f"{file}: {error}") from None
     code = worst_exit_code(exit_code_of_kind(b.kind) for b in taken.violations)
@@ -89,7 +93,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
         )
     echo_lines(taken.text(paint))
     if behaviour is not None:
-        print_chart(behaviour, options)
+        print_sequence_chart(behaviour, options)
     steps = len(taken.states) - 1
     every = "the one step is real" if steps == 1 else f"all {steps} steps are real"
     real = every if taken.is_valid else "not every step is real"
@@ -111,7 +115,7 @@ def _resolve_protocol(source: str) -> type[Protocol]:
     return protocols[0]
 
 
-def _locate_recorded_file(recorded: str, trace: str) -> Path:
+def _locate_file_named_in_trace(recorded: str, trace: str) -> Path:
     """Find a file that a trace names: from the working directory, or else beside the trace."""
     beside = Path(trace).with_name(Path(recorded).name)
     return beside if beside.is_file() and not Path(recorded).is_file() else Path(recorded)
@@ -122,7 +126,9 @@ def _tla_model_from_trace(
 ) -> TlaModel:
     """Combine the settings that a trace records with those of the command line."""
     meta = document.meta
-    recorded = _locate_recorded_file(meta.configuration, trace) if meta.configuration else None
+    recorded = (
+        _locate_file_named_in_trace(meta.configuration, trace) if meta.configuration else None
+    )
     constants = [f"{name} = {value}" for name, value in meta.constants.items() if meta.module]
     return TlaModel(
         Path(module),
@@ -133,13 +139,13 @@ def _tla_model_from_trace(
     )
 
 
-def _replay_module(document: ItfDocument, model: TlaModel) -> Replay:
+def _replay_tla_trace(document: ItfDocument, model: TlaModel) -> Replay:
     from ..answers.replay_tla import replay_tla_trace  # noqa: PLC0415  # loads the parser
 
     return run_with_large_stack_if_tla(model, lambda: replay_tla_trace(model, document))
 
 
-def _replay_document(
+def _replay_itf_against_protocol(
     document: ItfDocument, protocol: type[Protocol]
 ) -> tuple[Model, Behaviour, Replay]:
     """Replay the behaviour in a file. Other tools do not record the instance, so the first model of

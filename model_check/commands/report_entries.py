@@ -21,14 +21,14 @@ from ..answers.verdict import ExitCode, headline, holds_vacuously
 from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.specification_files import has_configuration
 from ..tla_model import FoundModule, TlaModel
-from .common import describe_error
+from .common import error_message_and_exit_code
 from .options import Options, ProveOptions
 from .run_models import prepare_check
 
-__all__ = ["check_for_report", "make_error_entries"]
+__all__ = ["check_and_build_report_entry", "make_error_entries"]
 
 
-def check_for_report(
+def check_and_build_report_entry(
     found: FoundModel | FoundProof | Path, at: SourceLocation, options: Options
 ) -> ReportEntry:
     """Check the model, proof or TLA+ module that is defined at ``at``, and return its entry."""
@@ -49,7 +49,7 @@ def check_for_report(
 def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -> list[ReportEntry]:
     """Return an entry for each error in a specification, or one for any other error."""
     if not isinstance(error, SpecError):
-        text, code = describe_error(error)
+        text, code = error_message_and_exit_code(error)
         first = text.partition("\n")[0]
         return [ReportEntry(name=name, code=code, headline=first, text=text, at=at, rule="error")]
     return [
@@ -58,7 +58,7 @@ def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -
             code=ExitCode.SPEC,
             headline=f"{one.message}; {one.advice}",
             text=str(one),
-            at=_locate_in_project(one.span, at),
+            at=_span_to_project_location(one.span, at),
             rule=one.code,
         )
         for one in error.each
@@ -86,7 +86,7 @@ def _check_python_model(found: FoundModel, at: SourceLocation, options: Options)
 
     def locate_method(method: str) -> SourceLocation:
         return (
-            _locate_in_project(span_of(getattr(protocol, method)), at)
+            _span_to_project_location(span_of(getattr(protocol, method)), at)
             if hasattr(protocol, method)
             else at
         )
@@ -115,7 +115,8 @@ def _check_tla_module(name: str, file: Path, at: SourceLocation, options: Option
         return changed(entry, unearned=holds_vacuously(verdict))
     run = broken[0].counterexample.behaviour
     steps = tuple(
-        (s.call(), _locate_in_project(s.place, at)) for s in (() if run is None else run.steps)
+        (s.call(), _span_to_project_location(s.place, at))
+        for s in (() if run is None else run.steps)
     )
     if stated := broken[0].counterexample.claim.place:
         home, line, column = stated.rsplit(":", 2)
@@ -141,7 +142,7 @@ def _run_proof(found: FoundProof, at: SourceLocation, options: Options) -> Repor
     )
 
 
-def _locate_in_project(span: Span | None, otherwise: SourceLocation) -> SourceLocation:
+def _span_to_project_location(span: Span | None, otherwise: SourceLocation) -> SourceLocation:
     """Convert a span to a place in the project, or return ``otherwise``. A property inherited from
     an installed package has no such place: no code host or editor would show a mark there."""
     if span is None:

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from ..answers.ci_reports import ReportEntry, SourceLocation
 
-__all__ = ["find_repository_root", "relocate_entry"]
+__all__ = ["find_repository_root", "make_entry_paths_relative"]
 
 WORKSPACE_VARIABLES = ("GITHUB_WORKSPACE", "CI_PROJECT_DIR")
 
@@ -24,7 +24,7 @@ def find_repository_root() -> Path:
     return [*checkouts, *workspaces, here][0]
 
 
-def relocate_entry(entry: ReportEntry, root: Path) -> ReportEntry:
+def make_entry_paths_relative(entry: ReportEntry, root: Path) -> ReportEntry:
     """Rewrite an entry's paths, which are absolute or relative to the working directory. Its name
     begins with one too, so the projects of one repository get distinct names and fingerprints."""
     here = Path.cwd().resolve()

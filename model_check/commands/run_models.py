@@ -28,11 +28,11 @@ from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import (
     ModelResult,
-    format_closing_line,
     format_full_report,
     format_result_line,
     format_result_paragraph,
     format_results_table,
+    format_run_summary_line,
 )
 from ..answers.verdict import ExitCode, Verdict, worst_exit_code
 from ..check import (
@@ -48,15 +48,20 @@ from ..explore.resources import Resources
 from ..system_loading import Engine
 from ..tla_model import AnyModel, FoundModule, TlaModel, is_tla
 from .common import (
-    describe_error,
     echo_lines,
-    note_skipped_slow,
+    error_message_and_exit_code,
+    print_count_of_skipped_slow,
     print_warnings,
     search_limits,
     simulation_settings,
 )
 from .options import Options
-from .tla import itf_text, python_only_flags, refuse_misplaced_options, write_counterexample_files
+from .tla import (
+    itf_text,
+    python_only_flags,
+    reject_options_invalid_for_tla,
+    write_counterexample_files,
+)
 from .unaltered_variants import find_unaltered_variants, results_to_json_with_warnings
 
 if TYPE_CHECKING:
@@ -65,11 +70,11 @@ if TYPE_CHECKING:
     from ..frontend.discover import FoundModel
 
 __all__ = [
-    "CommandRun",
+    "ModelCommandRunner",
     "apply_options",
-    "prepare_bound",
+    "prepare_bounded_model_check",
     "prepare_check",
-    "run_bound",
+    "run_bounded_model_check",
     "run_check",
     "run_resume",
     "run_simulate",
@@ -142,7 +147,7 @@ def select_models(
     files = [Path(target) for target in dict.fromkeys(options.targets) if is_tla(target)]
     others = tuple(target for target in options.targets if not is_tla(target))
     if files:
-        refuse_misplaced_options(options, len(files), len(others))
+        reject_options_invalid_for_tla(options, len(files), len(others))
     elif options.config is not None:
         raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
     found, left_out = (
@@ -186,7 +191,7 @@ def _with_selected_properties(model: M, options: Options) -> M:
     )
 
 
-def resources_of(options: Options) -> Resources:
+def search_resources_from_options(options: Options) -> Resources:
     return Resources(
         threads=options.threads,
         memory_bytes=options.memory_bytes,
@@ -229,7 +234,7 @@ def run_check(options: Options) -> int:
     return prepare_check(options).run()
 
 
-def prepare_check(options: Options) -> CommandRun:
+def prepare_check(options: Options) -> ModelCommandRunner:
     """Prepare a ``check`` without running it."""
     order = Order.BREADTH_FIRST if options.search == "bfs" else Order.DEPTH_FIRST
 
@@ -241,13 +246,13 @@ def prepare_check(options: Options) -> CommandRun:
             limits=search_limits(options),
             cache=options.cache,
             checked=options.checked,
-            resources=resources_of(options),
+            resources=search_resources_from_options(options),
             keep_going=options.keep_going,
             report=progress.report,
             coverage=run.alone or options.strict,
         )
 
-    run = CommandRun("check", options, check_model, shortest=order is Order.BREADTH_FIRST)
+    run = ModelCommandRunner("check", options, check_model, shortest=order is Order.BREADTH_FIRST)
     return run
 
 
@@ -321,7 +326,7 @@ def run_simulate(options: Options) -> int:
     """``ballotproof simulate``."""
     walks = simulation_settings(options)
     if options.sample:
-        return run_sample(options, walks)
+        return print_sample_behaviour(options, walks)
 
     def simulate_model(model: AnyModel, progress: Progress) -> Verdict:
         return simulate(
@@ -335,15 +340,15 @@ def run_simulate(options: Options) -> int:
             report=progress.report,
         )
 
-    return CommandRun("simulate", options, simulate_model, shortest=False).run()
+    return ModelCommandRunner("simulate", options, simulate_model, shortest=False).run()
 
 
-def run_bound(options: Options) -> int:
+def run_bounded_model_check(options: Options) -> int:
     """``ballotproof bound``."""
-    return prepare_bound(options).run()
+    return prepare_bounded_model_check(options).run()
 
 
-def prepare_bound(options: Options) -> CommandRun:
+def prepare_bounded_model_check(options: Options) -> ModelCommandRunner:
     """Prepare a ``bound`` without running it."""
     from ..bound import check_bounded, expectation_within_bound  # noqa: PLC0415  # brings Z3
 
@@ -362,12 +367,12 @@ def prepare_bound(options: Options) -> CommandRun:
             requested=() if options.strict else options.properties,  # --strict has its own code
         )
 
-    run = CommandRun("bound", options, check_model_bounded, shortest=True)
+    run = ModelCommandRunner("bound", options, check_model_bounded, shortest=True)
     run.expected = lambda expect, verdict: expectation_within_bound(expect, steps, verdict)
     return run
 
 
-class CommandRun:
+class ModelCommandRunner:
     """Runs one command on all the models that its targets name, and prints the results."""
 
     def __init__(
@@ -406,13 +411,13 @@ class CommandRun:
         except BallotproofError as error:
             if not self.options.json:
                 raise
-            _, code = describe_error(error)
+            _, code = error_message_and_exit_code(error)
             self.print_json(code, error)
             return code
 
     def check_and_report(self, found: Sequence[FoundModel | FoundModule], left_out: int) -> int:
         alone = self.alone = len(found) == 1
-        self.check_each(found, alone=alone)
+        self.check_and_print_each_model(found, alone=alone)
         code = worst_exit_code(r.code for r in self.results)
         unaltered = find_unaltered_variants(self.results) if self.command == "check" else {}
         if self.options.strict and unaltered and not code:
@@ -429,12 +434,14 @@ class CommandRun:
         elif not alone:
             self.print_summary(code, left_out)
         else:
-            note_skipped_slow(left_out, "model")
+            print_count_of_skipped_slow(left_out, "model")
         for warning in () if self.options.json else unaltered.values():
             echo_lines([f"warning: {warning.place}: {warning.message}", f"  {warning.advice}"])
         return int(code)
 
-    def check_each(self, found: Sequence[FoundModel | FoundModule], *, alone: bool = False) -> None:
+    def check_and_print_each_model(
+        self, found: Sequence[FoundModel | FoundModule], *, alone: bool = False
+    ) -> None:
         """Check one model after another, and print each result."""
         for number, one in enumerate(found, start=1):
             self.progress.start_phase(
@@ -466,9 +473,13 @@ class CommandRun:
             if not isinstance(error, SpecError | Unsupported) and not is_module:
                 raise  # a module is only read here, so even a missing file is its own result
             if self.options.json:
-                from ..answers.json_output import failed_model_to_json  # noqa: PLC0415  # slow to load
+                from ..answers.json_output import unchecked_model_error_to_json  # noqa: PLC0415  # slow to load
 
-                self.answers.append(failed_model_to_json(found, error, describe_error(error)[1]))
+                self.answers.append(
+                    unchecked_model_error_to_json(
+                        found, error, error_message_and_exit_code(error)[1]
+                    )
+                )
             return ModelResult(found, None, error)
         outcome = outcome_of(
             verdict,
@@ -502,7 +513,7 @@ class CommandRun:
     # ---------------------------------------------------------------------------- output
     def print_result(self, result: ModelResult, *, alone: bool) -> None:
         if result.error is not None:
-            text, _ = describe_error(result.error)
+            text, _ = error_message_and_exit_code(result.error)
             each = result.error.each if isinstance(result.error, SpecError) else ()
             # An error is printed once, although each model of the file raises it.
             new = [t for t in (map(str, each) if len(each) > 1 else [text]) if t not in self._said]
@@ -546,7 +557,7 @@ class CommandRun:
     def print_summary(self, code: ExitCode, left_out: int) -> None:
         if self.results:
             echo_lines(["", *format_results_table(self.results, width=width()), ""])
-            echo_lines(format_closing_line(self.results, code, self.paint))
+            echo_lines(format_run_summary_line(self.results, code, self.paint))
         else:
             echo_lines("there is no model to check")
         if left_out:
@@ -585,7 +596,7 @@ def _unchanged_expectation(expect: Expectation | None, _: Verdict) -> Expectatio
     return expect
 
 
-def run_sample(options: Options, walks: SimulationSettings) -> int:
+def print_sample_behaviour(options: Options, walks: SimulationSettings) -> int:
     """``ballotproof simulate --sample``: print a random behaviour without checking it."""
     found, _ = select_models(options)
     if (options.json or options.itf is not None) and len(found) != 1:
@@ -603,14 +614,14 @@ def run_sample(options: Options, walks: SimulationSettings) -> int:
         if not options.json:
             echo_lines([heading, *behaviour.text(paint)])
             if not isinstance(made, FoundModule):
-                print_chart(behaviour, options)
+                print_sequence_chart(behaviour, options)
             echo_lines(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
         if options.json or options.itf is not None:
-            write_sample(made, behaviour, options, walks.seed)
+            write_sample_as_itf(made, behaviour, options, walks.seed)
     return int(ExitCode.HOLDS)
 
 
-def write_sample(
+def write_sample_as_itf(
     found: FoundModel | FoundModule, behaviour: Behaviour, options: Options, seed: int
 ) -> None:
     """Write a sampled behaviour as ITF: to the file of ``--itf``, and with ``--json`` to stdout."""
@@ -630,7 +641,7 @@ def write_sample(
         echo_lines(text.rstrip())
 
 
-def print_chart(behaviour: Behaviour, options: Options) -> None:
+def print_sequence_chart(behaviour: Behaviour, options: Options) -> None:
     from ..answers.space_time import space_time  # noqa: PLC0415  # only for a diagram
 
     drawn = diagram_characters(options)

@@ -26,8 +26,8 @@ from ..induction.prover import ObligationResult, ProverSettings
 from ..infer import QUERY_RESOURCES, InferenceResult, prove_automatically
 from ..prove import prove
 from .common import echo_json, echo_lines
-from .lemma_inference import StartingProofFinder
-from .proof_runs import attempt_proofs, find_target_proofs
+from .lemma_inference import InferenceInputFinder
+from .proof_runs import apply_to_each_proof, find_target_proofs
 
 __all__ = ["SuggestOptions", "Suggestions", "format_suggestions", "run_suggest", "suggest_lemmas"]
 
@@ -99,7 +99,7 @@ def _find_failing_obligations(proof: Proof, settings: ProverSettings) -> Suggest
 
 def run_suggest(options: SuggestOptions) -> int:
     """Suggest lemmas for everything that the targets name, and return the exit code."""
-    starts = StartingProofFinder(find_proofs, auto=True)
+    starts = InferenceInputFinder(find_proofs, auto=True)
     found = find_target_proofs(options.targets, lookup=starts)
     settings = ProverSettings(resources=options.resources or QUERY_RESOURCES)
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
@@ -110,10 +110,12 @@ def run_suggest(options: SuggestOptions) -> int:
     def suggest_for(one: FoundProof) -> Suggestions:
         start = starts.starting_proof_for(one) or StartingProof.from_user_proof(one.proof)
         return suggest_lemmas(
-            start, settings, options.states, lambda x: progress.report_text(lambda: x)
+            start, settings, options.states, lambda x: progress.report_lazy_text_if_due(lambda: x)
         )
 
-    for number, attempt in enumerate(attempt_proofs(found, suggest_for, exit_code_of, progress)):
+    for number, attempt in enumerate(
+        apply_to_each_proof(found, suggest_for, exit_code_of, progress)
+    ):
         codes.append(attempt.code)
         if attempt.made is None:
             continue
@@ -148,7 +150,7 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
         yield "  `ballotproof prove` says what is proved for every size"
         return
     fail = "proof obligation fails" if len(made.failing) == 1 else "proof obligations fail"
-    some = _list_first_names(made.failing)
+    some = _abbreviate_names(made.failing)
     yield f"{paint('action', head)}: {len(made.failing)} {fail} in {made.place}: {some}"
     if made.violated_properties:
         yield paint("bad", f"  a reachable state violates {', '.join(made.violated_properties)}")
@@ -159,10 +161,10 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
     if exit_code_of(made) is ExitCode.HOLDS:
         yield paint("good", "with these lemmas every proof obligation is proved for every size")
     elif made.left:
-        yield paint("open", f"no candidates prove {_list_first_names(made.left)}; these may help")
+        yield paint("open", f"no candidates prove {_abbreviate_names(made.left)}; these may help")
     elif made.open:
         yield paint(
-            "open", f"with these lemmas, not proved for every size: {_list_first_names(made.open)}"
+            "open", f"with these lemmas, not proved for every size: {_abbreviate_names(made.open)}"
         )
     else:
         yield paint("open", f"inference stopped: {inference.reason or 'an assumption is false'}")
@@ -175,7 +177,7 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
     yield from ("", *lines)
 
 
-def _list_first_names(names: list[str]) -> str:
+def _abbreviate_names(names: list[str]) -> str:
     return ", ".join(names[:4]) + (", ..." if len(names) > 4 else "")
 
 
@@ -235,7 +237,9 @@ def suggestions_to_json(one: FoundProof, made: Suggestions) -> ProofSuggestionsJ
 
 def _lemmas_to_json(made: Suggestions, inference: InferenceResult) -> Iterator[SuggestedLemmaJson]:
     result = inference.result
-    proved = established_invariants(result.conditions, result.results) if result.results else ()
+    proved = (
+        largest_proved_invariant_set(result.conditions, result.results) if result.results else ()
+    )
     for lemma in inference.source.lemmas:
         users = (r.name for r in result.results.values() if lemma.name in r.lemmas)
         helpers = [line for helper in lemma.helpers for line in helper_lines(helper)]
@@ -249,7 +253,7 @@ def _lemmas_to_json(made: Suggestions, inference: InferenceResult) -> Iterator[S
         )
 
 
-def established_invariants(
+def largest_proved_invariant_set(
     conditions: VerificationConditions, results: Mapping[str, ObligationResult]
 ) -> set[str]:
     """Return the largest set of invariants whose obligations are all proved from that set.

@@ -35,12 +35,12 @@ from ..frontend.discover import (
 from ..frontend.specification_files import find_specifications
 from ..induction.prover import ProverSettings
 from ..prove import ProofResult
-from .common import echo_lines, note_skipped_slow
+from .common import echo_lines, print_count_of_skipped_slow
 from .options import Options, ProveOptions
 from .parallel_models import ModelSummary, check_models
 from .proof_runs import ProofAttempt
 from .prove import format_headline, format_proof_report, run_proofs
-from .run_models import prepare_bound, prepare_check, select_python_models
+from .run_models import prepare_bounded_model_check, prepare_check, select_python_models
 
 __all__ = ["run_survey"]
 
@@ -65,7 +65,7 @@ def run_survey(options: Options) -> int:
     proofs = [p for p in about if options.every_model or not p.proof.slow]
     table: dict[str, SurveyRow] = {f.module: SurveyRow() for f in found}
     for one in proofs:
-        table.setdefault(row_name(one), SurveyRow())
+        table.setdefault(table_row_name_of_proof(one), SurveyRow())
 
     jobs = count_processors()
     if not options.targets:
@@ -78,14 +78,14 @@ def run_survey(options: Options) -> int:
     print_heading(f"all behaviours of at most {count(options.steps, 'step')}", options, paint)
     if not is_interrupted(table):
         asked = [f for f in found if not unsupported_properties(f.model)]
-        for result in check_models(prepare_bound(options), asked, jobs):
+        for result in check_models(prepare_bounded_model_check(options), asked, jobs):
             table[result.module].bounded.append(result)
             print_model_output(result, told_of)
 
     print_heading("every size", options, paint)
     if not is_interrupted(table):
         for attempt in attempt_all_proofs(proofs, options):
-            table[row_name(attempt.found)].proofs.append(attempt)
+            table[table_row_name_of_proof(attempt.found)].proofs.append(attempt)
             print_proof_result(attempt, options, paint)
 
     echo_lines(["", *format_table(table, options.steps), ""])
@@ -94,7 +94,7 @@ def run_survey(options: Options) -> int:
     if left_out:
         them = "it" if left_out == 1 else "them"
         echo_lines(f"{count(left_out, 'slow model')} left out; --all takes {them} too")
-    note_skipped_slow(len(about) - len(proofs), "proof")
+    print_count_of_skipped_slow(len(about) - len(proofs), "proof")
     return int(code)
 
 
@@ -102,7 +102,7 @@ def proofs_for_models(found: Sequence[FoundModel], options: Options) -> list[Fou
     """The proofs of the protocols in these modules: the shipped ones, and those in files."""
     modules = {f.model.protocol.__module__ for f in found}
     chosen = [p for p in shipped_proofs() if p.proof.of.__module__ in modules]
-    for target in files_in_targets(options.targets):
+    for target in specification_files_in_targets(options.targets):
         try:
             chosen += find_proofs(target)
         except UsageError:  # a file need not have any
@@ -111,7 +111,7 @@ def proofs_for_models(found: Sequence[FoundModel], options: Options) -> list[Fou
     return [p for p in once.values() if options.every_model or not p.proof.slow]
 
 
-def files_in_targets(targets: Sequence[str]) -> Iterator[str]:
+def specification_files_in_targets(targets: Sequence[str]) -> Iterator[str]:
     """Yield the targets that name a file or an example, and the specifications in each folder."""
     for target in targets:
         place = target.partition("::")[0]
@@ -121,7 +121,7 @@ def files_in_targets(targets: Sequence[str]) -> Iterator[str]:
             yield from (str(file) for file in find_specifications([target]) if file.suffix == ".py")
 
 
-def row_name(one: FoundProof) -> str:
+def table_row_name_of_proof(one: FoundProof) -> str:
     """Name the row of a proof: its protocol's module if both are shipped, or else its own file."""
     home = one.proof.of.__module__
     return home.removeprefix(f"{SPEC}.") if not one.module.endswith(".py") else one.module

@@ -45,10 +45,10 @@ def run_sweep(
 ) -> int:
     models = select_properties(find_models(options.targets[0]), options.properties)
     checked = {found.identity for found in select_python_models(options)[0]}
-    given = [parse_axis("size", x) for x in options.sizes] + [
-        parse_axis("const", x) for x in options.constants
+    given = [parse_size_range_axis("size", x) for x in options.sizes] + [
+        parse_size_range_axis("const", x) for x in options.constants
     ]
-    given += [parse_axis("restarts", f"restarts={restarts}")] if restarts else []
+    given += [parse_size_range_axis("restarts", f"restarts={restarts}")] if restarts else []
     for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
         if times > 1:
             raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
@@ -74,9 +74,9 @@ def run_sweep(
     if options.json:
         echo_json(json_document(swept, missed, again))
         return code
-    echo_lines([*format_table(swept), *format_other_searches(swept)])
+    echo_lines([*format_table(swept), *format_searches_outside_table(swept)])
     if failure is None:
-        echo_lines([*format_conclusion(swept), *uncovered_bug_warnings(grid, missed)])
+        echo_lines([*format_conclusion(swept), *warn_of_known_bugs_outside_sweep(grid, missed)])
         return code
     result = ModelResult(replace(failure.origin, model=failure.model), failure.outcome)
     echo_lines(
@@ -109,7 +109,7 @@ def select_properties(models: Sequence[FoundModel], names: Sequence[str]) -> lis
     ]
 
 
-def parse_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
+def parse_size_range_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
     """Parse ``Server=3``, ``Server=3..5`` or ``Server=3..``. **Errors** UsageError."""
     parts = re.fullmatch(r"(\w+)=([0-9]{1,6})(?:\.\.([0-9]{0,6}))?", said)
     if parts is None or (parts[3] and int(parts[3]) < int(parts[2])):
@@ -183,7 +183,7 @@ def format_table(portfolio: Portfolio) -> Iterator[str]:
     yield ""
 
 
-def describe_coverage(attempt: SearchAttempt) -> str:
+def describe_explored_fraction(attempt: SearchAttempt) -> str:
     """Say how much of its instance a search has seen."""
     verdict, seen = attempt.verdict, attempt.verdict.evidence
     if attempt.strategy == "random" and isinstance(verdict, Unknown):
@@ -193,7 +193,7 @@ def describe_coverage(attempt: SearchAttempt) -> str:
     return format_verdict(verdict)
 
 
-def format_other_searches(portfolio: Portfolio) -> Iterator[str]:
+def format_searches_outside_table(portfolio: Portfolio) -> Iterator[str]:
     """List the searches besides those of the table, under headings that say what they show."""
     headings = {
         "models": "Exhaustive, the models as written:",
@@ -204,7 +204,9 @@ def format_other_searches(portfolio: Portfolio) -> Iterator[str]:
     for strategy, heading in headings.items():
         if attempts := [a for a in portfolio.attempts() if a.strategy == strategy]:
             yield heading
-            yield from (f"  {a.model.name}: {describe_coverage(a)}{a.note}" for a in attempts)
+            yield from (
+                f"  {a.model.name}: {describe_explored_fraction(a)}{a.note}" for a in attempts
+            )
             yield ""
     yield from (line for note in portfolio.notes() for line in (note, ""))
 
@@ -245,7 +247,7 @@ def describe_known_bug_instance(grid: Grid, known: Model) -> str:
     return ", ".join(said)
 
 
-def uncovered_bug_warnings(grid: Grid, missed: Sequence[FoundModel]) -> Iterator[str]:
+def warn_of_known_bugs_outside_sweep(grid: Grid, missed: Sequence[FoundModel]) -> Iterator[str]:
     if missed:
         yield ""
         yield "warning: these known bugs appear only in instances that were not covered:"
@@ -256,21 +258,21 @@ def uncovered_bug_warnings(grid: Grid, missed: Sequence[FoundModel]) -> Iterator
         )
 
 
-def encode_attempt(attempt: SearchAttempt) -> dict[str, object]:
+def search_attempt_to_json(attempt: SearchAttempt) -> dict[str, object]:
     seen = attempt.verdict.evidence
     return {
         "strategy": attempt.strategy,
         "instance": list(command_line_for_instance(attempt)),
         "exhaustive": seen.complete,
-        "result": describe_coverage(attempt) + attempt.note,
+        "result": describe_explored_fraction(attempt) + attempt.note,
         "seconds": seen.seconds,
         "cross_checked": seen.cross_checked,
     }
 
 
-def encode_failure(failure: SearchAttempt, again: str) -> dict[str, object]:
+def found_failure_to_json(failure: SearchAttempt, again: str) -> dict[str, object]:
     violation = failure.verdict.violations[0] if isinstance(failure.verdict, Violated) else None
-    return encode_attempt(failure) | {
+    return search_attempt_to_json(failure) | {
         "property": violation and violation.name,
         "steps": violation and violation.counterexample.steps,
         "again": again,
@@ -306,7 +308,9 @@ def json_document(portfolio: Portfolio, missed: Sequence[FoundModel], again: str
         "not_covered": {
             found.module: describe_known_bug_instance(grid, found.model) for found in missed
         },
-        "searches": [encode_attempt(a) for a in portfolio.attempts() if a.strategy != "exhaustive"],
+        "searches": [
+            search_attempt_to_json(a) for a in portfolio.attempts() if a.strategy != "exhaustive"
+        ],
         "notes": portfolio.notes(),
-        "failure": failure and encode_failure(failure, again),
+        "failure": failure and found_failure_to_json(failure, again),
     }

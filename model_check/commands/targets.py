@@ -28,7 +28,7 @@ from ..frontend.specification_files import (
 __all__ = [
     "expand_tla_folders",
     "has_protocol_without_models",
-    "import_one_of_several",
+    "import_file_of_target",
     "models_of_target",
     "resolve_targets",
 ]
@@ -47,8 +47,8 @@ def resolve_targets(
     for target in targets:
         named[target] = look(target)
         if len(targets) > 1:
-            import_one_of_several(target)
-        if own := _shadowed_user_path(target):
+            import_file_of_target(target)
+        if own := _user_path_hidden_by_shipped_name(target):
             _warn(f"{target} names what comes with ballotproof; for your own, write {own}")
         elif skips_tla and _tla_modules_in(target):
             _warn(f"the TLA+ modules there are left out; `ballotproof check {target}` checks them")
@@ -59,7 +59,7 @@ def resolve_targets(
     return named
 
 
-def import_one_of_several(target: str) -> None:
+def import_file_of_target(target: str) -> None:
     """Import the file of a target, if it has one. **Errors** as for :func:`import_file`."""
     if (file := Path("".join(target.rpartition(".py")[:2]))).is_file():
         import_file(file)
@@ -112,7 +112,7 @@ def models_of_target(target: str) -> list[FoundModel]:
     return resolve_targets(find_models, [target])[target]
 
 
-def _shadowed_user_path(target: str) -> str | None:
+def _user_path_hidden_by_shipped_name(target: str) -> str | None:
     """Return the user's own file or folder that a shipped name hides, if any."""
     name = target.partition("::")[0]
     if not is_shipped(name):

@@ -16,7 +16,7 @@ from .options import Options
 __all__ = [
     "itf_text",
     "python_only_flags",
-    "refuse_misplaced_options",
+    "reject_options_invalid_for_tla",
     "run_import",
     "write_counterexample_files",
 ]
@@ -33,7 +33,7 @@ def python_only_flags(options: Options) -> list[str]:
     return [flag for flag, is_given in for_python.items() if is_given]
 
 
-def refuse_misplaced_options(options: Options, modules: int, others: int) -> None:
+def reject_options_invalid_for_tla(options: Options, modules: int, others: int) -> None:
     """Refuse options that do not apply to these numbers of TLA+ modules and other targets.
 
     **Errors** UsageError.

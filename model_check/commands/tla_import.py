@@ -24,7 +24,7 @@ from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, dropped_properties, restrict
-from ..answers.verdict import AssumptionFalse, FalseAssumptionError, OtherConfigurationFailsError
+from ..answers.verdict import AssumptionFalse, FailsWithOtherConstantsError, FalseAssumptionError
 from ..check import check
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
@@ -42,7 +42,7 @@ from ..tla.large_stack import with_large_stack
 from ..tla.names import DefinedOperator
 from ..tla_model import FoundModule, TlaModel
 
-__all__ = ["import_model", "import_proof"]
+__all__ = ["import_model", "import_module_as_inductive_proof"]
 
 UNCHECKED = "the import (too large to compare) is faithful"
 
@@ -83,10 +83,12 @@ def _import_module_as_model(
     return replace(main, properties=None, expect=None), translation
 
 
-def import_proof(found: FoundModule, *, for_every_size: bool = True) -> FoundProof:
+def import_module_as_inductive_proof(
+    found: FoundModule, *, for_every_size: bool = True
+) -> FoundProof:
     """State that the invariants of a module are inductive.
 
-    **Errors** as :func:`import_model`; with ``for_every_size``, also OtherConfigurationFailsError
+    **Errors** as :func:`import_model`; with ``for_every_size``, also FailsWithOtherConstantsError
     and those of :func:`cross_check_import`.
     """
     model, translation = _import_module_as_model(found, for_proof=for_every_size)
@@ -119,7 +121,7 @@ def _cross_check(
         words = ["ballotproof", "check", str(module.path), "--no-symmetry"]
         words += ["--config", str(module.configuration)] if module.configuration else []
         words += [x for given in (*kept, *fails.constants) for x in ("--const", given)]
-        raise OtherConfigurationFailsError(
+        raise FailsWithOtherConstantsError(
             f"{module.path} has no proof for every size, because with "
             f"{', '.join(fails.constants)}: {fails.failure}\n`{shlex.join(words)}` shows it; "
             "if that configuration is not meant, exclude it with an ASSUME"

@@ -60,15 +60,15 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
         broken = [f"breaks {b.name}" for b in claims.check_state(visit.state)]
         look = ", color=red" * bool(broken) + ", peripheries=2" * (not visit.depth)
         look += ", style=dotted" * (not is_expanded(visit.state))
-        whole = _quote(notation.initial_lines(system.show(visit.state)), r"\n")
+        whole = _quote(notation.format_whole_state(system.show(visit.state)), r"\n")
         lines.append(f"  {visit.number} [label={_quote(label + broken)}, tooltip={whole}{look}];")
 
     for visit in states.visits:
-        declare(visit, notation.initial_lines(system.show(visit.state)))
+        declare(visit, notation.format_whole_state(system.show(visit.state)))
     for source in states:
         calls: dict[tuple[int, State], list[str]] = {}
         for step in states.expand(source):
-            call = notation.call(step.action, system.show_arguments(step).values())
+            call = notation.call(step.action, system.arguments_by_name(step).values())
             calls.setdefault(
                 (states.lookup_discovered_state(step.target).number, step.target), []
             ).append(call)

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .math_notation import format_member, format_property, format_statements
+from .math_notation import format_enum_member_or_string, format_property, format_statements
 
 __all__ = ["export_latex"]
 
@@ -109,7 +109,7 @@ def _format_sort(sort: ir.Sort) -> str:
     """Format a sort as the set of its values."""
     match sort:
         case ir.EnumSort():
-            members = (format_member(sort, i) for i in range(len(sort.members)))
+            members = (format_enum_member_or_string(sort, i) for i in range(len(sort.members)))
             return f"{{{', '.join(members)}}}"
         case ir.UnionSort():
             return " ∪ ".join(map(str, sort.records))

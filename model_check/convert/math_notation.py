@@ -16,7 +16,7 @@ from typing import assert_never, cast
 from ..ir import nodes as n
 from ..ir.sorts import BOOL, STRINGS, EnumSort, format_enum_member
 
-__all__ = ["format_member", "format_property", "format_statements"]
+__all__ = ["format_enum_member_or_string", "format_property", "format_statements"]
 
 # How tightly an operator holds its operands together, loosest first.
 SCOPE, IMPLIES, OR, AND, NOT, COMPARE, JOIN, SUM, PRODUCT, ATOM = range(10)
@@ -86,14 +86,14 @@ def _format_leads_to(pair: n.Expr) -> list[str]:
 def _wrap_expression(e: n.Expr, needed: int = SCOPE, prefix: str = "") -> list[str]:
     """Format on one line if that fits, and otherwise with one quantifier or operand per line."""
     text, tightness = _format_with_precedence(e)
-    lines = [text] if len(prefix + text) <= WIDTH else [*_break_lines(e)] or [text]
+    lines = [text] if len(prefix + text) <= WIDTH else [*_format_on_multiple_lines(e)] or [text]
     if tightness < (ATOM if prefix else needed):
         lines[0] = f"({lines[0]}"
         lines[-1] += ")"
     return [prefix + lines[0], *lines[1:]]
 
 
-def _break_lines(e: n.Expr) -> Iterator[str]:
+def _format_on_multiple_lines(e: n.Expr) -> Iterator[str]:
     match e:
         case n.Fold(op=n.FoldOp.ALL | n.FoldOp.ANY):
             head, rest = _format_quantifier(e)
@@ -355,7 +355,7 @@ def _format_fold(e: n.Fold) -> tuple[str, int]:
 
 def _format_literal(e: n.Literal) -> str:
     if isinstance(e.sort, EnumSort) and type(e.value) is int:
-        return format_member(e.sort, e.value)
+        return format_enum_member_or_string(e.sort, e.value)
     match e.value:
         case None:
             return "⊥"
@@ -365,7 +365,7 @@ def _format_literal(e: n.Literal) -> str:
             return str(e.value)
 
 
-def format_member(sort: EnumSort, index: int) -> str:
+def format_enum_member_or_string(sort: EnumSort, index: int) -> str:
     """Format a member of an enumeration by its name, and a string in quotation marks."""
     text = format_enum_member(sort, index)
     return f'"{text}"' if sort.name == STRINGS else text

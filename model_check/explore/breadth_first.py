@@ -163,7 +163,9 @@ class BreadthFirstSearch(Search):
         try:
             steps = list(map(self._steps, store.states[self._expanded : end]))
             new = (
-                self._collect_new_states(steps) if all(steps) or not self.claims.deadlock else None
+                self._new_successors_unless_violation(steps)
+                if all(steps) or not self.claims.deadlock
+                else None
             )
             self._batches = new is not None and self.claims.confirm_batch_satisfies_invariants(new)
         except SpecError:
@@ -183,7 +185,7 @@ class BreadthFirstSearch(Search):
         self._trim_caches()
         return True
 
-    def _collect_new_states(
+    def _new_successors_unless_violation(
         self, steps: Iterable[Iterable[tuple[str, object, State]]]
     ) -> dict[State, tuple[int, str]] | None:
         """Return the new states with their parents and actions; None if a step has a violation."""

@@ -109,7 +109,7 @@ class DepthFirstSearch(Search):
         self._looking_at = target
         if not self._satisfies_step_constraint(self._trail[-1], target):
             self.result.cut |= target != self._trail[-1]
-            self._report_violations_at_step(step, self.claims.check_state(target))
+            self._record_violations_at_step(step, self.claims.check_state(target))
             return False
         key = self._key(target)
         number = self._store.number(key)
@@ -173,10 +173,10 @@ class DepthFirstSearch(Search):
             if step.target not in checked:
                 checked.add(step.target)
                 self._looking_at = step.target
-                self._report_violations_at_step(step, self.claims.check_step(state, step.target))
+                self._record_violations_at_step(step, self.claims.check_step(state, step.target))
         self._looking_at = None
 
-    def _report_violations_at_step(
+    def _record_violations_at_step(
         self, step: Transition, broken: Sequence[ViolatedProperty]
     ) -> None:
         self.record_violations(

@@ -26,8 +26,8 @@ __all__ = [
     "FinishedByFasterEngine",
     "TakeoverResult",
     "estimate_steps_left",
-    "search_if_small",
-    "search_with_takeover",
+    "search_switching_to_faster_engine",
+    "search_within_budget",
 ]
 
 WORTH_STEPS = 60_000
@@ -106,7 +106,7 @@ class TakeoverResult(NamedTuple):
     refused: str | None
 
 
-def search_with_takeover(
+def search_switching_to_faster_engine(
     system: System,
     claims: PropertyChecker,
     other: Other,
@@ -125,7 +125,7 @@ def search_with_takeover(
 
     **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
-    search = _TakeoverSearch(system, claims, limits, keep_going=keep_going, report=report)
+    search = _EngineSwitchingSearch(system, claims, limits, keep_going=keep_going, report=report)
     search.other, search.expected_states, search.orbit = other, expected_states, orbit
     search.worth_steps = WORTH_STEPS * (1 if to_the_end else MAY_END)
     search.foresees = (
@@ -138,7 +138,7 @@ def search_with_takeover(
     return TakeoverResult(result, taken_over=False, refused=search.refused)
 
 
-def search_if_small(
+def search_within_budget(
     system: System,
     claims: PropertyChecker,
     limits: Limits,
@@ -175,7 +175,7 @@ class _BudgetedSearch(BreadthFirstSearch):
         super().report_progress()
 
 
-class _TakeoverSearch(BreadthFirstSearch):
+class _EngineSwitchingSearch(BreadthFirstSearch):
     other: Other
     worth_steps: int
     expected_states: int | None = None

@@ -19,7 +19,7 @@ from .system import System, Transition
 __all__ = [
     "Concern",
     "FairnessAssumption",
-    "FairnessStatus",
+    "LassoFairnessStatus",
     "fairness_assumptions",
     "fairness_conditions_taken_by",
     "fairness_of_lasso",
@@ -62,7 +62,7 @@ def fairness_conditions_taken_by(
 
 
 @dataclass(frozen=True, slots=True)
-class FairnessStatus:
+class LassoFairnessStatus:
     """How the cycle of a lasso treats one fairness condition.
 
     ``step`` is an example of a step that takes it. ``taken`` is the number of the first step of the
@@ -83,7 +83,7 @@ class FairnessStatus:
 
 def fairness_of_lasso(
     system: System, demands: Sequence[FairnessAssumption], path: Path, loop: int
-) -> list[FairnessStatus]:
+) -> list[LassoFairnessStatus]:
     """Return how a lasso treats each fairness condition that is enabled somewhere in its cycle.
 
     This is simple and slow: it computes the steps of each state again. The lasso is fair if every
@@ -107,7 +107,7 @@ def fairness_of_lasso(
                     taken.setdefault(concern, loop + place + 1)
         enabled.append(here)
     return [
-        FairnessStatus(
+        LassoFairnessStatus(
             concern,
             demands[concern[0]],
             step,

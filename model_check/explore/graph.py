@@ -49,7 +49,7 @@ class Graph:
         self.parent = array("i")
         self._set_indices: dict[Concerns, int] = {frozenset(): 0}
 
-    def intern_fairness_set(self, concerns: Concerns) -> int:
+    def intern_fairness_condition_set(self, concerns: Concerns) -> int:
         """Return the index of a set in ``sets``, and add the set if it is new."""
         index = self._set_indices.get(concerns)
         if index is None:
@@ -148,7 +148,7 @@ class _GraphBuilder:
         for concern in fairness_conditions_taken_by(self.demands, step):
             number = self._concerns.setdefault(concern, len(self._concerns))
             numbers.add(number)
-        return self.graph.intern_fairness_set(frozenset(numbers))
+        return self.graph.intern_fairness_condition_set(frozenset(numbers))
 
     def _union_of_fairness_labels(self, a: int, b: int) -> int:
         if a == b or not a or not b:
@@ -156,7 +156,7 @@ class _GraphBuilder:
         place = self._unions.get((a, b))
         if place is None:
             sets = self.graph.sets
-            place = self._unions[a, b] = self.graph.intern_fairness_set(sets[a] | sets[b])
+            place = self._unions[a, b] = self.graph.intern_fairness_condition_set(sets[a] | sets[b])
         return place
 
     def finish(self) -> Graph:

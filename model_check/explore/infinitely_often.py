@@ -25,12 +25,12 @@ from .ltl_tableau import (
     negate_formula,
 )
 
-__all__ = ["TRUE", "Recurrence", "evaluate_proposition", "split_recurrences"]
+__all__ = ["TRUE", "InfinitelyOftenCondition", "evaluate_proposition", "split_off_infinitely_often"]
 
 TRUE = Conjunction(())
 
 
-class Recurrence(NamedTuple):
+class InfinitelyOftenCondition(NamedTuple):
     """``goal`` holds on infinitely many steps. With a ``trigger``, that is required only if the
     trigger holds in infinitely many states. Neither has a temporal operator."""
 
@@ -38,21 +38,23 @@ class Recurrence(NamedTuple):
     trigger: Ltl | None = None
 
 
-def split_recurrences(formulas: frozenset[Ltl]) -> tuple[frozenset[Ltl], list[Recurrence]]:
+def split_off_infinitely_often(
+    formulas: frozenset[Ltl],
+) -> tuple[frozenset[Ltl], list[InfinitelyOftenCondition]]:
     """Return the formulas that need an automaton, and the recurrences. Their conjunction is
     equivalent to that of the given formulas.
 
     >>> p, q = Atom(0, False), Atom(1, False)
-    >>> rest, found = split_recurrences(frozenset([Always(p), Always(Eventually(q))]))
+    >>> rest, found = split_off_infinitely_often(frozenset([Always(p), Always(Eventually(q))]))
     >>> rest == {Always(p)}, found == [Recurrence(q)]
     (True, True)
     """
-    found: list[Recurrence] = []
+    found: list[InfinitelyOftenCondition] = []
 
     def remove_recurrences(f: Ltl) -> Ltl:
         """A recurrence holds at one position if it holds at any, so it moves out of ``<>`` and
         ``[]``."""
-        if (recurrence := _match_recurrence(f)) is not None:
+        if (recurrence := _match_infinitely_often(f)) is not None:
             found.append(recurrence)
             return TRUE
         match f:
@@ -68,22 +70,24 @@ def split_recurrences(formulas: frozenset[Ltl]) -> tuple[frozenset[Ltl], list[Re
     return rest, [*dict.fromkeys(found)]
 
 
-def _match_recurrence(f: Ltl) -> Recurrence | None:
+def _match_infinitely_often(f: Ltl) -> InfinitelyOftenCondition | None:
     """Match a disjunction of any number of ``[]<>P`` and at most one ``<>[]Q``, where Q is a state
     predicate."""
     goals: list[Ltl] = []
     triggers: list[Ltl] = []
     for part in _list_disjuncts(f):
         match part:
-            case Always(Eventually(of)) if _is_proposition(of, of_step=True):
+            case Always(Eventually(of)) if _has_no_temporal_operator(of, of_step=True):
                 goals.append(of)
-            case Eventually(Always(of)) if _is_proposition(of, of_step=False):
+            case Eventually(Always(of)) if _has_no_temporal_operator(of, of_step=False):
                 triggers.append(negate_formula(of))
             case _:
                 return None
     if not goals or len(triggers) > 1:
         return None
-    return Recurrence(goals[0] if len(goals) == 1 else Disjunction(tuple(goals)), *triggers)
+    return InfinitelyOftenCondition(
+        goals[0] if len(goals) == 1 else Disjunction(tuple(goals)), *triggers
+    )
 
 
 def _list_disjuncts(f: Ltl) -> Iterator[Ltl]:
@@ -94,10 +98,10 @@ def _list_disjuncts(f: Ltl) -> Iterator[Ltl]:
         yield f
 
 
-def _is_proposition(f: Ltl, *, of_step: bool) -> bool:
+def _has_no_temporal_operator(f: Ltl, *, of_step: bool) -> bool:
     """Whether a formula has no temporal operator and, unless ``of_step``, no action."""
     if isinstance(f, Conjunction | Disjunction):
-        return all(_is_proposition(part, of_step=of_step) for part in f.parts)
+        return all(_has_no_temporal_operator(part, of_step=of_step) for part in f.parts)
     return isinstance(f, Atom) and (of_step or not f.of_step)
 
 

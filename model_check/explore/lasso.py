@@ -44,8 +44,8 @@ def find_lasso(
     """Return a fair behaviour that stays among the states marked ``inside`` from some state of
     ``sources`` on, and passes ``goal`` infinitely often if that is given. None if there is none."""
     hunt = _LassoSearch(graph, inside, goal)
-    hunt.search_from(sources)
-    found = [*hunt.stuttering_lassos(), *hunt.cyclic_lassos()]
+    hunt.compute_shortest_paths_from(sources)
+    found = [*hunt.lassos_ending_in_stuttering(), *hunt.cyclic_lassos()]
     return min(found, key=lambda lasso: (lasso.length, len(lasso.cycle)), default=None)
 
 
@@ -58,7 +58,7 @@ class _LassoSearch:
         self.steps: dict[int, int] = {}  # from an initial state, by way of a source
         self.budget = STEPS
 
-    def search_from(self, sources: Iterable[int]) -> None:
+    def compute_shortest_paths_from(self, sources: Iterable[int]) -> None:
         """Search breadth first among the states inside, starting each source at its own depth."""
         graph = self.graph
         waiting: dict[int, list[int]] = {}
@@ -93,7 +93,7 @@ class _LassoSearch:
             at = self.before[at]
         return (*self.graph.path_to(source)[:-1], *path[::-1])
 
-    def stuttering_lassos(self) -> Iterator[Lasso]:
+    def lassos_ending_in_stuttering(self) -> Iterator[Lasso]:
         """Yield the nearest state in which a behaviour may stop, if there is one."""
         for v in self.before:  # nearest first
             if not self.graph.enabled[v] and (self.goal is None or self.goal[v]):

@@ -186,7 +186,7 @@ class _LivenessChecker:
         self._premise_seen = False
         for obligation in self.properties.obligations(name):
             self._premise_seen |= not obligation.may_be_vacuous
-            for states in self.candidate_states(name, obligation, sift):
+            for states in self.state_sets_to_search(name, obligation, sift):
                 if states is not self._candidates:  # native code decodes a state at each access
                     self._candidates, self.states, self._graph = states, list(states), None
                 lasso = self.find_violation(obligation)
@@ -198,7 +198,7 @@ class _LivenessChecker:
             self.vacuous.append(name)
         return None
 
-    def candidate_states(
+    def state_sets_to_search(
         self, name: str, obligation: LivenessObligation, sift: NativeLivenessCheck | None
     ) -> Iterator[Sequence[State]]:
         """Yield the sets of states to search for a violation, until the caller finds one."""

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from .graph import NOT_YET, Concerns, Graph
-from .infinitely_often import evaluate_proposition, split_recurrences
+from .infinitely_often import evaluate_proposition, split_off_infinitely_often
 from .lasso import Lasso, find_lasso
 from .ltl_tableau import Atom, AutomatonTransition, Ltl, automaton_transitions
 
@@ -57,7 +57,7 @@ class _ProductBuilder:
 
     def __init__(self, graph: Graph, start: frozenset[Ltl], evaluate: AtomValue) -> None:
         self.graph, self.evaluate = graph, evaluate
-        start, recurrences = split_recurrences(start)
+        start, recurrences = split_off_infinitely_often(start)
         self.nodes: list[Node] = [(v, start) for v in graph.initial]
         self.numbers = {node: n for n, node in enumerate(self.nodes)}
         self.product = Graph(self.nodes)
@@ -105,15 +105,19 @@ class _ProductBuilder:
                     target = self.intern_node((w, move.after), number)
                     targets.setdefault(target, set()).update(taken, fulfilled, (self.must_move,))
         if self._recurrences and possible:
-            self.mark_recurrences(v, pending, targets)
-        product.enabled.append(product.intern_fairness_set(graph.sets[graph.enabled[v]] | pending))
+            self.mark_infinitely_often_conditions(v, pending, targets)
+        product.enabled.append(
+            product.intern_fairness_condition_set(graph.sets[graph.enabled[v]] | pending)
+        )
         product.targets.extend(targets)
         product.taken.extend(
-            product.intern_fairness_set(frozenset(taken)) for taken in targets.values()
+            product.intern_fairness_condition_set(frozenset(taken)) for taken in targets.values()
         )
         product.first.append(len(product.targets))
 
-    def mark_recurrences(self, v: int, pending: set[int], targets: dict[int, set[int]]) -> None:
+    def mark_infinitely_often_conditions(
+        self, v: int, pending: set[int], targets: dict[int, set[int]]
+    ) -> None:
         """Add the recurrences to the conditions that are enabled at a node of state ``v``, and to
         those that its edges take. A goal that stuttering there meets counts for all its edges."""
 
@@ -153,11 +157,11 @@ class _ProductBuilder:
         """Return the eventualities that can be postponed, and each move with those it fulfils."""
         if formulas not in self._moves:
             found = automaton_transitions(formulas)
-            every = self.number_eventualities(frozenset(f for m in found for f in m.postponed))
-            fulfilled = [(m, every - self.number_eventualities(m.postponed)) for m in found]
+            every = self.assign_eventuality_ids(frozenset(f for m in found for f in m.postponed))
+            fulfilled = [(m, every - self.assign_eventuality_ids(m.postponed)) for m in found]
             self._moves[formulas] = every, fulfilled
         return self._moves[formulas]
 
-    def number_eventualities(self, formulas: frozenset[Ltl]) -> Concerns:
+    def assign_eventuality_ids(self, formulas: frozenset[Ltl]) -> Concerns:
         known, first = self._eventualities, self.must_move + 1 + len(self._recurrences)
         return frozenset(known.setdefault(f, first + len(known)) for f in formulas)

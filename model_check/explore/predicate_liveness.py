@@ -13,7 +13,7 @@ from .system import LivenessInstance, State, System, SystemWithPredicateLiveness
 
 __all__ = ["PredicateLivenessProperties", "index_of_violating_state", "lasso_violates"]
 
-# Atoms are numbered by their position in the result of `evaluate_liveness`.
+# Atoms are numbered by their position in the result of `evaluate_premise_and_conclusion`.
 PREMISE, NOT_CONCLUSION = Atom(0, of_step=False), Atom(1, of_step=False, true=False)
 VIOLATIONS: dict[TemporalOperator, Ltl] = {
     TemporalOperator.EVENTUALLY: Always(NOT_CONCLUSION),
@@ -45,7 +45,7 @@ class PredicateLivenessProperties:
         self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
         assert isinstance(obligation.subject, LivenessInstance)
-        values = self._predicates.evaluate_liveness(obligation.subject, state)
+        values = self._predicates.evaluate_premise_and_conclusion(obligation.subject, state)
         return [bool(values[atom]) for atom in atoms]
 
     def build_graph(self, states: Sequence[State], poll: Callable[[], None]) -> Graph:
@@ -59,7 +59,7 @@ def lasso_violates(
 
     Its last step leads back to the state with the number ``loop``.
     """
-    truth = [system.evaluate_liveness(claim, state) for state in path.states()]
+    truth = [system.evaluate_premise_and_conclusion(claim, state) for state in path.states()]
     conclusions = [conclusion for _, conclusion in truth]
     for_ever = conclusions[loop:]
     match claim.form:
@@ -81,7 +81,7 @@ def index_of_violating_state(
     In that state a premise is true whose conclusion never follows, or a predicate is false that
     should stay true. None if no state stands out.
     """
-    truth = [system.evaluate_liveness(claim, state) for state in path.states()]
+    truth = [system.evaluate_premise_and_conclusion(claim, state) for state in path.states()]
     match claim.form:
         case TemporalOperator.LEADS_TO:
             later = (any(c for _, c in truth[min(i, loop) :]) for i in range(len(truth)))

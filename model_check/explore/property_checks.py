@@ -98,16 +98,16 @@ class PropertyChecker:
         )
 
     @property
-    def unreached(self) -> tuple[str, ...]:
+    def unsatisfied_reachability_properties(self) -> tuple[str, ...]:
         """The ``@reachable`` properties that no state has satisfied yet."""
         return tuple(self._unreached)
 
     @property
-    def vacuous(self) -> tuple[str, ...]:
+    def invariants_with_unmet_premise(self) -> tuple[str, ...]:
         """The invariants whose premise no state has satisfied yet."""
         return tuple(self._vacuous)
 
-    def note_violations(self, broken: Iterable[ViolatedProperty]) -> None:
+    def mark_violations_reported(self, broken: Iterable[ViolatedProperty]) -> None:
         """Record that the search has reported these violations."""
         if self._skip_violated:
             self._skipped.update(broken)
@@ -137,27 +137,31 @@ class PropertyChecker:
             if found := self._system.broken_invariants(state, names):
                 broken = [ViolatedProperty(PropertyKind.INVARIANT, n) for n in found]
         if self._unreached or self._vacuous:
-            self._record_witnesses(state)
+            self._record_reachability_and_premises(state)
         return broken
 
-    def _record_witnesses(self, state: State) -> None:
+    def _record_reachability_and_premises(self, state: State) -> None:
         if self._reachability and self._unreached:
-            for name in self._reachability.satisfied_reachables(state, tuple(self._unreached)):
+            for name in self._reachability.satisfied_reachability_properties(
+                state, tuple(self._unreached)
+            ):
                 self._unreached.remove(name)
                 self.reachable_states.append(state)
         if self._premises and self._vacuous:
-            for name in self._premises.premise_true(state, tuple(self._vacuous)):
+            for name in self._premises.invariants_with_true_premise(state, tuple(self._vacuous)):
                 self._vacuous.remove(name)
 
     def confirm_batch_satisfies_invariants(self, states: Collection[State]) -> bool:
         """Whether the system can confirm in one call that all these new states satisfy the
         constraint and the invariants. If so, they count as checked."""
-        if self._batches is None or not self._batches.all_hold(states, self.invariants):
+        if self._batches is None or not self._batches.all_states_satisfy_invariants(
+            states, self.invariants
+        ):
             return False
         for state in states:
             if not (self._unreached or self._vacuous):
                 break
-            self._record_witnesses(state)
+            self._record_reachability_and_premises(state)
         return True
 
     def check_step(self, source: State, target: State) -> list[ViolatedProperty]:

@@ -104,7 +104,7 @@ class RandomWalkSearch(Search):
         """Check an initial state, and return whether it satisfies the constraint."""
         self._start, self._taken = state, []
         if self._reevaluates or state not in self._seen:
-            self._record_state(state)
+            self._count_state_and_check_constraint(state)
         self._report_violations(
             self.claims.check_initial_state(state)
         )  # also if a step has led there before
@@ -174,12 +174,12 @@ class RandomWalkSearch(Search):
             return False
         is_new = target not in self._seen
         if is_new or self._reevaluates:
-            if self._record_state(target) and is_new:
+            if self._count_state_and_check_constraint(target) and is_new:
                 self.result.actions[step.action].discovered += 1
             self._report_violations(self.claims.check_state(target))
         return self._seen[target]
 
-    def _record_state(self, state: State) -> bool:
+    def _count_state_and_check_constraint(self, state: State) -> bool:
         is_new = state not in self._seen
         within = self._seen[state] = self.system.within(state)
         if not is_new:

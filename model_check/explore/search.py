@@ -18,12 +18,12 @@ from .system import LivenessInstance, State, System, Transition
 
 __all__ = [
     "ActionCount",
-    "CycleCandidates",
     "Exploration",
     "Finding",
     "LimitReached",
     "Limits",
     "NativeLivenessCheck",
+    "NativeLivenessResult",
     "Path",
     "Report",
     "RuntimeErrorFound",
@@ -220,7 +220,7 @@ class Exploration:
         return self.stopped is None and not self.halted
 
 
-class CycleCandidates(NamedTuple):
+class NativeLivenessResult(NamedTuple):
     """What native code found out about one liveness obligation.
 
     ``spoken`` is whether its premise is ever true. ``states`` contain a violating behaviour or a
@@ -233,7 +233,7 @@ class CycleCandidates(NamedTuple):
     otherwise: Sequence[State] | None = None
 
 
-NativeLivenessCheck = Callable[[Any, Callable[[], None]], CycleCandidates]
+NativeLivenessCheck = Callable[[Any, Callable[[], None]], NativeLivenessResult]
 """A liveness check in native code. It takes the ``subject`` of a
 :class:`.liveness.LivenessObligation`, and a function to call periodically, which may raise."""
 
@@ -320,8 +320,8 @@ class Search(ABC):
         except SpecError as error:
             raise RuntimeErrorFound(error, self.current_path()) from error
         self.finish()
-        result.unreached = self.claims.unreached
-        result.vacuous = self.claims.vacuous
+        result.unreached = self.claims.unsatisfied_reachability_properties
+        result.vacuous = self.claims.invariants_with_unmet_premise
         result.reachable_states = self.claims.reachable_states
         if result.complete:
             result.findings += [
@@ -376,7 +376,7 @@ class Search(ABC):
         if not new:
             return
         self._broken.update(new)
-        self.claims.note_violations(new)
+        self.claims.mark_violations_reported(new)
         made = path()
         self.result.findings += [Finding(claim.kind, claim.name, made) for claim in new]
         if not self.keep_going:

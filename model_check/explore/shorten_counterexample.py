@@ -66,7 +66,7 @@ class _CounterexampleShortener:
     def shorten(self, path: Path) -> Path:
         while True:
             length = len(path.steps)
-            path = self.take_shortcuts(self.remove_loops(path))
+            path = self.skip_to_later_successor_states(self.remove_loops(path))
             path = self.drop_unneeded_steps(path)
             if len(path.steps) >= length or self.is_out_of_time():
                 return path
@@ -97,7 +97,7 @@ class _CounterexampleShortener:
                 del kept[place:]
         return Path(path.initial, (*kept, *path.steps[end:]))
 
-    def take_shortcuts(self, path: Path) -> Path:
+    def skip_to_later_successor_states(self, path: Path) -> Path:
         """Go from each state straight to the last later state that is one step away."""
         end = self.count_replaceable_steps(path)
         states = path.states()[: end + 1]

@@ -45,7 +45,7 @@ State = Hashable
 
 
 class Transition(NamedTuple):
-    """One step: its action, its arguments (opaque, see ``show_arguments``) and its target state."""
+    """One step: its action, its arguments (opaque, see ``arguments_by_name``) and its target."""
 
     action: str
     arguments: tuple[Any, ...]
@@ -136,7 +136,7 @@ class System(Protocol):
         """Return the value of each variable, as objects of the model's language."""
         ...
 
-    def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
+    def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
         """Return the arguments of a step by parameter name, as objects of the model's language."""
         ...
 
@@ -162,7 +162,9 @@ class SystemWithReachability(Protocol):
 
     reachables: tuple[str, ...]
 
-    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachability_properties(
+        self, state: State, names: Iterable[str]
+    ) -> Sequence[str]:
         """Return those of the named ``@reachable`` properties that are true in ``state``."""
         ...
 
@@ -194,7 +196,7 @@ class SystemWithPremises(Protocol):
         """Return the invariants that have a premise: ``all(... if premise)``, ``implies(...)``."""
         ...
 
-    def premise_true(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:
         """Return those of the named invariants of which a premise is true in ``state``."""
         ...
 
@@ -214,11 +216,13 @@ class SystemWithPredicateLiveness(System, SystemWithLiveness, Protocol):
         """Return a liveness property once for each choice of its parameters."""
         ...
 
-    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
+    def evaluate_premise_and_conclusion(
+        self, claim: LivenessInstance, state: State
+    ) -> tuple[bool, bool]:
         """Evaluate the premise and the conclusion in ``state``. A missing premise is True."""
         ...
 
-    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
+    def liveness_arguments_by_name(self, claim: LivenessInstance) -> Mapping[str, Any]:
         """Return the arguments of a liveness property by parameter name, as Python objects."""
         ...
 
@@ -263,7 +267,9 @@ class SystemWithFastSuccessors(Protocol):
 class SystemWithBatchInvariants(Protocol):
     """A system that checks many states faster together than one by one."""
 
-    def all_hold(self, states: Collection[State], invariants: Iterable[str]) -> bool:
+    def all_states_satisfy_invariants(
+        self, states: Collection[State], invariants: Iterable[str]
+    ) -> bool:
         """Whether all the states are known to satisfy the constraints and the invariants."""
         ...
 
@@ -289,7 +295,7 @@ class Notation(Protocol):
         """Return an action applied to its arguments."""
         ...
 
-    def initial_lines(self, state: Mapping[str, Any]) -> list[str]:
+    def format_whole_state(self, state: Mapping[str, Any]) -> list[str]:
         """Return a whole state, one line for each variable."""
         ...
 
@@ -304,11 +310,11 @@ class SystemWithCustomNotation(Protocol):
 
     notation: Notation
 
-    def place_of(self, transition: Transition) -> Span | None:
+    def action_source_span(self, transition: Transition) -> Span | None:
         """Return where the action of a step is defined, if that is known."""
         ...
 
-    def show_aliases(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
+    def aliased_state_values(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
         """Return what to print in place of each state of a path; None to print the variables."""
         ...
 
@@ -323,6 +329,8 @@ class PythonSystem(
 ):
     """The abilities that every engine for a specification in Python has."""
 
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
+    def guard_statistics_of_action(
+        self, action: str, states: Iterable[State]
+    ) -> Sequence[GuardStatistics]:
         """Count each ``require`` of an action that was never enabled, over the given states."""
         ...

@@ -55,7 +55,10 @@ def _find_growing_fields(
     lengths: dict[str, int] = {}
     for field in shown[0]:
         for found, number in ((ints, True), (lengths, False)):
-            sizes = [max(_magnitudes_in(state[field], number), default=0) for state in shown]
+            sizes = [
+                max(_integer_magnitudes_or_lengths(state[field], number), default=0)
+                for state in shown
+            ]
             if max(sizes) >= LEAST and _keeps_rising(sizes):
                 found[field] = max(sizes)
                 break
@@ -88,7 +91,7 @@ def _keeps_rising(sizes: Sequence[int]) -> bool:
     return all(low < high for low, high in pairwise(tops))
 
 
-def _magnitudes_in(value: Any, number: bool) -> Iterator[int]:
+def _integer_magnitudes_or_lengths(value: Any, number: bool) -> Iterator[int]:
     """Yield the absolute values of the integers in a value, or the lengths of its sequences."""
     match value:
         case bool() | None | Sort():
@@ -98,19 +101,19 @@ def _magnitudes_in(value: Any, number: bool) -> Iterator[int]:
                 yield abs(value)
         case Map():
             for entry in value.items():
-                yield from _magnitudes_in(entry[1], number)
+                yield from _integer_magnitudes_or_lengths(entry[1], number)
         case tuple():
             if not number:
                 yield len(value)
             for inside in value:
-                yield from _magnitudes_in(inside, number)
+                yield from _integer_magnitudes_or_lengths(inside, number)
         case Set() | Bag() | frozenset():
             for inside in value:
-                yield from _magnitudes_in(inside, number)
+                yield from _integer_magnitudes_or_lengths(inside, number)
         case Network():
             return  # what is sent was in another field before
         case _ if is_dataclass(value):
             for part in fields(value):
-                yield from _magnitudes_in(getattr(value, part.name), number)
+                yield from _integer_magnitudes_or_lengths(getattr(value, part.name), number)
         case _:
             return  # a member of an enumeration

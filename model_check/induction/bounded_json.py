@@ -293,7 +293,9 @@ class _InstanceJsonEncoder:
 
     def counterexample_to_json(self, found: Counterexample) -> ViolationJson:
         assert found.behaviour is not None
-        way = self.encode_behaviour(found.behaviour, found.verdict_lines()[0], found.claim)
+        way = self.encode_behaviour(
+            found.behaviour, found.describe_violated_property_lines()[0], found.claim
+        )
         return violation_to_json(found, way)
 
     def encode_behaviour(

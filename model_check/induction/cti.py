@@ -16,7 +16,7 @@ from ...spec.lang.errors import InternalError, SpecError, Unsupported
 from ...spec.lang.execute import Snapshot
 from ..answers.ansi_colours import PLAIN, Colouriser
 from ..answers.counterexample import Behaviour, Step, ViolatedProperty
-from ..answers.state_diff import differences, initial_lines
+from ..answers.state_diff import differences, format_whole_state
 from ..answers.violation_explanation import describe_violated_property
 from ..backends.codec import State, Value
 from ..backends.plain_python import PlainPythonSystem
@@ -52,7 +52,7 @@ class Cti:
         steps = self.behaviour.steps
         start = "an initial state" if self.state is None else "a state with the invariant"
         lines = [f"  {paint('action', start)}"]
-        lines += [f"    {line}" for line in initial_lines(self.behaviour.initial)]
+        lines += [f"    {line}" for line in format_whole_state(self.behaviour.initial)]
         if steps:
             lines.append(f"  {paint('action', steps[0].call())}")
             changed = differences(self.behaviour.initial, steps[0].state)
@@ -261,7 +261,7 @@ class _CtiReplayer:
         for step in self.system.execution.steps_of(cell.action_name, state):
             if step.arguments == arguments:
                 taken = Transition(step.action, step.arguments, step.state)
-                called = self.system.show_arguments(taken)
+                called = self.system.arguments_by_name(taken)
                 shown = Step(step.action, called, self._display_state(step.state))
                 behaviour = Behaviour(self._display_state(state), (shown,))
                 return self._confirm_violation(found, behaviour, state, step.state)

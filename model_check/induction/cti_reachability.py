@@ -24,7 +24,7 @@ from dataclasses import replace
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import InternalError, Unsupported
 from ...spec.lang.model import Model
-from ..answers.counterexample import Behaviour, Counterexample, behaviour_of
+from ..answers.counterexample import Behaviour, Counterexample, behaviour_from_path
 from ..answers.replay import replay
 from ..answers.violation_explanation import describe_violated_property
 from ..backends.codec import State
@@ -165,7 +165,9 @@ class ReachabilityChecker:
                 try:
                     made.append(self._search_pruned(state, seen))
                 except RuntimeErrorFound as mistake:
-                    way = None if mistake.path is None else behaviour_of(system, mistake.path)
+                    way = (
+                        None if mistake.path is None else behaviour_from_path(system, mistake.path)
+                    )
                     raise RuntimeErrorReport(mistake.error, way) from mistake
         return ReachabilityReport(seen, tuple(made))
 
@@ -173,7 +175,7 @@ class ReachabilityChecker:
         self, system: Interpreter, mistake: RuntimeErrorFound, states: int
     ) -> ReachabilityReport:
         """Build the report for a search that a run-time error ended."""
-        way = None if mistake.path is None else behaviour_of(system, mistake.path)
+        way = None if mistake.path is None else behaviour_from_path(system, mistake.path)
         seen = InstanceExploration(0, 0, False, None, {}, RuntimeErrorReport(mistake.error, way))
         return ReachabilityReport(seen, (Reachability(None, 0),) * states)
 
@@ -219,7 +221,7 @@ class ReachabilityChecker:
 
     def _build_counterexample(self, system: Interpreter, finding: Finding) -> Counterexample:
         assert finding.path is not None
-        behaviour = behaviour_of(system, finding.path)
+        behaviour = behaviour_from_path(system, finding.path)
         universe = self.codec.universe
         claim = describe_violated_property(
             self.model, universe, finding.kind, finding.name, behaviour
@@ -303,7 +305,7 @@ class ReachabilityChecker:
     ) -> Reachability:
         """Replay a path to a state. **Errors** InternalError if plain Python does not follow it."""
         assert path is not None
-        behaviour = behaviour_of(system, path)
+        behaviour = behaviour_from_path(system, path)
         restarts = sum(step.action == "restart" for step in behaviour.steps)
         model = replace(self.model, restarts=max(self.model.restarts, restarts), properties=())
         there = self.codec.encode_state(system.decode(path.last)) == state

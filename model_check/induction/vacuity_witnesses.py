@@ -16,7 +16,7 @@ from typing import cast
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
-from ..answers.counterexample import Behaviour, behaviour_of
+from ..answers.counterexample import Behaviour, behaviour_from_path
 from ..backends.interpret import Interpreter
 from ..explore.reachable import ReachableStates
 from ..explore.search import Path
@@ -214,7 +214,10 @@ class _WitnessSearch:
             name
             for name in self.found.untriggered
             if (True, False)
-            not in (system.evaluate_liveness(x, state) for x in system.liveness_instances(name))
+            not in (
+                system.evaluate_premise_and_conclusion(x, state)
+                for x in system.liveness_instances(name)
+            )
         )
 
     def record_invariant_violation(self, path: Path) -> bool:
@@ -224,7 +227,7 @@ class _WitnessSearch:
         claims = tuple(name for name in false if name in self.claims)  # the others are candidates
         if claims and self.found.broken is None:
             self.found.broken = InvariantViolation(
-                claims, self.model, behaviour_of(self.system, path)
+                claims, self.model, behaviour_from_path(self.system, path)
             )
         return self.found.broken is not None
 

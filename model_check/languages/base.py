@@ -77,7 +77,7 @@ class LoadedModel(ABC, Generic[S]):
         return nullcontext()
 
     def false_assumption_verdict(self, name: str, doc: str) -> Verdict:
-        return AssumptionFalse(self.build_instance_evidence(), name, doc)
+        return AssumptionFalse(self.build_evidence_before_search(), name, doc)
 
     # ---------------------------------------------------------------------------------- search
     @abstractmethod
@@ -85,7 +85,7 @@ class LoadedModel(ABC, Generic[S]):
         """Check the safety properties in every reachable state, with the planned engine."""
 
     @abstractmethod
-    def check_behaviours(self, found: Exploration) -> Exploration:
+    def check_liveness_after_search(self, found: Exploration) -> Exploration:
         """Check liveness, and whatever else needs the complete search that ``found`` reports."""
 
     @abstractmethod
@@ -136,7 +136,7 @@ class LoadedModel(ABC, Generic[S]):
         """Return a finding with its behaviour and its explanation."""
 
     @abstractmethod
-    def build_instance_evidence(self) -> Evidence:
+    def build_evidence_before_search(self) -> Evidence:
         """Return the evidence that does not depend on a search: names, bounds and engine."""
 
     def build_search_evidence(self, found: Exploration) -> Evidence:
@@ -144,7 +144,7 @@ class LoadedModel(ABC, Generic[S]):
         walks = self.plan.walks
         replayable = walks is not None and found.halted and found.again
         return replace(
-            self.build_instance_evidence(),
+            self.build_evidence_before_search(),
             states=found.states,
             cross_checked=found.cross_checked,
             not_cross_checked=tuple(found.not_cross_checked),

@@ -14,7 +14,7 @@ from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.network import BagNetwork
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import class_span, span_of
-from ..answers.counterexample import Counterexample, behaviour_of
+from ..answers.counterexample import Counterexample, behaviour_from_path
 from ..answers.evidence import DeadAction, Evidence, software_versions
 from ..answers.instance_bounds import instance_bounds_of, liveness_property_names
 from ..answers.verdict import Verdict, Violation
@@ -26,7 +26,7 @@ from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..search_plan import Plan, refuse_fingerprints_for_liveness
 from ..system_loading import Engine, system_of, universe_of
 from .base import ABORTED
-from .python_search import SearchableProtocol
+from .python_search import ProtocolSearchStage
 
 if TYPE_CHECKING:
     from ...spec.lang.execute import Snapshot
@@ -48,7 +48,7 @@ LOOK_DEPTH = 20
 LAW_OF_QUORUMS = "Any two quorums have a node in common."
 
 
-class LoadedProtocol(SearchableProtocol):
+class LoadedProtocol(ProtocolSearchStage):
     """A model of a :class:`Protocol`. **Errors** SpecError, UsageError, Unsupported."""
 
     def __init__(self, model: Model, plan: Plan) -> None:
@@ -156,7 +156,9 @@ class LoadedProtocol(SearchableProtocol):
     def build_violation(self, finding: Finding) -> Violation:
         system = self.system
         behaviour = (
-            None if finding.path is None else behaviour_of(system, finding.path, finding.loop)
+            None
+            if finding.path is None
+            else behaviour_from_path(system, finding.path, finding.loop)
         )
         claim = describe_violated_property(
             self.model, self.universe, finding.kind, finding.name, behaviour
@@ -172,7 +174,7 @@ class LoadedProtocol(SearchableProtocol):
             claim = claim.with_abstract_states_as_reason(*images)
         return Violation(finding.kind, finding.name, Counterexample(claim, behaviour))
 
-    def build_instance_evidence(self) -> Evidence:
+    def build_evidence_before_search(self) -> Evidence:
         protocol, walks = self.model.protocol, self.plan.walks
         return Evidence(
             model=self.model.name,
@@ -180,13 +182,13 @@ class LoadedProtocol(SearchableProtocol):
             bounds=self._bounds,
             engine=self.engine,
             engine_note=self.engine_note,
-            search=self.search_name + self._describe_reduction(),
+            search=self.search_name + self._describe_symmetry_reduction(),
             permutations=self.permutations,
             seed=None if walks is None else walks.seed,
             versions=software_versions(),
         )
 
-    def _describe_reduction(self) -> str:
+    def _describe_symmetry_reduction(self) -> str:
         if self.permutations is None:
             return ""
         digits = int(math.log10(self.permutations))
@@ -208,7 +210,7 @@ class LoadedProtocol(SearchableProtocol):
                 *unreached_lines,
                 *self.warn_of_blocking_constraints(found),
                 *self._find_coverage_warnings(found),
-                *map(self._warn_of_impossible_fault, dead_faults),
+                *map(self._warn_of_fault_never_taken, dead_faults),
             ),
             cut_off=any(self.warn_of_blocking_constraints(found)),
             growing=self._find_unbounded_growth(found),
@@ -244,7 +246,7 @@ class LoadedProtocol(SearchableProtocol):
             found = replace(found, expanded=[system.encode(state) for state in states])
         return list(find_blind_spots(system, self.claims, found))
 
-    def _warn_of_impossible_fault(self, fault: DeadAction) -> UnusedCodeWarning:
+    def _warn_of_fault_never_taken(self, fault: DeadAction) -> UnusedCodeWarning:
         """Warn of a fault that the model allows and that never happens."""
         network, at = self.model.network, self.model.at("network")
         small = isinstance(network, BagNetwork) and network.capacity == 1
@@ -287,7 +289,7 @@ def _find_dead_actions(system: PythonSystem, found: Exploration) -> tuple[DeadAc
     most = STATES_FOR_GUARDS if found.complete else STATES_FOR_GUARDS_IN_HASTE
     states = _sample_evenly(found.expanded, most)
     return tuple(
-        DeadAction(name, len(states), tuple(system.explain_disabled(name, states)))
+        DeadAction(name, len(states), tuple(system.guard_statistics_of_action(name, states)))
         for name, count in found.actions.items()
         if not count.enabled_in
     )

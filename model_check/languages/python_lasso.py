@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from ...spec.lang.errors import InternalError
 from ...spec.lang.model import Model
-from ..answers.counterexample import ViolatedProperty, behaviour_of
+from ..answers.counterexample import ViolatedProperty, behaviour_from_path
 from ..answers.replay import replay
 from ..answers.value_formatting import render, render_call
-from ..explore.fairness import FairnessStatus, fairness_assumptions, fairness_of_lasso
+from ..explore.fairness import LassoFairnessStatus, fairness_assumptions, fairness_of_lasso
 from ..explore.predicate_liveness import index_of_violating_state
 from ..explore.search import Finding, Path
 from ..explore.system import LivenessInstance, PythonSystem, TemporalOperator
@@ -28,11 +28,11 @@ def explain_lasso(
     assert finding.path is not None
     assert finding.loop is not None
     assert finding.claim is not None
-    chosen = system.show_choice(finding.claim)
+    chosen = system.liveness_arguments_by_name(finding.claim)
     reasons = []
     if chosen:
         reasons.append("for " + ", ".join(f"{n} = {render(v)}" for n, v in chosen.items()))
-    reasons += _locate_violation(system, finding.claim, finding.path, finding.loop)
+    reasons += _describe_violating_state(system, finding.claim, finding.path, finding.loop)
     accounts = fairness_of_lasso(system, fairness_assumptions(model), finding.path, finding.loop)
     if not all(account.is_fair for account in accounts):
         raise InternalError(f"the behaviour that breaks {finding.name} is not fair")
@@ -42,7 +42,7 @@ def explain_lasso(
         reasons.append(f"and fair to {len(accounts) - MOST_REASONS} more")
     if finding.loop == len(finding.path.steps):
         calls = dict.fromkeys(
-            render_call(t.action, system.show_arguments(t).values())
+            render_call(t.action, system.arguments_by_name(t).values())
             for t in system.successors(finding.path.last)
             if t.target != finding.path.last
         )
@@ -58,7 +58,7 @@ def explain_lasso(
     return claim.with_reasons(*reasons)
 
 
-def _locate_violation(
+def _describe_violating_state(
     system: PythonSystem, claim: LivenessInstance, path: Path, loop: int
 ) -> list[str]:
     """Say in which state of the behaviour the violation shows."""
@@ -76,7 +76,7 @@ def _replay_in_python(model: Model, system: PythonSystem, finding: Finding) -> N
     """Replay a lasso in plain Python, including its fairness.
     **Errors** InternalError when Python disagrees."""
     assert finding.path is not None
-    taken = replay(model, behaviour_of(system, finding.path, finding.loop))
+    taken = replay(model, behaviour_from_path(system, finding.path, finding.loop))
     if not taken.is_valid or finding.name not in {b.name for b in taken.long_run}:
         raise InternalError(
             f"engines disagree: in plain Python the behaviour that breaks {finding.name} "
@@ -84,11 +84,11 @@ def _replay_in_python(model: Model, system: PythonSystem, finding: Finding) -> N
         )
 
 
-def _explain_fairness(model: Model, system: PythonSystem, account: FairnessStatus) -> str:
+def _explain_fairness(model: Model, system: PythonSystem, account: LassoFairnessStatus) -> str:
     """Say how a behaviour meets one fairness condition."""
     number, _ = account.concern
     assumed = tuple(model.fairness)[number]
-    arguments = system.show_arguments(account.step)
+    arguments = system.arguments_by_name(account.step)
     named = ", ".join(f"{name} = {render(arguments[name])}" for name in assumed.each)
     head = f"fair to {' or '.join(assumed.actions)}{' for ' * bool(named)}{named}"
     if account.taken is not None:

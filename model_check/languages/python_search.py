@@ -13,7 +13,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
 from ..answers.instance_bounds import liveness_property_names
 from ..explore.breadth_first import breadth_first
-from ..explore.engine_takeover import search_with_takeover
+from ..explore.engine_takeover import search_switching_to_faster_engine
 from ..explore.property_checks import PropertyChecker
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Limits, Report
@@ -25,7 +25,7 @@ from .base import LoadedModel
 if TYPE_CHECKING:
     from ..backends.symmetry import SymmetryGroup
 
-__all__ = ["SearchableProtocol", "search_natively", "uses_symmetry"]
+__all__ = ["ProtocolSearchStage", "search_natively", "uses_symmetry"]
 
 WORTH_SIFTING = 10_000
 """From this many transitions on, native code checks liveness too, if it did the search."""
@@ -34,7 +34,7 @@ MOST_EXCHANGED = 200
 """With more elements in a sort, AUTO uses no symmetry reduction: sorting them costs too much."""
 
 
-class SearchableProtocol(LoadedModel[PythonSystem]):
+class ProtocolSearchStage(LoadedModel[PythonSystem]):
     """The search stage of :class:`.python.LoadedProtocol`."""
 
     model: Model
@@ -44,11 +44,11 @@ class SearchableProtocol(LoadedModel[PythonSystem]):
     def search(self) -> Exploration:
         return _search_protocol(self)
 
-    def check_behaviours(self, found: Exploration) -> Exploration:
+    def check_liveness_after_search(self, found: Exploration) -> Exploration:
         return _check_liveness(self, found) if self.claims.liveness else found
 
 
-def _search_protocol(loaded: SearchableProtocol) -> Exploration:
+def _search_protocol(loaded: ProtocolSearchStage) -> Exploration:
     """Check the safety properties in every reachable state. **Errors** RuntimeErrorFound."""
     model, plan, system = loaded.model, loaded.plan, loaded.system
     symmetry = symmetry_of(system) if uses_symmetry(model, plan.engine, plan.order) else None
@@ -73,13 +73,13 @@ def _search_protocol(loaded: SearchableProtocol) -> Exploration:
 
 
 def _interpret_until_native_takes_over(
-    loaded: SearchableProtocol, symmetry: SymmetryGroup | None
+    loaded: ProtocolSearchStage, symmetry: SymmetryGroup | None
 ) -> Exploration:
     """Search with the interpreter until the engine native takes over."""
     expect, expected = loaded.model.expect, None
     if isinstance(expect, ExpectHolds):
         expected = expect.states if symmetry is None else expect.orbits or expect.states
-    outcome = search_with_takeover(
+    outcome = search_switching_to_faster_engine(
         loaded.system,
         loaded.claims,
         partial(_restart_natively, loaded, symmetry),
@@ -100,7 +100,7 @@ def _interpret_until_native_takes_over(
 
 
 def _restart_natively(
-    loaded: SearchableProtocol, symmetry: SymmetryGroup | None, limits: Limits
+    loaded: ProtocolSearchStage, symmetry: SymmetryGroup | None, limits: Limits
 ) -> Exploration:
     """Search again in native code. If no exact count is needed, symmetry reduction may be added."""
     model, plan = loaded.model, loaded.plan
@@ -137,7 +137,7 @@ def _restart_natively(
     return found
 
 
-def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Exploration:
+def _check_liveness(loaded: ProtocolSearchStage, found: Exploration) -> Exploration:
     """Check the liveness properties after a complete search. **Errors** RuntimeErrorFound."""
     from ..explore.fairness import fairness_assumptions  # noqa: PLC0415  # only for liveness
     from ..explore.liveness import check_liveness  # noqa: PLC0415  # likewise
@@ -161,7 +161,7 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
         else:
             return checked
     if found.sifter or plan.engine is Engine.NATIVE:
-        again = _interpret_all_states(loaded.system, found, plan.limits, report)
+        again = _repeat_search_in_interpreter(loaded.system, found, plan.limits, report)
         found.memory_bytes = max(found.memory_bytes, again.memory_bytes)
         if again.stopped is not None:  # liveness cannot be checked on a part of the graph
             return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
@@ -173,7 +173,7 @@ def _check_liveness(loaded: SearchableProtocol, found: Exploration) -> Explorati
 
 
 def _make_set_order_error_check(
-    loaded: SearchableProtocol,
+    loaded: ProtocolSearchStage,
 ) -> Callable[[Iterable[State]], None] | None:
     """Return what looks for an error that a liveness property raises in only some orders of a set;
     None if there can be none."""
@@ -186,7 +186,7 @@ def _make_set_order_error_check(
     return make_liveness_order_check(loaded.system, loaded.claims.liveness)
 
 
-def _interpret_all_states(
+def _repeat_search_in_interpreter(
     system: System, found: Exploration, limits: Limits, report: Report | None
 ) -> Exploration:
     """Repeat a native search with the interpreter, since native code returns only a sample of its

@@ -9,7 +9,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from ...spec.lang.errors import SpecError, Unsupported
-from ..answers.counterexample import Counterexample, behaviour_of
+from ..answers.counterexample import Counterexample, behaviour_from_path
 from ..answers.evidence import (
     CheckedProperty,
     DeadAction,
@@ -18,7 +18,7 @@ from ..answers.evidence import (
     software_versions,
 )
 from ..answers.verdict import Holds, Unknown, Verdict, Violation
-from ..explore.engine_takeover import search_if_small
+from ..explore.engine_takeover import search_within_budget
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Finding, LimitReached, Limits, Path, StopReason
@@ -49,7 +49,7 @@ from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
 from .tla_instance_bounds import bounds_of_module
 from .tla_violations import describe_violated_formula
-from .tla_warnings import warn_of_blocking_constraints, warn_of_configuration
+from .tla_warnings import warn_of_blocking_constraints, warn_of_unused_config
 
 __all__ = ["LoadedModule"]
 
@@ -121,10 +121,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
         may_compile = self.plan.engine is not Engine.INTERPRET
         try:
             with limit_time(self.limits.seconds):
-                confirm = self._confirm_natively if may_compile else None
+                confirm = self._native_confirms_assumption if may_compile else None
                 false = find_false_assumption(self.machine, confirm, prints=True)
         except DeadlineReached:
-            return Unknown(self.build_instance_evidence(), StopReason.TIME)
+            return Unknown(self.build_evidence_before_search(), StopReason.TIME)
         if false is not None:
             name, place = false
             return self.false_assumption_verdict(name, f"It is false of these constants ({place}).")
@@ -136,11 +136,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
         require_values_for_all_constants(self.machine)
         if has_behaviours:
             return None
-        evidence = self.build_instance_evidence()
+        evidence = self.build_evidence_before_search()
         remarks = replace(evidence.remarks, assumptions_only=True)
         return Holds(replace(evidence, complete=True, remarks=remarks))
 
-    def _confirm_natively(self, assumption: Assumption) -> bool:
+    def _native_confirms_assumption(self, assumption: Assumption) -> bool:
         from ..tla.native.entry_points import confirm_assumption_natively  # noqa: PLC0415  # loads the kernel
 
         return confirm_assumption_natively(self.machine, assumption, self.plan.resources)
@@ -222,7 +222,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             found.checkpoint = str(resources.checkpoint)
         self._rests_on_view = system.formulas.view_may_merge_states
         if self._rests_on_view and self.engine != EVALUATOR and found.complete:
-            found = found if found.findings else self._confirm_view_order(found)
+            found = found if found.findings else self._check_view_order_independence(found)
         self._after_search = dict(REGISTERS)
         self._exited = self._ordered is not None and self._ordered.exited
         if not (system.formulas.group and found.complete):
@@ -231,14 +231,14 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
         self.asymmetric_line = find_asymmetry(system.formulas)
         if self.asymmetric_line and self.settings.symmetry is not True:
-            if not resumes_second and self._confirm_symmetry_by_images(found):
+            if not resumes_second and self._confirm_symmetry_by_closure(found):
                 self._checked_images = True
                 return found
             discard_checkpoint(self.plan, found)
             return self._confirm_without_symmetry(found, replace(resources, resume=resumes_second))
         return found
 
-    def _confirm_view_order(self, found: Exploration) -> Exploration:
+    def _check_view_order_independence(self, found: Exploration) -> Exploration:
         """Of the states that a VIEW merges, only the first is explored, and native code has its
         own order. Make sure that TLC's order finds no violation either."""
         if not (hidden := self.system.formulas.rival_variables):
@@ -308,7 +308,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self._search_in_tlc_order(system, claims, limits)
         return self.search_interpreted(system, claims, limits)
 
-    def _confirm_symmetry_by_images(self, found: Exploration) -> bool:
+    def _confirm_symmetry_by_closure(self, found: Exploration) -> bool:
         """Try to do without a second search, unless that is short or liveness needs it anyway."""
         confirm, start_s = found.confirm_symmetry, time.monotonic()
         if not confirm or found.states < WORTH_IMAGES or found.findings or self.claims.liveness:
@@ -329,7 +329,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         result = replace(again if again.findings else found, checkpoint=again.checkpoint)
         result.stopped, result.stopped_by = again.stopped, again.stopped_by
         result.seconds = found.seconds + again.seconds
-        _keep_largest_validation(result, found, again)
+        _keep_largest_cross_check_sample(result, found, again)
         return result
 
     def _run_engine(
@@ -347,7 +347,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 if engine is Engine.NATIVE:
                     found = self._search_natively(system, claims, resources, limits)
                 elif engine is Engine.AUTO and self.plan.is_breadth_first:
-                    found = self._search_automatically(system, claims, resources, limits)
+                    found = self._search_with_auto_engine(system, claims, resources, limits)
                 else:
                     found = self._search_with_evaluator(system, claims, limits)
             except (DeadlineReached, LimitReached):  # while compiling, or while rebuilding a path
@@ -355,12 +355,12 @@ class LoadedModule(LoadedModel[TlaSystem]):
         found.seconds = max(found.seconds, time.monotonic() - start_s)
         return found
 
-    def _search_automatically(
+    def _search_with_auto_engine(
         self, system: TlaSystem, claims: PropertyChecker, resources: Resources, limits: Limits
     ) -> Exploration:
         if not (system.reevaluates or self.machine.x.impure):
             with suppress(BudgetExceeded), abort_if_slow():
-                small = search_if_small(
+                small = search_within_budget(
                     system,
                     claims.fresh_copy(),
                     limits,
@@ -428,7 +428,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         ):
             with self._stop_at_limits(found, self.plan.limits.seconds):  # the walks may use it up
                 found.findings += self._check_initial_predicates()
-                if self._are_postconditions_due(found):
+                if self._should_check_postconditions(found):
                     REGISTERS.update(started=self._start_s, traces=found.walks)
                     found.findings += check_postconditions_of_walks(self.system, self._witnesses)
                     self._lists_postconditions = True
@@ -457,13 +457,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
         """The evaluator is the reference, and a native search validates itself before it ends."""
 
     # ------------------------------------------------------------------------ after the search
-    def check_behaviours(self, found: Exploration) -> Exploration:
+    def check_liveness_after_search(self, found: Exploration) -> Exploration:
         with self._stop_at_limits(found, self.limits.seconds):
             found.findings += self._check_initial_predicates()
             if self.claims.liveness and (self.plan.keep_going or not found.findings):
                 found = self._check_liveness(found)
         is_stopped = found.stopped in (StopReason.TIME, StopReason.MEMORY)
-        if not is_stopped and self._are_postconditions_due(found):
+        if not is_stopped and self._should_check_postconditions(found):
             with self._stop_at_limits(found, self.limits.seconds):
                 found.findings += self._check_postconditions(found)
         return found
@@ -478,7 +478,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         except MemoryError:
             found.stopped = StopReason.MEMORY
 
-    def _are_postconditions_due(self, found: Exploration) -> bool:
+    def _should_check_postconditions(self, found: Exploration) -> bool:
         uses_counterexample = "CounterExample" in self.model.root.facts.used  # it is always empty
         return not found.findings or (self.plan.keep_going and not uses_counterexample)
 
@@ -518,7 +518,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             assert search is not None
             system, graph, queue_sizes = search.system, search.result, search.queue_sizes
         else:
-            system, graph = self._search_without_view(found) or self._search_whole_graph(found)
+            system, graph = self._search_without_view(found) or self._search_without_symmetry(found)
         self._restore_registers(self._after_assumptions)  # other counters have no value here
         if graph.stopped is not None:
             return replace(found, stopped=graph.stopped, stopped_by=graph.stopped_by)
@@ -534,7 +534,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             report=self.report,
             sift=graph.sifter and graph.sifter(graph, names),
         )
-        _keep_largest_validation(result, found, graph)
+        _keep_largest_cross_check_sample(result, found, graph)
         merged = system.formulas.view_may_merge_states and not watches_queue
         if system.formulas.view is not None:  # one state may have other steps at another level
             merged |= bool(
@@ -552,7 +552,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if self.system.reevaluates:
             return None
         reduced = found.states * (1 + len(self.system.formulas.group))
-        system, graph = self._search_for_graph(
+        system, graph = self._search_for_state_graph(
             found, view=False, most_states=_state_budget_without_view(reduced)
         )
         if graph.stopped is StopReason.STATES:
@@ -560,15 +560,15 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self._rests_on_view &= graph.states != found.states
         return system, graph
 
-    def _search_whole_graph(self, found: Exploration) -> tuple[TlaSystem, Exploration]:
+    def _search_without_symmetry(self, found: Exploration) -> tuple[TlaSystem, Exploration]:
         """Return a search without SYMMETRY: a cycle of orbits need not be a cycle of states."""
         if not self.system.formulas.group:
             return self.system, found
         if self.unreduced is not None:
             return self.unreduced
-        return self._search_for_graph(found, view=True, most_states=self.limits.states)
+        return self._search_for_state_graph(found, view=True, most_states=self.limits.states)
 
-    def _search_for_graph(
+    def _search_for_state_graph(
         self, found: Exploration, *, view: bool, most_states: int | None
     ) -> tuple[TlaSystem, Exploration]:
         system, engine = self._build_system(symmetry=False, view=view), self.engine
@@ -603,11 +603,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def build_violation(self, finding: Finding) -> Violation:
         claim = describe_violated_formula(self.model, finding, walks=self.plan.walks is not None)
         behaviour = (
-            None if finding.path is None else behaviour_of(self.system, finding.path, finding.loop)
+            None
+            if finding.path is None
+            else behaviour_from_path(self.system, finding.path, finding.loop)
         )
         return Violation(finding.kind, finding.name, Counterexample(claim, behaviour))
 
-    def build_instance_evidence(self) -> Evidence:
+    def build_evidence_before_search(self) -> Evidence:
         name, walks = self.model.root.module.name, self.plan.walks
         trusted = bool(self.asymmetric_line) and self.settings.symmetry is True
         unproved = {"SYMMETRY": trusted, "VIEW": self._rests_on_view}
@@ -628,7 +630,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             search=self.search_name,
             seed=None if walks is None else walks.seed,
             warnings=tuple(
-                warn_of_configuration(self.model, wants_symmetry=bool(self.settings.symmetry))
+                warn_of_unused_config(self.model, wants_symmetry=bool(self.settings.symmetry))
             ),
             versions=software_versions(),
             remarks=remarks,
@@ -691,7 +693,7 @@ def _resumes_search_without_symmetry(resources: Resources) -> bool:
     return read_header(resources.checkpoint).generator.get("symmetry") is False
 
 
-def _keep_largest_validation(result: Exploration, *searches: Exploration) -> None:
+def _keep_largest_cross_check_sample(result: Exploration, *searches: Exploration) -> None:
     """Of several searches of one model, report the largest validated sample."""
     result.cross_checked = max(each.cross_checked for each in searches)
     left_out = (name for each in searches for name in each.not_cross_checked)

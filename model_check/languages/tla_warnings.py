@@ -8,7 +8,7 @@ from ..explore.search import Exploration
 from ..explore.system import UnusedCodeWarning
 from ..tla.model import Model
 
-__all__ = ["warn_of_blocking_constraints", "warn_of_configuration"]
+__all__ = ["warn_of_blocking_constraints", "warn_of_unused_config"]
 
 NO_SYMMETRY = UnusedCodeWarning(
     "--symmetry has no effect, as the configuration has no SYMMETRY",
@@ -17,7 +17,7 @@ NO_SYMMETRY = UnusedCodeWarning(
 )
 
 
-def warn_of_configuration(model: Model, *, wants_symmetry: bool) -> Iterator[UnusedCodeWarning]:
+def warn_of_unused_config(model: Model, *, wants_symmetry: bool) -> Iterator[UnusedCodeWarning]:
     if wants_symmetry and not model.symmetry:
         yield NO_SYMMETRY
     if unused := ", ".join(model.unused):

@@ -133,9 +133,9 @@ class TlaProperties:
                         reached = [numbers.get(key(TlaState(target, state.level + 1)), v)]
                     for w in taken.keys() & reached:
                         taken[w].add(i)
-            graph.enabled.append(graph.intern_fairness_set(frozenset(enabled)))
+            graph.enabled.append(graph.intern_fairness_condition_set(frozenset(enabled)))
             graph.taken.extend(
-                graph.intern_fairness_set(frozenset(each)) for each in taken.values()
+                graph.intern_fairness_condition_set(frozenset(each)) for each in taken.values()
             )
 
 

@@ -23,7 +23,7 @@ class TlaNotation:
         shown = [show(argument) for argument in arguments]
         return f"{action}({', '.join(shown)})" if shown else action
 
-    def initial_lines(self, state: Mapping[str, Value]) -> list[str]:
+    def format_whole_state(self, state: Mapping[str, Value]) -> list[str]:
         return [f"{name} = {show(value)}" for name, value in state.items()]
 
     def differences(self, before: Mapping[str, Value], after: Mapping[str, Value]) -> list[str]:

@@ -22,7 +22,7 @@ __all__ = ["build_replay_module"]
 def build_replay_module(behaviour: Behaviour, model: Model, name: str) -> tuple[str, str]:
     """The module of this name, and its configuration."""
     root = model.root
-    states = behaviour.variable_values()
+    states = behaviour.unaliased_states()
     variables = list(states[0])
     known = {m.name for state in states for v in state.values() for m in model_values_in(v)}
     declared = sorted(known - set(root.constants))

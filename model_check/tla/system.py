@@ -434,19 +434,19 @@ class TlaSystem:
         """Return a behaviour as the operator Trace does."""
         return tuple(Function(self.show(state)) for state in states)
 
-    def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
+    def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
         arguments = transition.arguments
         if not isinstance(arguments, _StepArguments):
             return {}
         return dict(zip(arguments.label.parameters, arguments, strict=True))
 
-    def place_of(self, transition: Transition) -> Span | None:
+    def action_source_span(self, transition: Transition) -> Span | None:
         arguments = transition.arguments
         if not isinstance(arguments, _StepArguments) or arguments.label.at.file.startswith("<"):
             return None
         return arguments.label.at
 
-    def show_aliases(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
+    def aliased_state_values(self, states: Sequence[State]) -> Sequence[Mapping[str, Any]] | None:
         """Apply ALIAS to each state. Where it has no value, the variables are shown."""
         alias = evaluate_for_display(self.machine.compile_alias)
         if alias is None:

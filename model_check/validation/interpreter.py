@@ -179,9 +179,11 @@ class InterpreterValidator:
             self._require_agreement(name, reference.holds(name, fields), found, state)
         for choices in self._liveness:
             for choice in self.random.sample(choices, min(len(choices), CHOICES_PER_STATE)):
-                arguments = tuple(system.show_choice(choice).values())
+                arguments = tuple(system.liveness_arguments_by_name(choice).values())
                 expected = reference.liveness_premise_and_conclusion(choice.name, arguments, fields)
-                found = evaluate_or_error(partial(system.evaluate_liveness, choice, state))
+                found = evaluate_or_error(
+                    partial(system.evaluate_premise_and_conclusion, choice, state)
+                )
                 self._require_agreement(choice.name, expected, found, state)
 
     def compare_on_arbitrary_states(self, state: State, target: State) -> None:
@@ -207,7 +209,7 @@ class InterpreterValidator:
             return not self.system.broken_step_invariants(state, target, (name,))
         if name in self.claims.invariants:
             return not self.system.broken_invariants(state, (name,))
-        return bool(self.system.satisfied_reachables(state, (name,)))
+        return bool(self.system.satisfied_reachability_properties(state, (name,)))
 
     def _compare_terminal(self, state: State) -> None:
         values = (self.reference.holds(name, self.field_values(state)) for name in self._terminals)

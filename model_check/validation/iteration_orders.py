@@ -75,7 +75,7 @@ def make_liveness_order_check(
         try:
             for state in states:
                 for instance in instances:
-                    strict.evaluate_liveness(instance, state)
+                    strict.evaluate_premise_and_conclusion(instance, state)
         except InternalError:  # plain Python does not raise it in its own order
             system.raise_set_order_error()
             raise

@@ -178,9 +178,9 @@ class TlaItem(_SpecificationItem):
     def runtest(self) -> None:
         from .model_check.answers.ci_reports import SourceLocation  # noqa: PLC0415  # see above
         from .model_check.commands.options import Options  # noqa: PLC0415  # likewise
-        from .model_check.commands.report_entries import check_for_report  # noqa: PLC0415  # likewise
+        from .model_check.commands.report_entries import check_and_build_report_entry  # noqa: PLC0415  # likewise
 
-        entry = check_for_report(self.path, SourceLocation(str(self.path)), Options())
+        entry = check_and_build_report_entry(self.path, SourceLocation(str(self.path)), Options())
         if entry.code:
             raise CheckFailed(f"{entry.headline}\n\n{entry.text}")
         if entry.unearned:

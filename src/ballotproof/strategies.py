@@ -12,7 +12,7 @@ from typing import Any
 from hypothesis import assume
 from hypothesis import strategies as st
 
-from .model_check.answers.counterexample import Behaviour, Step, behaviour_of
+from .model_check.answers.counterexample import Behaviour, Step, behaviour_from_path
 from .model_check.explore.search import Path
 from .model_check.explore.system import Transition
 from .model_check.system_loading import Engine, system_of, universe_of
@@ -64,7 +64,7 @@ def behaviours(
 
     def call(step: Transition) -> str:
         """An order that is the same in each process, so that a failure comes again."""
-        return Step(step.action, system.show_arguments(step), {}).call()
+        return Step(step.action, system.arguments_by_name(step), {}).call()
 
     @st.composite
     def behaviour(draw: st.DrawFn) -> Behaviour:
@@ -72,7 +72,7 @@ def behaviours(
         while len(path.steps) < max_steps and (step := draw(step_from(path))) is not None:
             path = path.extended_by(step)
         assume(len(path.steps) >= min_steps)
-        return behaviour_of(system, path)
+        return behaviour_from_path(system, path)
 
     return behaviour()
 

@@ -145,7 +145,9 @@ class InGivenStates:
             assert [i for i, b in enumerate(broken) if not b] == list(circuit.numbers(held))
         for p in self.claims(PropertyKind.REACHABLE):
             held = evaluator.encode_property(value_of(p), guarded)
-            reached = [bool(self.system.satisfied_reachables(s, [p.name])) for s in states]
+            reached = [
+                bool(self.system.satisfied_reachability_properties(s, [p.name])) for s in states
+            ]
             assert [i for i, r in enumerate(reached) if r] == list(circuit.numbers(held))
         assert all(m == FALSE for m in evaluator.mistakes)
         self.compare_steps(

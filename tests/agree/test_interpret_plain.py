@@ -86,9 +86,9 @@ class Pair:
             mine, theirs = (getattr(x, question)(y) for x, y in self.both(state, snapshot))
             assert mine == theirs, f"{question} of {self.plain.show(snapshot)}"
         names = self.fast.reachables
-        assert self.fast.satisfied_reachables(state, names) == self.plain.satisfied_reachables(
-            snapshot, names
-        )
+        assert self.fast.satisfied_reachability_properties(
+            state, names
+        ) == self.plain.satisfied_reachability_properties(snapshot, names)
         for name in self.fast.refinements:
             assert dict(self.fast.abstract_state(name, state)) == dict(
                 self.plain.abstract_state(name, snapshot)
@@ -115,7 +115,7 @@ class Pair:
     def named(
         self, step: Transition, target: State, system: Interpreter | PlainPythonSystem
     ) -> tuple[object, ...]:
-        arguments = tuple(system.show_arguments(step).items())
+        arguments = tuple(system.arguments_by_name(step).items())
         return step.action, arguments, target
 
 

@@ -250,7 +250,7 @@ class _Checked:
         def ask() -> Steps:
             found: Steps = Counter()
             for t in engine.successors(self.encode(snapshot)):
-                arguments = tuple(engine.show_arguments(t).values())
+                arguments = tuple(engine.arguments_by_name(t).values())
                 found[t.action, arguments, self.decode(t.target)] += 1
                 # Decoding calls the constructors of records, which could hide a difference.
                 same("a target, decoded and encoded", t.target, self.encode(self.decode(t.target)))
@@ -309,7 +309,9 @@ class _Checked:
         reached = sorted(x for x, truth in truths["reachable"].items() if truth)
         names = engine.reachables
         check(
-            "reachable", lambda: sorted(engine.satisfied_reachables(state, names)), lambda: reached
+            "reachable",
+            lambda: sorted(engine.satisfied_reachability_properties(state, names)),
+            lambda: reached,
         )
         check(
             "constraint", lambda: engine.within(state), lambda: all(truths["constraint"].values())

@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 
 from ballotproof import check
 from ballotproof.examples.lease import Client, Lease
-from ballotproof.model_check.answers.counterexample_drawing import wrap_in_page
+from ballotproof.model_check.answers.counterexample_drawing import wrap_in_html_page
 from ballotproof.model_check.answers.player import HERE, Explorer, player_script, player_style
 from ballotproof.model_check.commands.explore import create_server, render_page
 from ballotproof.model_check.frontend.discover import find_models
@@ -74,7 +74,9 @@ def test_a_saved_run_moves_by_button_key_and_swipe(tab, tmp_path):
 
 def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
     file = tmp_path / "notebook.html"
-    file.write_text(wrap_in_page("cells", check(Lease, {Client: 2})._repr_html_() * 2), "utf-8")
+    file.write_text(
+        wrap_in_html_page("cells", check(Lease, {Client: 2})._repr_html_() * 2), "utf-8"
+    )
     tab.goto(file.as_uri())
     press(tab.locator("ballotproof-run").last, "next ▶")
     shows(tab, ["initial state", "grant(c1)"])
@@ -83,7 +85,7 @@ def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
 
 # ----------------------------------------------------------------------------------- explorer
 def test_the_explorer_crashes_heals_and_breaks_the_invariant(tab, tmp_path):
-    world = explorer_of("examples.seat/two-offices-and-a-key").full_page_data(500)
+    world = explorer_of("examples.seat/two-offices-and-a-key").page_data_with_all_states(500)
     markup = "</script><img src=x>"
     world["rules"]["sell"]["text"] = markup
     (tmp_path / "seat.html").write_text(render_page(world), encoding="utf-8")
@@ -203,7 +205,7 @@ def test_the_largest_lemma_graph_fits_and_opens_large(tab, tmp_path, monkeypatch
     css = (DOCS / "_static" / "ballotproof.css").read_text(encoding="utf-8")
     file = tmp_path / "proof.html"
     file.write_text(
-        wrap_in_page("proof", f"<style>{css}</style>{in_a_frame(drawing, 'x')}"), "utf-8"
+        wrap_in_html_page("proof", f"<style>{css}</style>{in_a_frame(drawing, 'x')}"), "utf-8"
     )
     tab.goto(file.as_uri())
     assert not too_wide(tab)

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof import check
-from ballotproof.model_check.answers.verdict import verdict_word
+from ballotproof.model_check.answers.verdict import verdict_json_keyword
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
@@ -57,7 +57,7 @@ def test_every_tie_of_a_maximum_over_a_set_is_a_step() -> None:
         assert compare(small, lambda *_: system, spec=system.read, states=60).states == 60
         states = explored(system, 20)
         steps = [x for state in states for x in system.successors(state) if x.action == "lead"]
-        chosen = {str(system.show_arguments(x)["best"].node) for x in steps}
+        chosen = {str(system.arguments_by_name(x)["best"].node) for x in steps}
         assert chosen == {"n1", "n2"}
         formulas.compare(states[-3:])
 
@@ -65,7 +65,7 @@ def test_every_tie_of_a_maximum_over_a_set_is_a_step() -> None:
 @pytest.mark.slow
 def test_sequence_paxos_is_violated_without_its_fix_and_holds_with_it() -> None:
     with loaded(SEQUENCE_PAXOS) as (broken, fixed):
-        assert [verdict_word(check(model).verdict) for model in (broken, fixed)] == [
+        assert [verdict_json_keyword(check(model).verdict) for model in (broken, fixed)] == [
             "violated",
             "holds",
         ]

@@ -103,17 +103,21 @@ class Graph:
             if (only is None or name in only) and (state, target) in steps
         ]
 
-    def satisfied_reachables(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def satisfied_reachability_properties(
+        self, state: State, names: Iterable[str]
+    ) -> Sequence[str]:
         return [name for name in names if state in self._true_in[name]]
 
     def liveness_instances(self, name: str) -> Sequence[LivenessInstance]:
         return [LivenessInstance(name, self._long_run[name][0])]
 
-    def evaluate_liveness(self, claim: LivenessInstance, state: State) -> tuple[bool, bool]:
+    def evaluate_premise_and_conclusion(
+        self, claim: LivenessInstance, state: State
+    ) -> tuple[bool, bool]:
         _, premise, conclusion = self._long_run[claim.name]
         return state in premise, state in conclusion
 
-    def show_choice(self, claim: LivenessInstance) -> Mapping[str, Any]:
+    def liveness_arguments_by_name(self, claim: LivenessInstance) -> Mapping[str, Any]:
         return {}
 
     def broken_initial_refinements(self, state: State) -> Sequence[str]:
@@ -125,19 +129,21 @@ class Graph:
     def premises(self) -> Sequence[str]:
         return list(self._said_in)
 
-    def premise_true(self, state: State, names: Iterable[str]) -> Sequence[str]:
+    def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:
         return [name for name in names if state in self._said_in[name]]
 
     def show(self, state: State) -> Mapping[str, Any]:
         return {"at": state}
 
-    def show_arguments(self, transition: Transition) -> Mapping[str, Any]:
+    def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
         return {}
 
     def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
         return {"there": state}
 
-    def explain_disabled(self, action: str, states: Iterable[State]) -> Sequence[GuardStatistics]:
+    def guard_statistics_of_action(
+        self, action: str, states: Iterable[State]
+    ) -> Sequence[GuardStatistics]:
         return []
 
 

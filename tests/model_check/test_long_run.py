@@ -74,12 +74,14 @@ def test_the_interpreter_judges_every_state_as_python_does() -> None:
     assert len(states) == 8
     for name in fast.liveness:
         ours, theirs = fast.liveness_instances(name), plain.liveness_instances(name)
-        assert list(map(fast.show_choice, ours)) == list(map(plain.show_choice, theirs))
+        assert list(map(fast.liveness_arguments_by_name, ours)) == list(
+            map(plain.liveness_arguments_by_name, theirs)
+        )
         for a, b in zip(ours, theirs, strict=True):
             for state in states:
-                assert fast.evaluate_liveness(a, fast.encode(state)) == plain.evaluate_liveness(
-                    b, state
-                )  # type: ignore[attr-defined]  # the interpreter translates states
+                assert fast.evaluate_premise_and_conclusion(
+                    a, fast.encode(state)
+                ) == plain.evaluate_premise_and_conclusion(b, state)  # type: ignore[attr-defined]  # the interpreter translates states
 
 
 # ------------------------------------------------------------------------------ the verdicts

@@ -23,7 +23,7 @@ class ImportMutant(NamedTuple):
 
 
 BUFFER = "---- MODULE Buffer ----\nEXTENDS Naturals\nCONSTANT Size\nSlot == 1..Size\n====\n"
-DEFINED_SORT = ExpressionTranslator, "restrict_defined_sort"
+DEFINED_SORT = ExpressionTranslator, "record_sort_assumptions"
 APPLICATION = ExpressionTranslator, "translate_application"
 
 IMPORT_MUTANTS = {
@@ -92,7 +92,7 @@ Next == ok' = [ok EXCEPT ![Boss] = TRUE]
 Inv == ok[Boss]""",
     ),
     "a case of Init chooses from an empty set": ImportMutant(
-        (ActionTranslator, "restrict_shared_choice", "not is_needed and", "False and"),
+        (ActionTranslator, "record_init_choice_assumption", "not is_needed and", "False and"),
         "N = 8",
         r"""CONSTANT N  VARIABLE x
 Init == x = 5 \/ x \in 1..N-4
@@ -110,7 +110,7 @@ Next == \/ x < N /\ x' = x + 1 /\ y' = y - 1
 Inv == x + y = 0""",
     ),
     "two constant CHOOSEs are one": ImportMutant(
-        (BaseTranslator, "record_fixed_value", "is_first and sort", "sort"),
+        (BaseTranslator, "record_constant_folding", "is_first and sort", "sort"),
         "Node = {a, b, c} Boss = a K = 1",
         r"""CONSTANTS Node, Boss, K  VARIABLE x
 Init == x = CHOOSE n \in Node : K > 5 => n # Boss
@@ -127,7 +127,7 @@ Next == UNCHANGED x
 Inv == x = Boss /\ x \in S""",
     ),
     "an ill-typed expression is dropped": ImportMutant(
-        (BaseTranslator, "declare_ill_typed", "if not self.is_ill_typed or", "if True or"),
+        (BaseTranslator, "record_ill_typed_operand", "if not self.is_ill_typed or", "if True or"),
         "N = 3",
         r"""CONSTANT N  VARIABLE r
 Init == r = [n |-> 0, ok |-> TRUE]

@@ -38,17 +38,22 @@ from ..model_check.tla.test_import_validation import write
 from .rewriting import rewritten
 
 ORIGIN = TranslationContext, "declare_constant", " from {origin or name}", ""
-OTHER_CLASS = ValueBuilder, "dispatch_on_class", "if record is not classes[-1] or", "if True or"
-BOX = ValueBuilder, "dispatch_on_class", "if make_other is None or", "if True or"
-UNBOXED = TypeInference, "has_function_of_strings", 'form.of.box == "seq"', "False"
+OTHER_CLASS = (
+    ValueBuilder,
+    "dispatch_on_record_class",
+    "if record is not classes[-1] or",
+    "if True or",
+)
+BOX = ValueBuilder, "dispatch_on_record_class", "if make_other is None or", "if True or"
+UNBOXED = TypeInference, "may_be_record_as_pairs", 'form.of.box == "seq"', "False"
 NAMESAKE = (
     ExpressionTranslator,
-    "sort_for",
+    "sort_for_named_set",
     "if owner and (",
     "if e.name == sort.name or owner and (",
 )
-CAST = BaseTranslator, "record_cast", "self.risky.append(", "("
-KIND = operators, "expect_kind", "operand = t.expect_family(operand, kind)", "return operand"
+CAST = BaseTranslator, "record_possibly_failing_cast", "self.risky.append(", "("
+KIND = operators, "expect_kind", "operand = t.cast_to_family(operand, kind)", "return operand"
 RECORDS_ONLY = (
     sets,
     "make_function_membership_test",
@@ -82,7 +87,7 @@ MUTANTS = {name: (NOT_PROVED[name], edits) for name, edits in EDITS.items()} | {
             constants=("Set = {c, d}", "A = {c, d}", "B = {c, d}")), [NAMESAKE]),
     "a set that becomes a sort has no value": (
         Case(r"\A t \in T : t = t", more="T == {1, <<2>>[IF Rare THEN 2 ELSE 1]}"),
-        [(ExpressionTranslator, "restrict_defined_sort", "self.narrowing.partial.add(", "(")]),
+        [(ExpressionTranslator, "record_sort_assumptions", "self.narrowing.partial.add(", "(")]),
     "None is a finite set": (Case("IsFiniteSet(x)", optional("{1}")), [KIND, CAST]),
     "the length of None": (Case("Len(x) > z", optional("<<1, 2>>")), [KIND, CAST]),
     "None is the test of equal branches": (
@@ -111,7 +116,9 @@ def mutated(name, folder):
 
 
 def uncovered(path):
-    return tla_import.import_proof(FoundModule("It", TlaModel(Path(path)))).import_not_cross_checked
+    return tla_import.import_module_as_inductive_proof(
+        FoundModule("It", TlaModel(Path(path)))
+    ).import_not_cross_checked
 
 
 @pytest.mark.slow

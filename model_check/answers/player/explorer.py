@@ -20,7 +20,7 @@ from ...explore.search import Path
 from ...explore.system import State
 from ...system_loading import load_with_properties
 from ...tla_model import AnyModel
-from ..counterexample import Behaviour, behaviour_of, notation_of
+from ..counterexample import Behaviour, behaviour_from_path, notation_of
 from ..sequence_chart import FAULTS, Event, SequenceChart
 from ..value_formatting import sort_values
 from .trace_data import (
@@ -109,7 +109,7 @@ class Explorer:
             for step in self.system.successors(state) if self.system.within(state) else ():
                 self.assign_state_number(step.target)
                 nodes, event = self.step_to_chart_event(
-                    behaviour_of(self.system, Path(state, (step,)))
+                    behaviour_from_path(self.system, Path(state, (step,)))
                 )
                 found |= dict.fromkeys(node for node in nodes if node is not None)
                 if event is not None and step.action not in FAULTS:
@@ -150,10 +150,12 @@ class Explorer:
         broken += self.claims.check_deadlock(state, len(steps)) if inside else []
         choices: list[EnabledStep] = []
         for step in filter_by_step_constraint(self.system, state, steps):
-            breaks = [self.build_violation(b) for b in self.claims.check_step(state, step.target)]
+            breaks = [
+                self.format_violated_property(b) for b in self.claims.check_step(state, step.target)
+            ]
             if step.target == state and not breaks:
                 continue  # it would only be in the way of the others
-            behaviour = behaviour_of(self.system, Path(state, (step,)))
+            behaviour = behaviour_from_path(self.system, Path(state, (step,)))
             (taken,) = behaviour.steps
             _, event = self.step_to_chart_event(behaviour)
             choices.append(
@@ -165,11 +167,11 @@ class Explorer:
             )
         return {
             **build_state_data(self.system.show(state), self.nodes, notation_of(self.system)),
-            "broken": [self.build_violation(b) for b in broken],
+            "broken": [self.format_violated_property(b) for b in broken],
             "choices": choices,
         }
 
-    def build_violation(self, broken: ViolatedProperty) -> str:
+    def format_violated_property(self, broken: ViolatedProperty) -> str:
         """Describe a violated property, quoting its docstring."""
         if broken.kind is PropertyKind.DEADLOCK:
             return "Nothing can happen any more."
@@ -182,7 +184,7 @@ class Explorer:
         _, labels = cast("TlaSystem", self.system).machine.successors()
         return {x.name: tla_action_source(x.at) for x in labels if not x.at.file.startswith("<")}
 
-    def full_page_data(self, most: int) -> ExplorerData | None:
+    def page_data_with_all_states(self, most: int) -> ExplorerData | None:
         """Return every state and step, or None if there are more than ``most`` states."""
         places: dict[int, ExploredState] = {}
         while len(places) < len(self.states) <= most:

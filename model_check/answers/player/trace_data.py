@@ -63,7 +63,7 @@ class StateData(TypedDict):
     """For each node, its entry in every map keyed by nodes; a sequence is a list of its items."""
 
 
-class FrameData(StepData, StateData):
+class StateWithIncomingStep(StepData, StateData):
     """A state, and the step that led to it; the initial state has an empty one."""
 
 
@@ -89,7 +89,7 @@ class ProtocolData(TypedDict):
 class TraceData(ProtocolData):
     """Everything that the player shows of one behaviour."""
 
-    moments: list[FrameData]
+    moments: list[StateWithIncomingStep]
     end: list[str]
     good: bool
     """Whether the behaviour ends in a desired state."""
@@ -110,7 +110,7 @@ def build_trace_data(
     steps += [
         (s.call(), s.action, e, s.state) for s, e in zip(behaviour.steps, events, strict=True)
     ]
-    moments: list[FrameData] = [
+    moments: list[StateWithIncomingStep] = [
         {
             **build_step_data(call, action, event, nodes),
             **build_state_data(state, nodes, behaviour.notation),
@@ -119,7 +119,7 @@ def build_trace_data(
     ]
     end = [behaviour.for_ever()] if behaviour.loop is not None else []
     if claim is not None:
-        violated, *_ = Counterexample(claim, behaviour).verdict_lines()
+        violated, *_ = Counterexample(claim, behaviour).describe_violated_property_lines()
         end = [violated, *filter(None, [claim.doc]), *claim.because, *end]
     return {
         "title": title,
@@ -165,10 +165,14 @@ def build_state_data(
     state: Mapping[str, Any], nodes: Sequence[Sort | None], notation: Notation
 ) -> StateData:
     """Convert a state for the player."""
-    format_field = _field_lines if notation is PYTHON_NOTATION else _tla_variable_lines
+    format_field = (
+        _format_field_lines if notation is PYTHON_NOTATION else _format_tla_variable_lines
+    )
     return {
         "state": [line for name, value in state.items() for line in format_field(name, value)],
-        "own": [[] if node is None else list(_entries_of_node(state, node)) for node in nodes],
+        "own": [
+            [] if node is None else list(_map_entries_keyed_by_node(state, node)) for node in nodes
+        ],
     }
 
 
@@ -177,7 +181,7 @@ def node_labels(nodes: Sequence[Sort | None]) -> list[str]:
     return [NOBODY if node is None else render(node) for node in nodes]
 
 
-def _field_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
+def _format_field_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
     """Format a field; a map gets one line per entry."""
     match value:
         case Map():
@@ -189,7 +193,7 @@ def _field_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]
             yield name, render(value)
 
 
-def _tla_variable_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
+def _format_tla_variable_lines(name: str, value: Any) -> Iterator[tuple[str, str | list[str]]]:
     """Format a TLA+ variable; a function or record gets one line per entry."""
     from ...tla.evaluate.values import Function, show, sort_values  # noqa: PLC0415  # only for TLA+
     from ...tla.notation import format_selector  # noqa: PLC0415  # likewise
@@ -209,7 +213,9 @@ def tla_action_source(place: Span) -> ActionSource:
     return {"place": str(place), "text": "".join([first, *body]).rstrip(), "summary": ""}
 
 
-def _entries_of_node(state: Mapping[str, Any], node: Sort) -> Iterator[tuple[str, str | list[str]]]:
+def _map_entries_keyed_by_node(
+    state: Mapping[str, Any], node: Sort
+) -> Iterator[tuple[str, str | list[str]]]:
     for name, value in state.items():
         for key, entry in value.items() if isinstance(value, Map) else ():
             first, *rest = key if type(key) is tuple else (key,)

@@ -62,7 +62,7 @@ class Server(LanguageServer):
     def start_analysis(self, uri: str) -> None:
         self.close(uri)
         file = Path(to_fs_path(uri) or "")
-        if file.suffix == ".py" and should_analyse(file):
+        if file.suffix == ".py" and is_specification_file(file):
             document = self.documents[uri] = Document(file)
             document.reading = asyncio.create_task(self._analyse(uri, document))
 
@@ -72,7 +72,7 @@ class Server(LanguageServer):
         document.mistakes = list({(e.at, e.headline): e for e in entries if e.code}.values())
         self.publish_diagnostics(uri)
 
-    def toggle_check(self, uri: str, number: int) -> None:
+    def start_or_cancel_check(self, uri: str, number: int) -> None:
         """Start a check, or stop it if it is running."""
         document = self.documents.get(uri)
         if document is None or not 0 <= number < len(document.subjects):
@@ -192,7 +192,7 @@ class Server(LanguageServer):
             yield lsp.CodeLens(self.to_lsp_location(subject.at).range, command)
 
 
-def should_analyse(file: Path) -> bool:
+def is_specification_file(file: Path) -> bool:
     """Whether to analyse a file. That runs it, so a script that only imports ballotproof is not."""
     return has_models(file) or is_protocol_file_without_models(file)
 
@@ -233,7 +233,7 @@ def serve(seconds: float) -> None:
 
     @server.command(CHECK)
     async def check(uri: str, number: int) -> None:
-        server.toggle_check(uri, number)
+        server.start_or_cancel_check(uri, number)
         if uri in server.documents and (task := server.documents[uri].running.get(number)):
             await asyncio.wait([task])
 

@@ -21,7 +21,7 @@ from ...frontend.read import read
 from ...frontend.specification_files import has_models
 from ...system_loading import universe_of
 from ..options import Options
-from ..report_entries import check_for_report, make_error_entries
+from ..report_entries import check_and_build_report_entry, make_error_entries
 
 NO_PROTOCOL = "BP102"
 
@@ -36,7 +36,7 @@ def handle_request(file: Path, number: str | None = None, seconds: str = "60") -
     except BallotproofError as error:
         return [e for e in make_error_entries(top.file, top, error) if e.rule != NO_PROTOCOL]
     if number is not None:
-        return [check_for_report(*placed[int(number)], Options(time_s=float(seconds)))]
+        return [check_and_build_report_entry(*placed[int(number)], Options(time_s=float(seconds)))]
     sized = has_models(file)
     return [
         entry for found, at in placed for entry in diagnose_model_or_proof(found, at, sized=sized)

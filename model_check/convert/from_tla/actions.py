@@ -17,7 +17,7 @@ from ...tla.names import DefinedOperator, LocalBinding, Scope
 from .base_translator import BaseTranslator
 from .fields import FieldWriter
 from .identifiers import attribute_name
-from .lost_evaluation_errors import may_fail
+from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .restrictions import format_location
 from .sets import Comprehension
 from .statements import (
@@ -29,7 +29,7 @@ from .statements import (
     Statement,
     StatementScheduler,
     assertions_in,
-    evaluated_text,
+    join_evaluated_expressions,
     reachability_condition,
 )
 from .typed_code import (
@@ -49,18 +49,18 @@ from .types import (
     NEVER,
     Type,
     UnreachableCode,
-    cannot_import,
-    locate_errors,
+    attach_location_to_errors,
+    cannot_import_error,
     only_alternative,
 )
 
-__all__ = ["ActionTranslator", "PartialMethod", "translate_enabled"]
+__all__ = ["ActionMethodInProgress", "ActionTranslator", "translate_enabled"]
 
 MOST_METHODS = 300
 
 
 @dataclass(frozen=True, slots=True)
-class PartialMethod:
+class ActionMethodInProgress:
     """An action method under construction. While it is ``unnamed``, it takes the name of the next
     definition that is expanded. ``nested`` is true inside an ``if``."""
 
@@ -75,7 +75,7 @@ class PartialMethod:
     unnamed: bool = True
     nested: bool = False
 
-    def append(self, *more: Statement) -> PartialMethod:
+    def append(self, *more: Statement) -> ActionMethodInProgress:
         return replace(self, body=(*self.body, *more))
 
 
@@ -92,19 +92,25 @@ class ActionTranslator:
         level = self.t.levels.level_of(e, scope)
         return bool(level & NOW if self.first else level & NEXT or count_uses(e, "Assert"))
 
-    def enter_method(self, m: PartialMethod) -> None:
+    def restore_context_of_method(self, m: ActionMethodInProgress) -> None:
         t = self.t
         t.used, t.facts, t.nexts, t.middle = {**self.drawn, **m.used}, m.facts, m.nexts, m.middle
         t.work = 0
         t.state = "next" if self.first else "middle" if m.middle else "self"
 
-    def translate_conjunct(self, e: s.Expr, scope: Scope, m: PartialMethod) -> list[PartialMethod]:
+    def translate_conjunct(
+        self, e: s.Expr, scope: Scope, m: ActionMethodInProgress
+    ) -> list[ActionMethodInProgress]:
         """Extend a method with one more conjunct. Return one method for each resulting case."""
-        self.enter_method(m)
+        self.restore_context_of_method(m)
         earlier = len(self.t.risky)
-        with locate_errors(e):
+        with attach_location_to_errors(e):
             try:
-                found = self.translate_effect(e, scope, m) if self.may_assign(e, scope) else None
+                found = (
+                    self.translate_assigning_conjunct(e, scope, m)
+                    if self.may_assign(e, scope)
+                    else None
+                )
                 found = self.translate_guard(e, scope, m) if found is None else found
             except UnreachableCode:
                 self.t.notes.add(f"By the types, no step gets past line {e.at.line}.")
@@ -113,22 +119,26 @@ class ActionTranslator:
                 del self.t.risky[earlier:]
                 return []
             finally:
-                self.t.is_ill_typed = self.t.declare_ill_typed(e)
+                self.t.is_ill_typed = self.t.record_ill_typed_operand(e)
             if len(found) > MOST_METHODS:
-                raise cannot_import("an action with too many cases")
+                raise cannot_import_error("an action with too many cases")
             if self.t.risky[earlier:] and e.at is not s.NOWHERE:
                 added = [x for way in found for x in way.body[len(m.body) :]]
-                self.t.record_missing_operands(e, earlier, evaluated_text(added))
+                self.t.record_operands_absent_from_text(
+                    e, earlier, join_evaluated_expressions(added)
+                )
             return found
 
     def translate_conjuncts(
-        self, parts: Sequence[s.Expr], scope: Scope, found: list[PartialMethod]
-    ) -> list[PartialMethod]:
+        self, parts: Sequence[s.Expr], scope: Scope, found: list[ActionMethodInProgress]
+    ) -> list[ActionMethodInProgress]:
         for part in parts:
             found = [after for m in found for after in self.translate_conjunct(part, scope, m)]
         return found
 
-    def translate_guard(self, e: s.Expr, scope: Scope, m: PartialMethod) -> list[PartialMethod]:
+    def translate_guard(
+        self, e: s.Expr, scope: Scope, m: ActionMethodInProgress
+    ) -> list[ActionMethodInProgress]:
         """Translate a conjunct that assigns nothing.
 
         Until all variables have a value, TLC evaluates every disjunct of a guard, where Python's
@@ -142,9 +152,11 @@ class ActionTranslator:
                 t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
         is_risky = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
         if is_risky and not self.may_assign(e, scope) and self.has_branching_guard(e, scope):
-            self.enter_method(m)
+            self.restore_context_of_method(m)
             later = len(t.risky)
-            if (cases := self.translate_effect(e, scope, replace(m, unnamed=False))) is not None:
+            if (
+                cases := self.translate_assigning_conjunct(e, scope, replace(m, unnamed=False))
+            ) is not None:
                 del t.risky[earlier:later]
                 return [
                     replace(x, name=m.name, comment=m.comment, unnamed=m.unnamed) for x in cases
@@ -161,7 +173,7 @@ class ActionTranslator:
             case s.Quantified("\\E", bounds) if self.t.types.lessons.careful or any(
                 isinstance(x, s.Apply) and x.name in ("..", "DOMAIN")
                 for x, _ in (self.t.expand_aliases(b.domain or e, scope) for b in bounds)
-            ):  # for other sets, see Comprehension.may_differ_in_order
+            ):  # for other sets, see Comprehension.may_iterate_unlike_tlc
                 return True
             case s.Apply("/\\", parts):
                 return any(self.has_branching_guard(part, scope) for part in parts)
@@ -184,14 +196,16 @@ class ActionTranslator:
             case _:
                 return False
 
-    def add_guard(self, test: TypedCode, m: PartialMethod) -> list[PartialMethod]:
+    def add_guard(self, test: TypedCode, m: ActionMethodInProgress) -> list[ActionMethodInProgress]:
         if self.t.as_condition(test) is FALSE:
             return []
         said: list[TypedCode] = []
         for part in test.how[1:] if test.how[:1] == ("and",) else [test]:
             how = part.how[1].how if part.how[:1] == ("not",) else part.how
             if how[:1] == ("class",) and how[1] in m.parameters and not m.nested:
-                self.declare_skipped_conjuncts(m.append(*map(GuardOrLocal, said)), how[1])
+                self.record_conjuncts_skipped_by_narrowing(
+                    m.append(*map(GuardOrLocal, said)), how[1]
+                )
                 m = replace(
                     m, parameters={**m.parameters, **part.yes}, facts={**m.facts, **part.yes}
                 )
@@ -201,26 +215,30 @@ class ActionTranslator:
                 said.append(part)
         return [m.append(*[GuardOrLocal(part) for part in said])]
 
-    def declare_skipped_conjuncts(self, m: PartialMethod, parameter: str) -> None:
+    def record_conjuncts_skipped_by_narrowing(
+        self, m: ActionMethodInProgress, parameter: str
+    ) -> None:
         """Declare what may be undefined before a test that narrows the type of a parameter. TLC
         evaluates it for the values of the other types too."""
         since = takewhile(
             lambda x: not (isinstance(x, ParameterChoice) and x.name == parameter), reversed(m.body)
         )
-        before = evaluated_text([x for x in since if not (isinstance(x, GuardOrLocal) and x.name)])
+        before = join_evaluated_expressions(
+            [x for x in since if not (isinstance(x, GuardOrLocal) and x.name)]
+        )
         if any(x.text in before for x in self.t.risky):
             self.t.narrowing.partial.add(
                 f"the conjuncts of {m.name} before the type test of {parameter}"
             )
 
-    def declare_lost_assertions(self, checked: Sequence[PartialMethod]) -> None:
+    def record_untranslated_assertions(self, checked: Sequence[ActionMethodInProgress]) -> None:
         """Declare as left out each ``Assert`` that is in none of the ``checked`` methods."""
         kept = {id(x) for m in checked for x in assertions_in(m.body)}
         self.t.asserts.update({x.at: None for x in self.assertions if id(x) not in kept})
 
-    def translate_effect(
-        self, e: s.Expr, scope: Scope, m: PartialMethod
-    ) -> list[PartialMethod] | None:
+    def translate_assigning_conjunct(
+        self, e: s.Expr, scope: Scope, m: ActionMethodInProgress
+    ) -> list[ActionMethodInProgress] | None:
         """Translate a conjunct that may assign variables. Return None if it is only a guard."""
         t = self.t
         match e:
@@ -236,7 +254,9 @@ class ActionTranslator:
                 # Only part of an action.
                 return [replace(x, name=m.name, comment=m.comment) for x in ways]
             case s.Apply("Assert", (test, message)) if not self.first:
-                if may_fail(t, message, scope, lambda _: False):  # TLC always evaluates it
+                if untranslated_part_may_be_undefined(
+                    t, message, scope, lambda _: False
+                ):  # TLC always evaluates it
                     t.narrowing.partial.add(f"the message at {format_location(e.at)}")
                 self.assertions.append(Assertion(t.translate_condition(test, scope), e.at))
                 return [m.append(self.assertions[-1])]
@@ -253,18 +273,20 @@ class ActionTranslator:
                 return [
                     x
                     for part in parts
-                    for x in self.translate_conjunct(part, scope, allow_own_action_name(m))
+                    for x in self.translate_conjunct(
+                        part, scope, mark_unnamed_if_nothing_assigned(m)
+                    )
                 ]
             case s.Quantified("\\E", bounds, body):
                 loops = Comprehension(t)
                 inside, _ = loops.bind(bounds, scope)
                 return self.translate_conjuncts([body], inside, self.add_parameters(loops, m))
             case s.If(test, then, orelse):
-                return self.translate_branch(test, then, orelse, scope, m)
+                return self.translate_if_then_else(test, then, orelse, scope, m)
             case s.Case(arms, other):
                 if other is None:
                     t.narrowing.partial.add("CASE")
-                found, rest = list[PartialMethod](), [allow_own_action_name(m)]
+                found, rest = list[ActionMethodInProgress](), [mark_unnamed_if_nothing_assigned(m)]
                 for test, then in arms:
                     found += self.translate_conjuncts([test, then], scope, rest)
                     rest = self.translate_conjuncts([s.Apply("~", (test,))], scope, rest)
@@ -286,8 +308,8 @@ class ActionTranslator:
                 return None
 
     def translate_application(
-        self, e: s.Apply, scope: Scope, m: PartialMethod
-    ) -> list[PartialMethod] | None:
+        self, e: s.Apply, scope: Scope, m: ActionMethodInProgress
+    ) -> list[ActionMethodInProgress] | None:
         t = self.t
         match e.name, e.args:
             case "UNCHANGED", (of,):
@@ -311,7 +333,9 @@ class ActionTranslator:
             case "\\cdot", (one, other) if not m.nexts and not m.middle:
                 ways = self.translate_conjunct(one, scope, replace(m, unnamed=False))
                 if not all(x.nexts for x in ways):
-                    raise cannot_import("a composition whose first action assigns no variable")
+                    raise cannot_import_error(
+                        "a composition whose first action assigns no variable"
+                    )
                 ways = [
                     replace(x, body=without_field_updates(x.body), nexts={}, middle=x.nexts)
                     for x in ways
@@ -320,7 +344,7 @@ class ActionTranslator:
                     replace(x, middle={}) for x in self.translate_conjuncts([other], scope, ways)
                 ]
             case "=>", (test, then):
-                return self.translate_branch(test, then, s.Apply("TRUE"), scope, m)
+                return self.translate_if_then_else(test, then, s.Apply("TRUE"), scope, m)
             case _:
                 pass
         meaning, _ = t.levels.resolve_name(e, scope)
@@ -334,7 +358,7 @@ class ActionTranslator:
             )
         return self.translate_conjunct(*body, m)
 
-    def assigned_variable(self, e: s.Expr, scope: Scope, m: PartialMethod) -> str:
+    def assigned_variable(self, e: s.Expr, scope: Scope, m: ActionMethodInProgress) -> str:
         """Return the variable that this expression assigns, or an empty string."""
         found = self.t.machine.steps_of.as_variable(e, scope, primed=not self.first)
         return (
@@ -343,7 +367,9 @@ class ActionTranslator:
             else attribute_name(found.name)
         )
 
-    def add_parameters(self, loops: Comprehension, m: PartialMethod) -> list[PartialMethod]:
+    def add_parameters(
+        self, loops: Comprehension, m: ActionMethodInProgress
+    ) -> list[ActionMethodInProgress]:
         for x, over in loops.names:
             m = replace(m, parameters={**m.parameters, x.text: x.type}, used=self.t.used)
             draw = ParameterChoice(x.text, over)
@@ -352,9 +378,9 @@ class ActionTranslator:
                 self.drawn[x.text] = x.type
         return self.add_guard(make_junction("and", loops.tests), m)
 
-    def translate_branch(
-        self, e: s.Expr, then: s.Expr, orelse: s.Expr, scope: Scope, m: PartialMethod
-    ) -> list[PartialMethod]:
+    def translate_if_then_else(
+        self, e: s.Expr, then: s.Expr, orelse: s.Expr, scope: Scope, m: ActionMethodInProgress
+    ) -> list[ActionMethodInProgress]:
         """Translate a conditional to an ``if``, or to a method per arm if an arm has choices."""
         t = self.t
         test = t.translate_condition(e, scope)
@@ -375,11 +401,13 @@ class ActionTranslator:
         found = self.translate_conjuncts([then], scope, self.add_guard(test, m))
         return found + self.translate_conjuncts([orelse], scope, self.add_guard(make_not(test), m))
 
-    def add_assignment(self, name: str, value: Thing, m: PartialMethod) -> PartialMethod:
+    def add_assignment(
+        self, name: str, value: Thing, m: ActionMethodInProgress
+    ) -> ActionMethodInProgress:
         made = FieldWriter(self.t, self.t.fields, self.first).assign(name, value)
         return replace(m, nexts={**m.nexts, name: lambda: value}).append(*made)
 
-    def restrict_shared_choice(
+    def record_init_choice_assumption(
         self, choice: ParameterChoice, made: ParameterChoice, *, is_needed: bool
     ) -> None:
         """Record what is assumed when ``init`` has the choice ``made`` in all its cases, for
@@ -388,15 +416,15 @@ class ActionTranslator:
             choice.over.value is None
             or not self.t.assume_equal_constant_sets([choice.over], [made.over])
         ):
-            raise cannot_import("cases of an initial predicate with one name for two sets")
+            raise cannot_import_error("cases of an initial predicate with one name for two sets")
         if not is_needed and not is_never_empty(choice.over):
             self.t.narrowing.assume("no case of the initial predicate chooses from an empty set")
             sources = self.t.narrowing.sources.get(choice.over.text, [])
             self.t.narrowing.not_empty += sources
             self.t.narrowing.has_dependent_choice |= not sources
 
-    def guard_dependent_choices(
-        self, m: PartialMethod, ways: Sequence[PartialMethod]
+    def dependent_choices_to_guards(
+        self, m: ActionMethodInProgress, ways: Sequence[ActionMethodInProgress]
     ) -> Iterator[Statement]:
         """Yield the body of one case of ``init``. Its own choice from a part of a sort that depends
         on another choice becomes a guard, so that an empty part disables only this case."""
@@ -407,24 +435,27 @@ class ActionTranslator:
                 and any(mentions_name(name, x.over.text) for name in m.parameters)
                 and not all(x in other.body for other in ways)
             ):
-                yield ParameterChoice(x.name, self.t.type_as_set(self.drawn[x.name]))
+                yield ParameterChoice(x.name, self.t.all_values_of_type(self.drawn[x.name]))
                 yield GuardOrLocal(TypedCode(x.text, BOOL))
             else:
                 yield x
 
-    def translate_init(self, e: s.Expr, scope: Scope) -> PartialMethod:
+    def translate_init(self, e: s.Expr, scope: Scope) -> ActionMethodInProgress:
         """Translate the initial predicate to ``init``. If it has several cases, a parameter selects
         one."""
-        t, ways = self.t, self.translate_conjunct(e, scope, PartialMethod("init", unnamed=False))
+        t, ways = (
+            self.t,
+            self.translate_conjunct(e, scope, ActionMethodInProgress("init", unnamed=False)),
+        )
         if not ways or any(len(m.nexts) != len(t.names) for m in ways):
-            with locate_errors(e):
-                raise cannot_import("an initial predicate that gives no state")
+            with attach_location_to_errors(e):
+                raise cannot_import_error("an initial predicate that gives no state")
         if len(ways) == 1:
             return ways[0]
         t.types.changes += not t.fields.padded
         t.fields.padded = True
         case = t.declare_local("case", INT)
-        ways = [replace(m, body=tuple(self.guard_dependent_choices(m, ways))) for m in ways]
+        ways = [replace(m, body=tuple(self.dependent_choices_to_guards(m, ways))) for m in ways]
         shared = everywhere = [x for x in ways[0].body if all(x in m.body for m in ways)]
         local = [
             x.name
@@ -435,7 +466,7 @@ class ActionTranslator:
         shared = [x for x in shared if not local or (isinstance(x, GuardOrLocal) and x.name)]
         draws = {x.name: x for m in ways for x in m.body if isinstance(x, ParameterChoice)}
         for x in (x for m in ways for x in m.body if isinstance(x, ParameterChoice)):
-            self.restrict_shared_choice(x, draws[x.name], is_needed=x in everywhere)
+            self.record_init_choice_assumption(x, draws[x.name], is_needed=x in everywhere)
         *arms, rest = [
             tuple(x for x in m.body if x not in shared and not isinstance(x, ParameterChoice))
             for m in ways
@@ -449,7 +480,7 @@ class ActionTranslator:
             *[x for x in shared if not isinstance(x, ParameterChoice)],
             *rest,
         )
-        return PartialMethod(
+        return ActionMethodInProgress(
             "init", "", {case.text: INT, **{n: self.drawn[n] for n in draws}}, body
         )
 
@@ -467,22 +498,24 @@ def is_never_empty(over: TypedCode) -> bool:
 
 def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     if t.state != "self":
-        raise cannot_import("ENABLED in the next state")
+        raise cannot_import_error("ENABLED in the next state")
     home, as_variable = scope.module_scope, t.machine.steps_of.as_variable
     targets = {n: as_variable(s.Apply(n), home, primed=False) for n in sorted(home.variables)}
     if home is not t.machine.model.root.scope and depends_on_instantiation(
         t.levels, e, scope, targets
     ):
-        raise cannot_import("ENABLED of a variable for which an INSTANCE substitutes an expression")
+        raise cannot_import_error(
+            "ENABLED of a variable for which an INSTANCE substitutes an expression"
+        )
     nexts, actions = t.nexts, ActionTranslator(t)
     try:
         with t.nested_scope():
             ways = actions.translate_conjunct(
-                e, scope, PartialMethod("", used=t.used, facts=t.facts, nested=True)
+                e, scope, ActionMethodInProgress("", used=t.used, facts=t.facts, nested=True)
             )
     finally:
         t.nexts, t.state = nexts, "self"
-    actions.declare_lost_assertions([])
+    actions.record_untranslated_assertions([])
     return make_junction(
         "or", {x.text: x for x in (reachability_condition(m.body) for m in ways)}.values()
     )
@@ -498,6 +531,6 @@ def without_field_updates(parts: Sequence[Statement]) -> tuple[Statement, ...]:
     )
 
 
-def allow_own_action_name(m: PartialMethod) -> PartialMethod:
+def mark_unnamed_if_nothing_assigned(m: ActionMethodInProgress) -> ActionMethodInProgress:
     """Let one of several cases take its own name, provided it has assigned nothing yet."""
     return replace(m, unnamed=not m.nexts)

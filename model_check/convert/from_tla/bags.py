@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from .statements import Branch, FieldUpdate, Statement
-from .typed_code import TRUE, Thing, TypedCode, add_constant, make_comparison, make_junction
+from .typed_code import TRUE, Thing, TypedCode, add_integer_offset, make_comparison, make_junction
 from .types import INT, NEVER, make_type, only_alternative
 from .values import ValueBuilder
 
@@ -50,12 +50,12 @@ def bag_size(t: ValueBuilder, bag: TypedCode) -> TypedCode:
         case ("field", _) if only_alternative(bag.type).kind == "bag":
             return TypedCode(f"len({bag.text})", INT)
         case ("add", base, _):
-            return add_constant(bag_size(t, base), 1)
+            return add_integer_offset(bag_size(t, base), 1)
         case ("remove", base, x):
             before = bag_size(t, base)
             return t.to_code(
                 t.make_conditional(
-                    bag_contains(t, x, base), lambda: add_constant(before, -1), lambda: before
+                    bag_contains(t, x, base), lambda: add_integer_offset(before, -1), lambda: before
                 )
             )
         case ("if", test, a, b):

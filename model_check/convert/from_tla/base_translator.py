@@ -26,10 +26,10 @@ from .idioms import is_recursive
 from .library_definitions import library_definition
 from .lost_evaluation_errors import (
     PossiblyUndefinedOperand,
-    count_guards,
+    count_conditions_guarding_operand,
     is_strict,
-    may_fail,
-    skipped_operands,
+    operands_always_evaluated_by_tlc,
+    untranslated_part_may_be_undefined,
 )
 from .restrictions import Restrictions, format_location
 from .typed_code import FALSE, TIMES, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
@@ -40,9 +40,9 @@ from .types import (
     Type,
     TypeInference,
     UnreachableCode,
-    cannot_import,
-    is_incomplete,
-    locate_errors,
+    attach_location_to_errors,
+    cannot_import_error,
+    has_unknown_part_or_bag,
     make_type,
     only_alternative,
     type_family,
@@ -146,9 +146,9 @@ class BaseTranslator(ValueBuilder, ABC):
 
     def record_constant_dependence(self, *codes: TypedCode) -> None:
         for code in codes:
-            self.narrowing.record_fixed_constants_in(code.text)
+            self.narrowing.record_fixed_constants_in_text(code.text)
 
-    def record_cast(self, cast: TypedCode) -> None:
+    def record_possibly_failing_cast(self, cast: TypedCode) -> None:
         self.risky.append(PossiblyUndefinedOperand(cast.text, LONGEST))
 
     def assume_equal_constant_sets(
@@ -163,7 +163,7 @@ class BaseTranslator(ValueBuilder, ABC):
         return True
 
     @contextmanager
-    def reading_state(self, state: str) -> Iterator[None]:
+    def with_variables_read_from(self, state: str) -> Iterator[None]:
         before, self.state = self.state, state
         try:
             yield
@@ -171,7 +171,9 @@ class BaseTranslator(ValueBuilder, ABC):
             self.state = before
 
     @contextmanager
-    def reading_assignments(self, nexts: Assignments | None, middle: Assignments) -> Iterator[None]:
+    def with_next_state_assignments(
+        self, nexts: Assignments | None, middle: Assignments
+    ) -> Iterator[None]:
         """Restore ``nexts`` and ``middle`` for an expression that is translated later than it is
         written: each of several composed actions has its own."""
         before, (self.nexts, self.middle) = (self.nexts, self.middle), (nexts, middle)
@@ -181,7 +183,7 @@ class BaseTranslator(ValueBuilder, ABC):
             self.nexts, self.middle = before
 
     @contextmanager
-    def translating_out_of_line(self) -> Iterator[None]:
+    def isolating_undefined_operands(self) -> Iterator[None]:
         """Translate code that need not be part of the current text, such as a helper's body."""
         earlier = len(self.risky)
         try:
@@ -242,10 +244,10 @@ class BaseTranslator(ValueBuilder, ABC):
     def raise_deferred_errors(self) -> None:
         """Raise the errors that were deferred because wider types might have resolved them."""
         if self.spelled is not None:
-            with locate_errors(self.spelled):
-                raise cannot_import("a string as a sequence of letters")
+            with attach_location_to_errors(self.spelled):
+                raise cannot_import_error("a string as a sequence of letters")
 
-    def record_fixed_value(self, e: s.Expr, scope: Scope, value: Value) -> Sort | None:
+    def record_constant_folding(self, e: s.Expr, scope: Scope, value: Value) -> Sort | None:
         """Record that an expression was replaced by its value. Nothing is lost for a CHOOSE of a
         value outside all sets, or of the first element of a sort. Return that sort."""
         inner, around = e, scope
@@ -267,7 +269,9 @@ class BaseTranslator(ValueBuilder, ABC):
         or the least element if another CHOOSE has ordered the sort."""
         if sort.ordered:
             with self.nested_scope():
-                x, loop = self.iterate_product([self.type_as_set(make_type("sort", sort))], "x")
+                x, loop = self.iterate_product(
+                    [self.all_values_of_type(make_type("sort", sort))], "x"
+                )
             return TypedCode(f"min({x.text} {loop})", x.type)
         if sort not in self.first_elements:
             self.first_elements[sort] = make_constant()
@@ -282,17 +286,17 @@ class BaseTranslator(ValueBuilder, ABC):
             made = self.literal(value)
         except TlaError:
             return None
-        if sort := self.record_fixed_value(e, scope, value):
+        if sort := self.record_constant_folding(e, scope, value):
             made = self.translate_arbitrary_choose(sort, lambda: self.literal(value))
         self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
         return made
 
     # ------------------------------------------------------------------------- expressions
     def translate(self, e: s.Expr, scope: Scope) -> Thing:
-        with locate_errors(e):
+        with attach_location_to_errors(e):
             self.work += 1
             if self.work > MOST_PARTS:
-                raise cannot_import("an expression that is very long when it is written out")
+                raise cannot_import_error("an expression that is very long when it is written out")
             self.translated[id(e)] = start = self.clock = self.clock + 1
             risks, earlier = self.risks, len(self.risky)
             sibling_risks, self.operand_risks = self.operand_risks, 0
@@ -310,18 +314,20 @@ class BaseTranslator(ValueBuilder, ABC):
                     return found
                 raise
             finally:
-                self.is_ill_typed = self.declare_ill_typed(e) or is_outer_ill_typed
+                self.is_ill_typed = self.record_ill_typed_operand(e) or is_outer_ill_typed
                 is_partial = self.risks - risks > self.operand_risks
                 self.operand_risks = sibling_risks + self.risks - risks
-            self.record_skipped_operands(e, scope, start)
+            self.record_untranslated_partial_operands(e, scope, start)
             if isinstance(made, SymbolicFunction):
                 return made
             if self.risks > risks and e.at is not s.NOWHERE:
-                self.record_dropped_operands(e, scope, made, earlier, is_partial=is_partial)
+                self.record_unevaluated_partial_operands(
+                    e, scope, made, earlier, is_partial=is_partial
+                )
                 if made is TRUE or made is FALSE:
                     self.risks, self.operand_risks = risks, sibling_risks
             if len(made.text) > LONGEST:
-                raise cannot_import("an expression that is very long when it is written out")
+                raise cannot_import_error("an expression that is very long when it is written out")
             if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):
                 self.narrowing.sources.setdefault(made.text, []).append((e, scope))
             if made.value is None and made.type != BOOL and not self.levels.level_of(e, scope):
@@ -329,7 +335,7 @@ class BaseTranslator(ValueBuilder, ABC):
                 return replace(made, value=value) if isinstance(value, int | frozenset) else made
             return made
 
-    def declare_ill_typed(self, e: s.Expr) -> bool:
+    def record_ill_typed_operand(self, e: s.Expr) -> bool:
         """Declare an ill-typed operand of ``e``, if any. Return whether that is left to the
         enclosing expression, because ``e`` is not in the module's text."""
         if not self.is_ill_typed or e.at is s.NOWHERE or e.at.file.startswith("<"):
@@ -346,30 +352,31 @@ class BaseTranslator(ValueBuilder, ABC):
     def possibly_undefined_operands(self, earlier: int = 0) -> list[PossiblyUndefinedOperand]:
         return [x for x in self.risky[earlier:] if x.text not in self.evaluated]
 
-    def record_missing_operands(self, e: s.Expr, earlier: int, text: str) -> None:
+    def record_operands_absent_from_text(self, e: s.Expr, earlier: int, text: str) -> None:
         """Declare it unless a text has all risky operands from ``earlier`` on."""
         if any(x.text not in text for x in self.possibly_undefined_operands(earlier)):
             self.assume_operands_defined(e, earlier)
 
-    def record_skipped_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
+    def record_untranslated_partial_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
         """Declare it if an operand that may be undefined was not translated since ``start``."""
 
         def is_translated(x: s.Expr) -> bool:
             return self.translated.get(id(x), 0) > start
 
         if e.at is not s.NOWHERE and any(
-            may_fail(self, x, scope, is_translated) for x in skipped_operands(self, e, scope)
+            untranslated_part_may_be_undefined(self, x, scope, is_translated)
+            for x in operands_always_evaluated_by_tlc(self, e, scope)
         ):
             self.assume_operands_defined(e, len(self.risky))
 
-    def record_dropped_operands(
+    def record_unevaluated_partial_operands(
         self, e: s.Expr, scope: Scope, made: TypedCode, earlier: int, *, is_partial: bool
     ) -> None:
         """Declare it if the text of ``e`` may not evaluate a risky operand from ``earlier`` on, as
         when ``<<0, f[x]>>[1]`` becomes ``0``. ``is_partial`` says that the rule for ``e`` has added
         a risk of its own."""
         operands, strict = self.possibly_undefined_operands(earlier), is_strict(self, e, scope)
-        counts = [count_guards(x.text, made.text) for x in operands]
+        counts = [count_conditions_guarding_operand(x.text, made.text) for x in operands]
         kept = [
             PossiblyUndefinedOperand(x.text, n)
             for x, n in zip(operands, counts, strict=True)
@@ -386,7 +393,7 @@ class BaseTranslator(ValueBuilder, ABC):
         """TLC evaluates all entries of a function. If one may be undefined, add an operand that no
         text has, so that every use of the function is declared unless it builds all of it."""
         risks, work, known = self.risks, self.work, (dict(self.helpers), set(self.members))
-        with self.nested_scope(), self.translating_out_of_line(), suppress(UnreachableCode):
+        with self.nested_scope(), self.isolating_undefined_operands(), suppress(UnreachableCode):
             try:
                 f.entry(self.iterate_product(f.domains, "k")[0])
             except TlaError:
@@ -403,7 +410,9 @@ class BaseTranslator(ValueBuilder, ABC):
         if isinstance(thing, SymbolicFunction):
             self.evaluated.update(thing.pending)
             self.risky[earlier:] = [
-                PossiblyUndefinedOperand(x.text, count_guards(x.text, made.text) or 0)
+                PossiblyUndefinedOperand(
+                    x.text, count_conditions_guarding_operand(x.text, made.text) or 0
+                )
                 for x in self.risky[earlier:]
             ]
         return made
@@ -413,11 +422,11 @@ class BaseTranslator(ValueBuilder, ABC):
         """Translate an expression by the rule for its kind of node."""
 
     def translate_to_code(self, e: s.Expr, scope: Scope) -> TypedCode:
-        with locate_errors(e):
+        with attach_location_to_errors(e):
             return self.to_code(self.translate(e, scope))
 
     def translate_set_or_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
-        return self.expect_family(self.translate_to_code(e, scope))
+        return self.cast_to_family(self.translate_to_code(e, scope))
 
     def translate_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
         return self.as_condition(self.translate_set_or_condition(e, scope))
@@ -432,10 +441,10 @@ class BaseTranslator(ValueBuilder, ABC):
         if int in kinds and kinds - {int} and kinds <= {int, str, ModelValue}:
             self.types.titles[value] = "Process" if e == s.Apply("ProcSet") else "Key"
             self.narrowing.record_fixed_constants(e, scope)
-            return (self.enumeration_of_names_and_numbers(value),)
+            return (self.translate_mixed_set_to_enum(value),)
         return (self.translate_set_or_condition(e, scope),)
 
-    def enumeration_of_names_and_numbers(self, values: frozenset[Value]) -> TypedCode:
+    def translate_mixed_set_to_enum(self, values: frozenset[Value]) -> TypedCode:
         """Translate a set of names and numbers, such as PlusCal's processes, to an enumeration."""
         lessons = self.types.lessons
         sorts = [sort for sort in map(self.types.sort_of, values) if sort]
@@ -453,8 +462,8 @@ class BaseTranslator(ValueBuilder, ABC):
         if state in ("next", "middle"):
             given = self.nexts if state == "next" else self.middle
             if not given or name not in given:
-                raise cannot_import("a variable that is read before it has a value")
-            with self.reading_state("self"):
+                raise cannot_import_error("a variable that is read before it has a value")
+            with self.with_variables_read_from("self"):
                 return given[name]()
         text = f"{state}.{name}" + (f"[{', '.join(keys)}]" if keys else "")
         if depth == len(self.fields.keys[name]):
@@ -467,9 +476,9 @@ class BaseTranslator(ValueBuilder, ABC):
         domains = self.fields.keys[name][depth]
 
         def read_entry(key: TypedCode) -> Thing:
-            with self.reading_state(state):
+            with self.with_variables_read_from(state):
                 return self.read_variable(
-                    name, (*keys, *self.map_key_texts(key, domains)), depth + 1
+                    name, (*keys, *self.translate_map_key_components(key, domains)), depth + 1
                 )
 
         return SymbolicFunction(domains, read_entry, ("field", text))
@@ -495,7 +504,9 @@ class BaseTranslator(ValueBuilder, ABC):
             self.narrowing.partial.add(name)
         return self.read_entry(f, key)
 
-    def map_key_texts(self, key: TypedCode, domains: Sequence[TypedCode]) -> Iterator[str]:
+    def translate_map_key_components(
+        self, key: TypedCode, domains: Sequence[TypedCode]
+    ) -> Iterator[str]:
         for part, over in zip(self.split_key(key, len(domains)), domains, strict=True):
             of = self.element_type(over)
             risks = self.risks
@@ -530,7 +541,7 @@ class BaseTranslator(ValueBuilder, ABC):
             and any(x.value is None for x in made.domains)
         ):
             made = self.to_code(made)
-        lines = return_statements(made) if isinstance(made, TypedCode) else []
+        lines = render_return_statements(made) if isinstance(made, TypedCode) else []
         for name, text in reversed(named):
             if mentions_name(name, "\n".join(lines)):
                 lines.insert(0, f"{name} = {text}")
@@ -543,7 +554,7 @@ class BaseTranslator(ValueBuilder, ABC):
             inner, body, risks = scope.child_scope({}), definition.body, self.risks
             inner.names[definition.name] = DefinedOperator(definition, inner)
             if not (definition.parameters or definition.function or isinstance(body, s.Instance)):
-                with suppress(UnreachableCode, TlaError), self.translating_out_of_line():
+                with suppress(UnreachableCode, TlaError), self.isolating_undefined_operands():
                     made = self.translate(body, scope)
                     plain = isinstance(made, TypedCode) and self.risks == risks
                     plain = plain and definition.at not in self.types.lessons.inlined
@@ -567,7 +578,7 @@ class BaseTranslator(ValueBuilder, ABC):
     def bind_to_local(
         self, wanted: str, made: TypedCode, named: list[tuple[str, str]]
     ) -> TypedCode:
-        if made.loose or made.yes or made.text.isidentifier() or is_incomplete(made.type):
+        if made.loose or made.yes or made.text.isidentifier() or has_unknown_part_or_bag(made.type):
             return made
         name = self.declare_local(wanted, made.type)
         named.append((name.text, made.text))
@@ -580,12 +591,12 @@ def is_primed(e: s.Expr, name: str) -> bool:
     return any(is_primed(inner, name) for inner, _ in children(e))
 
 
-def return_statements(made: TypedCode) -> list[str]:
+def render_return_statements(made: TypedCode) -> list[str]:
     if made.how[:1] != ("if",) or len(made.text) < 80:
         return [f"return {made.text}"]
     _, test, a, b = made.how
     return [
         f"if {test.text}:",
-        *(f"    {line}" for line in return_statements(a)),
-        *return_statements(b),
+        *(f"    {line}" for line in render_return_statements(a)),
+        *render_return_statements(b),
     ]

@@ -16,7 +16,7 @@ from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
 from ...tla.model import Formula, Model
 from ...tla.names import Variable
 
-__all__ = ["boundary_values_of", "literals_in", "values_that_negate"]
+__all__ = ["boundary_values_of", "constant_values_flipping_conditions", "integer_literals_in"]
 
 COMPARISONS = ("=", "#", "/=", "<", ">", "<=", "=<", "\\leq", ">=", "\\geq")
 ARITHMETIC = ("+", "-", "-.", "*", "\\div", "%")
@@ -24,7 +24,7 @@ MOST_THRESHOLDS = 2
 """For each expression: one such as ``N % 2 = 0`` changes at every number."""
 
 
-def literals_in(model: Model) -> set[int]:
+def integer_literals_in(model: Model) -> set[int]:
     """Return the numbers in the definitions and assumptions of a module."""
     return {
         x.value for x in _subexpressions(model) if isinstance(x, s.Number) and type(x.value) is int
@@ -38,10 +38,10 @@ def boundary_values_of(model: Model, name: str, largest: int) -> list[int]:
         x
         for e in _subexpressions(model)
         for x in _comparisons_in(e)
-        if _is_arithmetic(x, model, name)
+        if _is_arithmetic_test_on_constant(x, model, name)
     ]
     found: list[int] = []
-    with _as_variable(model, name) as machine:
+    with _evaluator_with_constant_as_variable(model, name) as machine:
         for test in tests:
             with suppress(TlaError, BudgetExceeded), limit_work(1):
                 found += _numbers_where_result_changes(
@@ -50,22 +50,24 @@ def boundary_values_of(model: Model, name: str, largest: int) -> list[int]:
     return list(dict.fromkeys(found))
 
 
-def values_that_negate(
+def constant_values_flipping_conditions(
     model: Model, name: str, conditions: Sequence[tuple[Formula, bool]], largest: int
 ) -> list[int]:
     """Return values of an integer constant at which constant conditions differ from the given
     truth values. Unlike :func:`boundary_values_of`, this evaluates any expression."""
     found: list[int] = []
-    with _as_variable(model, name) as machine:
+    with _evaluator_with_constant_as_variable(model, name) as machine:
         for condition, known in conditions:
             with suppress(TlaError, BudgetExceeded), limit_work(1):
-                values = _values(machine.compile_formula_to_function(condition), largest)
+                values = _evaluate_test_at_each_number(
+                    machine.compile_formula_to_function(condition), largest
+                )
                 found += islice((x for x, value in values if value != known), MOST_THRESHOLDS)
     return list(dict.fromkeys(found))
 
 
 @contextmanager
-def _as_variable(model: Model, name: str) -> Iterator[Evaluator]:
+def _evaluator_with_constant_as_variable(model: Model, name: str) -> Iterator[Evaluator]:
     """Yield an evaluator in which a constant is the only variable, so that an expression is
     compiled once for all its values."""
     root = model.root
@@ -95,7 +97,7 @@ def _comparisons_in(e: s.Expr) -> Iterator[s.Expr]:
         yield s.Apply("<", (e.args[1], s.Number(0)))
 
 
-def _is_arithmetic(test: s.Expr, model: Model, name: str) -> bool:
+def _is_arithmetic_test_on_constant(test: s.Expr, model: Model, name: str) -> bool:
     """Whether the operands of a test consist of numbers and constants, of which one is ``name``."""
     parts, names = [x for x, _ in children(test)], set[str]()
     for part in parts:  # grows while it is read
@@ -108,7 +110,9 @@ def _is_arithmetic(test: s.Expr, model: Model, name: str) -> bool:
     return name in names
 
 
-def _values(test: Callable[[tuple[int]], Value], largest: int) -> Iterator[tuple[int, Value]]:
+def _evaluate_test_at_each_number(
+    test: Callable[[tuple[int]], Value], largest: int
+) -> Iterator[tuple[int, Value]]:
     """Yield each number at which a test has a value, with that value."""
     for number in range(largest + 1):
         try:
@@ -118,5 +122,9 @@ def _values(test: Callable[[tuple[int]], Value], largest: int) -> Iterator[tuple
 
 
 def _numbers_where_result_changes(test: Callable[[tuple[int]], Value], largest: int) -> list[int]:
-    changes = (x for (_, old), (x, new) in pairwise(_values(test, largest)) if old != new)
+    changes = (
+        x
+        for (_, old), (x, new) in pairwise(_evaluate_test_at_each_number(test, largest))
+        if old != new
+    )
     return list(islice(changes, MOST_THRESHOLDS))

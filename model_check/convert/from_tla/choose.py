@@ -33,7 +33,7 @@ from .types import (
     NEVER,
     Type,
     UnreachableCode,
-    cannot_import,
+    cannot_import_error,
     make_type,
     only_alternative,
 )
@@ -86,16 +86,16 @@ def define_minimum_helper(t: BaseTranslator, of: Type) -> str:
     if (key := ("least", of)) not in t.helpers:
         with t.nested_scope():
             t.used, t.facts = {}, {}
-            test = less_than(t, t.declare_local("y", of), t.declare_local("x", of))
+            test = precedes_in_choose(t, t.declare_local("y", of), t.declare_local("x", of))
         lines = [f"return the(x for x in values if not any({test.text} for y in values))"]
         said = "The first in the order in which CHOOSE looks at values."
         t.helpers[key] = HelperMethod(
-            t.declare_member("least"), {"values": make_type("set", of)}, of, lines, said
+            t.reserve_member_name("least"), {"values": make_type("set", of)}, of, lines, said
         )
     return t.helpers[key].name
 
 
-def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
+def precedes_in_choose(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Build the test that ``a`` precedes ``b`` in the order that CHOOSE uses."""
     form = only_alternative(a.type)
     if a.text == b.text:
@@ -137,14 +137,19 @@ def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
             same = make_junction(
                 "or",
                 [
-                    make_not(less_than(t, j, k)),
+                    make_not(precedes_in_choose(t, j, k)),
                     t.make_equality(t.read_entry(a, j), t.read_entry(b, j)),
                 ],
             )
             first = TypedCode(f"all({same.text} for {j.text} in {keys.text})", BOOL)
             test = make_junction(
                 "and",
-                [less_than(t, t.to_code(t.read_entry(a, k)), t.to_code(t.read_entry(b, k))), first],
+                [
+                    precedes_in_choose(
+                        t, t.to_code(t.read_entry(a, k)), t.to_code(t.read_entry(b, k))
+                    ),
+                    first,
+                ],
             )
             return compare_lexicographically(
                 t,
@@ -153,7 +158,7 @@ def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
             )
         case "seq" if form.of:
             i = t.declare_local("i", INT).text
-            test = less_than(
+            test = precedes_in_choose(
                 t, TypedCode(f"{a.text}[{i}]", form.of), TypedCode(f"{b.text}[{i}]", form.of)
             )
             places = f"for {i} in range(len({a.text})) if {a.text}[:{i}] == {b.text}[:{i}]"
@@ -162,7 +167,7 @@ def less_than(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
             )
         case "set" if form.of:
             x, y = t.declare_local("x", form.of), t.declare_local("y", form.of)
-            inner = f"all({less_than(t, x, y).text} for {y.text} in {b.text} - {a.text})"
+            inner = f"all({precedes_in_choose(t, x, y).text} for {y.text} in {b.text} - {a.text})"
             return compare_lexicographically(
                 t, [sizes], TypedCode(f"any({inner} for {x.text} in {a.text} - {b.text})", BOOL)
             )
@@ -177,7 +182,7 @@ def compare_lexicographically(
 ) -> TypedCode:
     for a, b in reversed(pairs):
         last = make_junction(
-            "or", [less_than(t, a, b), make_junction("and", [t.make_equality(a, b), last])]
+            "or", [precedes_in_choose(t, a, b), make_junction("and", [t.make_equality(a, b), last])]
         )
     return last
 
@@ -200,7 +205,7 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
         later -= groups[names]
         first = t.make_type_test(a, groups[names])
         with t.nested_scope(first.yes):
-            same = t.short_circuit(
+            same = t.make_short_circuit_junction(
                 "and", [partial(t.make_type_test, b, groups[names]), partial(compare_fields, names)]
             )
         ways.append(
@@ -217,14 +222,18 @@ def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode
     ordered = [*in_tlc_order([nothing.of, *others])] if nothing.kind == "none" else []
     place = ordered.index(nothing.of) if ordered else -1
     if place not in (0, len(others)):
-        raise cannot_import("CHOOSE among values of several kinds")
+        raise cannot_import_error("CHOOSE among values of several kinds")
     first, last = (b, a) if place else (a, b)
     inner: list[Callable[[], TypedCode]] = [
         partial(t.make_type_test, first, [nothing]),
-        lambda: less_than(t, t.unbox(t.to_code(a)), t.unbox(t.to_code(b))),
+        lambda: precedes_in_choose(t, t.unbox(t.to_code(a)), t.unbox(t.to_code(b))),
     ]
-    return t.short_circuit(
-        "and", [partial(t.make_type_test, last, rest), partial(t.short_circuit, "or", inner)]
+    return t.make_short_circuit_junction(
+        "and",
+        [
+            partial(t.make_type_test, last, rest),
+            partial(t.make_short_circuit_junction, "or", inner),
+        ],
     )
 
 
@@ -236,7 +245,7 @@ def translate_extremum(
         if default is None:
             raise UnreachableCode
         return int_literal(default)
-    t.is_ill_typed |= "int" not in t.types.kinds_of(of)
+    t.is_ill_typed |= "int" not in t.types.comparability_kinds_of(of)
     inner = over.how[1] if over.how[:1] == ("each",) else f"x for x in {over.as_operand(OR)}"
     if only_alternative(of).kind not in ("int", "sort"):
         with t.nested_scope():

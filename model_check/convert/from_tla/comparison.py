@@ -98,7 +98,7 @@ class Comparison:
                 found[part.claim] = min(steps, found.get(part.claim, steps))
         return found
 
-    def verdict_mismatch(self, claim: str) -> TranslationRejected:
+    def verdict_mismatch_error(self, claim: str) -> TranslationRejected:
         method = next((m for m, x in self.marked.items() if x.claim == claim), "")
         return TranslationRejected("a property whose translation has another verdict", method)
 
@@ -139,13 +139,13 @@ def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> 
         trial.translated_violation_depths(mine, depth).items()
         ^ violation_depths(theirs, depth).items()
     ):
-        raise trial.verdict_mismatch(name)
+        raise trial.verdict_mismatch_error(name)
     late = any(x.late for x in trial.marked.values())
     if late and complete and not violations_of(theirs):
         there = {v.name for v in violations_of(trial.check_module(limits, safety=False))}
         here = {trial.marked[v.name].claim for x in (mine, *others) for v in violations_of(x)}
         for name in sorted((here - there) | (there - here - trial.partly)):
-            raise trial.verdict_mismatch(name)
+            raise trial.verdict_mismatch_error(name)
     extent = "" if complete else f" for the first {theirs.evidence.states:,} states, and"
     said = f"Compared with the module{extent} only for the configured constants."
     if not with_expectation:

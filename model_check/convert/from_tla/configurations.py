@@ -30,7 +30,7 @@ class ConfigurationGenerator:
     each of the ``numbers``.
 
     >>> made = ConfigurationGenerator({"N": 2, "Fixed": 1}, {"N"}, [], [6], random.Random(0))
-    >>> [x["N"] for x in made.single_changes()]
+    >>> [x["N"] for x in made.vary_one_constant()]
     [3, 1, 7, 6, 5, 4, 0, -1]
     """
 
@@ -53,7 +53,7 @@ class ConfigurationGenerator:
             x for name in configured.keys() - general for x in model_values_in(configured[name])
         }
 
-    def single_changes(self) -> Iterator[Constants]:
+    def vary_one_constant(self) -> Iterator[Constants]:
         """Yield configurations that change one constant, and whatever else its type requires. The
         nearest values of all constants come first."""
         options = {name: self._alternative_values(name, self._configured) for name in self._names}
@@ -64,7 +64,7 @@ class ConfigurationGenerator:
                     for value in values[i : i + 1]
                 )
 
-    def separating_changes(self) -> Iterator[Constants]:
+    def make_equal_sorts_differ(self) -> Iterator[Constants]:
         """Yield configurations that shrink one of several constants that are the same sort. All
         other changes keep those equal."""
         for name in self._names:
@@ -72,7 +72,7 @@ class ConfigurationGenerator:
             if self._is_whole_sort(name) and list(self._configured.values()).count(value) > 1:
                 yield {**self._configured, name: frozenset(sort_values(value)[1:])}
 
-    def random_changes(self) -> Iterator[Constants]:
+    def vary_several_constants_randomly(self) -> Iterator[Constants]:
         """Yield configurations that change several constants at once, as an ASSUME may require."""
         for _ in range(RANDOM_CONFIGURATIONS if self._names[1:] else 0):
             yield self._assign_remaining_constants({}, 0.7)
@@ -83,11 +83,11 @@ class ConfigurationGenerator:
         values = {**self._configured, **chosen}
         for name in (name for name in self._names if name not in chosen):
             is_drawn = self._random.random() < probability
-            if is_drawn or not self._keeps_its_type(name, values):
+            if is_drawn or not self._stays_within_its_sort(name, values):
                 if options := self._alternative_values(name, values):
                     values[name] = self._random.choice(options) if is_drawn else options[0]
             elif self._is_majority_family(name):
-                values[name] = _majorities(self._current_sort(name, values))
+                values[name] = _majorities(self._sort_members_in_configuration(name, values))
             elif (first := self._first_with_same_sort(name)) != name:
                 values[name] = values[first]
         return values
@@ -106,16 +106,18 @@ class ConfigurationGenerator:
         same = (x for x, value in self._configured.items() if value == self._configured[name])
         return next(same) if self._is_whole_sort(name) else name
 
-    def _current_sort(self, name: str, values: Mapping[str, Value]) -> list[Value]:
+    def _sort_members_in_configuration(self, name: str, values: Mapping[str, Value]) -> list[Value]:
         sort = self._sort_of(name)
         return sort_values(
             next((values[x] for x, value in self._configured.items() if value == sort), sort)
         )
 
-    def _keeps_its_type(self, name: str, values: Mapping[str, Value]) -> bool:
+    def _stays_within_its_sort(self, name: str, values: Mapping[str, Value]) -> bool:
         if not self._sort_of(name) or self._is_whole_sort(name):
             return True
-        return set(model_values_in(values[name])) <= set(self._current_sort(name, values))
+        return set(model_values_in(values[name])) <= set(
+            self._sort_members_in_configuration(name, values)
+        )
 
     def _is_majority_family(self, name: str) -> bool:
         sort = sort_values(self._sort_of(name))
@@ -124,7 +126,7 @@ class ConfigurationGenerator:
     # ------------------------------------------------------------------------------ values
     def _alternative_values(self, name: str, values: Mapping[str, Value]) -> list[Value]:
         """List other values of a constant, given the sorts in ``values``; the nearest first."""
-        value, sort = self._configured[name], self._current_sort(name, values)
+        value, sort = self._configured[name], self._sort_members_in_configuration(name, values)
         found: list[Value] = []
         if isinstance(value, bool):
             found = [not value]
@@ -158,7 +160,7 @@ class ConfigurationGenerator:
         """List larger and smaller sorts. Each keeps the elements that a fixed constant has."""
         used = {x.name for value in self._configured.values() for x in model_values_in(value)}
         prefix = "extra" if members[0].type is None else f"{members[0].type}_extra"
-        prefix += "" if not self._has_earlier_sort(members) else f"_{members[0].name}_"
+        prefix += "" if not self._is_not_first_declared_sort(members) else f"_{members[0].name}_"
         fresh = (ModelValue.get_or_create(x) for i in count(1) if (x := f"{prefix}{i}") not in used)
         size, pinned = len(members), self._pinned.intersection(members)
         largest = max(LARGEST_SORT, size + 1)
@@ -166,7 +168,7 @@ class ConfigurationGenerator:
         sizes = [size + 1, 1, *self._nearby_integers(size)]
         return [frozenset(pool[:n]) | pinned for n in sizes if 0 < n <= largest]
 
-    def _has_earlier_sort(self, members: list[Value]) -> bool:
+    def _is_not_first_declared_sort(self, members: list[Value]) -> bool:
         first = next(name for name in self._names if self._is_whole_sort(name))
         return members[0] not in self._configured[first]
 

@@ -17,7 +17,7 @@ from .typed_code import (
     OR,
     TRUE,
     TypedCode,
-    add_constant,
+    add_integer_offset,
     make_comparison,
     make_junction,
 )
@@ -28,10 +28,10 @@ from .types import (
     NEVER,
     Record,
     Type,
-    TypeForm,
     TypeInference,
+    UnionMember,
     UnreachableCode,
-    cannot_import,
+    cannot_import_error,
     is_assignable,
     make_type,
     only_alternative,
@@ -79,7 +79,7 @@ class TranslationContext(ABC):
         """Record that the translation depends on the values of these expressions in this model."""
 
     @abstractmethod
-    def record_cast(self, cast: TypedCode) -> None:
+    def record_possibly_failing_cast(self, cast: TypedCode) -> None:
         """Record a cast that fails where TLC reports an error, so that no rule drops it unseen."""
 
     def type_error(self, code: TypedCode) -> UnreachableCode:
@@ -106,7 +106,7 @@ class TranslationContext(ABC):
         self.used = {**self.used, name: type_}
         return TypedCode(name, type_)
 
-    def declare_member(self, wanted: str) -> str:
+    def reserve_member_name(self, wanted: str) -> str:
         taken = {
             *self.members,
             *self.types.names.values(),
@@ -121,10 +121,12 @@ class TranslationContext(ABC):
         value can differ in other models, so each ``origin`` gets a constant of its own."""
         key = f"{name} = {value} from {origin or name}"
         if key not in self.constants:
-            self.constants[key] = TypedCode(f"self.{self.declare_member(name)}", type_, value=value)
+            self.constants[key] = TypedCode(
+                f"self.{self.reserve_member_name(name)}", type_, value=value
+            )
         return self.constants[key]
 
-    def type_as_set(self, type_: Type) -> TypedCode:
+    def all_values_of_type(self, type_: Type) -> TypedCode:
         """Return the set of all values of a sort or an enumeration."""
         value = frozenset(self.types.members(type_) or ())
         return TypedCode(
@@ -148,17 +150,17 @@ class TranslationContext(ABC):
         if form.kind == "sort" and form.of.base:
             return make_type("sort", form.of.base)
         if form.kind not in ("set", "seq"):
-            raise cannot_import("a place with values of several kinds")
+            raise cannot_import_error("a place with values of several kinds")
         return self.types.join(form.of)
 
     def record_classes_of(self, code: TypedCode) -> list[Record]:
         return [
             r
             for r in self.types.records.values()
-            if TypeForm("record", r) in code.type and r.box is None
+            if UnionMember("record", r) in code.type and r.box is None
         ]
 
-    def make_type_test(self, code: TypedCode, forms: Iterable[TypeForm]) -> TypedCode:
+    def make_type_test(self, code: TypedCode, forms: Iterable[UnionMember]) -> TypedCode:
         """Build the test that a value has one of these forms: None, or certain classes."""
         wanted = code.type.intersection(forms)
         if wanted in (NEVER, code.type):
@@ -186,7 +188,9 @@ class TranslationContext(ABC):
         self.is_ill_typed |= code.type != BOOL
         return code
 
-    def short_circuit(self, word: str, makers: Iterable[Callable[[], TypedCode]]) -> TypedCode:
+    def make_short_circuit_junction(
+        self, word: str, makers: Iterable[Callable[[], TypedCode]]
+    ) -> TypedCode:
         """Build ``and`` or ``or``. Each part is translated with the facts from earlier parts."""
 
         def translate_parts() -> Iterator[TypedCode]:
@@ -217,7 +221,7 @@ class TranslationContext(ABC):
                 f"found: tuple[{text}, ...] = (value,) if {test.text} else ()",
                 "return found[0]",
             ]
-            name = self.declare_member("as_" + text.split("[")[0].replace(" | ", "_or_"))
+            name = self.reserve_member_name("as_" + text.split("[")[0].replace(" | ", "_or_"))
             said = "The value with a narrower type; any other type is an error."
             self.helpers[key] = HelperMethod(name, {"value": code.type}, wanted, lines, said)
         return TypedCode(f"self.{self.helpers[key].name}({code.text})", wanted)
@@ -264,7 +268,7 @@ class TranslationContext(ABC):
                 inner = self.convert_to(self.unbox(self.apply_narrowing(code)), to)
             return TypedCode(f"None if {test.text} else {inner.text}", to, IF)
         form = only_alternative(code.type)
-        if code.type == EMPTY and TypeForm("none", ()) in to:
+        if code.type == EMPTY and UnionMember("none", ()) in to:
             return TypedCode("None", make_type("none", ()))
         if (box := self.types.find_wrapper_record(to, type_family(form))) is not None:
             inner, type_ = self.convert_to(code, box.of.fields["value"]), frozenset({box})
@@ -279,11 +283,11 @@ class TranslationContext(ABC):
         if (key := ("sequence", to)) not in self.helpers:
             said = "A tuple as a sequence of any length."
             self.helpers[key] = HelperMethod(
-                self.declare_member("sequence"), {"items": to}, to, ["return items"], said
+                self.reserve_member_name("sequence"), {"items": to}, to, ["return items"], said
             )
         return TypedCode(f"self.{self.helpers[key].name}({text})", to, how=("sequence", text))
 
-    def convert_collection(self, code: TypedCode, form: TypeForm, to: TypeForm) -> str:
+    def convert_collection(self, code: TypedCode, form: UnionMember, to: UnionMember) -> str:
         """Convert a collection element by element."""
 
         def convert_entry(key: TypedCode, value: TypedCode) -> str:
@@ -322,7 +326,7 @@ class TranslationContext(ABC):
             case "seq", "fun":
                 i = self.declare_local("i", INT)
                 entry = convert_entry(
-                    add_constant(i, form.low), TypedCode(f"{whole}[{i.text}]", form.of)
+                    add_integer_offset(i, form.low), TypedCode(f"{whole}[{i.text}]", form.of)
                 )
                 return f"frozenset({entry} for {i.text} in range(len({code.text})))"
             case ("seq", "seq") | ("set", "set"):
@@ -332,7 +336,7 @@ class TranslationContext(ABC):
                 )
                 return f"{word}({self.convert_to(x, to.of).text} for {x.text} in {whole})"
             case _:
-                raise cannot_import("a place with values of several kinds")
+                raise cannot_import_error("a place with values of several kinds")
 
     def convert_enum_number(self, code: TypedCode, to: Type) -> TypedCode:
         """Convert between a number and a member of an enumeration of names and numbers."""
@@ -347,7 +351,7 @@ class TranslationContext(ABC):
             known, asked = ("member", "number") if to == INT else ("number", "member")
             lines = [f"return the({asked} for number, member in {{{pairs}}} if {known} == value)"]
             self.helpers[key] = HelperMethod(
-                self.declare_member(f"as_{asked}"), {"value": code.type}, to, lines
+                self.reserve_member_name(f"as_{asked}"), {"value": code.type}, to, lines
             )
         return TypedCode(f"self.{self.helpers[key].name}({code.text})", to)
 

@@ -22,12 +22,12 @@ from ...tla.model import Formula
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
 from .properties import PropertyMethod
-from .types import Record, Sort, Type, TypeForm
+from .types import Record, Sort, Type, UnionMember
 
-__all__ = ["Correspondence", "ImportedInstance", "NoCounterpart"]
+__all__ = ["Correspondence", "ImportedInstance", "UnmappableValueError"]
 
 
-class NoCounterpart(Exception):
+class UnmappableValueError(Exception):
     """A value on one side stands for no value on the other. The argument says which."""
 
 
@@ -59,14 +59,14 @@ class ImportedInstance:
         self._members: dict[Sort, list[Value]] = {}
         self._value, self._key = cache(self._to_tla_value), cache(self._convert_key)
         for sort in sorted(of.t.types.sorts.values(), key=lambda x: bool(x.base)):
-            self._members[sort] = list(in_tlc_order(self._sort_value(sort)))
+            self._members[sort] = list(in_tlc_order(self._tla_set_of_sort(sort)))
 
     def _evaluate(self, formula: Formula) -> Value:
         """**Errors** TlaError."""
         value = self._machine.evaluate_constant(*formula)
         return value.force() if isinstance(value, LazySet) else value
 
-    def _sort_value(self, sort: Sort) -> Value:
+    def _tla_set_of_sort(self, sort: Sort) -> Value:
         if (formula := self._t.narrowing.sort_sources.get(sort)) is None:
             assert sort.base is not None
             return Subsets(frozenset(self._members[sort.base])).force()
@@ -83,7 +83,7 @@ class ImportedInstance:
     def largest_sort_size(self) -> int:
         return max(map(len, self._members.values()), default=0)
 
-    def keeps_types(self, configured: Value, value: Value) -> bool:
+    def constant_stays_within_sort(self, configured: Value, value: Value) -> bool:
         """Whether a constant whose ``configured`` value is part of a sort still is."""
         sorts = {self._t.types.sort_of(x) for x in model_values_in(configured)}
         return all(
@@ -94,7 +94,7 @@ class ImportedInstance:
         )
 
     @property
-    def meets_conditions(self) -> bool:
+    def satisfies_set_conditions(self) -> bool:
         """Whether these constants satisfy the declared conditions on sets."""
         narrowing = self._t.narrowing
         try:
@@ -110,7 +110,7 @@ class ImportedInstance:
 
     # --------------------------------------------------------------------------- constants
     def model(self) -> lang.Model:
-        """Bind the sorts and constants. **Errors** NoCounterpart; TlaError."""
+        """Bind the sorts and constants. **Errors** UnmappableValueError; TlaError."""
         sizes, quorums = dict(self._template.sizes), dict(self._template.quorums)
         for cls in sizes:
             sizes[cls] = len(self._members[self._meanings[cls.__name__]])
@@ -128,7 +128,7 @@ class ImportedInstance:
 
     def _index_in_sort(self, value: Value, sort: Sort) -> int:
         if value not in self._members[sort]:
-            raise NoCounterpart(f"{show(value)} is not in the sort {sort.name}")
+            raise UnmappableValueError(f"{show(value)} is not in the sort {sort.name}")
         return self._members[sort].index(value)
 
     def _to_model_constant(self, value: Value, type_: Type) -> Any:
@@ -138,10 +138,12 @@ class ImportedInstance:
             return {self._to_model_constant(x, form.of) for x in value}
         if form.kind == "sort":
             return self._index_in_sort(value, form.of) + (not form.of.ordered)
-        if form.kind == "label" and value in (group := self._t.types.enumeration_of(form.of)):
+        if form.kind == "label" and value in (
+            group := self._t.types.enum_values_containing(form.of)
+        ):
             return self._classes[self._t.types.names[group]][self._t.types.member_name_for(value)]
         if form.kind != type(value).__name__:
-            raise NoCounterpart(f"{show(value)} is not of the type of its constant")
+            raise UnmappableValueError(f"{show(value)} is not of the type of its constant")
         return value
 
     # ------------------------------------------------------------------------------ states
@@ -149,7 +151,7 @@ class ImportedInstance:
         """Return the values of the variables that the fields of a state stand for.
 
         A ``Map`` has an entry for every key of its type. It stands for a function with the same
-        domain as in ``like``, a state of the module. **Errors** NoCounterpart.
+        domain as in ``like``, a state of the module. **Errors** UnmappableValueError.
         """
         found = []
         for name, other in zip(self._t.fields.names, like, strict=True):
@@ -187,12 +189,12 @@ class ImportedInstance:
         for form in type_:
             if (form.kind == "none") == (x is None) and form.kind != "record":
                 return form.of if x is None else self._to_tla_collection(x, form)
-        raise NoCounterpart(f"{x} is not of the type that was inferred")
+        raise UnmappableValueError(f"{x} is not of the type that was inferred")
 
-    def _to_tla_collection(self, x: Any, form: TypeForm) -> Value:
+    def _to_tla_collection(self, x: Any, form: UnionMember) -> Value:
         match form.kind:
             case "set" | "seq" | "bag" if len(x) and not form.of:
-                raise NoCounterpart("a collection that is always empty has an element")
+                raise UnmappableValueError("a collection that is always empty has an element")
             case "tuple":
                 return tuple(map(self._value, x, form.of))
             case "seq":
@@ -202,7 +204,7 @@ class ImportedInstance:
             case "fun":
                 entries = {self._value(k, form.of[0]): self._value(v, form.of[1]) for k, v in x}
                 if len(entries) < len(x):
-                    raise NoCounterpart("a function has two values for one argument")
+                    raise UnmappableValueError("a function has two values for one argument")
                 return function(entries)
             case _:
                 return frozenset(self._value(y, form.of) for y in x)
@@ -218,7 +220,7 @@ def _nest_map_entries(
     has the number of arguments of each."""
     if not shape:
         if prefix not in entries:
-            raise NoCounterpart(f"a Map has no entry for {show(prefix)}")
+            raise UnmappableValueError(f"a Map has no entry for {show(prefix)}")
         return entries[prefix]
     nested = {}
     for key in domain(like):

@@ -41,9 +41,13 @@ from ...tla.names import Constant
 from ...tla.system import TlaState, TlaSystem, as_tla_state
 from ...validation.proofs.random_states import RandomStateGenerator
 from ...validation.reference import PythonReference
-from .boundary_values import boundary_values_of, literals_in, values_that_negate
+from .boundary_values import (
+    boundary_values_of,
+    constant_values_flipping_conditions,
+    integer_literals_in,
+)
 from .configurations import ConfigurationGenerator, Constants
-from .correspondence import Correspondence, ImportedInstance, NoCounterpart
+from .correspondence import Correspondence, ImportedInstance, UnmappableValueError
 from .restrictions import format_location
 from .source_coverage import SourceCoverage
 
@@ -102,13 +106,13 @@ def cross_check_import(of: Correspondence, model: lang.Model) -> CrossCheckSumma
     configurations = _choose_configurations(of, model, run.chance)
     run.compare_configurations(configurations, CALLS)
     if not run.first_error and not run.is_violated:
-        directed = _directed_configurations(of, model, run, configurations)
+        directed = _configurations_flipping_conditions(of, model, run, configurations)
         run.compare_configurations(directed, DIRECTED_CALLS)
     if run.first_error:
         raise run.first_error
     if run.configured and not run.is_violated:
         with suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
-            run.configured.compare_towards_uncovered(DIRECTED_CALLS, run.chance)
+            run.configured.compare_mutated_states_for_coverage(DIRECTED_CALLS, run.chance)
     run.done.uncovered = run.coverage.uncovered_lines()
     return run.done
 
@@ -152,7 +156,7 @@ class _ValidationRun:
         if violated and changed:
             raise ModuleViolationFound(changed, f"{violated} is violated")
         instance = ImportedInstance(of, self.model, machine)
-        if self.first_error or not instance.meets_conditions:
+        if self.first_error or not instance.satisfies_set_conditions:
             return
         comparison = _Comparison(of, module, instance, changed, self.done, self.coverage)
         if violated:  # as configured: if the import has it too, the prover explains it
@@ -162,7 +166,7 @@ class _ValidationRun:
         self.configured = self.configured if changed else comparison
         try:
             initial = comparison.compare_initial_states(self.spec)
-            comparison.compare_sample(initial, calls, self.chance)
+            comparison.compare_walked_and_mutated_states(initial, calls, self.chance)
         except (ImportDisagrees, TlaError) as error:
             self.first_error = error
 
@@ -172,66 +176,89 @@ def _choose_configurations(
     of: Correspondence, model: lang.Model, chance: random.Random
 ) -> list[Constants]:
     """Return the configured constants, followed by other admissible ones."""
-    largest, source = _largest_number(of), of.t.machine.model
+    largest, source = _largest_constant_to_try(of), of.t.machine.model
     numbers = [
-        x for name in _integers(of) for x in boundary_values_of(source, name, largest) if x > 1
+        x
+        for name in _integer_constant_names(of)
+        for x in boundary_values_of(source, name, largest)
+        if x > 1
     ]
-    numbers += sorted((x for x in literals_in(source) if 1 < x <= largest), reverse=True)
+    numbers += sorted((x for x in integer_literals_in(source) if 1 < x <= largest), reverse=True)
     sorts = of.t.types.sorts.values()
     generator = ConfigurationGenerator(of.configured, of.general, sorts, numbers, chance)
     seen = [dict(of.configured)]
     return [
         seen[0],
-        *islice(_admissible(of, model, generator.single_changes(), seen), SINGLE_CHANGES),
-        *islice(_admissible(of, model, generator.random_changes(), seen), RANDOM_CHANGES),
+        *islice(
+            _filter_new_admissible_configurations(of, model, generator.vary_one_constant(), seen),
+            SINGLE_CHANGES,
+        ),
+        *islice(
+            _filter_new_admissible_configurations(
+                of, model, generator.vary_several_constants_randomly(), seen
+            ),
+            RANDOM_CHANGES,
+        ),
     ]
 
 
-def _directed_configurations(
+def _configurations_flipping_conditions(
     of: Correspondence, model: lang.Model, run: _ValidationRun, tried: Sequence[Constants]
 ) -> list[Constants]:
     """Return configurations in which an integer constant negates a condition that has had only one
     value; then the same with a second constant changed, since what it guards may depend on that.
     Equal sets are also made to differ, unless the import declares that they are equal."""
-    one_sided, candidates = run.coverage.one_sided_conditions(), list[Constants]()
-    for name in _integers(of):
+    one_sided, candidates = run.coverage.conditions_with_one_observed_value(), list[Constants]()
+    for name in _integer_constant_names(of):
         conditions = [x for x in one_sided if name in of.t.narrowing.constants_in(*x[0])]
-        values = values_that_negate(of.t.machine.model, name, conditions, _largest_number(of))
+        values = constant_values_flipping_conditions(
+            of.t.machine.model, name, conditions, _largest_constant_to_try(of)
+        )
         candidates += [{**of.configured, name: x} for x in values]
     seen, sorts = list(tried), of.t.types.sorts.values()
-    found = list(islice(_admissible(of, model, candidates, seen), DIRECTED_CHANGES))
+    found = list(
+        islice(_filter_new_admissible_configurations(of, model, candidates, seen), DIRECTED_CHANGES)
+    )
     variations: list[Iterator[Constants]] = []
     for base in (of.configured, *found):
         others = {x for x in of.general if base[x] == of.configured[x]}
         generator = ConfigurationGenerator(base, others, sorts, [], run.chance)
         variations.append(
-            x for x in generator.separating_changes() if _meets_conditions(of, model, x)
+            x
+            for x in generator.make_equal_sorts_differ()
+            if _satisfies_set_conditions(of, model, x)
         )
-        variations += [] if base is of.configured else [generator.single_changes()]
+        variations += [] if base is of.configured else [generator.vary_one_constant()]
     in_turn = (x for row in zip_longest(*variations) for x in row if x is not None)
-    return [*found, *islice(_admissible(of, model, in_turn, seen), DIRECTED_CHANGES - len(found))]
+    return [
+        *found,
+        *islice(
+            _filter_new_admissible_configurations(of, model, in_turn, seen),
+            DIRECTED_CHANGES - len(found),
+        ),
+    ]
 
 
-def _meets_conditions(of: Correspondence, model: lang.Model, constants: Constants) -> bool:
+def _satisfies_set_conditions(of: Correspondence, model: lang.Model, constants: Constants) -> bool:
     """Whether the constants satisfy the conditions on sets that the import declares."""
     with (
         _with_constants_rebound(of, constants) as machine,
         suppress(TlaError, BudgetExceeded),
         limit_work(1),
     ):
-        return ImportedInstance(of, model, machine).meets_conditions
+        return ImportedInstance(of, model, machine).satisfies_set_conditions
     return False
 
 
-def _integers(of: Correspondence) -> list[str]:
+def _integer_constant_names(of: Correspondence) -> list[str]:
     return sorted(name for name in of.general if type(of.configured[name]) is int)
 
 
-def _largest_number(of: Correspondence) -> int:
+def _largest_constant_to_try(of: Correspondence) -> int:
     return LARGEST_BOUND if of.iterates_over_numbers else LARGEST_NUMBER
 
 
-def _admissible(
+def _filter_new_admissible_configurations(
     of: Correspondence, model: lang.Model, candidates: Iterable[Constants], seen: list[Constants]
 ) -> Iterator[Constants]:
     """Yield the admissible candidates that were not ``seen``, and add all to that list."""
@@ -276,7 +303,9 @@ def _is_admissible(of: Correspondence, model: lang.Model, constants: Mapping[str
         if find_false_assumption(machine):
             return False
         instance = ImportedInstance(of, model, machine)
-        if not all(instance.keeps_types(of.configured[x], constants[x]) for x in of.general):
+        if not all(
+            instance.constant_stays_within_sort(of.configured[x], constants[x]) for x in of.general
+        ):
             return False
         changed = (x for name, x in constants.items() if x != of.configured[name])
         is_size_zero = any(x <= 0 if type(x) is int else x == frozenset() for x in changed)
@@ -374,7 +403,7 @@ class _Comparison:
         for state in path:
             ahead = [x for pair in ahead if pair.module == state for x in self.compare_state(pair)]
 
-    def compare_sample(
+    def compare_walked_and_mutated_states(
         self, initial: list[_CorrespondingStates], calls: int, chance: random.Random
     ) -> None:
         """Compare alternately the next state of a random walk, and a mutation of a state that was
@@ -390,27 +419,27 @@ class _Comparison:
                 known.append(chance.choice(fresh or ahead or initial))
                 ahead = self.compare_state(known[-1])
             else:
-                with suppress(NoCounterpart):
+                with suppress(UnmappableValueError):
                     state = mutator.mutate_state(chance.choice(known).python, chance.randint(1, 3))
                     known += self.compare_state(self.pair_with_module_state(state))[:1]
             if self.python.calls > limit and turn > 4:
                 break
 
-    def compare_towards_uncovered(self, calls: int, chance: random.Random) -> None:
+    def compare_mutated_states_for_coverage(self, calls: int, chance: random.Random) -> None:
         """While a part is uncovered, compare mutations of the seeds, mostly of the latest. Their
         integers are near the module's literals and constants."""
         if not self.seeds:
             return
         constants = (x for x in self.of.configured.values() if type(x) is int)
-        largest = _largest_number(self.of)
-        numbers = [x for x in (*literals_in(self.source), *constants) if abs(x) <= largest]
+        largest = _largest_constant_to_try(self.of)
+        numbers = [x for x in (*integer_literals_in(self.source), *constants) if abs(x) <= largest]
         mutator = RandomStateGenerator(self.python.codec, chance, numbers)
         limit = self.python.calls + calls
         for turn in range(calls // 2):
             if self.coverage.is_complete or self.python.calls > limit:
                 break
             seed = chance.choice(self.seeds) if turn % 2 else self.seeds[-1]
-            with suppress(NoCounterpart):
+            with suppress(UnmappableValueError):
                 state = mutator.mutate_state(seed.python, chance.randint(1, 2))
                 self.compare_state(self.pair_with_module_state(state))
 
@@ -425,8 +454,8 @@ class _Comparison:
             self.python = PythonReference(model, Codec(spec, model))
             theirs = _initial_states(self.module)
             states, is_complete = self.python.initial_states()
-        except NoCounterpart as error:
-            raise self.disagreement(f"the import has no such instance: {error}") from None
+        except UnmappableValueError as error:
+            raise self.disagreement_error(f"the import has no such instance: {error}") from None
         except SpecError:  # of a constant that the module has not needed, or for the prover
             return []
         if not theirs:
@@ -446,8 +475,8 @@ class _Comparison:
     ) -> list[_CorrespondingStates]:
         try:
             return [self.pair_with_module_state(state) for state in dict.fromkeys(states)]
-        except NoCounterpart as error:
-            raise self.disagreement(f"in the import, {error}", at, source) from None
+        except UnmappableValueError as error:
+            raise self.disagreement_error(f"in the import, {error}", at, source) from None
 
     def compare_state(self, state: _CorrespondingStates) -> list[_CorrespondingStates]:
         """Compare the properties of a state and, if they hold, its steps. Return its successors.
@@ -485,7 +514,7 @@ class _Comparison:
             return False
         for name in sorted((theirs | (ours & plain)) - self.of.omitted):
             if name in theirs or self.is_false_in_python(name, state):
-                raise self.property_disagreement(name, state, holds_in_module=name in ours)
+                raise self.property_disagreement_error(name, state, holds_in_module=name in ours)
         return not ours
 
     def is_false_in_python(self, claim: str, state: _CorrespondingStates) -> bool:
@@ -529,7 +558,7 @@ class _Comparison:
             before, after = map(python.to_snapshot, (state.python, target.python))
             with suppress(SpecError):
                 if not python.python.broken_refinements(before, after):
-                    raise self.property_disagreement(name, state, holds_in_module=False)
+                    raise self.property_disagreement_error(name, state, holds_in_module=False)
 
     def require_equal_states(
         self,
@@ -559,7 +588,7 @@ class _Comparison:
                 )
             if source is None:
                 what = f"this state is initial in {sides}"
-                raise self.disagreement(
+                raise self.disagreement_error(
                     what, self.source.initial[0][0].at, _CorrespondingStates((), state)
                 )
             changes = [
@@ -570,12 +599,12 @@ class _Comparison:
             step = " and ".join(changes) or "no change"
             assert self.source.next is not None
             places = (
-                self.module.place_of(x)
+                self.module.action_source_span(x)
                 for x in self.module.successors(source.module)
                 if x.target == state
             )
             at = next(places, None) or self.source.next[0].at
-            raise self.disagreement(f"a step with {step} is possible in {sides}", at, source)
+            raise self.disagreement_error(f"a step with {step} is possible in {sides}", at, source)
 
     # ------------------------------------------------------------------------------ errors
     def handle_module_only_error(self, error: TlaError, state: _CorrespondingStates) -> None:
@@ -593,17 +622,17 @@ class _Comparison:
         if not any(x.endswith(f" {place}") for x in self.of.t.narrowing.partial):
             self.done.undefined.add(place)
 
-    def property_disagreement(
+    def property_disagreement_error(
         self, name: str, state: _CorrespondingStates, *, holds_in_module: bool
     ) -> ImportDisagrees:
         claims = (*self.source.invariants, *self.source.properties)
         at = next(claim.at for claim in claims if claim.name == name)
         one, other = ("true", "false") if holds_in_module else ("false", "true")
-        return self.disagreement(
+        return self.disagreement_error(
             f"{name} is {one} in the module, but {other} in its import", at, state
         )
 
-    def disagreement(
+    def disagreement_error(
         self, what: str, at: Span | None = None, state: _CorrespondingStates | None = None
     ) -> ImportDisagrees:
         at = at or self.source.root.module.at

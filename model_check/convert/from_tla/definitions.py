@@ -23,13 +23,13 @@ from .idioms import (
     applications_in,
     is_recursive,
     recognise_bag_operator,
-    recognise_extremum,
+    recognise_min_or_max_definition,
     recognise_sum,
 )
 from .sets import Comprehension
 from .statements import StatementScheduler
 from .typed_code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
-from .types import INT, Type, UnreachableCode, cannot_import, is_incomplete
+from .types import INT, Type, UnreachableCode, cannot_import_error, has_unknown_part_or_bag
 
 __all__ = ["translate_call", "translate_fold", "translate_fold_as_sum"]
 
@@ -45,7 +45,7 @@ FIRST_DEPTH = 4
 def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scope: Scope) -> Thing:
     """Translate a use of a definition to a method call, or inline its body if that is
     impossible."""
-    if (found := recognise_extremum(t.machine, defined)) is not None:
+    if (found := recognise_min_or_max_definition(t.machine, defined)) is not None:
         t.narrowing.assume(f"{defined.definition.name} is the {found[0]}imum, as on samples")
         return translate_extremum(t, t.translate_set_or_condition(e.args[0], scope), *found)
     if not t.types.lessons.no_bags and (change := recognise_bag_operator(t.machine, defined)):
@@ -57,14 +57,16 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
         )
     definition, body = defined.definition, unfold_application(defined, e, scope)
     if body is None:
-        raise cannot_import("an instance as a value")
+        raise cannot_import_error("an instance as a value")
     level = t.levels.definition_level(defined)
     # Under ENABLED, an argument is read with another next state, so it must be passed by name.
     by_name = level & ENABLES and any(t.levels.level_of(a, scope) & (NOW | NEXT) for a in e.args)
     if is_recursive(defined):
         if by_name:
-            raise cannot_import("recursion with ENABLED and an argument that reads a variable")
-        with t.translating_out_of_line():
+            raise cannot_import_error(
+                "recursion with ENABLED and an argument that reads a variable"
+            )
+        with t.isolating_undefined_operands():
             if (terms := recognise_sum(definition)) is None:
                 made = t.evaluate_as_literal(e, scope)
             else:
@@ -73,11 +75,11 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     if by_name or level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.translate(*body)
     with suppress(UnreachableCode):
-        with t.translating_out_of_line():  # TLC evaluates an argument only where it is used
+        with t.isolating_undefined_operands():  # TLC evaluates an argument only where it is used
             risks, things = t.risks, [t.translate(a, scope) for a in e.args]
         lazy = t.types.lessons.careful and t.risks > risks
         if not lazy and not any(
-            isinstance(x, SymbolicFunction) or is_incomplete(x.type) for x in things
+            isinstance(x, SymbolicFunction) or has_unknown_part_or_bag(x.type) for x in things
         ):
             args = [t.to_storable(x) if x.loose else x for x in map(t.to_code, things)]
             inner = may_read_bound_names(t, defined)
@@ -110,7 +112,7 @@ def build_helper(
         p.name: t.declare_local(p.name, x.type)
         for p, x in zip(definition.parameters, args, strict=True)
     }
-    with t.translating_out_of_line():
+    with t.isolating_undefined_operands():
         lines, made = t.translate_body(
             definition.body, t.bind(defined.scope, given), tables=bool(args)
         )
@@ -118,7 +120,7 @@ def build_helper(
         isinstance(made, SymbolicFunction)
         or made is TRUE
         or made is FALSE
-        or is_incomplete(made.type)
+        or has_unknown_part_or_bag(made.type)
     ):
         return None
     if made.loose or made.yes or re.fullmatch(r"(min|max)\(\w+, \w+\)", made.text):
@@ -132,13 +134,13 @@ def call_module_helper(
 ) -> TypedCode | None:
     key = (defined, *[x.type for x in args])
     if key not in t.helpers:
-        with t.nested_scope(), t.reading_state("self"):
+        with t.nested_scope(), t.with_variables_read_from("self"):
             t.used, t.facts = {}, {}
             made = None if key in t.in_place else build_helper(t, defined, name, args)
         if made is None:
             t.in_place.add(key)
             return None
-        t.helpers[key] = replace(made, name=t.declare_member(name))
+        t.helpers[key] = replace(made, name=t.reserve_member_name(name))
     helper = t.helpers[key]
     t.risks += helper.risky
     owner = "after" if t.state == "after" else "self"
@@ -169,14 +171,14 @@ def lambda_lift(
     text, owner = "\n".join(helper.lines), "self"
     if mentions_name("after", text):
         if StatementScheduler(t.helpers).members_used(text.replace("after.", "")) & set(t.names):
-            raise cannot_import("recursion or a fold over two states")
+            raise cannot_import_error("recursion or a fold over two states")
         text, owner = re.sub(r"\bafter\.", "self.", text), "after"
     more = {n: t.facts.get(n, type_) for n, type_ in around.items() if mentions_name(n, text)}
     parameters = {**helper.parameters, **more}
     text = text.replace(marks[1], "".join(f", {n}" for n in more))
     key = (helper.name, text.replace(marks[0], ""), *parameters.items())
     if key not in t.helpers:
-        name = t.declare_member(helper.name)
+        name = t.reserve_member_name(helper.name)
         t.helpers[key] = replace(helper, name=name, parameters=parameters, lines=text.split("\n"))
     name = t.helpers[key].name
     for other in t.helpers.values() if helper.depth else ():
@@ -213,7 +215,7 @@ def call_recursive_helper(
         and (p.arity or isinstance(t.translate(given[p.name], scope), SymbolicFunction))
     }
     if any(p.arity and p.name not in fixed for p in definition.parameters):
-        raise cannot_import("recursion with ever new operators")
+        raise cannot_import_error("recursion with ever new operators")
     args = {n: t.to_storable(t.translate(x, scope)) for n, x in given.items() if n not in fixed}
     frame, before = (
         PendingRecursiveHelper(fixed, {n: x.type for n, x in args.items()}),
@@ -223,7 +225,7 @@ def call_recursive_helper(
     around = {} if closed else t.used
     t.recursions = {**before, defined: frame}
     try:
-        helper = infer_recursive_helper(t, defined, frame, around)
+        helper = build_recursive_helper_to_fixpoint(t, defined, frame, around)
     except UnreachableCode:  # it never returns, unless it awaits the type of an enclosing call
         t.is_ill_typed |= all(x.result for x in before.values())
         raise
@@ -238,7 +240,7 @@ def call_recursive_helper(
     )
 
 
-def infer_recursive_helper(
+def build_recursive_helper_to_fixpoint(
     t: BaseTranslator,
     defined: DefinedOperator,
     frame: PendingRecursiveHelper,
@@ -262,7 +264,7 @@ def infer_recursive_helper(
                 definition.name, parameters, frame.result, lines, definition.comment, True, depth
             )
         t.helpers, t.members = known
-    raise cannot_import("values that nest ever deeper")
+    raise cannot_import_error("values that nest ever deeper")
 
 
 # ------------------------------------------------------------------------------------- folds
@@ -316,4 +318,4 @@ def translate_fold(
                 "fold", {start.text: result, values.text: items.type}, result, lines
             )
             return lambda_lift(t, helper, [t.convert_to(first, result), items], t.used)
-    raise cannot_import("values that nest ever deeper")
+    raise cannot_import_error("values that nest ever deeper")

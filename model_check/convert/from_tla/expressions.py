@@ -21,7 +21,7 @@ from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
 from .context import unused_name
 from .identifiers import attribute_name
-from .lost_evaluation_errors import may_fail
+from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .restrictions import format_location
 from .typed_code import SymbolicFunction, Thing, TypedCode, make_not
 from .types import (
@@ -31,7 +31,7 @@ from .types import (
     RetryTranslation,
     Sort,
     Type,
-    cannot_import,
+    cannot_import_error,
     make_type,
     only_alternative,
 )
@@ -39,7 +39,7 @@ from .types import (
 __all__ = ["ExpressionTranslator"]
 
 
-def describe_function(function: s.Expr) -> str:
+def name_function_for_restriction(function: s.Expr) -> str:
     """Name a function whose domain is not checked, for the ``restrict`` declaration."""
     while isinstance(function, s.FunctionApplication):
         function = function.function
@@ -48,13 +48,13 @@ def describe_function(function: s.Expr) -> str:
     return f"the function at {format_location(function.at)}"
 
 
-def require_plain_arguments(e: s.FunctionLiteral) -> None:
+def require_simple_function_binder(e: s.FunctionLiteral) -> None:
     """Refuse a function unless its names are its argument, or the components of its argument."""
     for bound in (b for b in e.bounds if b.tuple):
         if e.bounds[1:]:
-            raise cannot_import("a function of several patterns")
+            raise cannot_import_error("a function of several patterns")
         if len(bound.names) == 1:
-            raise cannot_import("a tuple pattern with one name")
+            raise cannot_import_error("a tuple pattern with one name")
 
 
 class ExpressionTranslator(BaseTranslator):
@@ -104,7 +104,7 @@ class ExpressionTranslator(BaseTranslator):
                     lambda: self.translate_set_or_condition(action, scope),
                     lambda: make_not(stays) if angle else stays,
                 ]
-                return self.short_circuit("and" if angle else "or", parts)
+                return self.make_short_circuit_junction("and" if angle else "or", parts)
             case _:
                 return sets.translate_binder(self, e, scope)
 
@@ -126,7 +126,7 @@ class ExpressionTranslator(BaseTranslator):
         of = self.translate(record, scope)
         if isinstance(of, SymbolicFunction) or only_alternative(of.type).kind == "fun":
             return self.apply_function(
-                of, self.to_code(self.literal(name)), describe_function(record)
+                of, self.to_code(self.literal(name)), name_function_for_restriction(record)
             )
         return self.read_field(of, name)
 
@@ -143,7 +143,7 @@ class ExpressionTranslator(BaseTranslator):
             and f.definition.function
             and isinstance(rule := f.definition.body, s.FunctionLiteral)
         ):
-            require_plain_arguments(rule)
+            require_simple_function_binder(rule)
             names = tuple(s.Parameter(n) for bound in rule.bounds for n in bound.names)
             made = replace(f.definition, parameters=names, body=rule.body, function=False)
             key, args = s.TupleLiteral(e.args) if e.args[1:] else e.args[0], e.args
@@ -167,10 +167,10 @@ class ExpressionTranslator(BaseTranslator):
             )
         function = self.translate(e.function, scope)
         argument = self.join_key([self.translate_to_code(x, scope) for x in e.args])
-        return self.apply_function(function, argument, describe_function(e.function))
+        return self.apply_function(function, argument, name_function_for_restriction(e.function))
 
     def translate_function_literal(self, e: s.FunctionLiteral, scope: Scope) -> SymbolicFunction:
-        require_plain_arguments(e)
+        require_simple_function_binder(e)
         state, assigned = self.state, (self.nexts, self.middle)
         names = [name for bound in e.bounds for name in bound.names]
         overs = [
@@ -181,7 +181,7 @@ class ExpressionTranslator(BaseTranslator):
         ]
 
         def translate_entry(key: TypedCode) -> Thing:
-            with self.reading_state(state), self.reading_assignments(*assigned):
+            with self.with_variables_read_from(state), self.with_next_state_assignments(*assigned):
                 things = dict(zip(names, self.split_key(key, len(names)), strict=True))
                 return self.translate(e.body, self.bind(scope, things))
 
@@ -209,7 +209,7 @@ class ExpressionTranslator(BaseTranslator):
             )
         return made
 
-    def sort_for(self, e: s.Apply, scope: Scope, value: frozenset[Value]) -> Sort | None:
+    def sort_for_named_set(self, e: s.Apply, scope: Scope, value: frozenset[Value]) -> Sort | None:
         """Return the sort that stands for a named set, if any, and record what that assumes."""
         narrowing = self.narrowing
         constant = narrowing.aliased_constant(e, scope)
@@ -220,7 +220,7 @@ class ExpressionTranslator(BaseTranslator):
         if owner and (constant == owner or self.expand_aliases(e, scope)[0] == s.Apply(owner)):
             return sort
         if name == sort.name and not (constant or owner):
-            self.restrict_defined_sort(sort, e, scope)
+            self.record_sort_assumptions(sort, e, scope)
         else:
             is_namesake = name == sort.name
             narrowing.assume(
@@ -229,7 +229,7 @@ class ExpressionTranslator(BaseTranslator):
             narrowing.equal.append(((e, scope), sort))
         return sort
 
-    def restrict_defined_sort(self, sort: Sort, e: s.Apply, scope: Scope) -> None:
+    def record_sort_assumptions(self, sort: Sort, e: s.Apply, scope: Scope) -> None:
         """Record what is assumed when a definition becomes a sort: that it is not empty, and that
         it equals the definitions of that name in other instances."""
         body, inside = self.expand_aliases(e, scope)
@@ -239,7 +239,7 @@ class ExpressionTranslator(BaseTranslator):
             self.narrowing.equal.append(((e, scope), sort))
         match body:  # an interval that counts its elements is empty only at size 0
             case s.SetLiteral() | s.Apply("SUBSET") | s.Apply("..", (s.Number(), s.Number())):
-                if may_fail(self, body, inside, lambda _: False):
+                if untranslated_part_may_be_undefined(self, body, inside, lambda _: False):
                     self.narrowing.partial.add(e.name)
             case s.Apply(
                 "..", (s.Number(0), s.Apply("-", (size, s.Number(1)))) | (s.Number(0 | 1), size)
@@ -248,7 +248,9 @@ class ExpressionTranslator(BaseTranslator):
             case _:
                 self.narrowing.assume(f"{e.name} is not empty")
 
-    def constant_for(self, e: s.Apply, scope: Scope, type_: Type, value: Value) -> TypedCode:
+    def declare_constant_for_name(
+        self, e: s.Apply, scope: Scope, type_: Type, value: Value
+    ) -> TypedCode:
         """Declare the ``Const`` that stands for a name."""
         origin = self.narrowing.aliased_constant(e, scope) or "a definition"
         made = self.declare_constant(e.name, type_, value, origin)
@@ -276,8 +278,8 @@ class ExpressionTranslator(BaseTranslator):
         value = None if e.args else self.constant_value(e, scope)
         if isinstance(value, frozenset):
             self.types.titles.setdefault(value, e.name)
-            if sort := self.sort_for(e, scope, value):
-                return self.type_as_set(make_type("sort", sort))
+            if sort := self.sort_for_named_set(e, scope, value):
+                return self.all_values_of_type(make_type("sort", sort))
         if isinstance(meaning, DefinedOperator) and not isinstance(value, ModelValue | str):
             made = definitions.translate_call(self, meaning, e, scope)
             replaced = e.name != meaning.definition.name and not e.args
@@ -292,11 +294,15 @@ class ExpressionTranslator(BaseTranslator):
         if meaning in self.instances:
             return self.literal(value)
         if isinstance(value, int):
-            return self.constant_for(e, scope, BOOL if isinstance(value, bool) else INT, value)
+            return self.declare_constant_for_name(
+                e, scope, BOOL if isinstance(value, bool) else INT, value
+            )
         if sort := self.types.sort_of(value):
-            declare = partial(self.constant_for, e, scope, make_type("sort", sort), value)
+            declare = partial(
+                self.declare_constant_for_name, e, scope, make_type("sort", sort), value
+            )
             if self.narrowing.aliased_constant(e, scope) is None:
-                if self.record_fixed_value(e, scope, value):
+                if self.record_constant_folding(e, scope, value):
                     return self.translate_arbitrary_choose(sort, declare)
             return declare()
         made = self.literal(value)
@@ -304,7 +310,7 @@ class ExpressionTranslator(BaseTranslator):
         if isinstance(made, TypedCode) and made.how[:1] == ("set",):
             kind = only_alternative(self.element_type(made)).kind
         if kind not in ("int", "sort"):  # labels are an Enum of the configured ones
-            self.record_fixed_value(e, scope, value)
+            self.record_constant_folding(e, scope, value)
         if isinstance(made, TypedCode) and kind in ("int", "sort", "label"):
-            return self.constant_for(e, scope, made.type, value)
+            return self.declare_constant_for_name(e, scope, made.type, value)
         return made

@@ -18,13 +18,13 @@ from ...tla import syntax as s
 from ...tla.model import NamedFormula
 from ...tla.names import Scope, Substitution
 from ...tla.temporal import TemporalDecomposer
-from .actions import ActionTranslator, PartialMethod
+from .actions import ActionMethodInProgress, ActionTranslator
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
 from .protocol import ProtocolWriter
 from .sets import Comprehension
 from .statements import written_fields
-from .types import Type, UnreachableCode, cannot_import
+from .types import Type, UnreachableCode, cannot_import_error
 
 __all__ = ["FairnessTranslator", "subscript_variables"]
 
@@ -55,13 +55,13 @@ class FairnessTranslator:
             self.translate_formula(
                 s.Fairness(f.strong, f.subscript, f.action, at=f.action.at),
                 f.scope,
-                PartialMethod("Step"),
+                ActionMethodInProgress("Step"),
             )
         for e, scope in self.model.behaviours:
-            self.translate_formula(e, scope, PartialMethod("Step"))
+            self.translate_formula(e, scope, ActionMethodInProgress("Step"))
 
-    def translate_formula(self, e: s.Expr, scope: Scope, m: PartialMethod) -> None:
-        self.methods.enter_method(m)
+    def translate_formula(self, e: s.Expr, scope: Scope, m: ActionMethodInProgress) -> None:
+        self.methods.restore_context_of_method(m)
         match e:
             case s.Fairness():
                 self.translate_condition(e, scope, m)
@@ -79,12 +79,12 @@ class FairnessTranslator:
             case _ if found := self.reader.unfold_definition(e, scope):
                 self.translate_formula(*found, m)
             case _:
-                raise cannot_import("an assumption on behaviours other than fairness")
+                raise cannot_import_error("an assumption on behaviours other than fairness")
 
-    def translate_condition(self, e: s.Fairness, scope: Scope, m: PartialMethod) -> None:
+    def translate_condition(self, e: s.Fairness, scope: Scope, m: ActionMethodInProgress) -> None:
         assert self.model.next is not None
         if self.model.action_constraints:
-            raise cannot_import("fairness under an ACTION_CONSTRAINT")
+            raise cannot_import_error("fairness under an ACTION_CONSTRAINT")
         ways, seen = (
             self.methods.translate_conjunct(e.action, scope, m),
             set(subscript_variables(self.t, e.subscript, scope)),
@@ -103,13 +103,15 @@ class FairnessTranslator:
         if not ways:
             return
         found = [
-            self.find_equal_action(self.protocol.parameters_and_body(x), list(m.parameters))
+            self.find_action_with_same_body(
+                self.protocol.parameters_and_body(x), list(m.parameters)
+            )
             for x in ways
         ]
         names, each = [name for name, _ in found], found[0][1]
         if partial or not all(name and given == each for name, given in found):
             if not self.needed:
-                raise cannot_import("fairness that no property needs")
+                raise cannot_import_error("fairness that no property needs")
             said, each = (
                 f"Steps of other actions, for the fairness in line {e.at.line}.",
                 list(m.parameters),
@@ -124,7 +126,7 @@ class FairnessTranslator:
             given.append(f"each={json.dumps(each if each[1:] else each[0])}")
         self.texts.append(f"{'strongly' if e.strong else 'weakly'}_fair({', '.join(given)})")
 
-    def find_equal_action(self, body: Body, each: Sequence[str]) -> tuple[str, list[str]]:
+    def find_action_with_same_body(self, body: Body, each: Sequence[str]) -> tuple[str, list[str]]:
         """Find the action with this body. Return its name, or an empty string, and its names for
         the parameters in ``each``."""
         given, lines = body
@@ -145,17 +147,17 @@ class FairnessTranslator:
         for f in (*self.model.fairness, *self.reader.split_fairness(self.model.behaviours)[0]):
             if f.action is e.action:
                 step, other = s.SubscriptedAction(f.action, f.subscript, True), s.Apply("a step")
-                claim = apply_operator(
+                claim = make_apply_node(
                     "~",
-                    apply_operator(
-                        "ENABLED", apply_operator("/\\", step, apply_operator("~", other))
+                    make_apply_node(
+                        "ENABLED", make_apply_node("/\\", step, make_apply_node("~", other))
                     ),
                 )
                 if partial:
-                    claim = apply_operator(
+                    claim = make_apply_node(
                         "=>",
-                        apply_operator("ENABLED", step),
-                        apply_operator("ENABLED", apply_operator("/\\", other, step)),
+                        make_apply_node("ENABLED", step),
+                        make_apply_node("ENABLED", make_apply_node("/\\", other, step)),
                     )
                 scope = f.scope.child_scope({other.name: Substitution(*self.model.next)})
                 self.owed.append(NamedFormula(f"fairness {len(self.owed)}", claim, scope, e.at))
@@ -171,7 +173,7 @@ def subscript_variables(t: BaseTranslator, e: s.Expr, scope: Scope) -> Iterator[
         yield attribute_name(found.name)
 
 
-def apply_operator(name: str, *args: s.Expr) -> s.Expr:
+def make_apply_node(name: str, *args: s.Expr) -> s.Expr:
     return s.Apply(name, args)
 
 

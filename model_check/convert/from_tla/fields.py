@@ -37,7 +37,7 @@ class FieldWriter:
 
     def assign(self, name: str, value: Thing) -> list[Statement]:
         if self.first:
-            shape = self.map_domains(value)[: self.t.types.lessons.maps.get(name)]
+            shape = self.nested_function_domains(value)[: self.t.types.lessons.maps.get(name)]
             before = self.fields.keys.get(name, shape)
             for depth in range(max(len(shape), len(before))):
                 if (
@@ -49,36 +49,36 @@ class FieldWriter:
                     )
                     > 1
                 ):
-                    raise self.retry_without_map(name, depth)
+                    raise self.limit_map_depth_and_retry(name, depth)
             for ours, theirs in zip(shape, before, strict=False):
                 self.t.assume_equal_constant_sets(ours, theirs)
             self.fields.keys[name] = shape
         earlier = len(self.t.risky)
-        if (made := self.write_differences(name, (), 0, value)) is not None:
+        if (made := self.generate_incremental_updates(name, (), 0, value)) is not None:
             return made
         del self.t.risky[earlier:]
-        return [FieldUpdate(name, (), "=", self.whole_value_text(name, value))]
+        return [FieldUpdate(name, (), "=", self.render_complete_field_value(name, value))]
 
-    def retry_without_map(self, name: str, depth: int) -> RetryTranslation:
+    def limit_map_depth_and_retry(self, name: str, depth: int) -> RetryTranslation:
         self.t.types.lessons.maps[name] = depth
         return RetryTranslation()
 
-    def map_domains(self, value: Thing) -> list[tuple[TypedCode, ...]]:
+    def nested_function_domains(self, value: Thing) -> list[tuple[TypedCode, ...]]:
         t = self.t
         if not isinstance(value, SymbolicFunction) or t.domain_as_range(value) is not None:
             return []
         if not all(over.value and t.types.members(t.element_type(over)) for over in value.domains):
             return []
-        with t.nested_scope(), t.translating_out_of_line():
+        with t.nested_scope(), t.isolating_undefined_operands():
             key = t.join_key([t.declare_local("k", t.element_type(over)) for over in value.domains])
-            return [value.domains, *self.map_domains(value.entry(key))]
+            return [value.domains, *self.nested_function_domains(value.entry(key))]
 
-    def write_differences(
+    def generate_incremental_updates(
         self, name: str, keys: tuple[str, ...], depth: int, value: Thing
     ) -> list[Statement] | None:
         """Generate statements that update only what differs; None if a map must be rebuilt."""
         t, shape = self.t, self.fields.keys[name]
-        here = partial(self.write_differences, name, keys, depth)
+        here = partial(self.generate_incremental_updates, name, keys, depth)
         if (
             isinstance(value, TypedCode)
             and only_alternative(value.type).kind == "bag"
@@ -100,12 +100,15 @@ class FieldWriter:
             case ("put", base, key, new) if depth < len(shape):
                 while base.how[:1] == ("put",) and base.how[2].is_same_as(key):
                     base = base.how[1]
-                before, deeper = here(base), (*keys, *t.map_key_texts(key, shape[depth]))
+                before, deeper = (
+                    here(base),
+                    (*keys, *t.translate_map_key_components(key, shape[depth])),
+                )
                 if before and isinstance(new, TypedCode):  # the old value may have been overwritten
                     new = replace(new, how=())
                 elif before:
                     return None
-                after = self.write_differences(name, deeper, depth + 1, new)
+                after = self.generate_incremental_updates(name, deeper, depth + 1, new)
                 return None if before is None or after is None else before + after
             case ("|" | "-" as sign, base, TypedCode(how=("set", *items))) if (
                 self.fields.is_set(name, t.types) and not self.first
@@ -172,7 +175,7 @@ class FieldWriter:
             "fun": empty,
         }.get(form.kind)
 
-    def whole_value_text(self, name: str, value: Thing) -> str:
+    def render_complete_field_value(self, name: str, value: Thing) -> str:
         """Generate a field's complete value. A map has an entry for every key of its type, and the
         entries outside the TLA+ domain never change."""
         t, names, keys, inside = self.t, list[TypedCode](), list[TypedCode](), list[TypedCode]()
@@ -183,7 +186,7 @@ class FieldWriter:
                 if not isinstance(value, SymbolicFunction) or not t.assume_equal_constant_sets(
                     value.domains, domains
                 ):
-                    raise self.retry_without_map(name, depth)
+                    raise self.limit_map_depth_and_retry(name, depth)
                 parts = [
                     t.declare_local(
                         t.types.annotation(t.element_type(x))[0].lower(), t.element_type(x)
@@ -197,7 +200,7 @@ class FieldWriter:
                 value = value.entry(keys[-1])
             new, test = t.to_storable(value), make_junction("and", inside)
             if not self.first:
-                with t.reading_state("self"):
+                with t.with_variables_read_from("self"):
                     value = t.make_conditional(
                         test, lambda: new, lambda: reduce(t.read_entry, keys, t.read_variable(name))
                     )
@@ -206,7 +209,7 @@ class FieldWriter:
             ):
                 t.types.widen(self.fields.types, name, new.type)
                 if (blank := self.default_value(self.fields.types[name])) is None:
-                    raise self.retry_without_map(name, 0)
+                    raise self.limit_map_depth_and_retry(name, 0)
                 value = t.make_conditional(test, lambda: new, lambda: blank)
             text = self.storable_value_text(name, value)
         sorts = [t.types.annotation(x.type) for x in names]

@@ -21,7 +21,7 @@ __all__ = [
     "applications_in",
     "is_recursive",
     "recognise_bag_operator",
-    "recognise_extremum",
+    "recognise_min_or_max_definition",
     "recognise_sum",
 ]
 
@@ -35,7 +35,7 @@ SETS = [
 
 
 @lru_cache(maxsize=64)
-def recognise_extremum(
+def recognise_min_or_max_definition(
     machine: Evaluator, defined: DefinedOperator
 ) -> tuple[str, int | None, bool] | None:
     """Recognise ``max`` or ``min``, and return None for any other operator.
@@ -46,7 +46,9 @@ def recognise_extremum(
     definition = defined.definition
     if [p.arity for p in definition.parameters] != [0] or isinstance(definition.body, s.Instance):
         return None
-    if machine.x.levels.definition_level(defined) or not needs_choose_or_recursion(definition.body):
+    if machine.x.levels.definition_level(defined) or not contains_choose_or_local_function(
+        definition.body
+    ):
         return None
     return None if may_read_constant(defined) else detect_extremum_by_sampling(machine, defined)
 
@@ -74,7 +76,7 @@ def may_read_constant(defined: DefinedOperator) -> bool:
     return False
 
 
-def needs_choose_or_recursion(e: s.Expr) -> bool:
+def contains_choose_or_local_function(e: s.Expr) -> bool:
     """Whether an expression contains a CHOOSE or a local function definition."""
     match e:
         case s.Choose():
@@ -82,13 +84,13 @@ def needs_choose_or_recursion(e: s.Expr) -> bool:
         case s.Let(definitions) if any(d.function for d in definitions):
             return True
         case _:
-            return any(needs_choose_or_recursion(inner) for inner, _ in children(e))
+            return any(contains_choose_or_local_function(inner) for inner, _ in children(e))
 
 
 def detect_extremum_by_sampling(
     machine: Evaluator, defined: DefinedOperator
 ) -> tuple[str, int | None, bool] | None:
-    found = [evaluate_definition_at(machine, defined, numbers) for numbers in SETS]
+    found = [evaluate_definition_on_arguments(machine, defined, numbers) for numbers in SETS]
     empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
     if not isinstance(empty, int | None):
         return None
@@ -97,11 +99,13 @@ def detect_extremum_by_sampling(
             if empty is None:
                 return word, None, False
             past = frozenset({empty - pick(1, -1)})
-            return word, empty, evaluate_definition_at(machine, defined, past) == empty
+            return word, empty, evaluate_definition_on_arguments(machine, defined, past) == empty
     return None
 
 
-def evaluate_definition_at(machine: Evaluator, defined: DefinedOperator, *args: Value) -> Value:
+def evaluate_definition_on_arguments(
+    machine: Evaluator, defined: DefinedOperator, *args: Value
+) -> Value:
     definition = defined.definition
     assert not isinstance(definition.body, s.Instance)
     pairs = zip(definition.parameters, args, strict=True)
@@ -128,7 +132,9 @@ def recognise_bag_operator(machine: Evaluator, defined: DefinedOperator) -> tupl
 
     for (how, more), place in itertools.product((("add", 1), ("remove", -1)), (0, 1)):
         if all(
-            evaluate_definition_at(machine, defined, *(sample_bag(n, m), "it")[:: 1 - 2 * place])
+            evaluate_definition_on_arguments(
+                machine, defined, *(sample_bag(n, m), "it")[:: 1 - 2 * place]
+            )
             == sample_bag(n + more, m)
             for n, m in itertools.product((0, 1, 2, 3, 10**6), (0, 2))
         ):

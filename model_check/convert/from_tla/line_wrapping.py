@@ -31,7 +31,7 @@ def wrap_line(line: str, indent: str) -> list[str]:
         return [f"{indent}{head}(", *wrap_bracket_contents(rest, indent + STEP), f"{indent}){tail}"]
     if not head and has_top_level_separator(rest, (" else ",)) and not line.startswith("for "):
         return wrap_bracket_contents(line, indent)
-    found = longest_bracket(rest)
+    found = longest_top_level_bracket_span(rest)
     if found is None:
         return [indent + line]
     start, end = found
@@ -114,7 +114,7 @@ def split_top_level(text: str, separator: str) -> list[str]:
     return [*parts, text[last:]]
 
 
-def longest_bracket(text: str) -> tuple[int, int] | None:
+def longest_top_level_bracket_span(text: str) -> tuple[int, int] | None:
     """Find the longest non-empty bracket at the top level."""
     found, start, longest = None, 0, 1
     for i, c, depth in bracket_depths(text):

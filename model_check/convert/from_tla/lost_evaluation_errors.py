@@ -19,7 +19,13 @@ from ...tla.evaluate.levels import LevelAnalysis, children
 from ...tla.model import Formula
 from ...tla.names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
 
-__all__ = ["PossiblyUndefinedOperand", "count_guards", "is_strict", "may_fail", "skipped_operands"]
+__all__ = [
+    "PossiblyUndefinedOperand",
+    "count_conditions_guarding_operand",
+    "is_strict",
+    "operands_always_evaluated_by_tlc",
+    "untranslated_part_may_be_undefined",
+]
 
 LAZY_NODES = (
     *(s.Case, s.If, s.Let, s.Subexpression, s.SubscriptedAction),
@@ -59,7 +65,7 @@ def is_strict(t: NameResolver, e: s.Expr, scope: Scope) -> bool:
     return isinstance(meaning, BuiltInOperator | None) and e.name not in LAZY_OPERATORS
 
 
-def skipped_operands(t: NameResolver, e: s.Expr, scope: Scope) -> Iterator[s.Expr]:
+def operands_always_evaluated_by_tlc(t: NameResolver, e: s.Expr, scope: Scope) -> Iterator[s.Expr]:
     """Yield the operands that TLC always evaluates, and that a rule may take apart or skip."""
     is_operator = isinstance(e, s.Apply) and e.name not in DECLARED_OPERATORS
     if (is_operator and is_strict(t, e, scope)) or isinstance(
@@ -68,7 +74,7 @@ def skipped_operands(t: NameResolver, e: s.Expr, scope: Scope) -> Iterator[s.Exp
         yield from (x for x, is_bound in children(e) if not is_bound)
 
 
-def may_fail(
+def untranslated_part_may_be_undefined(
     t: NameResolver, e: s.Expr, scope: Scope, is_translated: Callable[[s.Expr], bool]
 ) -> bool:
     """Whether a part of an expression that was not translated may be undefined."""
@@ -79,11 +85,13 @@ def may_fail(
         case s.Number() | s.String() | s.Lambda() | s.Choose(s.QuantifierBound(_, None)):
             return False
         case s.Let(definitions, body):
-            return may_fail(t, body, t.levels.let_scope(definitions, scope), is_translated)
+            return untranslated_part_may_be_undefined(
+                t, body, t.levels.let_scope(definitions, scope), is_translated
+            )
         case s.Apply():
             meaning = t.levels.resolve_name(e, scope)[0]
             if e.name not in TOTAL_OPERATORS and (found := t.expand_call(e, scope)):
-                return may_fail(t, *found, is_translated)
+                return untranslated_part_may_be_undefined(t, *found, is_translated)
             if isinstance(meaning, DefinedOperator | BuiltInOperator | None):
                 if e.name not in TOTAL_OPERATORS:
                     return True
@@ -97,15 +105,19 @@ def may_fail(
         case _:
             return True
     return any(
-        may_fail(t, x, inside if is_bound else scope, is_translated) for x, is_bound in children(e)
+        untranslated_part_may_be_undefined(t, x, inside if is_bound else scope, is_translated)
+        for x, is_bound in children(e)
     )
 
 
-def count_guards(operand: str, text: str) -> int | None:
+def count_conditions_guarding_operand(operand: str, text: str) -> int | None:
     """Count the tests and loops that can keep Python from evaluating the least guarded occurrence
     of an operand. Return None if it does not occur.
 
-    >>> [count_guards("q[0]", x) for x in ("q[0] or p", "p or q[0]", "1 <= x <= q[0]", "p")]
+    >>> [
+    ...     count_conditions_guarding_operand("q[0]", x)
+    ...     for x in ("q[0] or p", "p or q[0]", "1 <= x <= q[0]", "p")
+    ... ]
     [0, 1, 1, None]
     """
     places = [x.start() for x in re.finditer(re.escape(operand.encode()), text.encode())]

@@ -33,18 +33,18 @@ from .refinement import AbstractSpec, add_refinement, match_abstract_spec
 from .typed_code import mentions_name
 from .types import (
     Record,
-    RefutedGuesses,
+    RefutedTypeGuesses,
     RetryTranslation,
     Sort,
     TypeInference,
     UnreachableCode,
-    cannot_import,
-    locate_errors,
+    attach_location_to_errors,
+    cannot_import_error,
     make_type,
     short_error_message,
 )
 
-__all__ = ["ImportResult", "Omission", "import_as_text", "import_model"]
+__all__ = ["ImportResult", "OmittedProperty", "import_as_text", "import_model"]
 
 MOST_ROUNDS = 25
 MOST_ATTEMPTS = 100
@@ -59,7 +59,7 @@ def import_as_text(model: Model) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Omission:
+class OmittedProperty:
     """A property, or part of one, that the imported specification leaves out."""
 
     claim: str
@@ -75,7 +75,7 @@ class ImportResult:
     """The translated text and what it leaves out, and how it corresponds to the module."""
 
     text: str
-    left: list[Omission]
+    left: list[OmittedProperty]
     correspondence: Correspondence
 
     @property
@@ -94,10 +94,10 @@ def import_model(
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
     check(TlaModel.from_parsed(replace(model, symmetry=[])), limits=Limits(states=1))
-    machine, lessons = Evaluator(model), RefutedGuesses(careful=careful)
-    with locate_errors(model.next[0]), machine.translating_errors():
+    machine, lessons = Evaluator(model), RefutedTypeGuesses(careful=careful)
+    with attach_location_to_errors(model.next[0]), machine.translating_errors():
         if any(isinstance(x, BuiltInOperator) and x.arity for x in model.root.replaced.values()):
-            raise cannot_import("an operator that is replaced by a built-in one")
+            raise cannot_import_error("an operator that is replaced by a built-in one")
         for _ in range(MOST_ATTEMPTS):
             writer = _ModuleTranslator(machine, lessons, for_proof=for_proof)
             try:
@@ -106,12 +106,14 @@ def import_model(
                     writer.make_comparison(), with_expectation=with_expectation
                 )
                 text = writer.module_text(*results)
-                return ImportResult(text, writer.omissions(), writer.correspondence(text))
+                return ImportResult(
+                    text, writer.list_omitted_properties(), writer.correspondence(text)
+                )
             except RetryTranslation:
                 continue
             except TranslationRejected as rejected:
-                writer.backtrack(rejected)
-        raise cannot_import("a module whose types could not be inferred")
+                writer.retract_guess_or_omit_property(rejected)
+        raise cannot_import_error("a module whose types could not be inferred")
 
 
 class _ModuleTranslator:
@@ -119,7 +121,7 @@ class _ModuleTranslator:
     claims: PropertyTranslator
     fairness: FairnessTranslator
 
-    def __init__(self, machine: Evaluator, lessons: RefutedGuesses, *, for_proof: bool) -> None:
+    def __init__(self, machine: Evaluator, lessons: RefutedTypeGuesses, *, for_proof: bool) -> None:
         self.for_proof = for_proof
         self.machine, self.model, self.lessons = machine, machine.model, lessons
         self.root = root = machine.model.root
@@ -167,7 +169,7 @@ class _ModuleTranslator:
                 self.translate_properties(self.model.next)
             if self.types.changes == before:
                 return
-        raise cannot_import("values that nest ever deeper")
+        raise cannot_import_error("values that nest ever deeper")
 
     def translate_properties(self, step: Formula) -> None:
         model, lessons = self.model, self.lessons
@@ -187,7 +189,7 @@ class _ModuleTranslator:
                 lessons.left[claim.name] = short_error_message(error)
                 raise RetryTranslation from error
         if self.protocol.asserts and "Assert" not in lessons.left:
-            self.claims.add_assertions(step)
+            self.claims.add_invariants_for_asserts(step)
         needed = any(x.is_liveness for x in self.claims.marked.values())
         self.fairness = FairnessTranslator(self.protocol, needed=needed)
         try:
@@ -216,27 +218,27 @@ class _ModuleTranslator:
         self.others[other] = claim
         return name
 
-    def omissions(self) -> list[Omission]:
+    def list_omitted_properties(self) -> list[OmittedProperty]:
         model, said = self.model, {x.claim for x in self.claims.marked.values()}
         places = {c.name: c.at for c in (*model.invariants, *model.properties)}
         found = [
-            Omission(name, why, places.get(name, self.root.module.at))
+            OmittedProperty(name, why, places.get(name, self.root.module.at))
             for name, why in self.lessons.left.items()
         ]
         for (name, why), e in self.claims.left.items():
             found.append(
-                Omission(
+                OmittedProperty(
                     "a part of " * (name in said) + name,
                     why,
                     places[name] if e.at is s.NOWHERE else e.at,
                 )
             )
         found += [
-            Omission("an Assert", "an Assert that is not a conjunct of a possible step", at)
+            OmittedProperty("an Assert", "an Assert that is not a conjunct of a possible step", at)
             for at in self.t.asserts
         ]
         found += [
-            Omission(
+            OmittedProperty(
                 f"deadlock, and properties of the steps that {c.name} cuts",
                 "an ACTION_CONSTRAINT, which becomes a guard",
                 c.at,
@@ -245,10 +247,14 @@ class _ModuleTranslator:
         ]
         if view := model.view:
             found.append(
-                Omission(view.name, "a VIEW: the states that it merges stay distinct", view.at)
+                OmittedProperty(
+                    view.name, "a VIEW: the states that it merges stay distinct", view.at
+                )
             )
-        found += [Omission(c.name, "_POSSIBLE", c.at) for c in model.possible]
-        return found + [Omission(c.name, "POSTCONDITION", c.at) for c in model.postconditions]
+        found += [OmittedProperty(c.name, "_POSSIBLE", c.at) for c in model.possible]
+        return found + [
+            OmittedProperty(c.name, "POSTCONDITION", c.at) for c in model.postconditions
+        ]
 
     def correspondence(self, text: str) -> Correspondence:
         narrowing = self.t.narrowing
@@ -272,7 +278,7 @@ class _ModuleTranslator:
             self.fairness.owed,
         )
 
-    def backtrack(self, rejected: TranslationRejected) -> None:
+    def retract_guess_or_omit_property(self, rejected: TranslationRejected) -> None:
         """Retract a guess, or leave out the properties that need the rejected method.
 
         **Errors** TlaError if something other than properties needs that method.
@@ -284,7 +290,7 @@ class _ModuleTranslator:
             if rejected.method.startswith(n) and depth < MAX_DEPTH
         ]
         users = (
-            self.protocol.methods_using(rejected.method)
+            self.protocol.methods_depending_on(rejected.method)
             if rejected.owner in ("", self.name)
             else []
         )
@@ -308,7 +314,7 @@ class _ModuleTranslator:
             lessons.left.update({marked[n].claim: rejected.reason for n in users})
         else:
             error, found = (
-                cannot_import(rejected.reason),
+                cannot_import_error(rejected.reason),
                 self.root.scope.find(re.sub(r"_\d*$", "", rejected.method)),
             )
             error.span = found.definition.at if isinstance(found, DefinedOperator) else None
@@ -425,7 +431,7 @@ class _ModuleTranslator:
         claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}
         conditions += dict.fromkeys(
             f"{x.claim} is left out"
-            for x in self.omissions()
+            for x in self.list_omitted_properties()
             if x.claim in claims or x.claim.startswith(("a part of ", "an Assert"))
         )
         if model.action_constraints and model.configuration.deadlock:
@@ -485,7 +491,11 @@ class _ModuleTranslator:
                     *fair * marked[claim].is_liveness,
                 ]
             )
-        notes = (*(f"Left out: {x}." for x in self.omissions()), *sorted(self.t.notes), compared)
+        notes = (
+            *(f"Left out: {x}." for x in self.list_omitted_properties()),
+            *sorted(self.t.notes),
+            compared,
+        )
         lines = [*(line for note in notes for line in format_comment(note, "")), "MODELS = ["]
         for parts in models:
             lines += [

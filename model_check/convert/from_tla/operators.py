@@ -23,7 +23,7 @@ from .typed_code import (
     SymbolicFunction,
     Thing,
     TypedCode,
-    add_constant,
+    add_integer_offset,
     int_literal,
     make_comparison,
     make_junction,
@@ -33,9 +33,9 @@ from .types import (
     BOOL,
     EMPTY,
     INT,
-    TypeForm,
+    UnionMember,
     UnreachableCode,
-    cannot_import,
+    cannot_import_error,
     make_type,
     only_alternative,
     type_family,
@@ -70,9 +70,9 @@ def expect_kind(t: BaseTranslator, operand: Thing, kind: str) -> Thing:
         form.kind == "none" or (form.kind == "record" and form.of.box is not None)
         for form in operand.type
     ):
-        if kind == "seq" and TypeForm("none", ()) in operand.type:
+        if kind == "seq" and UnionMember("none", ()) in operand.type:
             t.expect_sequence(operand)  # retries with another representation of <<>>
-        operand = t.expect_family(operand, kind)
+        operand = t.cast_to_family(operand, kind)
     t.is_ill_typed |= not is_operand_of_kind(operand, kind)
     return operand
 
@@ -93,12 +93,12 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         t.narrowing.partial.add(e.name)
     match e.name, e.args:
         case "/\\" | "\\/", parts:
-            return t.short_circuit(
+            return t.make_short_circuit_junction(
                 "and" if e.name == "/\\" else "or",
                 [partial(t.translate_set_or_condition, x, scope) for x in parts],
             )
         case "=>", (a, b):
-            return t.short_circuit(
+            return t.make_short_circuit_junction(
                 "or",
                 [
                     lambda: make_not(t.translate_condition(a, scope)),
@@ -122,7 +122,9 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case "\\X" | "SUBSET", _:
             return sets.translate_binder(t, e, scope)
         case "SelectSeq", (a, b):
-            return translate_select_seq(t, translate_sequence(t, a, scope), Substitution(b, scope))
+            return translate_select_seq(
+                t, translate_sequence_operand(t, a, scope), Substitution(b, scope)
+            )
         case "Assert", _:
             t.asserts[e.at] = None
             return TRUE
@@ -132,7 +134,7 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             return actions.translate_enabled(t, a, scope)
         case "FoldLeft", (op, base, over):
             return definitions.translate_fold(
-                t, op, base, translate_sequence(t, over, scope), scope
+                t, op, base, translate_sequence_operand(t, over, scope), scope
             )
         case "FoldSet", (op, base, over) if made := definitions.translate_fold_as_sum(
             t, op, base, over, scope
@@ -147,22 +149,22 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
                 t, found, replace(e, name=found.definition.name), scope
             )
         case "Nat" | "Int" | "Real" | "STRING" | "Seq", _:
-            raise cannot_import("a choice from an infinite set")
+            raise cannot_import_error("a choice from an infinite set")
         case name, args if name in OPERATORS:
             operands = [t.translate(x, scope) for x in args]
             for i, kind in enumerate(OPERAND_KINDS.get(name, ())[: len(args)]):
                 operands[i] = expect_kind(t, operands[i], kind)
             return OPERATORS[name](t, *operands)
         case _:
-            raise cannot_import(f"the operator {e.name}")
+            raise cannot_import_error(f"the operator {e.name}")
 
 
-def translate_sequence(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
+def translate_sequence_operand(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     return t.expect_sequence(expect_kind(t, t.translate(e, scope), "seq"))
 
 
 def translate_primed(t: BaseTranslator, e: s.Expr, scope: Scope) -> Thing:
-    with t.reading_state("after" if t.nexts is None else "next"):
+    with t.with_variables_read_from("after" if t.nexts is None else "next"):
         return t.translate(e, scope)
 
 
@@ -178,7 +180,7 @@ def translate_arithmetic(
 ) -> TypedCode:
     a, b = t.expect_integer(left), t.expect_integer(right)
     if level == ADD and b.how == ("number",):
-        return add_constant(a, b.value if sign == "+" else -b.value)
+        return add_integer_offset(a, b.value if sign == "+" else -b.value)
     t.risks += sign in ("%", "//") and not (b.how == ("number",) and b.value)
     return TypedCode(
         f"{a.as_operand(level)} {sign} {b.as_operand(level + 1)}", INT, level, how=(sign, a, b)
@@ -195,7 +197,7 @@ def translate_unary_minus(t: BaseTranslator, of: Thing) -> TypedCode:
 
 
 def translate_comparison(sign: str, t: BaseTranslator, left: Thing, right: Thing) -> TypedCode:
-    a, b = t.expect_family(left, "int"), t.expect_family(right, "int")
+    a, b = t.cast_to_family(left, "int"), t.cast_to_family(right, "int")
     t.types.join(a.type, b.type)
     return make_comparison(a, sign, b)
 
@@ -204,7 +206,7 @@ def translate_set_operation(
     sign: str, level: int, t: BaseTranslator, left: Thing, right: Thing
 ) -> TypedCode:
     type_, (a, b) = t.unify(
-        t.to_storable(t.expect_family(left)), t.to_storable(t.expect_family(right))
+        t.to_storable(t.cast_to_family(left)), t.to_storable(t.cast_to_family(right))
     )
     a, b = (x if t.element_type(x) or x.how[:1] == ("field",) else t.make_set([]) for x in (a, b))
     if b.how == ("set",) or a.how == ("set",):
@@ -225,26 +227,26 @@ def translate_big_union(t: BaseTranslator, of: Thing) -> TypedCode:
     loops = sets.Comprehension(t)
     with t.nested_scope():
         try:
-            part = loops.add_loop("part", t.expect_family(of))
-            x = loops.add_loop("x", t.expect_family(part, "set"))
+            part = loops.add_loop("part", t.cast_to_family(of))
+            x = loops.add_loop("x", t.cast_to_family(part, "set"))
         except UnreachableCode:
             return t.make_set([])
     return TypedCode(f"frozenset({x.text} {loops})", make_type("set", x.type))
 
 
-def translate_size(t: BaseTranslator, of: Thing) -> TypedCode:
+def translate_len_or_cardinality(t: BaseTranslator, of: Thing) -> TypedCode:
     code = t.to_code(of)
     code = (
         t.expect_sequence(code)
-        if TypeForm("none", ()) in code.type
-        else t.expect_family(code, "set", "seq")
+        if UnionMember("none", ()) in code.type
+        else t.cast_to_family(code, "set", "seq")
     )
     form = only_alternative(code.type)
     if code.how == ("bag",):  # its length counts every copy
         raise t.types.retry_without_bags()
     if code.how[:1] == ("range",):
         difference = translate_arithmetic("-", ADD, t, code.how[2], code.how[1])
-        return TypedCode(f"max({add_constant(difference, 1).text}, 0)", INT)
+        return TypedCode(f"max({add_integer_offset(difference, 1).text}, 0)", INT)
     return (
         int_literal(len(form.of)) if form.kind == "tuple" else TypedCode(f"len({code.text})", INT)
     )
@@ -261,7 +263,7 @@ def translate_concatenation(t: BaseTranslator, left: Thing, right: Thing) -> Typ
 def translate_subsequence(
     t: BaseTranslator, of: Thing, low: Thing, high: Thing | None = None
 ) -> TypedCode:
-    q, first = t.expect_sequence(of), add_constant(t.expect_integer(low), -1).text
+    q, first = t.expect_sequence(of), add_integer_offset(t.expect_integer(low), -1).text
     last = "" if high is None else t.expect_integer(high).text
     # Python counts a negative literal from the end. TLC gives <<>>, or else an error.
     first, last = ("0" if re.fullmatch(r"-\d+", x) else x for x in (first, last))
@@ -302,7 +304,7 @@ OPERATORS: dict[str, Callable[..., Thing]] = {
     "BOOLEAN": lambda _: TypedCode(
         "frozenset({False, True})", make_type("set", BOOL), how=("all",)
     ),
-    "~": lambda t, a: make_not(t.expect_family(a)),
+    "~": lambda t, a: make_not(t.cast_to_family(a)),
     "=": lambda t, a, b: t.make_equality(a, b),
     "<=>": lambda t, a, b: t.make_equality(a, b),
     "#": lambda t, a, b: make_not(t.make_equality(a, b)),
@@ -321,18 +323,18 @@ OPERATORS: dict[str, Callable[..., Thing]] = {
     "DOMAIN": lambda t, f: t.domain(f),
     "Range": translate_function_range,
     "ToSet": translate_function_range,
-    "Cardinality": translate_size,
+    "Cardinality": translate_len_or_cardinality,
     "IsFiniteSet": lambda _, __: TRUE,
-    "Max": lambda t, a: choose.translate_extremum(t, t.expect_family(a), "max", None),
-    "Min": lambda t, a: choose.translate_extremum(t, t.expect_family(a), "min", None),
-    "Len": translate_size,
+    "Max": lambda t, a: choose.translate_extremum(t, t.cast_to_family(a), "max", None),
+    "Min": lambda t, a: choose.translate_extremum(t, t.cast_to_family(a), "min", None),
+    "Len": translate_len_or_cardinality,
     "Head": lambda t, q: t.apply_function(q, int_literal(1), "Head"),
-    "Last": lambda t, q: t.apply_function(q, translate_size(t, q), "Last"),
+    "Last": lambda t, q: t.apply_function(q, translate_len_or_cardinality(t, q), "Last"),
     "Tail": lambda t, q: translate_subsequence(t, q, int_literal(2)),
     "SubSeq": translate_subsequence,
     "Append": lambda t, q, x: translate_concatenation(t, q, t.make_tuple([x])),
     "\\o": translate_concatenation,
     "IsPrefix": lambda t, a, b: t.make_equality(
-        a, translate_subsequence(t, b, int_literal(1), translate_size(t, a))
+        a, translate_subsequence(t, b, int_literal(1), translate_len_or_cardinality(t, a))
     ),
 }

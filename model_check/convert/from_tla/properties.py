@@ -24,12 +24,12 @@ from ...tla.evaluate.values import show
 from ...tla.model import Formula, NamedFormula
 from ...tla.names import Scope
 from ...tla.temporal import TemporalDecomposer
-from .actions import ActionTranslator, PartialMethod
+from .actions import ActionMethodInProgress, ActionTranslator
 from .protocol import ProtocolWriter
 from .sets import Comprehension
 from .statements import reachability_condition
 from .typed_code import TRUE, TypedCode, make_junction, make_not
-from .types import BOOL, UnreachableCode, cannot_import, only_alternative
+from .types import BOOL, UnreachableCode, cannot_import_error, only_alternative
 
 __all__ = ["PropertyMethod", "PropertyTranslator"]
 
@@ -99,12 +99,12 @@ class PropertyTranslator:
             else:
                 self.translate_formula(claim.formula, claim.scope, around)
         except UnreachableCode:
-            raise cannot_import("a property that never has a value") from None
-        self.t.is_ill_typed = self.t.declare_ill_typed(replace(claim.formula, at=claim.at))
+            raise cannot_import_error("a property that never has a value") from None
+        self.t.is_ill_typed = self.t.record_ill_typed_operand(replace(claim.formula, at=claim.at))
 
-    def add_assertions(self, step: Formula) -> None:
+    def add_invariants_for_asserts(self, step: Formula) -> None:
         ways = ActionTranslator(self.t).translate_conjunct(
-            *step, PartialMethod("Next", nested=True)
+            *step, ActionMethodInProgress("Next", nested=True)
         )
         for name in dict.fromkeys(m.name for m in ways):
             fails = [reachability_condition(m.body, failure=True) for m in ways if m.name == name]
@@ -119,7 +119,7 @@ class PropertyTranslator:
     def add_method(
         self, mark: str, around: FormulaContext, lines: list[str], *, late: bool = False
     ) -> None:
-        p, name = self.protocol, self.t.declare_member(around.name)
+        p, name = self.protocol, self.t.reserve_member_name(around.name)
         head = f"{name}(self" + f", after: {p.name}" * (mark == "step_invariant")
         given = {x.text: x.type for x, _ in around.loops if mark not in SAFETY}
         result = "tuple[bool, bool]" if mark == "leads_to" else "bool"
@@ -135,11 +135,11 @@ class PropertyTranslator:
             p.variants[name] = self.t.types.class_name_for(name, f"{name} case"), around.start
 
     # ------------------------------------------------------------------------ decomposing
-    def expand_top_level(self, e: s.Expr, scope: Scope) -> Formula:
+    def inline_and_push_negations(self, e: s.Expr, scope: Scope) -> Formula:
         """Expand definitions and push negations inward at the top of a temporal formula."""
         while self.is_temporal(e, scope):
             if isinstance(e, s.Apply) and e.name == "~":
-                inner, inside = self.expand_top_level(e.args[0], scope)
+                inner, inside = self.inline_and_push_negations(e.args[0], scope)
                 if isinstance(inner, s.Quantified) and inner.kind in DUALS:
                     return replace(inner, kind=DUALS[inner.kind], body=negate(inner.body)), inside
                 if isinstance(inner, s.Apply) and inner.name in DUALS:
@@ -170,11 +170,11 @@ class PropertyTranslator:
             self.marked[name] = PropertyMethod(around.claim, "refines")
             self.reset()
             if self.reader.split_property(NamedFormula("", e, scope, e.at)).long_run:
-                self.left[around.claim, "fairness as a property"] = self.expand_top_level(e, scope)[
-                    0
-                ]
+                self.left[around.claim, "fairness as a property"] = self.inline_and_push_negations(
+                    e, scope
+                )[0]
             return
-        self.translate_temporal(*self.expand_top_level(e, scope), around)
+        self.translate_temporal(*self.inline_and_push_negations(e, scope), around)
 
     def translate_temporal(self, e: s.Expr, scope: Scope, around: FormulaContext) -> None:
         match e:
@@ -214,14 +214,14 @@ class PropertyTranslator:
             ):
                 earlier = len(self.t.risky)
                 start = self.translate_premises(around).text
-                self.declare_context_operands(around.premises[0][0], earlier)
+                self.record_partial_operands_of_context(around.premises[0][0], earlier)
                 self.translate_temporal(e, scope, replace(around, premises=(), start=start))
             case s.Apply("<>", (a,)):
-                self.add_liveness_property(*self.expand_top_level(a, scope), around)
+                self.add_liveness_property(*self.inline_and_push_negations(a, scope), around)
             case _:
-                self.omit_formula(e, around)
+                self.record_unsupported_formula(e, around)
 
-    def omit_formula(self, e: s.Expr, around: FormulaContext, why: str = "") -> None:
+    def record_unsupported_formula(self, e: s.Expr, around: FormulaContext, why: str = "") -> None:
         usual = (
             "fairness as a property"
             if isinstance(e, s.Fairness)
@@ -235,7 +235,7 @@ class PropertyTranslator:
         later = [x for x in parts if self.is_temporal(x, scope)]
         for part in parts:
             around = around if part in later else self.add_premise(negate(part), scope, around)
-        opened = [self.expand_top_level(x, scope) for x in later]
+        opened = [self.inline_and_push_negations(x, scope) for x in later]
         goals = [
             (negate(x.args[0]), inside)
             for x, inside in opened
@@ -247,24 +247,24 @@ class PropertyTranslator:
             none, inside = self.t.machine.conjunction(goals)
             self.add_liveness_property(replace(negate(none), at=e.at), inside, around)
         else:
-            self.omit_formula(e, around)
+            self.record_unsupported_formula(e, around)
 
     def add_premise(self, e: s.Expr, scope: Scope, around: FormulaContext) -> FormulaContext:
         if self.t.levels.level_of(e, scope) & (NOW | NEXT):
             return replace(around, premises=(*around.premises, (e, scope)))
         earlier = len(self.t.risky)
         test = self.t.translate_condition(e, scope)
-        self.declare_context_operands(e, earlier)
+        self.record_partial_operands_of_context(e, earlier)
         return replace(around, fixed=(*around.fixed, test))
 
-    def declare_context_operands(self, e: s.Expr, earlier: int) -> None:
+    def record_partial_operands_of_context(self, e: s.Expr, earlier: int) -> None:
         """Declare the risky operands of a condition or a set around a temporal formula. TLC always
         evaluates them, whereas the formula's methods may skip them, or may not exist."""
-        self.t.record_missing_operands(e, earlier, "")
+        self.t.record_operands_absent_from_text(e, earlier, "")
 
     def add_initial_premise(self, around: FormulaContext) -> FormulaContext:
         if around.start:
-            raise cannot_import("a temporal formula of another form")
+            raise cannot_import_error("a temporal formula of another form")
         return replace(around, premises=(*self.t.machine.model.initial, *around.premises))
 
     def translate_forall(self, e: s.Quantified, scope: Scope, around: FormulaContext) -> None:
@@ -273,7 +273,7 @@ class PropertyTranslator:
             with self.t.nested_scope():
                 earlier = len(self.t.risky)
                 inside, _ = loops.bind(e.bounds, scope)
-                self.declare_context_operands(e, earlier)
+                self.record_partial_operands_of_context(e, earlier)
                 inner = replace(
                     around, loops=(*around.loops, *loops.names), fixed=(*around.fixed, *loops.tests)
                 )
@@ -294,7 +294,9 @@ class PropertyTranslator:
             for bound in e.bounds:
                 self.t.narrowing.record_fixed_constants(bound.domain or e, scope)
             if len(cases) > MOST_INSTANCES:
-                raise cannot_import("a liveness property quantified over too many values") from None
+                raise cannot_import_error(
+                    "a liveness property quantified over too many values"
+                ) from None
             shown = {
                 "_".join(
                     re.findall(
@@ -320,10 +322,12 @@ class PropertyTranslator:
             else TRUE
         )
 
-    def quantify_over_context(self, e: s.Expr, scope: Scope, around: FormulaContext) -> TypedCode:
+    def wrap_in_enclosing_quantifiers(
+        self, e: s.Expr, scope: Scope, around: FormulaContext
+    ) -> TypedCode:
         t = self.t
         test = make_junction("and", [*around.fixed, self.translate_premises(around)])
-        made = t.short_circuit(
+        made = t.make_short_circuit_junction(
             "or", [lambda: make_not(test), lambda: t.translate_condition(e, scope)]
         )
         loops = Comprehension(t, list(around.loops))
@@ -339,8 +343,8 @@ class PropertyTranslator:
         with self.t.nested_scope():
             if around.loops or around.fixed or around.premises:
                 earlier = len(self.t.risky)
-                lines = [f"return {self.quantify_over_context(e, scope, around).text}"]
-                self.t.record_missing_operands(e, earlier, lines[0])
+                lines = [f"return {self.wrap_in_enclosing_quantifiers(e, scope, around).text}"]
+                self.t.record_operands_absent_from_text(e, earlier, lines[0])
             else:
                 lines, _ = self.t.translate_body(*self.t.expand_aliases(e, scope))
         if lines == ["return True"]:
@@ -353,16 +357,16 @@ class PropertyTranslator:
         if isinstance(e, s.Apply) and e.name == "[]" and not around.premises:
             e, stays = e.args[0], True
         if self.is_temporal(e, scope):
-            self.omit_formula(e, around)
+            self.record_unsupported_formula(e, around)
         elif any(t.levels.level_of(*x) & NEXT for x in ((e, scope), *around.premises)):
-            self.omit_formula(e, around, "a liveness property about steps")
+            self.record_unsupported_formula(e, around, "a liveness property about steps")
         elif t.types.lessons.unfair:
-            self.omit_formula(e, around, t.types.lessons.unfair)
+            self.record_unsupported_formula(e, around, t.types.lessons.unfair)
         elif stays:
             self.add_method(
                 "eventually_always",
                 replace(around, loops=()),
-                [f"return {self.quantify_over_context(e, scope, around).text}"],
+                [f"return {self.wrap_in_enclosing_quantifiers(e, scope, around).text}"],
             )
         elif not can_bound_names_be_parameters(around):
             raise QuantifierNeedsExpansion

@@ -10,7 +10,7 @@ from dataclasses import replace
 from ...tla.evaluate.values import Value
 from ...tla.model import Formula
 from ...tla.names import DefinedOperator
-from .actions import ActionTranslator, PartialMethod
+from .actions import ActionMethodInProgress, ActionTranslator
 from .base_translator import BaseTranslator
 from .identifiers import (
     attribute_name,
@@ -20,7 +20,7 @@ from .identifiers import (
     inline_comment,
 )
 from .line_wrapping import wrap_line
-from .statements import StatementScheduler, has_guard_after
+from .statements import StatementScheduler, has_guard_after_matching_update
 from .typed_code import mentions_name
 from .types import RetryTranslation, Type
 
@@ -35,7 +35,7 @@ class ProtocolWriter:
         self.name, self.comment, self.t, self.types = name, comment, t, t.types
         self.root = t.machine.model.root
         self.methods: dict[str, list[str]] = {}
-        self.steps: dict[str, PartialMethod] = {}
+        self.steps: dict[str, ActionMethodInProgress] = {}
         self.choices: dict[str, Type] = {}  # the parameters of init
         # For each property that needs one: a subclass, and its condition on the initial state.
         self.variants: dict[str, tuple[str, str]] = {}
@@ -65,27 +65,33 @@ class ProtocolWriter:
         self.methods["init"] = self.format_action("init", first)
         self.choices, _ = self.parameters_and_body(first)
         methods = ActionTranslator(self.t)
-        found = methods.translate_conjunct(*step, PartialMethod("Next"))
+        found = methods.translate_conjunct(*step, ActionMethodInProgress("Next"))
         for e, scope in cuts:
             found = methods.translate_conjuncts([e], scope, found)
         risky_texts = [x.text for x in self.t.risky]
         for m in (first, *found):
-            if has_guard_after(m.body, risky_texts):  # Python evaluates the guards first
+            if has_guard_after_matching_update(
+                m.body, risky_texts
+            ):  # Python evaluates the guards first
                 self.t.narrowing.partial.add(f"the assignments of {m.name}")
         for m in found:
             if len(m.nexts) < len(self.t.names):  # an error in TLC, and unchanged in Python
                 self.t.narrowing.assume(f"no step of {m.name} leaves a variable unspecified")
                 self.t.narrowing.assumes_values = True
         self.steps = dict(zip(self.add_actions(found), found, strict=True))
-        methods.declare_lost_assertions(found)
+        methods.record_untranslated_assertions(found)
         self.asserts = bool(methods.assertions)
 
-    def add_actions(self, found: Sequence[PartialMethod], kept: Sequence[str] = ()) -> list[str]:
+    def add_actions(
+        self, found: Sequence[ActionMethodInProgress], kept: Sequence[str] = ()
+    ) -> list[str]:
         """Add actions and return their names. The ``kept`` parameters stay even if unused."""
         total, seen, names = Counter(m.name for m in found), Counter[str](), []
         for m in found:
             seen[m.name] += 1
-            names.append(self.t.declare_member(m.name + f"_{seen[m.name]}" * (total[m.name] > 1)))
+            names.append(
+                self.t.reserve_member_name(m.name + f"_{seen[m.name]}" * (total[m.name] > 1))
+            )
             said = m.comment if seen[m.name] == 1 else f"Another case of {m.name}."
             self.methods[names[-1]] = [
                 "    @action",
@@ -94,7 +100,7 @@ class ProtocolWriter:
         return names
 
     def parameters_and_body(
-        self, m: PartialMethod, kept: Sequence[str] = ()
+        self, m: ActionMethodInProgress, kept: Sequence[str] = ()
     ) -> tuple[dict[str, Type], list[str]]:
         lines = StatementScheduler(self.t.helpers).schedule(m.body)
         if found := re.search(r"\bnew_(\w+)_\d+ = (Map|fill)\(", "\n".join(lines)):
@@ -104,11 +110,13 @@ class ProtocolWriter:
             n: t for n, t in m.parameters.items() if n in kept or mentions_name(n, "\n".join(lines))
         }, lines
 
-    def format_action(self, name: str, m: PartialMethod, kept: Sequence[str] = ()) -> list[str]:
+    def format_action(
+        self, name: str, m: ActionMethodInProgress, kept: Sequence[str] = ()
+    ) -> list[str]:
         given, lines = self.parameters_and_body(m, kept)
         return self.format_method(f"{name}(self", given, "None", m.comment, lines)
 
-    def methods_using(self, method: str) -> list[str]:
+    def methods_depending_on(self, method: str) -> list[str]:
         """List the methods, other than helpers, that depend on this one."""
         order = StatementScheduler(self.t.helpers)
         return [

@@ -17,7 +17,7 @@ from .fairness import subscript_variables
 from .fields import FieldWriter
 from .identifiers import attribute_name
 from .protocol import ProtocolWriter
-from .types import cannot_import
+from .types import cannot_import_error
 
 __all__ = ["AbstractSpec", "add_refinement", "match_abstract_spec"]
 
@@ -99,14 +99,14 @@ def add_refinement(
     other = ProtocolWriter(t.types.class_name_for(id(abstract), wanted), module.comment, texts)
     other.translate_init_and_next(abstract.initial, abstract.step)
     if any(len(m.nexts) < len(texts.names) for m in other.steps.values()):
-        raise cannot_import("an action that leaves a variable open")
+        raise cannot_import_error("an action that leaves a variable open")
     if other.asserts or texts.asserts:
-        raise cannot_import("an Assert in a refined specification")
+        raise cannot_import_error("an Assert in a refined specification")
     store = FieldWriter(t, abstract.fields, first=True)
     given = []
     for field, formula in abstract.mapping.items():
         value = t.translate(*formula)
-        text = store.whole_value_text(field, value)
+        text = store.render_complete_field_value(field, value)
         if (
             value.how[:1] == ("field",)
             and t.fields.representation_key(value.how[1][5:], t)
@@ -115,7 +115,7 @@ def add_refinement(
         ):
             text = value.how[1]
         given.append(f"{field}={text}")
-    name, lines = t.declare_member(claim), [f"return {other.name}({', '.join(given)})"]
+    name, lines = t.reserve_member_name(claim), [f"return {other.name}({', '.join(given)})"]
     method = protocol.format_method(
         f"{name}(self", {}, other.name, protocol.comment_for(claim), lines
     )

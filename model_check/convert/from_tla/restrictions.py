@@ -63,7 +63,7 @@ class Restrictions:
         """Record that this expression's value in the configured model was used."""
         self.fixed.update(self.constants_in(e, scope))
 
-    def record_fixed_constants_in(self, text: str) -> None:
+    def record_fixed_constants_in_text(self, text: str) -> None:
         """Call :meth:`record_fixed_constants` for every expression that was translated to this
         text, or to a part of it."""
         for part in [x for x in self.sources if x in text]:
@@ -129,7 +129,9 @@ class Restrictions:
             declared = given.module is None and given.name in self.root.constants
             if declared and given.replaces and given.name in used - general:
                 replaced.add(given.name)
-            if given.name in replaced or not (declared or self.is_placeholder(given.name)):
+            if given.name in replaced or not (
+                declared or self.is_unbounded_choose_model_value(given.name)
+            ):
                 if declared or given.replaces or given.module or self.root.scope.find(given.name):
                     text = self.bounded.get(given.name) or " ".join(given.text.split())
                     conditions.append(f"{given.name} is {text}")
@@ -155,7 +157,7 @@ class Restrictions:
             conditions.append(f"each use of {', '.join(sorted(self.partial))} has a value")
         return sizes, list(dict.fromkeys([*conditions, *self.conditions]))
 
-    def is_placeholder(self, name: str) -> bool:
+    def is_unbounded_choose_model_value(self, name: str) -> bool:
         """Whether a definition is ``CHOOSE x : x \\notin S``, and is given a model value."""
         old = self.root.scope.find(name)
         if not isinstance(old, DefinedOperator) or not isinstance(

@@ -19,7 +19,7 @@ from .typed_code import (
     SymbolicFunction,
     Thing,
     TypedCode,
-    add_constant,
+    add_integer_offset,
     int_literal,
     make_comparison,
     make_junction,
@@ -28,11 +28,11 @@ from .typed_code import (
 from .types import (
     BOOL,
     INT,
-    TypeForm,
+    UnionMember,
     UnreachableCode,
-    cannot_import,
+    cannot_import_error,
     has_record,
-    is_incomplete,
+    has_unknown_part_or_bag,
     make_type,
     only_alternative,
     type_family,
@@ -70,7 +70,7 @@ class Comprehension:
         self.tests.append(test)
         self.t.facts = {**self.t.facts, **test.yes}
 
-    def may_differ_in_order(self) -> bool:
+    def may_iterate_unlike_tlc(self) -> bool:
         """Whether Python stops at the first element that decides a quantifier, and TLC may take the
         elements in another order. In other sets, Python lets no element raise an error."""
         return any(
@@ -94,14 +94,14 @@ class Comprehension:
         earlier, first = len(self.t.risky), len(self.names)
         for i, b in enumerate(bounds):
             if b.domain is None:
-                raise cannot_import("a name that may be anything")
+                raise cannot_import_error("a name that may be anything")
             if b.tuple and len(b.names) == 1:
-                raise cannot_import("a tuple pattern with one name")
+                raise cannot_import_error("a tuple pattern with one name")
             for name in ["item"] if b.tuple else b.names:
                 try:
                     last = self.iterate_over(name, b.domain, scope)
                 except UnreachableCode:
-                    self.declare_skipped_domains(bounds[i + 1 :], scope, earlier)
+                    self.record_domains_of_dropped_binder(bounds[i + 1 :], scope, earlier)
                     raise
                 if b.tuple:
                     things |= zip(
@@ -112,7 +112,7 @@ class Comprehension:
         self.record_unevaluated_domains(bounds[0].domain or s.Apply("TRUE"), earlier, first)
         return self.t.bind(scope, things), last
 
-    def declare_skipped_domains(
+    def record_domains_of_dropped_binder(
         self, bounds: Sequence[s.QuantifierBound], scope: Scope, earlier: int
     ) -> None:
         """A binder is dropped if one of its sets is always empty, but TLC evaluates the others too.
@@ -121,7 +121,7 @@ class Comprehension:
         for domain in (b.domain for b in bounds if b.domain):
             with t.nested_scope(), suppress(UnreachableCode):
                 Comprehension(t).iterate_over("x", domain, scope)
-            t.record_missing_operands(domain, earlier, "")
+            t.record_operands_absent_from_text(domain, earlier, "")
 
     def record_unevaluated_domains(self, e: s.Expr, earlier: int, first: int) -> None:
         """TLC evaluates all sets of a binder, whereas Python is certain to evaluate only the set
@@ -129,7 +129,7 @@ class Comprehension:
         from ``earlier`` on."""
         sets = [over for _, over in self.names[first:]]
         evaluated = sets[:1] if sets[1:] else sets + self.tests
-        self.t.record_missing_operands(e, earlier, "\n".join(x.text for x in evaluated))
+        self.t.record_operands_absent_from_text(e, earlier, "\n".join(x.text for x in evaluated))
 
     def iterate_over(self, name: str, e: s.Expr, scope: Scope) -> Thing:
         """Add loops over a set and return its element. A symbolic set is iterated by component."""
@@ -161,7 +161,9 @@ class Comprehension:
         items = t.translate_set_or_condition(e, scope)
         return (
             t.to_code(items.how[1])
-            if items.how[:1] == ("set",) and len(items.how) == 2 and is_incomplete(items.type)
+            if items.how[:1] == ("set",)
+            and len(items.how) == 2
+            and has_unknown_part_or_bag(items.type)
             else self.add_loop(name, items)
         )
 
@@ -191,26 +193,26 @@ class Comprehension:
                 k: self.iterate_over(f"{name}_{k}", e.range, scope) for k in sort_values(over.value)
             }
             return SymbolicFunction(overs, t.function_from_entries(entries).entry)
-        values = self.as_storable(t.translate_set_or_condition(e.range, scope))
+        values = self.with_storable_elements(t.translate_set_or_condition(e.range, scope))
         if places is not None:
             low = places.how[1].value
-            text = f"sequences({values.text}, {add_constant(places.how[2], 1 - low).text})"
+            text = f"sequences({values.text}, {add_integer_offset(places.how[2], 1 - low).text})"
             return self.add_loop(
                 name,
                 TypedCode(text, make_type("set", make_type("seq", t.element_type(values), low))),
             )
-        keys = self.as_storable(over)
+        keys = self.with_storable_elements(over)
         type_ = make_type("set", make_type("fun", (t.element_type(keys), t.element_type(values))))
         f = self.add_loop(name, TypedCode(f"functions({keys.text}, {values.text})", type_))
         return SymbolicFunction(overs, partial(t.read_entry, f), ("pairs", f))
 
-    def as_storable(self, over: TypedCode) -> TypedCode:
+    def with_storable_elements(self, over: TypedCode) -> TypedCode:
         """Convert a set so that its elements can be stored."""
         form = only_alternative(self.t.element_type(over))
         return self.t.to_storable(over) if form.kind == "sort" and form.of.base else over
 
     def iterate_over_subsets(self, name: str, of: TypedCode) -> TypedCode:
-        t, of = self.t, self.as_storable(of)
+        t, of = self.t, self.with_storable_elements(of)
         element, sort = t.element_type(of), None
         if not element:
             return t.make_set([])
@@ -226,7 +228,7 @@ class Comprehension:
             return self.add_loop(
                 name, TypedCode(f"subsets({of.text})", make_type("set", make_type("set", element)))
             )
-        made = self.add_loop(name, t.type_as_set(make_type("sort", sort)))
+        made = self.add_loop(name, t.all_values_of_type(make_type("sort", sort)))
         self.add_condition(t.make_forall([made], lambda x: t.make_membership(x, of)))
         return made
 
@@ -247,7 +249,7 @@ def translate_binder(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
                 case s.RecordSet() | s.FunctionSet() | s.Apply():
                     item = loops.iterate_over("x", e, scope)
                 case _:
-                    raise cannot_import("this expression")
+                    raise cannot_import_error("this expression")
             made = t.to_storable(item)
         except UnreachableCode:
             return (
@@ -286,7 +288,7 @@ def translate_quantifier(loops: Comprehension, e: s.Quantified, scope: Scope) ->
             if every
             else make_junction("and", [test, made])
         )
-    t.narrowing.depends_on_order |= t.risks > risks and loops.may_differ_in_order()
+    t.narrowing.depends_on_order |= t.risks > risks and loops.may_iterate_unlike_tlc()
     return TypedCode(f"{'all' if every else 'any'}({made.text} {loops})", BOOL)
 
 
@@ -298,7 +300,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
         case s.Apply("\\cup", parts):
             if is_optional(t, x):
                 return optional_value_membership(t, parts, around, t.to_code(x))
-            return t.short_circuit(
+            return t.make_short_circuit_junction(
                 "or", [partial(translate_membership, t, part, around, x) for part in parts]
             )
         case s.Apply("\\", (a, b)):
@@ -306,20 +308,20 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
                 lambda: translate_membership(t, a, around, x),
                 lambda: make_not(translate_membership(t, b, around, x)),
             ]
-            return t.short_circuit("and", tests)
+            return t.make_short_circuit_junction("and", tests)
         case s.Apply("SUBSET", (of,)):
             return make_typed_membership_test(
                 t, x, "set", lambda y: translate_subset(t, y, of, around)
             )
         case s.Apply("\\cap", parts):
-            return t.short_circuit(
+            return t.make_short_circuit_junction(
                 "and", [partial(translate_membership, t, part, around, x) for part in parts]
             )
         case s.Apply("UNION", (s.SetMap(body, bounds),)):
             each = s.Quantified("\\E", bounds, s.Apply("\\in", (s.Apply("the value"), body)))
             return t.translate_set_or_condition(each, t.bind(around, {"the value": x}))
         case s.Apply("UNION", (s.SetLiteral(parts),)):
-            return t.short_circuit(
+            return t.make_short_circuit_junction(
                 "or", [partial(translate_membership, t, part, around, x) for part in parts]
             )
         case s.SetFilter(s.QuantifierBound((name,), over, tuple=False), body) if (
@@ -327,9 +329,9 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
         ):
             tests = [
                 lambda: translate_membership(t, over, around, x),
-                lambda: t.expect_family(t.translate_lazy_operand(body, t.bind(around, {name: x}))),
+                lambda: t.cast_to_family(t.translate_lazy_operand(body, t.bind(around, {name: x}))),
             ]
-            return t.short_circuit("and", tests)
+            return t.make_short_circuit_junction("and", tests)
         case s.Apply("Seq", (of,)) if isinstance(
             t.levels.resolve_name(inner, around)[0], BuiltInOperator
         ):
@@ -415,10 +417,10 @@ def make_typed_membership_test(
 ) -> TypedCode:
     """Build the test that a value belongs to a type family and passes ``test``."""
     code = t.to_code(x)
-    if kind == "seq" and TypeForm("none", ()) in code.type:
+    if kind == "seq" and UnionMember("none", ()) in code.type:
         t.expect_sequence(code)
 
-    def is_in_family(form: TypeForm) -> bool:
+    def is_in_family(form: UnionMember) -> bool:
         if form.kind == "sort":
             return kind == ("set" if form.of.base else type(form.of.members[0]).__name__)
         return kind == (
@@ -426,12 +428,12 @@ def make_typed_membership_test(
         ) or form == t.types.find_wrapper_record(code.type, kind)
 
     there = t.make_type_test(code, filter(is_in_family, code.type))
-    record_mixed_kind_membership(t, (form for form in code.type if not is_in_family(form)), kind)
+    note_incomparable_membership(t, (form for form in code.type if not is_in_family(form)), kind)
     t.types.lessons.mixes_kinds |= has_record(code.type)
     if kind == "int" and (numbers := t.types.numeric_members(only_alternative(code.type))):
         there = t.make_membership(code, t.make_set([t.enum_member(n) for n in numbers]))
-    return t.short_circuit(
-        "and", [lambda: there, lambda: test(t.expect_family(code, kind, is_tested=True))]
+    return t.make_short_circuit_junction(
+        "and", [lambda: there, lambda: test(t.cast_to_family(code, kind, is_tested=True))]
     )
 
 
@@ -440,25 +442,33 @@ def make_function_membership_test(
 ) -> TypedCode:
     """Build the test that a value is a record or another function, and passes ``test``."""
     x = t.to_code(x)
-    records = frozenset(TypeForm("record", r) for r in t.record_classes_of(x))
+    records = frozenset(UnionMember("record", r) for r in t.record_classes_of(x))
     parts = [lambda: t.make_type_test(x, records), lambda: test(t.downcast(t.to_code(x), records))]
-    ways: list[Callable[[], TypedCode]] = [partial(t.short_circuit, "and", parts)] * bool(records)
-    if not records or t.types.find_wrapper_record(x.type, "seq") or TypeForm("none", ()) in x.type:
+    ways: list[Callable[[], TypedCode]] = [
+        partial(t.make_short_circuit_junction, "and", parts)
+    ] * bool(records)
+    if (
+        not records
+        or t.types.find_wrapper_record(x.type, "seq")
+        or UnionMember("none", ()) in x.type
+    ):
         ways.append(partial(make_typed_membership_test, t, x, "seq", test))
-    record_mixed_kind_membership(t, x.type - records, "seq")
-    return t.short_circuit("or", ways)
+    note_incomparable_membership(t, x.type - records, "seq")
+    return t.make_short_circuit_junction("or", ways)
 
 
-def record_mixed_kind_membership(t: BaseTranslator, forms: Iterable[TypeForm], kind: str) -> None:
+def note_incomparable_membership(
+    t: BaseTranslator, forms: Iterable[UnionMember], kind: str
+) -> None:
     """Record it if TLC cannot tell whether values of these forms are in a set of another kind."""
-    t.types.lessons.mixes_kinds |= bool(t.types.kinds_of(forms) - {kind})
+    t.types.lessons.mixes_kinds |= bool(t.types.comparability_kinds_of(forms) - {kind})
 
 
 def translate_subset(t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scope) -> TypedCode:
     return t.make_forall([items], partial(translate_membership, t, e, scope))
 
 
-def retry_if_bag(t: BaseTranslator, x: TypedCode) -> None:
+def retry_translation_if_bag(t: BaseTranslator, x: TypedCode) -> None:
     """A bag can also be a sequence or a record, which only a set of pairs shows."""
     if only_alternative(x.type).kind == "bag":
         raise t.types.retry_without_bags()
@@ -466,9 +476,11 @@ def retry_if_bag(t: BaseTranslator, x: TypedCode) -> None:
 
 def sequence_membership(t: BaseTranslator, of: s.Expr, scope: Scope, f: TypedCode) -> TypedCode:
     """Build the test that a function has the domain ``1..n`` and its values in a set."""
-    retry_if_bag(t, f)
+    retry_translation_if_bag(t, f)
     form = only_alternative(f.type)
-    if form.low != 1 or (form.kind == "fun" and "int" not in t.types.kinds_of(form.of[0])):
+    if form.low != 1 or (
+        form.kind == "fun" and "int" not in t.types.comparability_kinds_of(form.of[0])
+    ):
         return make_comparison(length_of_sequence(f), "==", int_literal(0))
     if form.kind != "fun":
         return translate_subset(t, t.expect_sequence(f), of, scope)
@@ -503,7 +515,7 @@ def product_membership(
             "and", (translate_membership(t, factor, scope, x) for factor, x in pairs)
         )
 
-    return t.short_circuit("and", [has_domain, has_entries])
+    return t.make_short_circuit_junction("and", [has_domain, has_entries])
 
 
 def function_set_membership(
@@ -549,13 +561,15 @@ def function_set_membership(
 def record_set_membership(
     t: BaseTranslator, fields: dict[str, s.Expr], scope: Scope, x: TypedCode
 ) -> TypedCode:
-    def field_membership(form: TypeForm, name: str) -> TypedCode:
+    def field_membership(form: UnionMember, name: str) -> TypedCode:
         narrow = t.downcast(t.to_code(x), frozenset({form}))
         return translate_membership(t, fields[name], scope, t.read_field(narrow, name))
 
-    def class_membership(form: TypeForm) -> TypedCode:
+    def class_membership(form: UnionMember) -> TypedCode:
         tests = [partial(field_membership, form, name) for name in fields]
-        return t.short_circuit("and", [lambda: t.make_type_test(t.to_code(x), [form]), *tests])
+        return t.make_short_circuit_junction(
+            "and", [lambda: t.make_type_test(t.to_code(x), [form]), *tests]
+        )
 
     def pairs_membership(f: TypedCode) -> TypedCode:
         domain = t.make_equality(t.domain(f), t.literal(frozenset(fields)))
@@ -564,13 +578,13 @@ def record_set_membership(
         )
         return make_junction("and", [domain, *entries])
 
-    retry_if_bag(t, x)
-    record_mixed_kind_membership(t, x.type, "seq")
+    retry_translation_if_bag(t, x)
+    note_incomparable_membership(t, x.type, "seq")
     t.types.lessons.mixes_kinds |= bool(t.types.key_kinds_of(x.type) - {"string"})
     records = [r for r in t.record_classes_of(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
     ways: list[Callable[[], TypedCode]] = [
-        partial(class_membership, TypeForm("record", r)) for r in records
+        partial(class_membership, UnionMember("record", r)) for r in records
     ]
-    if t.types.has_function_of_strings(x.type):
+    if t.types.may_be_record_as_pairs(x.type):
         ways.append(partial(make_typed_membership_test, t, x, "seq", pairs_membership))
-    return t.short_circuit("or", ways)
+    return t.make_short_circuit_junction("or", ways)

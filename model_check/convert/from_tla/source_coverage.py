@@ -44,7 +44,9 @@ class SourceCoverage:
         roots += [(x.formula, x.scope) for x in claims if x.name not in omitted]
         self.parts: dict[int, s.Expr] = {}
         for e, _, is_body in restrictions.reachable_expressions(roots):
-            self.parts |= {id(x): x for x in (*[e] * is_body, *_guarded_operands(e))}
+            self.parts |= {
+                id(x): x for x in (*[e] * is_body, *_conditionally_evaluated_operands(e))
+            }
         self.compiled: set[Probe] = set()
         self.covered: set[Probe] = set()
         self.reached: list[set[Probe]] = [set()]
@@ -54,8 +56,8 @@ class SourceCoverage:
 
     def instrumented_evaluator(self, model: Model) -> Evaluator:
         machine = Evaluator(model)
-        machine.x = _ProbingCompiler(model, self)
-        machine.steps_of = _ProbingActionCompiler(machine.x)
+        machine.x = _InstrumentingCompiler(model, self)
+        machine.steps_of = _InstrumentingActionCompiler(machine.x)
         return machine
 
     def start(self) -> None:
@@ -71,17 +73,19 @@ class SourceCoverage:
     def is_complete(self) -> bool:
         return self.compiled <= self.covered
 
-    def one_sided_conditions(self) -> list[tuple[Formula, bool]]:
+    def conditions_with_one_observed_value(self) -> list[tuple[Formula, bool]]:
         """Return the constant conditions that have had only one value, with that value."""
         return [(x, min(values)) for x, values in self.conditions.values() if len(values) == 1]
 
     def uncovered_lines(self) -> list[str]:
         """Return the lines of the uncovered parts, such as ``Lock.tla:12-14``."""
         parts = (self.parts[part] for part, _ in self.compiled - self.covered)
-        return _merge_lines([_trimmed_span(x) for x in parts if _is_in_module(x)])
+        return _format_merged_line_ranges(
+            [_trimmed_span(x) for x in parts if _comes_from_module_source(x)]
+        )
 
 
-def _guarded_operands(e: s.Expr) -> list[s.Expr]:
+def _conditionally_evaluated_operands(e: s.Expr) -> list[s.Expr]:
     is_junction = isinstance(e, s.Apply) and e.name in ("/\\", "\\/", "=>")
     branches = is_junction or isinstance(e, s.If | s.Case)
     # A LET's definitions are parts where they are used.
@@ -89,7 +93,7 @@ def _guarded_operands(e: s.Expr) -> list[s.Expr]:
     return [x for x, is_bound in operands if branches or is_bound]
 
 
-def _is_in_module(e: s.Expr) -> bool:
+def _comes_from_module_source(e: s.Expr) -> bool:
     """Whether an expression is text of a module, and not a name in the configuration."""
     return e.at != s.NOWHERE and not e.at.file.endswith(".cfg")
 
@@ -107,10 +111,12 @@ def _subexpressions(e: s.Expr) -> list[s.Expr]:
     return found
 
 
-def _merge_lines(spans: Collection[Span]) -> list[str]:
+def _format_merged_line_ranges(spans: Collection[Span]) -> list[str]:
     """Name the lines of the spans, merging those that overlap or touch.
 
-    >>> _merge_lines([Span("a/M.tla", x, 0, y, 0) for x, y in [(9, 9), (3, 5), (4, 4), (6, 6)]])
+    >>> _format_merged_line_ranges(
+    ...     [Span("a/M.tla", x, 0, y, 0) for x, y in [(9, 9), (3, 5), (4, 4), (6, 6)]]
+    ... )
     ['M.tla:3-6', 'M.tla:9']
     """
     ranges: list[tuple[str, int, int]] = []
@@ -122,7 +128,7 @@ def _merge_lines(spans: Collection[Span]) -> list[str]:
     return [f"{file}:{first}" + f"-{last}" * (last > first) for file, first, last in ranges]
 
 
-class _ProbingCompiler(ExpressionCompiler):
+class _InstrumentingCompiler(ExpressionCompiler):
     """Compiles expressions with probes. The parts that constant folding evaluates count as reached
     when the innermost part around them is."""
 
@@ -133,7 +139,7 @@ class _ProbingCompiler(ExpressionCompiler):
         self._folded: dict[Hashable, set[Probe]] = {}
 
     @contextmanager
-    def collecting(self, probes: set[Probe]) -> Iterator[set[Probe]]:
+    def collect_compile_time_probes(self, probes: set[Probe]) -> Iterator[set[Probe]]:
         """Add the probes that are reached at compile time to a set."""
         self.coverage.reached.append(probes)
         try:
@@ -141,7 +147,7 @@ class _ProbingCompiler(ExpressionCompiler):
         finally:
             self.coverage.reached.pop()
 
-    def probe_call(self, probe: Probe, folded: set[Probe]) -> ast.expr | None:
+    def compile_coverage_probe(self, probe: Probe, folded: set[Probe]) -> ast.expr | None:
         """Return the code of a probe; None if it could cover nothing new."""
         self.coverage.compiled.add(probe)
         new = frozenset({probe, *folded} - self.coverage.covered)
@@ -150,9 +156,9 @@ class _ProbingCompiler(ExpressionCompiler):
     def compile_expression(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         if id(e) not in self.coverage.parts:
             return super().compile_expression(e, scope, frame)
-        with self.collecting(set()) as folded:
+        with self.collect_compile_time_probes(set()) as folded:
             code = super().compile_expression(e, scope, frame)
-        if (call := self.probe_call((id(e), False), folded)) is None:
+        if (call := self.compile_coverage_probe((id(e), False), folded)) is None:
             return code
         probed = self.code.subscript(self.code.tuple([call, code]), self.code.constant(1))
         return ast.copy_location(probed, code)
@@ -161,7 +167,9 @@ class _ProbingCompiler(ExpressionCompiler):
         if self.levels.level_of(e, scope):
             return None
         self.kept += (e, scope)
-        with self.collecting(self._folded.setdefault((id(e), id(scope)), set())) as folded:
+        with self.collect_compile_time_probes(
+            self._folded.setdefault((id(e), id(scope)), set())
+        ) as folded:
             code = super().fold_constant(e, scope)
         if code is not None:
             self.coverage.record(folded)
@@ -170,7 +178,9 @@ class _ProbingCompiler(ExpressionCompiler):
         return code
 
     def compile_constant_definition(self, defined: DefinedOperator) -> ast.expr:
-        with self.collecting(self._folded.setdefault(id(defined), set())) as folded:
+        with self.collect_compile_time_probes(
+            self._folded.setdefault(id(defined), set())
+        ) as folded:
             code = super().compile_constant_definition(defined)
         self.coverage.record(folded)
         return code
@@ -181,22 +191,22 @@ class _ProbingCompiler(ExpressionCompiler):
         return probes <= self.coverage.covered and super().is_worth_memoising(body)
 
 
-class _ProbingActionCompiler(ActionCompiler):
+class _InstrumentingActionCompiler(ActionCompiler):
     """Compiles actions with a probe after each part, which is reached if the part is true."""
 
     def compile_action(
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
         x = self.x
-        assert isinstance(x, _ProbingCompiler)
+        assert isinstance(x, _InstrumentingCompiler)
         if id(e) not in x.coverage.parts:
             return super().compile_action(e, scope, frame, place, then)
 
         def probe_and_continue(after: Frame, inside: ActionContext) -> list[ast.stmt]:
-            call = x.probe_call((id(e), True), folded)
+            call = x.compile_coverage_probe((id(e), True), folded)
             probes = [] if call is None else [self.code.expression_statement(call)]
             return [*probes, *then.make(after, inside)]
 
-        with x.collecting(set()) as folded:
+        with x.collect_compile_time_probes(set()) as folded:
             rest = Continuation(probe_and_continue, then.small)
             return super().compile_action(e, scope, frame, place, rest)

@@ -24,8 +24,8 @@ __all__ = [
     "Statement",
     "StatementScheduler",
     "assertions_in",
-    "evaluated_text",
-    "has_guard_after",
+    "has_guard_after_matching_update",
+    "join_evaluated_expressions",
     "reachability_condition",
     "written_fields",
 ]
@@ -141,12 +141,12 @@ def reachability_condition(parts: Sequence[Statement], *, failure: bool = False)
             return rest
 
 
-def evaluated_text(parts: Sequence[Statement]) -> str:
+def join_evaluated_expressions(parts: Sequence[Statement]) -> str:
     """Join the expressions that statements evaluate. A branch with empty arms is not generated."""
     texts: list[str] = []
     for x in parts:
         if isinstance(x, Branch):
-            arms = evaluated_text(x.then + x.orelse)
+            arms = join_evaluated_expressions(x.then + x.orelse)
             texts += [x.test.text, arms] if arms else []
         elif isinstance(x, FieldUpdate):
             texts += [*x.keys, x.value]
@@ -155,7 +155,7 @@ def evaluated_text(parts: Sequence[Statement]) -> str:
     return "\n".join(texts)
 
 
-def has_guard_after(parts: Sequence[Statement], texts: Sequence[str]) -> bool:
+def has_guard_after_matching_update(parts: Sequence[Statement], texts: Sequence[str]) -> bool:
     """Whether a guard or a choice follows an update that contains one of these texts. A branch
     with an update in it counts as an update, with its test and its guards."""
     is_after = False
@@ -163,7 +163,9 @@ def has_guard_after(parts: Sequence[Statement], texts: Sequence[str]) -> bool:
         is_local = isinstance(x, GuardOrLocal) and x.name
         if is_after and not (is_local or has_only_updates(x)):
             return True
-        if isinstance(x, Branch) and any(has_guard_after(arm, texts) for arm in (x.then, x.orelse)):
+        if isinstance(x, Branch) and any(
+            has_guard_after_matching_update(arm, texts) for arm in (x.then, x.orelse)
+        ):
             return True
         is_after |= bool(written_fields(x)) and any(
             _statement_contains_text(x, text) for text in texts
@@ -187,7 +189,7 @@ def has_only_updates(x: Statement) -> bool:
     )
 
 
-def specialise_branches(
+def resolve_branches_on_known_test(
     parts: Sequence[Statement], test: TypedCode, truth: bool
 ) -> tuple[Statement, ...]:
     found: list[Statement] = []
@@ -282,8 +284,8 @@ class StatementScheduler:
         return self.statement_lines(
             Branch(
                 test,
-                specialise_branches(parts, test, True),
-                specialise_branches(parts, test, False),
+                resolve_branches_on_known_test(parts, test, True),
+                resolve_branches_on_known_test(parts, test, False),
             )
         )
 

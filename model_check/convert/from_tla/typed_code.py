@@ -26,8 +26,8 @@ __all__ = [
     "SymbolicFunction",
     "Thing",
     "TypedCode",
-    "add_constant",
-    "as_index",
+    "add_integer_offset",
+    "format_index_expression",
     "int_literal",
     "make_comparison",
     "make_junction",
@@ -102,19 +102,19 @@ def int_literal(value: int) -> TypedCode:
     return TypedCode(str(value), INT, ATOM if value >= 0 else TIMES, value, ("number",))
 
 
-def add_constant(code: TypedCode, more: int) -> TypedCode:
+def add_integer_offset(code: TypedCode, more: int) -> TypedCode:
     match code.how:
         case ("number",):
             return int_literal(code.value + more)
         case ("plus", base, before):
-            return add_constant(base, before + more)
+            return add_integer_offset(base, before + more)
         case _:
             text = f"{code.as_operand(ADD)} {'-' if more < 0 else '+'} {abs(more)}"
             value = None if code.value is None else code.value + more
             return TypedCode(text, INT, ADD, value, ("plus", code, more)) if more else code
 
 
-def as_index(code: TypedCode) -> str:
+def format_index_expression(code: TypedCode) -> str:
     """Return the text of an index. Python counts a negative literal from the end, whereas a
     computed one is an error."""
     return f"0 - {code.text[1:]}" if re.fullmatch(r"-\d+", code.text) else code.text

@@ -3,7 +3,7 @@ type.
 
 The first guesses are those that give the simplest text: a named set is a sort, a string is a member
 of an enumeration, and a field ``type`` is the class of a record. When the module contradicts a
-guess, that is recorded in the :class:`RefutedGuesses` and the translation restarts.
+guess, that is recorded in the :class:`RefutedTypeGuesses` and the translation restarts.
 """
 
 from __future__ import annotations
@@ -25,18 +25,18 @@ __all__ = [
     "INT",
     "NEVER",
     "Record",
-    "RefutedGuesses",
+    "RefutedTypeGuesses",
     "RetryTranslation",
     "Sort",
     "Type",
-    "TypeForm",
     "TypeInference",
+    "UnionMember",
     "UnreachableCode",
-    "cannot_import",
+    "attach_location_to_errors",
+    "cannot_import_error",
     "has_record",
+    "has_unknown_part_or_bag",
     "is_assignable",
-    "is_incomplete",
-    "locate_errors",
     "make_type",
     "only_alternative",
     "short_error_message",
@@ -44,7 +44,7 @@ __all__ = [
 ]  # fmt: skip
 
 
-class TypeForm(NamedTuple):
+class UnionMember(NamedTuple):
     """One alternative of a union type.
 
     ``kind`` is int, bool, none or label (``of`` a value), sort, record, set, bag, seq (whose first
@@ -56,12 +56,12 @@ class TypeForm(NamedTuple):
     low: int = 1
 
 
-Type = frozenset[TypeForm]
+Type = frozenset[UnionMember]
 """The forms that a value may have."""
 
 
 def make_type(kind: str, of: Any = None, low: int = 1) -> Type:
-    return frozenset({TypeForm(kind, of, low)})
+    return frozenset({UnionMember(kind, of, low)})
 
 
 NEVER: Type = frozenset()
@@ -89,7 +89,7 @@ class UnreachableCode(Exception):
         self.is_explained = is_explained
 
 
-def cannot_import(what: str) -> TlaError:
+def cannot_import_error(what: str) -> TlaError:
     advice = "`ballotproof check` can check the module without importing it"
     return unsupported_construct(f"{what}, for a specification with types,", advice)
 
@@ -99,7 +99,7 @@ def short_error_message(error: TlaError) -> str:
 
 
 @contextmanager
-def locate_errors(e: s.Expr) -> Iterator[None]:
+def attach_location_to_errors(e: s.Expr) -> Iterator[None]:
     """Give errors without a location that of this expression, if it is in a file."""
     try:
         yield
@@ -109,7 +109,7 @@ def locate_errors(e: s.Expr) -> Iterator[None]:
         raise
 
 
-def type_family(form: TypeForm) -> object:
+def type_family(form: UnionMember) -> object:
     """Return a form's family. Forms of one family have a join; others can be mixed only in
     boxes."""
     return form.of if form.kind == "sort" else "seq" if form.kind in ("tuple", "fun") else form.kind
@@ -121,7 +121,7 @@ def is_assignable(a: Type, b: Type, *, exactly: bool = False) -> bool:
     if exactly and a and {f.kind for f in a} != {f.kind for f in b}:
         return False
 
-    def is_form_assignable(f: TypeForm, g: TypeForm) -> bool:
+    def is_form_assignable(f: UnionMember, g: UnionMember) -> bool:
         if f.kind != g.kind or (f.low != g.low and f.of):
             return False
         if f.kind in ("tuple", "fun"):
@@ -131,11 +131,11 @@ def is_assignable(a: Type, b: Type, *, exactly: bool = False) -> bool:
     return a <= b or all(any(is_form_assignable(f, g) for g in b) for f in a)
 
 
-def only_alternative(type_: Type) -> TypeForm:
-    return next(iter(type_)) if len(type_) == 1 else TypeForm("several")
+def only_alternative(type_: Type) -> UnionMember:
+    return next(iter(type_)) if len(type_) == 1 else UnionMember("several")
 
 
-def is_heterogeneous_tuple(form: TypeForm) -> bool:
+def is_heterogeneous_tuple(form: UnionMember) -> bool:
     """Whether a form is a tuple with components of different families, unlike any sequence."""
     return (
         form.kind == "tuple"
@@ -143,19 +143,19 @@ def is_heterogeneous_tuple(form: TypeForm) -> bool:
     )
 
 
-def has_record(forms: Iterable[TypeForm]) -> bool:
+def has_record(forms: Iterable[UnionMember]) -> bool:
     return any(f.kind == "record" and f.of.box is None for f in forms)
 
 
-def may_be_empty_function(form: TypeForm) -> bool:
+def may_be_empty_function(form: UnionMember) -> bool:
     return form.kind in ("seq", "fun", "bag") or (form.kind == "record" and form.of.box == "seq")
 
 
-def is_incomplete(type_: Type) -> bool:
+def has_unknown_part_or_bag(type_: Type) -> bool:
     """Whether some part of a type is still unknown; or it is a bag, which only a field can be."""
     inner = [f.of for f in type_ if f.kind in ("set", "seq")]
     inner += [part for f in type_ if f.kind in ("tuple", "fun") for part in f.of]
-    return all(f.kind in ("none", "bag") for f in type_) or any(map(is_incomplete, inner))
+    return all(f.kind in ("none", "bag") for f in type_) or any(map(has_unknown_part_or_bag, inner))
 
 
 @dataclass(eq=False, slots=True)
@@ -179,7 +179,7 @@ class Record:
 
 
 @dataclass(slots=True)
-class RefutedGuesses:
+class RefutedTypeGuesses:
     """What earlier attempts at the translation have found out."""
 
     no_sorts: set[frozenset[Value]] = field(default_factory=set)
@@ -203,7 +203,7 @@ class RefutedGuesses:
 class TypeInference:
     """The sorts, enumerations and record classes inferred so far, with their names."""
 
-    def __init__(self, lessons: RefutedGuesses, defined: Iterable[str]) -> None:
+    def __init__(self, lessons: RefutedTypeGuesses, defined: Iterable[str]) -> None:
         self.lessons = lessons
         self.defined = set(defined)
         self.sorts: dict[object, Sort] = {}
@@ -230,11 +230,11 @@ class TypeInference:
         if all(isinstance(q, frozenset) for q in members):
             bases = {self.sort_of(x) for q in members for x in q}
             base = bases.pop() if len(bases) == 1 else None
-        if base or numbers or all(map(self.is_unassigned_model_value, members)):
+        if base or numbers or all(map(self.is_model_value_without_type, members)):
             self.sorts[key] = Sort(name, members, base, numbers)
         return self.sorts.get(key)
 
-    def is_unassigned_model_value(self, value: Value) -> bool:
+    def is_model_value_without_type(self, value: Value) -> bool:
         taken = value in self.groups or value in self.lessons.nones or self.sort_of(value)
         return (
             isinstance(value, ModelValue)
@@ -251,38 +251,38 @@ class TypeInference:
         self.lessons.no_sorts.update(frozenset(sort.members) for sort in sorts)
         return RetryTranslation()
 
-    def enumeration_of(self, label: Value) -> frozenset[Value]:
+    def enum_values_containing(self, label: Value) -> frozenset[Value]:
         return self.groups.setdefault(label, frozenset({label}))
 
-    def numeric_members(self, form: TypeForm) -> list[int]:
+    def numeric_members(self, form: UnionMember) -> list[int]:
         """List the numbers in an enumeration. A set of processes often mixes numbers and names."""
         return (
-            sorted(x for x in self.enumeration_of(form.of) if type(x) is int)
+            sorted(x for x in self.enum_values_containing(form.of) if type(x) is int)
             if form.kind == "label"
             else []
         )
 
-    def may_be_string(self, form: TypeForm) -> bool:
+    def may_be_string(self, form: UnionMember) -> bool:
         if form.kind == "record":
             return bool(form.of.box) and any(map(self.may_be_string, form.of.fields["value"]))
-        values = self.enumeration_of(form.of) if form.kind == "label" else [form.of]
+        values = self.enum_values_containing(form.of) if form.kind == "label" else [form.of]
         return any(isinstance(x, str) for x in values)
 
-    def has_function_of_strings(self, forms: Iterable[TypeForm]) -> bool:
+    def may_be_record_as_pairs(self, forms: Iterable[UnionMember]) -> bool:
         """Whether a set of pairs, in a box or not, may stand for a record."""
         return any(
-            self.has_function_of_strings(form.of.fields.get("value", NEVER))
+            self.may_be_record_as_pairs(form.of.fields.get("value", NEVER))
             if form.kind == "record" and form.of.box == "seq"
             else form.kind == "fun" and any(map(self.may_be_string, form.of[0]))
             for form in forms
         )
 
-    def kinds_of(self, forms: Iterable[TypeForm]) -> set[str]:
+    def comparability_kinds_of(self, forms: Iterable[UnionMember]) -> set[str]:
         """Return the kinds of values that TLC cannot compare with each other."""
         found: set[str] = set()
         for form in forms:
             if form.kind == "record" and form.of.box is not None:
-                found |= self.kinds_of(form.of.fields["value"])
+                found |= self.comparability_kinds_of(form.of.fields["value"])
             elif form.kind in ("label", "sort", "none"):
                 values = self.members(frozenset({form})) or [form.of]
                 found |= {KINDS[type(x)] for x in values if type(x) in KINDS}
@@ -290,7 +290,7 @@ class TypeInference:
                 found.add(form.kind if form.kind in ("int", "bool", "set") else "seq")
         return found
 
-    def key_kinds_of(self, forms: Iterable[TypeForm]) -> set[str]:
+    def key_kinds_of(self, forms: Iterable[UnionMember]) -> set[str]:
         """Return the kinds of the keys of records, sequences and other functions."""
         found: set[str] = set()
         for form in forms:
@@ -300,12 +300,12 @@ class TypeInference:
             elif form.kind in ("seq", "tuple") and form.of:
                 found.add("int")
             elif form.kind in ("fun", "bag"):
-                found |= self.kinds_of(form.of[0] if form.kind == "fun" else form.of)
+                found |= self.comparability_kinds_of(form.of[0] if form.kind == "fun" else form.of)
         return found
 
-    def record_comparison(self, a: Type, b: Type) -> None:
+    def note_incomparable_types(self, a: Type, b: Type) -> None:
         """Record it if TLC may be unable to compare values of these types."""
-        for kinds_of in (self.kinds_of, self.key_kinds_of):
+        for kinds_of in (self.comparability_kinds_of, self.key_kinds_of):
             ours, theirs = kinds_of(a), kinds_of(b)
             self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
 
@@ -317,14 +317,14 @@ class TypeInference:
         self.lessons.no_bags = True
         return RetryTranslation()
 
-    def find_wrapper_record(self, type_: Type, kind: object) -> TypeForm | None:
+    def find_wrapper_record(self, type_: Type, kind: object) -> UnionMember | None:
         return next((f for f in type_ if f.kind == "record" and f.of.box == kind), None)
 
     def members(self, type_: Type) -> list[Value] | None:
         """List all values of a sort or an enumeration."""
         form = only_alternative(type_)
         if form.kind == "label":
-            return sort_values(self.enumeration_of(form.of))
+            return sort_values(self.enum_values_containing(form.of))
         return form.of.members if form.kind == "sort" else None
 
     # ----------------------------------------------------------------------------- joining
@@ -337,15 +337,15 @@ class TypeInference:
         if (
             forms > EMPTY
             and () not in self.lessons.no_nones
-            and any(f == TypeForm("none", ()) or is_heterogeneous_tuple(f) for f in forms)
+            and any(f == UnionMember("none", ()) or is_heterogeneous_tuple(f) for f in forms)
         ):
             forms = (forms - EMPTY) | make_type("none", ())  # `<<>>` says that there is no pair
-        if TypeForm("none", ()) in forms and any(map(may_be_empty_function, forms)):
+        if UnionMember("none", ()) in forms and any(map(may_be_empty_function, forms)):
             self.lessons.no_nones.add(())  # `<<>>` would have two representations
             raise RetryTranslation
         if forms > INT and any(map(self.numeric_members, forms)):
             forms -= INT
-        kinds: dict[object, list[TypeForm]] = {}
+        kinds: dict[object, list[UnionMember]] = {}
         for form in forms:
             kinds.setdefault(type_family(form), []).append(form)
         nones = kinds.pop("none", [])
@@ -358,15 +358,19 @@ class TypeInference:
             joined = self.join_families(kinds, bool(nones))
         else:
             joined = [f for kind, x in kinds.items() for f in self.join_within_family(kind, x)]
-        if has_record(joined) and self.has_function_of_strings(joined):
-            raise cannot_import("a place with records and with functions of strings")
+        if has_record(joined) and self.may_be_record_as_pairs(joined):
+            raise cannot_import_error("a place with records and with functions of strings")
         return frozenset([*nones, *joined])
 
-    def join_families(self, kinds: dict[object, list[TypeForm]], optional: bool) -> list[TypeForm]:
+    def join_families(
+        self, kinds: dict[object, list[UnionMember]], optional: bool
+    ) -> list[UnionMember]:
         """Join different families. A single name becomes None, names from several sets become one
         enumeration, and everything else is boxed."""
         labels = {
-            label for form in kinds.get("label", ()) for label in self.enumeration_of(form.of)
+            label
+            for form in kinds.get("label", ())
+            for label in self.enum_values_containing(form.of)
         }
         values = [*labels, *(kind.members[0] for kind in kinds if isinstance(kind, Sort))]
         families = {KINDS.get(type(x)) for x in values} - {None}
@@ -390,29 +394,29 @@ class TypeInference:
         for kind in sorted(kinds, key=lambda x: x.name if isinstance(x, Sort) else str(x)):
             box = self.records.setdefault(kind, Record(None, {}, kind))
             self.widen(box.fields, "value", frozenset(kinds[kind]))
-            found.append(TypeForm("record", box))
+            found.append(UnionMember("record", box))
         return found
 
-    def join_within_family(self, kind: object, forms: list[TypeForm]) -> list[TypeForm]:
+    def join_within_family(self, kind: object, forms: list[UnionMember]) -> list[UnionMember]:
         if kind == "label":
-            groups = {self.enumeration_of(form.of) for form in forms}
+            groups = {self.enum_values_containing(form.of) for form in forms}
             whole = frozenset[Value]().union(*groups)
             self.changes += len(groups) > 1
             self.groups.update(dict.fromkeys(whole, whole))
-            return [TypeForm("label", sort_values(whole)[0])]
+            return [UnionMember("label", sort_values(whole)[0])]
         if kind in ("set", "bag"):
-            return [TypeForm(forms[0].kind, self.join(*[form.of for form in forms]))]
+            return [UnionMember(forms[0].kind, self.join(*[form.of for form in forms]))]
         if kind != "seq":
             return forms
         if all(form.kind == "tuple" and len(form.of) == len(forms[0].of) for form in forms):
-            return [TypeForm("tuple", tuple(map(self.join, *[form.of for form in forms])))]
+            return [UnionMember("tuple", tuple(map(self.join, *[form.of for form in forms])))]
         lists = [form for form in forms if form.kind != "fun" and form.of]
         pairs = [form.of for form in forms if form.kind == "fun"]
         parts = [x for form in lists for x in (form.of if form.kind == "tuple" else [form.of])]
         lows = {form.low for form in lists}
         if pairs or len(lows) > 1:
-            return [TypeForm("fun", tuple(map(self.join, *pairs, *[(INT, x) for x in parts])))]
-        return [TypeForm("seq", self.join(*parts), min(lows, default=1))]
+            return [UnionMember("fun", tuple(map(self.join, *pairs, *[(INT, x) for x in parts])))]
+        return [UnionMember("seq", self.join(*parts), min(lows, default=1))]
 
     def widen(self, places: dict[str, Type], name: str, type_: Type) -> None:
         wider = self.join(places.get(name, NEVER), type_)
@@ -441,7 +445,9 @@ class TypeInference:
         """Return the name of a value in its enumeration."""
         name = enum_member_name(str(value))
         alike = [
-            x for x in sort_values(self.enumeration_of(value)) if enum_member_name(str(x)) == name
+            x
+            for x in sort_values(self.enum_values_containing(value))
+            if enum_member_name(str(x)) == name
         ]
         return name + "_" * alike.index(value)
 
@@ -449,28 +455,30 @@ class TypeInference:
         """Return the Python annotation for a type. A class that has no name yet is named after
         ``hint``. The union of all messages gets an alias unless it is to be ``spelled`` out."""
         records = [
-            TypeForm("record", r) for r in self.records.values() if TypeForm("record", r) in type_
+            UnionMember("record", r)
+            for r in self.records.values()
+            if UnionMember("record", r) in type_
         ]
         others = [form for form in type_ if form.kind not in ("record", "none")]
-        parts = [self.form_annotation(form, hint) for form in (*records, *others)] or ["bool"]
+        parts = [self.member_annotation(form, hint) for form in (*records, *others)] or ["bool"]
         tagged = [r for r in self.records.values() if r.tag]
         if not spelled and tagged[2:] and tagged == [form.of for form in records]:
             parts = [self.class_name_for(tuple(records), "Message")]
         return " | ".join(parts + ["None"] * any(form.kind == "none" for form in type_))
 
-    def form_annotation(self, form: TypeForm, hint: str) -> str:
+    def member_annotation(self, form: UnionMember, hint: str) -> str:
         match form.kind:
             case "sort":
                 return self.class_name_for(form.of, form.of.name)
             case "label":
-                group = self.enumeration_of(form.of)
+                group = self.enum_values_containing(form.of)
                 return self.class_name_for(group, self.titles.get(group, hint or "Label"))
             case "record" if (box := form.of.box) is not None:
                 return self.class_name_for(
                     form.of, f"some {box.name if isinstance(box, Sort) else box}"
                 )
             case "fun":
-                return f"frozenset[{self.form_annotation(TypeForm('tuple', form.of), hint)}]"
+                return f"frozenset[{self.member_annotation(UnionMember('tuple', form.of), hint)}]"
             case "record":
                 return self.class_name_for(
                     form.of, str(form.of.tag[1]) if form.of.tag else f"{hint} entry"

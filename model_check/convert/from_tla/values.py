@@ -22,8 +22,8 @@ from .typed_code import (
     SymbolicFunction,
     Thing,
     TypedCode,
-    add_constant,
-    as_index,
+    add_integer_offset,
+    format_index_expression,
     int_literal,
     make_comparison,
     make_junction,
@@ -36,9 +36,9 @@ from .types import (
     NEVER,
     Record,
     RetryTranslation,
-    TypeForm,
+    UnionMember,
     UnreachableCode,
-    cannot_import,
+    cannot_import_error,
     is_assignable,
     make_type,
     only_alternative,
@@ -79,7 +79,7 @@ class ValueBuilder(TranslationContext):
             case frozenset() if len(value) <= MOST_LISTED:
                 return self.make_set([self.literal(x) for x in sort_values(value)], is_fixed=True)
             case _:
-                raise cannot_import("a very large constant")
+                raise cannot_import_error("a very large constant")
 
     def function_from_entries(self, entries: Mapping[Value, Thing]) -> SymbolicFunction:
         """Build the function with these entries."""
@@ -184,7 +184,7 @@ class ValueBuilder(TranslationContext):
         return TypedCode(f"frozenset({inner})", make_type("set", item.type), ATOM, code.value, how)
 
     def make_range(self, low: TypedCode, high: TypedCode) -> TypedCode:
-        ends = [low.text] * (low.text != "0") + [add_constant(high, 1).text]
+        ends = [low.text] * (low.text != "0") + [add_integer_offset(high, 1).text]
         value = (
             None if None in (low.value, high.value) else frozenset(range(low.value, high.value + 1))
         )
@@ -204,7 +204,7 @@ class ValueBuilder(TranslationContext):
         value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
         is_whole = value and len(value) > 1 and sort_values(value) == self.types.members(of)
         if is_whole and (is_fixed or only_alternative(of).kind != "sort"):
-            return self.type_as_set(of)
+            return self.all_values_of_type(of)
         text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
         return TypedCode(f"frozenset({text})", make_type("set", of), ATOM, value, ("set", *items))
 
@@ -289,7 +289,7 @@ class ValueBuilder(TranslationContext):
 
     # --------------------------------------------------------------------------- narrowing
 
-    def expect_family(self, thing: Thing, *kinds: str, is_tested: bool = False) -> TypedCode:
+    def cast_to_family(self, thing: Thing, *kinds: str, is_tested: bool = False) -> TypedCode:
         """Cast a value to one of these type families, by default a Boolean or a set. The cast
         cannot fail if the family ``is_tested`` before."""
         code, kinds = self.to_code(thing), kinds or ("bool", "set")
@@ -297,7 +297,7 @@ class ValueBuilder(TranslationContext):
             return self.convert_enum_number(code, INT)
         whole, code = code, self.unbox(code, *kinds)
         if code.text != whole.text and not is_tested:
-            self.record_cast(code)
+            self.record_possibly_failing_cast(code)
         if not any(type_family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
             self.spelling |= (
                 "seq" in kinds
@@ -306,20 +306,20 @@ class ValueBuilder(TranslationContext):
             )
             # The type may yet be widened to such values.
             raise self.type_error(code)
-        self.is_ill_typed |= not self.types.kinds_of(code.type) & {*kinds}
+        self.is_ill_typed |= not self.types.comparability_kinds_of(code.type) & {*kinds}
         return code
 
     def expect_integer(self, thing: Thing) -> TypedCode:
-        code = self.expect_family(thing, "int")
+        code = self.cast_to_family(thing, "int")
         self.types.join(code.type, INT)
         return code
 
     def expect_sequence(self, thing: Thing) -> TypedCode:
         code = self.to_code(thing)
-        if TypeForm("none", ()) in code.type:
+        if UnionMember("none", ()) in code.type:
             self.types.lessons.no_nones.add(())
             raise RetryTranslation
-        code = self.expect_family(code, "seq")
+        code = self.cast_to_family(code, "seq")
         form = only_alternative(code.type)
         if form.kind == "fun":
             places = self.make_range(int_literal(1), TypedCode(f"len({code.text})", INT))
@@ -329,7 +329,7 @@ class ValueBuilder(TranslationContext):
         return self.convert_to(code, make_type("seq", self.types.join(*form.of)))
 
     # ----------------------------------------------------------------------------- reading
-    def dispatch_on_class(
+    def dispatch_on_record_class(
         self,
         code: TypedCode,
         make: Callable[[TypedCode, list[str]], Thing],
@@ -345,7 +345,7 @@ class ValueBuilder(TranslationContext):
             made = make(cast, [*record.fields, *(record.tag or ())[:1]])
             if record is not classes[-1] or len(code.type) == len(classes) or whole.type == type_:
                 return made
-            self.record_cast(cast)
+            self.record_possibly_failing_cast(cast)
             if cast.text in (made := self.to_storable(made)).text:
                 return made
             return TypedCode(f"({cast.text}, {made.text})[1]", made.type)
@@ -368,7 +368,7 @@ class ValueBuilder(TranslationContext):
         if any(form.kind == "fun" for form in code.type):
             return self.to_code(self.read_entry(code, self.to_code(self.literal(name))))
         records = self.record_classes_of(code)
-        tags = {TypeForm("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
+        tags = {UnionMember("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
         if tags and any(name in r.fields for r in records):  # another field is their tag
             self.types.lessons.no_tags.add(name)
             raise RetryTranslation
@@ -382,10 +382,10 @@ class ValueBuilder(TranslationContext):
             made = TypedCode(text + labels[-1][1].text, type_, IF) if text else labels[0][1]
             return replace(made, how=("tag", code, tags))
         records = [r for r in records if name in r.fields]
-        code = self.downcast(code, frozenset(TypeForm("record", r) for r in records))
+        code = self.downcast(code, frozenset(UnionMember("record", r) for r in records))
         type_ = self.types.join(*[r.fields[name] for r in records])
         if not all(is_assignable(r.fields[name], type_) for r in records):
-            return self.dispatch_on_class(code, lambda one, _: self.read_field(one, name))
+            return self.dispatch_on_record_class(code, lambda one, _: self.read_field(one, name))
         return self.apply_narrowing(
             TypedCode(f"{code.as_operand(ATOM)}.{attribute_name(name)}", type_)
         )
@@ -400,13 +400,13 @@ class ValueBuilder(TranslationContext):
         if self.record_classes_of(f) and only_alternative(key.type).kind != "int":
             if isinstance(key.value, str):
                 return self.read_field(f, key.value)
-            return self.dispatch_on_class(
+            return self.dispatch_on_record_class(
                 f,
                 lambda r, names: self.function_from_entries(
                     {n: self.read_field(r, n) for n in names}
                 ).entry(key),
             )
-        f = self.expect_family(f, "seq")
+        f = self.cast_to_family(f, "seq")
         form = only_alternative(f.type)
         if form.kind == "bag":
             return TypedCode(f"{self.domain(f).text}.count({self.to_storable(key).text})", INT)
@@ -424,8 +424,8 @@ class ValueBuilder(TranslationContext):
         if not (of := self.element_type(f := self.expect_sequence(f))):
             raise UnreachableCode
         self.risks += 1
-        index = add_constant(self.expect_integer(key), -form.low)
-        return TypedCode(f"{f.as_operand(ATOM)}[{as_index(index)}]", of)
+        index = add_integer_offset(self.expect_integer(key), -form.low)
+        return TypedCode(f"{f.as_operand(ATOM)}[{format_index_expression(index)}]", of)
 
     def split_key(self, key: TypedCode, count: int) -> list[TypedCode]:
         if count == 1:
@@ -450,19 +450,21 @@ class ValueBuilder(TranslationContext):
             type_ = make_type("set", only_alternative(f.type).of)
             return TypedCode(f.text, type_, how=("bag",), loose=True)
         if self.record_classes_of(f):
-            return self.dispatch_on_class(f, lambda _, xs: self.literal(frozenset(xs)), self.domain)
+            return self.dispatch_on_record_class(
+                f, lambda _, xs: self.literal(frozenset(xs)), self.domain
+            )
         if f.type == EMPTY:
             return self.make_set([])
         if any(form.kind == "fun" for form in f.type):
             with self.nested_scope():
-                k, _, loop = self.iterate_pairs(f := self.expect_family(f, "seq"))
+                k, _, loop = self.iterate_pairs(f := self.cast_to_family(f, "seq"))
             return TypedCode(
                 f"frozenset({k.text} {loop})", make_type("set", k.type), how=("keys", f)
             )
         f = self.expect_sequence(f)
         low = only_alternative(f.type).low
         return self.make_range(
-            int_literal(low), add_constant(TypedCode(f"len({f.text})", INT), low - 1)
+            int_literal(low), add_integer_offset(TypedCode(f"len({f.text})", INT), low - 1)
         )
 
     def make_forall(
@@ -509,7 +511,7 @@ class ValueBuilder(TranslationContext):
                 [*same, self.make_forall(a.domains, lambda k: self.make_equality(f(k), g(k)))],
             )
         a, b = self.to_code(a), self.to_code(b)
-        self.types.record_comparison(a.type, b.type)
+        self.types.note_incomparable_types(a.type, b.type)
         if a.is_same_as(b):
             return TRUE
         for one, other in ((a, b), (b, a)):
@@ -556,7 +558,7 @@ class ValueBuilder(TranslationContext):
     def make_membership(self, thing: Thing, over: TypedCode) -> TypedCode:
         """Build the test that a value is in a set; TRUE if its type implies that."""
         x, of = self.to_code(thing), self.element_type(over)
-        self.types.record_comparison(x.type, of)
+        self.types.note_incomparable_types(x.type, of)
         if not of:
             return FALSE
         if over.how[:1] == ("all",) and self.types.join(x.type) == of and x.how[:1] != ("tag",):
@@ -569,7 +571,7 @@ class ValueBuilder(TranslationContext):
         if (
             box := self.types.find_wrapper_record(x.type, kind := type_family(only_alternative(of)))
         ) is not None:
-            return self.short_circuit(
+            return self.make_short_circuit_junction(
                 "and",
                 [
                     lambda: self.make_type_test(x, [box]),
@@ -586,7 +588,7 @@ class ValueBuilder(TranslationContext):
                 return make_comparison(
                     x, "in", TypedCode(over.text.removeprefix("frozenset(")[:-1], over.type)
                 )
-            return self.short_circuit(
+            return self.make_short_circuit_junction(
                 "or", [partial(self.make_equality, x, item) for item in over.how[1:]]
             )
         x = self.to_storable(x)
@@ -614,10 +616,10 @@ class ValueBuilder(TranslationContext):
             item = self.downcast(self.apply_narrowing(x), possible)
             if over.how[:1] != ("range",):
                 return make_comparison(item, "in", over)
-            ends = over.how[1].as_operand(ADD), item.as_operand(ADD), over.how[2].as_operand(ADD)
+            ends = (over.how[1].as_operand(ADD), item.as_operand(ADD), over.how[2].as_operand(ADD))
             return TypedCode(" <= ".join(ends), BOOL, COMPARE)
 
-        return self.short_circuit(
+        return self.make_short_circuit_junction(
             "and", [lambda: self.make_type_test(x, possible), membership_test]
         )
 
@@ -637,8 +639,8 @@ class ValueBuilder(TranslationContext):
             # TLC rejects a string as a key of a tuple, even of <<>>.
             self.is_ill_typed |= self.types.find_wrapper_record(f.type, "seq") is not None
             update = partial(self.update_entry, key=key, new=new)
-            return self.dispatch_on_class(f, partial(self.update_field, key, new), update)
-        f = self.expect_family(f, "seq")
+            return self.dispatch_on_record_class(f, partial(self.update_field, key, new), update)
+        f = self.cast_to_family(f, "seq")
         form = only_alternative(f.type)
         if form.kind == "bag":
             raise self.types.retry_without_bags()
@@ -661,16 +663,18 @@ class ValueBuilder(TranslationContext):
         f, item, i = (
             self.expect_sequence(f),
             self.to_storable(new),
-            add_constant(self.expect_integer(key), -form.low),
+            add_integer_offset(self.expect_integer(key), -form.low),
         )
         if f.how[:1] == ("put",) and f.how[2].is_same_as(key):
             f = self.to_code(f.how[1])
         type_ = self.types.join(f.type, make_type("seq", item.type, form.low))
-        whole, item = self.convert_to(f, type_), self.convert_to(item, only_alternative(type_).of)
+        whole, item = (self.convert_to(f, type_), self.convert_to(item, only_alternative(type_).of))
         if (which := ("replaced", type_)) not in self.helpers:
             given = {"items": type_, "i": INT, "new": only_alternative(type_).of}
             lines = ["return tuple(new if j == i else items[j] for j in range(len(items)))"]
-            self.helpers[which] = HelperMethod(self.declare_member("replaced"), given, type_, lines)
+            self.helpers[which] = HelperMethod(
+                self.reserve_member_name("replaced"), given, type_, lines
+            )
         text = f"self.{self.helpers[which].name}({whole.text}, {i.text}, {item.text})"
         return TypedCode(text, type_, how=("put", f, key, new))
 

@@ -43,7 +43,7 @@ class ActionWriter:
     def __init__(self, writer: ExpressionWriter) -> None:
         self.w = writer
         self.fields = [f.name for f in writer.spec.fields]
-        self.w.effects = self.execute_block
+        self.w.effects = self.execute_block_symbolically
         self.first = False
         self.fixed: set[str] = set()
 
@@ -115,7 +115,7 @@ class ActionWriter:
                     lines.append(f"/\\ {self.primed(field)} = {text}")
                     scope = scope.assign_field(field, self.primed(field))
                 case n.Branch() | n.Loop():
-                    tests, after = self.execute_statement(statement, scope)
+                    tests, after = self.execute_statement_symbolically(statement, scope)
                     lines += [f"/\\ {t}" for t in tests]
                     later = {}
                     for field, text in after.fields.items():
@@ -185,7 +185,9 @@ class ActionWriter:
         return over
 
     # --------------------------------------------------------------------------------- effects
-    def execute_statement(self, statement: n.Stmt, scope: Scope) -> tuple[list[str], Scope]:
+    def execute_statement_symbolically(
+        self, statement: n.Stmt, scope: Scope
+    ) -> tuple[list[str], Scope]:
         """Execute a statement symbolically. Return its guards and the resulting fields and
         locals."""
         match statement:
@@ -200,15 +202,15 @@ class ActionWriter:
             case n.Loop():
                 if has_independent_iterations(statement, scope):
                     with suppress(Unsupported):
-                        return [], self.execute_parallel_loop(statement, scope)
-                return self.w.execute_sequential_loop(statement, scope)
+                        return [], self.translate_loop_with_independent_iterations(statement, scope)
+                return self.w.translate_loop_as_fold(statement, scope)
             case _:
                 raise Unsupported(f"{type(statement).__name__} in a branch cannot be exported")
 
-    def execute_block(self, body: Block, scope: Scope) -> tuple[list[str], Scope]:
+    def execute_block_symbolically(self, body: Block, scope: Scope) -> tuple[list[str], Scope]:
         tests: list[str] = []
         for statement in body:
-            more, scope = self.execute_statement(statement, scope)
+            more, scope = self.execute_statement_symbolically(statement, scope)
             tests += more
         return tests, scope
 
@@ -216,8 +218,8 @@ class ActionWriter:
         self, test: str, then: Block, orelse: Block, scope: Scope
     ) -> tuple[list[str], Scope]:
         """Execute both branches and merge them: each differing value becomes an IF on the test."""
-        yes_tests, yes = self.execute_block(then, scope)
-        no_tests, no = self.execute_block(orelse, scope)
+        yes_tests, yes = self.execute_block_symbolically(then, scope)
+        no_tests, no = self.execute_block_symbolically(orelse, scope)
         tests = [f"({test} => {t})" for t in yes_tests] + [f"({test} \\/ {t})" for t in no_tests]
         fields, names = dict(scope.fields), dict(scope.locals)
         for field in {**yes.fields, **no.fields}:
@@ -229,7 +231,7 @@ class ActionWriter:
         return tests, Scope(names, fields)
 
     # ----------------------------------------------------------------------------------- loops
-    def execute_parallel_loop(self, loop: n.Loop, scope: Scope) -> Scope:
+    def translate_loop_with_independent_iterations(self, loop: n.Loop, scope: Scope) -> Scope:
         """Execute all iterations of a loop at once. They must be independent of each other."""
         made = self.w.fresh_name(loop.name, scope)
         other = self.w.fresh_name(f"{made}_", scope)

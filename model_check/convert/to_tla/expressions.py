@@ -265,7 +265,7 @@ class ExpressionWriter:
             case n.Size(of):
                 return self.write_size(of, scope)
             case n.SeqItem(of, index):
-                return f"{self.write(of, scope)}[{self.plus_one(index, scope)}]"
+                return f"{self.write(of, scope)}[{self.write_index_plus_one(index, scope)}]"
             case n.Slice(of, low, high):
                 text = self.write(of, scope)
                 first = "0" if low is None else self.write(low, scope)
@@ -276,7 +276,7 @@ class ExpressionWriter:
             case n.WholeSort(of):
                 return self.write_sort(of)
             case n.Range(low, high):
-                return f"({self.write(low, scope)}..{self.minus_one(high, scope)})"
+                return f"({self.write(low, scope)}..{self.write_index_minus_one(high, scope)})"
             case n.ClassFilter(collection, record):
                 name = self.fresh_name("m", scope)
                 over = self.write_element_set(collection, scope)
@@ -350,12 +350,12 @@ class ExpressionWriter:
             case _:
                 return f"Cardinality({text})"
 
-    def plus_one(self, index: n.Expr, scope: Scope) -> str:
+    def write_index_plus_one(self, index: n.Expr, scope: Scope) -> str:
         if isinstance(index, n.Literal) and isinstance(index.value, int):
             return str(index.value + 1)
         return f"{self.write(index, scope)} + 1"
 
-    def minus_one(self, index: n.Expr, scope: Scope) -> str:
+    def write_index_minus_one(self, index: n.Expr, scope: Scope) -> str:
         if isinstance(index, n.Literal) and isinstance(index.value, int):
             return str(index.value - 1)
         return f"({self.write(index, scope)} - 1)"
@@ -483,7 +483,7 @@ class ExpressionWriter:
             else self.call_helper("InOrder", self.write_element_set(e, scope))
         )
 
-    def execute_sequential_loop(self, loop: n.Loop, scope: Scope) -> tuple[list[str], Scope]:
+    def translate_loop_as_fold(self, loop: n.Loop, scope: Scope) -> tuple[list[str], Scope]:
         """Execute a loop as a fold. The accumulator carries the locals and fields that the loop
         changes, and whether its guards have held."""
         inside = list(walk.statements_in(loop.body))
@@ -542,11 +542,15 @@ class ExpressionWriter:
             inner = replace(scope, locals={**scope.locals, **given})
             return f"({self.write_function_body(function.body, inner)})"
         made, prime = self.names.functions[name], ""
-        if name[-1] == "'" and name[:-1] in self.functions and all(map(self.is_rigid, texts)):
+        if (
+            name[-1] == "'"
+            and name[:-1] in self.functions
+            and all(map(self.is_same_in_next_state, texts))
+        ):
             made, prime = self.names.functions[name[:-1]], "'"
         return (f"{made}({', '.join(texts)})" if texts else made) + prime
 
-    def is_rigid(self, text: str) -> bool:
+    def is_same_in_next_state(self, text: str) -> bool:
         """Whether an argument is a name that has the same value in the next state."""
         return text.isidentifier() and text not in self.soft
 
@@ -569,5 +573,5 @@ class ExpressionWriter:
             case _:
                 assert isinstance(first, n.Loop)
                 return self.write_function_body(
-                    tuple(rest), self.execute_sequential_loop(first, scope)[1]
+                    tuple(rest), self.translate_loop_as_fold(first, scope)[1]
                 )

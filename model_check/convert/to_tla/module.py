@@ -259,7 +259,11 @@ class _Exporter:
         """
         with suppress(Unsupported):
             return self.writer.write_sort(p.sort)
-        found = {given[p.name] for action, given in self.reachable_steps if action in actions}
+        found = {
+            given[p.name]
+            for action, given in self.actions_enabled_in_reachable_states
+            if action in actions
+        }
         self.elements.update(
             dict.fromkeys(sorted(x for each in found for x in model_values_in(each)))
         )
@@ -270,7 +274,7 @@ class _Exporter:
         return name
 
     @cached_property
-    def reachable_steps(self) -> list[tuple[str, Mapping[str, Any]]]:
+    def actions_enabled_in_reachable_states(self) -> list[tuple[str, Mapping[str, Any]]]:
         """Every action and arguments enabled in some reachable state. **Errors** Unsupported."""
         system = Interpreter(read(self.model.protocol, self.model), self.model)
         states = ReachableStates(system.initial(), system.successors, within=system.within)
@@ -281,7 +285,7 @@ class _Exporter:
                     f"its messages are not listed, as it has over {MOST_STATES:,} states"
                 )
             found.update({(step.action, step.arguments): step for step in states.expand(visit)})
-        return [(step.action, system.show_arguments(step)) for step in found.values()]
+        return [(step.action, system.arguments_by_name(step)) for step in found.values()]
 
     # ------------------------------------------------------------------------------ properties
     def write_properties(self) -> Iterator[str]:

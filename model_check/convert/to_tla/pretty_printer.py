@@ -75,19 +75,19 @@ def format_inline(e: s.Expr, *, last: bool = True) -> str:
         case s.Subexpression(of, steps):
             return "!".join([format_inline(of), *steps])
         case s.Quantified(kind, over, body):
-            return f"{kind} {format_bounds(over)} : {format_inline(body)}"
+            return f"{kind} {format_quantifier_bounds(over)} : {format_inline(body)}"
         case s.Choose(bound, body):
-            return f"CHOOSE {format_bounds((bound,))} : {format_inline(body)}"
+            return f"CHOOSE {format_quantifier_bounds((bound,))} : {format_inline(body)}"
         case s.SetFilter(bound, body):
-            return f"{{{format_bounds((bound,))} : {format_inline(body)}}}"
+            return f"{{{format_quantifier_bounds((bound,))} : {format_inline(body)}}}"
         case s.SetMap(body, over):
-            return f"{{{format_inline(body)} : {format_bounds(over)}}}"
+            return f"{{{format_inline(body)} : {format_quantifier_bounds(over)}}}"
         case s.SetLiteral(items):
             return f"{{{format_list(items)}}}"
         case s.TupleLiteral(items):
             return f"<<{format_list(items)}>>"
         case s.FunctionLiteral(over, body):
-            return f"[{format_bounds(over)} |-> {format_inline(body)}]"
+            return f"[{format_quantifier_bounds(over)} |-> {format_inline(body)}]"
         case s.FunctionSet(domain, values):
             return f"[{format_inline(domain)} -> {format_inline(values)}]"
         case s.RecordLiteral(fields):
@@ -99,7 +99,9 @@ def format_inline(e: s.Expr, *, last: bool = True) -> str:
         case s.FieldAccess(record, name):
             return f"{format_postfix_operand(record)}.{name}"
         case s.Except(function, updates):
-            return f"[{format_inline(function)} EXCEPT {', '.join(map(format_update, updates))}]"
+            return (
+                f"[{format_inline(function)} EXCEPT {', '.join(map(format_except_item, updates))}]"
+            )
         case s.If(test, then, orelse):
             return (
                 f"IF {format_inline(test)} THEN {format_inline(then)} ELSE {format_inline(orelse)}"
@@ -127,11 +129,11 @@ def format_list(items: Sequence[s.Expr]) -> str:
     return ", ".join(map(format_inline, items))
 
 
-def format_bounds(over: Sequence[s.QuantifierBound]) -> str:
-    return ", ".join(map(format_bound, over))
+def format_quantifier_bounds(over: Sequence[s.QuantifierBound]) -> str:
+    return ", ".join(map(format_quantifier_bound, over))
 
 
-def format_bound(bound: s.QuantifierBound) -> str:
+def format_quantifier_bound(bound: s.QuantifierBound) -> str:
     names = ", ".join(bound.names)
     if bound.tuple:
         names = f"<<{names}>>"
@@ -140,11 +142,11 @@ def format_bound(bound: s.QuantifierBound) -> str:
     )
 
 
-def format_update(u: s.ExceptUpdate) -> str:
-    return f"!{format_update_path(u)} = {format_inline(u.value)}"
+def format_except_item(u: s.ExceptUpdate) -> str:
+    return f"!{format_except_path(u)} = {format_inline(u.value)}"
 
 
-def format_update_path(u: s.ExceptUpdate) -> str:
+def format_except_path(u: s.ExceptUpdate) -> str:
     found = ""
     for step in u.path:
         match step:
@@ -246,14 +248,17 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
         case s.Apply(_, args) if args:
             return wrap_items(f"{qualified_name(e)}(", args, ")", room)
         case s.Quantified(kind, over, body):
-            return [f"{kind} {format_bounds(over)} :", *indent(format_multiline(body, room - 3))]
+            return [
+                f"{kind} {format_quantifier_bounds(over)} :",
+                *indent(format_multiline(body, room - 3)),
+            ]
         case s.Choose(bound, body):
             return [
-                f"CHOOSE {format_bounds((bound,))} :",
+                f"CHOOSE {format_quantifier_bounds((bound,))} :",
                 *indent(format_multiline(body, room - 3)),
             ]
         case s.SetFilter(bound, body):
-            return wrap_binder(f"{{{format_bounds((bound,))} :", body, "}", room)
+            return wrap_binder(f"{{{format_quantifier_bounds((bound,))} :", body, "}", room)
         case s.SetMap(body, over):
             lines = hanging_indent("{", format_multiline(body, room - 3))
             match over:
@@ -266,9 +271,9 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
                         ),
                     ]
                 case _:
-                    return [*lines, f" : {format_bounds(over)}}}"]
+                    return [*lines, f" : {format_quantifier_bounds(over)}}}"]
         case s.FunctionLiteral(over, body):
-            return wrap_binder(f"[{format_bounds(over)} |->", body, "]", room)
+            return wrap_binder(f"[{format_quantifier_bounds(over)} |->", body, "]", room)
         case s.SetLiteral(items):
             return wrap_items("{", items, "}", room)
         case s.TupleLiteral(items):
@@ -278,7 +283,7 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
         case s.RecordSet(fields):
             return wrap_labelled_items("[", [(f"{n} : ", v) for n, v in fields], "]", room)
         case s.Except(function, updates):
-            parts = [(f"!{format_update_path(u)} = ", u.value) for u in updates]
+            parts = [(f"!{format_except_path(u)} = ", u.value) for u in updates]
             return [
                 f"[{format_inline(function)} EXCEPT",
                 *wrap_labelled_items(STEP, parts, "]", room),
@@ -387,7 +392,7 @@ def wrap_labelled_items(
 # --------------------------------------------------------------------------------- definitions
 def format_definition_head(d: s.Definition) -> str:
     if d.function and isinstance(d.body, s.FunctionLiteral):
-        return f"{d.name}[{format_bounds(d.body.bounds)}]"
+        return f"{d.name}[{format_quantifier_bounds(d.body.bounds)}]"
     given = ", ".join(
         f"{p.name}({', '.join('_' * p.arity)})" if p.arity else p.name for p in d.parameters
     )

@@ -59,7 +59,7 @@ def simplify_node(e: s.Expr) -> s.Expr:
             taken = {n for b in over for n in b.names}
             if any(mentions_any(b.domain, taken) or taken & set(b.names) for b in more):
                 return e
-            return s.Quantified(kind, merge_bounds((*over, *more)), body)
+            return s.Quantified(kind, merge_quantifier_bounds((*over, *more)), body)
         case s.SetFilter(s.QuantifierBound((name,), s.SetFilter(inner, test)), body):
             asked = rename_bound_variable(test, inner, name)
             if asked is None or inner.domain is None:
@@ -143,7 +143,7 @@ def simplify_junction(e: s.Apply, name: str, args: tuple[s.Expr, ...]) -> s.Expr
     first = parts[0]
     if name == "\\/" and isinstance(first, s.Apply) and first.name == "=":
         rest = parts[1] if len(parts) == 2 else s.Apply("\\/", tuple(parts[1:]))
-        if uses_beyond_comparison(rest, first.args[0]):
+        if uses_name_outside_comparisons(rest, first.args[0]):
             return s.Apply("=>", (s.Apply("#", first.args), rest))
     return e if tuple(parts) == args else s.Apply(name, tuple(parts))
 
@@ -194,7 +194,7 @@ def substitute(e: s.Expr, change: Callable[[s.Expr], s.Expr | None]) -> s.Expr:
     return visit(e)
 
 
-def uses_beyond_comparison(e: s.Expr, x: s.Expr) -> bool:
+def uses_name_outside_comparisons(e: s.Expr, x: s.Expr) -> bool:
     r"""Whether an expression does more with ``x`` than compare it.
 
     If so, the expression may be undefined when a preceding test is true. In an action TLC evaluates
@@ -202,12 +202,14 @@ def uses_beyond_comparison(e: s.Expr, x: s.Expr) -> bool:
     """
     match e:
         case s.Apply("=" | "#" | "\\in" | "\\notin", args, ()) if x in args:
-            return any(uses_beyond_comparison(a, x) for a in args if a != x)
+            return any(uses_name_outside_comparisons(a, x) for a in args if a != x)
         case _:
-            return e == x or any(uses_beyond_comparison(child, x) for child, _ in children(e))
+            return e == x or any(
+                uses_name_outside_comparisons(child, x) for child, _ in children(e)
+            )
 
 
-def merge_bounds(over: tuple[s.QuantifierBound, ...]) -> tuple[s.QuantifierBound, ...]:
+def merge_quantifier_bounds(over: tuple[s.QuantifierBound, ...]) -> tuple[s.QuantifierBound, ...]:
     r"""Merge ``x \in S, y \in S`` into ``x, y \in S``."""
     found: list[s.QuantifierBound] = []
     for b in over:

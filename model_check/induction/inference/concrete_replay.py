@@ -9,7 +9,7 @@ from typing import Any
 from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.quorum import explicit
 from ....spec.lang.values import SubsetOf
-from ...answers.counterexample import Behaviour, behaviour_of
+from ...answers.counterexample import Behaviour, behaviour_from_path
 from ...backends.codec import Value
 from ...backends.interpret import Interpreter
 from ...backends.z3.unconstrained_states import decode_value
@@ -128,7 +128,7 @@ def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
             if finding := _replay_steps(system, Path(initial), steps, found.claim):
                 path = shorten(system, finding).path
                 assert path is not None
-                return InvariantViolation((found.claim,), model, behaviour_of(system, path))
+                return InvariantViolation((found.claim,), model, behaviour_from_path(system, path))
     return None
 
 
@@ -185,4 +185,4 @@ def replay_counterexample(cti: Counterexample) -> tuple[Model, Behaviour]:
             path.extended_by_action(system, cti.step.action.name, cti.step.outcome.arguments)
             or path
         )
-    return model, behaviour_of(system, path)
+    return model, behaviour_from_path(system, path)

@@ -22,7 +22,7 @@ from ....spec.lang.errors import InternalError, SpecError, Unsupported
 from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.proof import Proof
 from ....spec.lang.quorum import any_set
-from ...answers.counterexample import Counterexample, ViolatedProperty, behaviour_of
+from ...answers.counterexample import Counterexample, ViolatedProperty, behaviour_from_path
 from ...answers.itf import behaviour_to_document
 from ...answers.violation_explanation import describe_violated_property
 from ...backends.interpret import Interpreter
@@ -344,7 +344,7 @@ class _InstanceSearch:
     def report_violation(self, finding: Finding, *, shortest: bool) -> MutantViolation:
         """Describe a behaviour that ends in a property violation."""
         assert finding.path is not None
-        behaviour = behaviour_of(self.system, finding.path)
+        behaviour = behaviour_from_path(self.system, finding.path)
         universe = self.model.universe()
         claim = describe_violated_property(
             self.model, universe, finding.kind, finding.name, behaviour
@@ -355,7 +355,7 @@ class _InstanceSearch:
         """Describe a run-time error in the step that follows the path."""
         if path is None:
             return MutantViolation(claim="", steps=0, shortest=True, instance=self.model.name)
-        behaviour = behaviour_of(self.system, path)
+        behaviour = behaviour_from_path(self.system, path)
         made = self.format_counterexample(
             Counterexample(ViolatedProperty(PropertyKind.INVARIANT, ""), behaviour), shortest=True
         )

@@ -172,7 +172,9 @@ def search_with_widening(
                 bounds.widen(narrow.number)
                 if search.result.states > furthest.states:
                     furthest = replace(
-                        search.result, unreached=claims.unreached, vacuous=claims.vacuous
+                        search.result,
+                        unreached=claims.unsatisfied_reachability_properties,
+                        vacuous=claims.invariants_with_unmet_premise,
                     )
                 resources = replace(resources, resume=False)  # the checkpoint has the old keys
                 search.widen_for_last_states()

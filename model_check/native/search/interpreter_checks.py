@@ -138,7 +138,10 @@ class InterpreterChecks:
 
     def missing_witness_mask(self) -> int:
         """Return one bit for each premise or ``@reachable`` property without a witness yet."""
-        waiting = {*self.claims.unreached, *self.claims.vacuous}
+        waiting = {
+            *self.claims.unsatisfied_reachability_properties,
+            *self.claims.invariants_with_unmet_premise,
+        }
         return sum(1 << i for i, name in enumerate(self.source.pending) if name in waiting)
 
     def confirm_witnesses(self) -> None:
@@ -193,7 +196,7 @@ class InterpreterChecks:
             self.claims.check_state(target)
             if status is Status.FAILED:
                 # Another state of the orbit, or of another thread, may have satisfied them since.
-                self.system.satisfied_reachables(target, self.claims.reachables)
+                self.system.satisfied_reachability_properties(target, self.claims.reachables)
         if status is Status.FAILED:
             self._find_error_in_orbit(source)
         raise InternalError(

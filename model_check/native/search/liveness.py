@@ -19,7 +19,7 @@ from ...explore.fairness import (
     fairness_assumptions,
     fairness_conditions_taken_by,
 )
-from ...explore.search import CycleCandidates, Exploration
+from ...explore.search import Exploration, NativeLivenessResult
 from ...explore.system import LivenessInstance, State, TemporalOperator
 from ...validation.disagreement import Disagreement
 from ..lower.adaptive_bounds import Bounds
@@ -58,7 +58,7 @@ class NativeCycleSearch:
         self._names, self._demands, self._code = names, fairness_assumptions(system.model), code
         self._graph: _StateGraph | None = None
 
-    def __call__(self, claim: LivenessInstance, look: Look) -> CycleCandidates:
+    def __call__(self, claim: LivenessInstance, look: Look) -> NativeLivenessResult:
         """Check one property. **Errors** Unsupported, LimitReached, MemoryError; what ``look``
         raises."""
         while True:
@@ -152,7 +152,7 @@ class _StateGraph:
         wide = self.meta[GraphCounter.WIDE] = len(bits) // 64 + 1
         return self.copy_to_native(b"".join(x.to_bytes(8 * wide, "little") for x in rows))
 
-    def find_cycle_states(self, claim: LivenessInstance) -> CycleCandidates:
+    def find_cycle_states(self, claim: LivenessInstance) -> NativeLivenessResult:
         states, spoken = self.meta[GraphCounter.STATES], 0
         which = (
             self.program.names.index(claim.name),
@@ -171,7 +171,7 @@ class _StateGraph:
                 self.tmp,
             )
             if spoken < 0:  # a run-time error, which the interpreter will report
-                return CycleCandidates(
+                return NativeLivenessResult(
                     True, self.with_shortest_path_ancestors([self.meta[GraphCounter.AT]])
                 )
         self.compare_with_interpreter(claim)
@@ -189,7 +189,7 @@ class _StateGraph:
             while v not in ways:
                 ways.add(v)
                 v = self.finder.read_node_field(v, Node.BEFORE)
-        return CycleCandidates(bool(spoken), self.with_shortest_path_ancestors(ways))
+        return NativeLivenessResult(bool(spoken), self.with_shortest_path_ancestors(ways))
 
     def compare_with_interpreter(self, claim: LivenessInstance) -> None:
         """Compare some nodes with the interpreter. **Errors** InternalError.
@@ -200,7 +200,7 @@ class _StateGraph:
         system, states = self.system, self.meta[GraphCounter.STATES]
         for v in {*range(0, states, states // VALIDATED + 1), states - 1} if states else ():
             state = self.state(v)
-            premise, conclusion = system.evaluate_liveness(claim, state)
+            premise, conclusion = system.evaluate_premise_and_conclusion(claim, state)
             if self.finder.read_node_field(v, Node.TRUTH) != premise + 2 * conclusion:
                 raise self.disagreement_error(f"{claim.name} has another value", claim.name, state)
             if v not in self.validated and self.edges(v) != self.edges_from_interpreter(state):

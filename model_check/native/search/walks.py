@@ -329,7 +329,10 @@ class NativeWalks(SinglePathSearch):
         self._rebuild_hash_table()
 
     def _set_missing_witness_mask(self) -> None:
-        waiting = {*self.claims.unreached, *self.claims.vacuous}
+        waiting = {
+            *self.claims.unsatisfied_reachability_properties,
+            *self.claims.invariants_with_unmet_premise,
+        }
         names = self.source.pending
         self.meta[Meta.PENDING] = sum(1 << i for i, x in enumerate(names) if x in waiting)
 

@@ -12,7 +12,7 @@ from ....spec.lang.errors import UsageError
 from ....spec.lang.execute import Snapshot, node_sort
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import methods_of
-from ...answers.spelling_suggestions import suggest_word
+from ...answers.spelling_suggestions import did_you_mean_hint
 from .incremental_execution import (
     IncrementalExecution,
     ValuePattern,
@@ -83,7 +83,7 @@ class TraceValidator:
             yield from value_type_errors(said, self.execution.fields[name][0], name)
         else:
             it, fields = self.model.protocol.__name__, self.execution.fields
-            yield f"{it} has no {name}; {suggest_word(name, fields)}"
+            yield f"{it} has no {name}; {did_you_mean_hint(name, fields)}"
 
     def argument_type_errors(self, name: str, said: dict[str, Any]) -> list[str]:
         if name in self.execution.actions:
@@ -94,7 +94,7 @@ class TraceValidator:
             return ['the log allows no restart; its first line may, as in `"restarts": 1`']
         odd = [x for x in said if x != "node"]
         if odd:
-            return [f"restart has no argument {odd[0]}; {suggest_word(odd[0], ['node'])}"]
+            return [f"restart has no argument {odd[0]}; {did_you_mean_hint(odd[0], ['node'])}"]
         node = node_sort(self.model.protocol)
         return [x for key, value in said.items() for x in value_type_errors(value, node, key)]
 
@@ -193,4 +193,4 @@ def check_actions(model: Model, names: Iterable[str], place: str) -> None:
     for name in names:
         if name not in known:
             it = model.protocol.__name__
-            raise UsageError(f"{place}{it} has no action {name}; {suggest_word(name, known)}")
+            raise UsageError(f"{place}{it} has no action {name}; {did_you_mean_hint(name, known)}")

@@ -24,7 +24,7 @@ from typing import Any
 import msgspec
 
 from ....spec.lang.errors import UsageError
-from ...answers.spelling_suggestions import suggest_word
+from ...answers.spelling_suggestions import did_you_mean_hint
 from ...text_files import refuse_large_trace
 from ..json_objects import JsonObjectReader
 
@@ -131,7 +131,7 @@ def _parse_line(raw: dict[str, Any], place: str) -> LogLine:
 def _check_keys(raw: dict[str, Any], known: Sequence[str], of: str, place: str) -> None:
     for key in raw:
         if key not in known:
-            raise UsageError(f"{place}: {of} has no key `{key}`; {suggest_word(key, known)}")
+            raise UsageError(f"{place}: {of} has no key `{key}`; {did_you_mean_hint(key, known)}")
 
 
 def _convert_to_struct(kind: type[Any], raw: dict[str, Any], place: str) -> Any:

@@ -17,7 +17,7 @@ from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.stored_types import is_named_tuple
 from ....spec.lang.values import Bag, Map, Set, Sort
-from ...answers.spelling_suggestions import suggest_word
+from ...answers.spelling_suggestions import did_you_mean_hint
 from .json_values import elements_by_name, is_written_as_dict, type_origin_and_args
 
 __all__ = ["action_argument_errors", "value_type_errors"]
@@ -35,7 +35,7 @@ def action_argument_errors(
         if key in names:
             yield from value_type_errors(x, hints[key], key)
         else:
-            yield f"{method.__name__} has no argument {key}; {suggest_word(key, names)}"
+            yield f"{method.__name__} has no argument {key}; {did_you_mean_hint(key, names)}"
 
 
 def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
@@ -122,7 +122,7 @@ def _set_errors(said: Any, kind: Any, place: str) -> Iterator[str]:
         return
     for key, values in said.items():
         if key not in ("has", "lacks"):
-            yield f"{place} is a set, and has no key {key}; {suggest_word(key, _SET_KEYS)}"
+            yield f"{place} is a set, and has no key {key}; {did_you_mean_hint(key, _SET_KEYS)}"
         elif not isinstance(values, list):
             yield f"{place}: {key} is a list, not {_describe_json(values)}"
         else:
@@ -157,7 +157,7 @@ def _record_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]
     if "is" in said:
         kinds = [kind for kind in kinds if kind.__name__ == said["is"]]
         if not kinds:
-            yield f"{place} cannot be a {said['is']}; {suggest_word(str(said['is']), names)}"
+            yield f"{place} cannot be a {said['is']}; {did_you_mean_hint(str(said['is']), names)}"
             return
     found = [list(_record_field_errors(said, kind, place)) for kind in kinds]
     yield from min(found, key=len)
@@ -169,7 +169,7 @@ def _record_field_errors(said: dict[str, Any], kind: Any, place: str) -> Iterato
         if name in hints:
             yield from value_type_errors(x, hints[name], f"{place}.{name}")
         elif name != "is":
-            yield f"{place}: a {kind.__name__} has no {name}; {suggest_word(name, hints)}"
+            yield f"{place}: a {kind.__name__} has no {name}; {did_you_mean_hint(name, hints)}"
 
 
 def _is_record(annotation: Any) -> bool:

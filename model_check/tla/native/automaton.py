@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from itertools import product
 from math import prod
 
-from ...explore.infinitely_often import TRUE, split_recurrences
+from ...explore.infinitely_often import TRUE, split_off_infinitely_often
 from ...explore.ltl_tableau import Atom, Conjunction, Disjunction, Ltl, automaton_transitions
 from .heap import NotCompilable
 
@@ -27,7 +27,7 @@ class Automaton:
     """
 
     def __init__(self, formulas: frozenset[Ltl]) -> None:
-        start, recurrences = split_recurrences(formulas)
+        start, recurrences = split_off_infinitely_often(formulas)
         self.atoms: dict[int, int] = {}
         self.recurrences = (1 << len(recurrences)) - 1
         self.strong = sum(1 << i for i, each in enumerate(recurrences) if each.trigger is not None)

@@ -13,11 +13,11 @@ from ...explore.property_checks import PropertyChecker
 from ...explore.resources import NO_RESOURCES, Resources
 from ...explore.search import (
     NO_LIMITS,
-    CycleCandidates,
     Exploration,
     LimitReached,
     Limits,
     NativeLivenessCheck,
+    NativeLivenessResult,
     Report,
     SimulationSettings,
 )
@@ -158,7 +158,7 @@ def _check_liveness_in_second_search(
     in_memory = Resources(threads=resources.threads, memory_bytes=resources.memory_bytes)
     made: list[NativeLivenessCheck] = []
 
-    def find_cycles(formulas: frozenset[Ltl], poll: Callable[[], None]) -> CycleCandidates:
+    def find_cycles(formulas: frozenset[Ltl], poll: Callable[[], None]) -> NativeLivenessResult:
         if not made:
             gc.collect()
             claims = PropertyChecker(system, ())

@@ -19,7 +19,7 @@ from typing import Any
 
 from ....spec.lang.errors import Span
 from ...explore.ltl_tableau import Ltl
-from ...explore.search import CycleCandidates
+from ...explore.search import NativeLivenessResult
 from ...native.machine.interface import ROWS, GraphCounter
 from ...native.machine.runtime import CompiledProgram
 from ...native.search.batch_shard import WORTH_OPTIMISING
@@ -241,7 +241,7 @@ class NativeLiveness(ProductSearch):
         self.states = LazyStates(self.stored)
         self._has_fairness: bool | None = None
 
-    def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> CycleCandidates:
+    def __call__(self, formulas: frozenset[Ltl], poll: Callable[[], None]) -> NativeLivenessResult:
         """Return where to look for a fair behaviour that satisfies all these formulas: nowhere if
         there is none for sure; else in a small part of the graph, if one is known, then in all."""
         self.kernel.runner.look = poll
@@ -253,10 +253,12 @@ class NativeLiveness(ProductSearch):
                 nodes = self._find_fair_behaviour(formulas, len(self.stored.level_range(1)), poll)
                 numbers = sorted({n for node in nodes for n in self.stored.ancestors(node)})
                 if not numbers:
-                    return CycleCandidates(True, ())
+                    return NativeLivenessResult(True, ())
                 if self.search.result.states > FEW_STATES:
-                    return CycleCandidates(True, [*map(self.stored.state, numbers)], self.states)
-        return CycleCandidates(True, self.states, self.states)
+                    return NativeLivenessResult(
+                        True, [*map(self.stored.state, numbers)], self.states
+                    )
+        return NativeLivenessResult(True, self.states, self.states)
 
     def _call_kernel_on_rows(self, name: str, *arguments: int) -> int:
         shard = self.search.shard

@@ -89,7 +89,9 @@ def test_colours_mark_what_came_and_went() -> None:
 
 
 def head(kind: PropertyKind, behaviour: Behaviour | None) -> str:
-    return Counterexample(ViolatedProperty(kind, "claim"), behaviour).verdict_lines()[0]
+    return Counterexample(
+        ViolatedProperty(kind, "claim"), behaviour
+    ).describe_violated_property_lines()[0]
 
 
 def test_each_kind_of_claim_says_what_is_wrong() -> None:

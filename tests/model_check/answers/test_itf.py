@@ -407,7 +407,9 @@ def test_sorted_keys_and_a_loss_in_one_of_two_networks() -> None:
     (start,) = system.initial()
     (sent,) = system.successors(start)
     (lost,) = system.successors(sent.target)
-    steps = (Step(t.action, system.show_arguments(t), system.show(t.target)) for t in (sent, lost))
+    steps = (
+        Step(t.action, system.arguments_by_name(t), system.show(t.target)) for t in (sent, lost)
+    )
     codec = ItfCodec(Post, system.universe)
     document = codec.encode_behaviour(Behaviour(system.show(start), tuple(steps)), TraceMetadata())
     document.states = json.loads(json.dumps(document.states, sort_keys=True))

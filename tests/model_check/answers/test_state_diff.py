@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ballotproof.model_check.answers.state_diff import diff_values, differences, initial_lines
+from ballotproof.model_check.answers.state_diff import diff_values, differences, format_whole_state
 from ballotproof.spec.lang import Bag, Map, Network, Set, record
 from ballotproof.spec.lang.network import FifoNetwork
 from ballotproof.spec.lang.values import Universe
@@ -73,7 +73,7 @@ def test_fields_come_in_order_of_declaration() -> None:
 
 def test_a_map_with_one_value_everywhere_says_so_once() -> None:
     state = {"m": Map({n1: False, n2: False}), "n": Map({n1: 0, n2: 1}), "o": Map({n1: 0})}
-    assert initial_lines(state) == [
+    assert format_whole_state(state) == [
         "m = {every key: False}",
         "n = {n1: 0, n2: 1}",
         "o = {n1: 0}",

@@ -171,17 +171,17 @@ def test_premises() -> None:
     system = interpreter(single_decree.MODELS[0])
     assert "agreement" in system.premises()
     (state,) = system.initial()
-    assert system.premise_true(state, system.premises()) == []
+    assert system.invariants_with_true_premise(state, system.premises()) == []
     true: set[str] = set()
     for state in walk(system, 3_000):
-        true.update(system.premise_true(state, system.premises()))
+        true.update(system.invariants_with_true_premise(state, system.premises()))
     assert "validity" in true
 
 
 def test_why_an_action_never_happens() -> None:
     system = interpreter(mistakes.model(mistakes.OnlyLater))
     (state,) = system.initial()
-    (count,) = system.explain_disabled("read", [state])[:1]
+    (count,) = system.guard_statistics_of_action("read", [state])[:1]
     assert (count.text, count.asked, count.held) == ("require(self.count == 2)", 1, 0)
 
 
@@ -189,7 +189,7 @@ def test_guards_are_counted_one_by_one() -> None:
     system = interpreter(single_decree.MODELS[0])
     (state,) = system.initial()
     (prepared, *_) = [t.target for t in system.successors(state)]
-    counts = system.explain_disabled("promise", [state, prepared])
+    counts = system.guard_statistics_of_action("promise", [state, prepared])
     assert [(c.text, c.asked, c.held) for c in counts] == [
         ("require(m in self.sent)", 2, 1),
         ("require(joined is None or m.ballot > joined)", 3, 3),

@@ -23,11 +23,11 @@ def explorer_of(name: str) -> Explorer:
 def test_all_states_of_a_small_model() -> None:
     """As many as the search finds, with the steps between them."""
     explorer = explorer_of("examples.attempts/split-votes")
-    world = explorer.full_page_data(100)
+    world = explorer.page_data_with_all_states(100)
     assert world is not None
     assert len(world["places"]) == 64
     assert world["nodes"] == ["a1", "a2", "a3"]
-    assert explorer.full_page_data(10) is None
+    assert explorer.page_data_with_all_states(10) is None
 
 
 def test_a_place_says_what_is_possible_and_what_is_broken() -> None:

@@ -13,7 +13,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.engine_takeover import (
     TakeoverResult,
     estimate_steps_left,
-    search_with_takeover,
+    search_switching_to_faster_engine,
 )
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import ActionCount, Exploration, Limits, StopReason
@@ -96,7 +96,7 @@ def begin(
         found.append(rest)
         return Exploration(states=42, seconds=1.0)
 
-    return search_with_takeover(
+    return search_switching_to_faster_engine(
         system, PropertyChecker(system), other, limits, expected_states=expected, to_the_end=True
     )
 
@@ -125,7 +125,7 @@ def test_a_large_model_is_known_by_how_its_levels_grow() -> None:
     model = Model(name="7", protocol=TwoPhase, sizes={ResourceManager: 7})
     system = system_of(model, Engine.INTERPRET)
     seen: list[Exploration] = []
-    outcome = search_with_takeover(
+    outcome = search_switching_to_faster_engine(
         system,
         PropertyChecker(system),
         lambda _: Exploration(),
@@ -169,7 +169,7 @@ def test_an_engine_that_cannot_is_asked_once(monkeypatch: pytest.MonkeyPatch) ->
         asked.append(rest)
         raise Unsupported("too wide")
 
-    outcome = search_with_takeover(system, PropertyChecker(system), other)
+    outcome = search_switching_to_faster_engine(system, PropertyChecker(system), other)
     assert (outcome.taken_over, outcome.refused, len(asked)) == (False, "too wide", 1)
     assert (outcome.result.states, outcome.result.depth) == (8_832, 17)
     assert outcome.result.complete
@@ -185,7 +185,7 @@ def test_a_start_that_takes_all_the_time_loses_nothing() -> None:
         time.sleep(rest.seconds)
         return Exploration(states=1, stopped=StopReason.TIME)
 
-    found = search_with_takeover(
+    found = search_switching_to_faster_engine(
         system, PropertyChecker(system), other, limits, expected_states=1_000_000
     )
     assert not found.taken_over
@@ -224,7 +224,7 @@ def test_a_search_of_thin_levels_is_handed_over_in_the_end(monkeypatch):
     monkeypatch.setattr(engine_takeover, "WORTH_STEPS", 500)
     model = Model(name="m", protocol=Counters, sizes={Node: 1}, constants={"most": 5_000})
     system = system_of(model, Engine.INTERPRET)
-    assert search_with_takeover(
+    assert search_switching_to_faster_engine(
         system, PropertyChecker(system, ()), other, to_the_end=True
     ).taken_over
 

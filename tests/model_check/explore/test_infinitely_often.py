@@ -6,7 +6,7 @@ import pytest
 
 from ballotproof.model_check.explore import ltl_product
 from ballotproof.model_check.explore.graph import NOT_YET, Graph
-from ballotproof.model_check.explore.infinitely_often import split_recurrences
+from ballotproof.model_check.explore.infinitely_often import split_off_infinitely_often
 from ballotproof.model_check.explore.ltl_tableau import (
     Always,
     Atom,
@@ -28,8 +28,8 @@ def draw_graph(random):
         targets = {*random.sample(range(STATES), 2), min(v + 1, STATES - 1)} - {v}
         taken = [frozenset(random.sample(range(2), random.randrange(2))) for _ in targets]
         graph.targets.extend(targets)
-        graph.taken.extend(map(graph.intern_fairness_set, taken))
-        graph.enabled.append(graph.intern_fairness_set(frozenset().union(*taken)))
+        graph.taken.extend(map(graph.intern_fairness_condition_set, taken))
+        graph.enabled.append(graph.intern_fairness_condition_set(frozenset().union(*taken)))
         graph.first.append(len(graph.targets))
         graph.depth.append(v)
         graph.parent.append(v - 1 if v else NOT_YET)
@@ -76,7 +76,9 @@ def test_the_tableau_finds_a_lasso_for_the_same_random_formulas(seed, monkeypatc
 
         answers.append(is_satisfiable())
         with monkeypatch.context() as patch:
-            patch.setattr(ltl_product, "split_recurrences", lambda formulas: (formulas, []))
+            patch.setattr(
+                ltl_product, "split_off_infinitely_often", lambda formulas: (formulas, [])
+            )
             assert is_satisfiable() == answers[-1], formulas
     assert set(answers) == {False, True}
 
@@ -87,6 +89,6 @@ def test_fairness_conditions_need_no_automaton():
 
     weak = [fairness(i, lambda f: Always(Eventually(f))) for i in range(40)]
     strong = [fairness(i, lambda f: Eventually(Always(f))) for i in range(40)]
-    rest, recurrences = split_recurrences(flatten_conjunction([*weak, *strong]))
+    rest, recurrences = split_off_infinitely_often(flatten_conjunction([*weak, *strong]))
     assert len(automaton_transitions(rest)) == 1
     assert sorted(each.trigger is None for each in recurrences) == [False] * 40 + [True] * 40

@@ -219,7 +219,7 @@ Next == \E n \in Voter, m \in Node :
         /\ mixed' = (IF m = n THEN {Nil} ELSE {N}) /\ pairs' = [k \in sent |-> n]
 Inv == \A x \in sent : x.to[2] = N"""
     path = write(tmp_path, text, "Node = {a, b} Voter = {a} Nil = Nil N = 1")
-    found = tla_import.import_proof(FoundModule("It", TlaModel(Path(path))))
+    found = tla_import.import_module_as_inductive_proof(FoundModule("It", TlaModel(Path(path))))
     assert found.import_cross_checked == (405, 21)
 
 
@@ -239,7 +239,7 @@ Next == x' = q[1] /\ Len(q) > 0 /\ UNCHANGED q
 Inv == x = 0 /\ (q = <<>> \/ q = <<0>>)"""
     declared = " ".join(run("prove", write(tmp_path, text, "")).output.split())
     assert "if each use of the assignments of Next has a value and It.tla:5 has a value" in declared
-    with patch.object(protocol, "has_guard_after", return_value=False):
+    with patch.object(protocol, "has_guard_after_matching_update", return_value=False):
         done = run("prove", write(tmp_path, text, ""))
         assert run("prove", write(tmp_path, text.replace(r"q = <<>> \/ ", ""), "")).exit_code == 0
     assert done.exit_code == 65, done.output
@@ -252,7 +252,9 @@ def test_an_error_at_a_later_element_of_a_guard_becomes_a_proof_obligation(tmp_p
 Init == q = <<0, 0>>
 Next == (\E i \in 1..2 : q[i] = 0) /\ UNCHANGED q
 Inv == Len(q) > 0 /\ q[1] = 0"""
-    found = tla_import.import_proof(FoundModule("It", TlaModel(Path(write(tmp_path, text, "")))))
+    found = tla_import.import_module_as_inductive_proof(
+        FoundModule("It", TlaModel(Path(write(tmp_path, text, ""))))
+    )
     assert list(inspect.signature(found.proof.of.Next).parameters) == ["self", "i"]
 
 

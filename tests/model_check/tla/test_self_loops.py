@@ -5,7 +5,7 @@ Method: each fault is in one state of many, so that the sample of the validation
 
 import pytest
 
-from ballotproof.model_check.answers.verdict import Holds, verdict_word
+from ballotproof.model_check.answers.verdict import Holds, verdict_json_keyword
 from ballotproof.model_check.check import RuntimeErrorReport, check
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import TlaError
@@ -39,7 +39,7 @@ def test_an_action_constraint_without_a_value_is_an_error(engine, tmp_path):
 
 @engines
 def test_a_subscript_with_the_level_changes(engine, tmp_path):
-    assert verdict_word(verdict_of(tmp_path, "PROPERTY Timed", engine)) == "violated"
+    assert verdict_json_keyword(verdict_of(tmp_path, "PROPERTY Timed", engine)) == "violated"
 
 
 @engines
@@ -48,7 +48,7 @@ def test_only_a_step_that_changes_the_state_cuts_a_behaviour(engine, tmp_path):
     assert isinstance(verdict, Holds)
     assert verdict.evidence.states == 601
     cut = verdict_of(tmp_path, "ACTION_CONSTRAINT Shrinks PROPERTY Ends", engine)
-    assert verdict_word(cut) == "unknown"
+    assert verdict_json_keyword(cut) == "unknown"
 
 
 @pytest.mark.parametrize(("name", "why"), [("Three", "is no set"), ("Varies", "uses a variable")])

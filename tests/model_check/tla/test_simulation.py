@@ -6,7 +6,7 @@ Method: every walk of these models has the same outcome. The expected answers ar
 
 import pytest
 
-from ballotproof.model_check.answers.verdict import verdict_word, violations_of
+from ballotproof.model_check.answers.verdict import verdict_json_keyword, violations_of
 from ballotproof.model_check.check import SimulationSettings, simulate
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.system_loading import Engine
@@ -86,7 +86,7 @@ def answer(model, engine):
         verdict = simulate(model, WALKS, engine=engine)
     except SpecError:
         return "error"
-    word = verdict_word(verdict)
+    word = verdict_json_keyword(verdict)
     return violations_of(verdict)[0].name if word == "violated" else word
 
 

@@ -175,7 +175,7 @@ def test_shipped_models_by_machine_code():
 def test_the_default_engine_does_not_list_the_states_again(monkeypatch):
     monkeypatch.setattr(python_search, "WORTH_SIFTING", 0)
     monkeypatch.setattr(engine_takeover, "WORTH_INITIAL", 0)
-    monkeypatch.delattr(python_search, "_interpret_all_states")
+    monkeypatch.delattr(python_search, "_repeat_search_in_interpreter")
     fairness = [weakly_fair("enter", "ask", each="a")]
     model = assorted.model(assorted.Queue, {assorted.Node: 2}, fairness=fairness)
     verdict = checking.check(model)

@@ -141,7 +141,7 @@ class Reference(RandomWalkSearch):
     def _one(self, state: State) -> None:
         self._start, self._taken = state, []
         if state not in self._seen:
-            self._record_state(state)
+            self._count_state_and_check_constraint(state)
             self._report_violations(self.claims.check_initial_state(state))
         for _ in range(self.length if self._seen[state] else 0):
             steps = self.order.steps(state)
