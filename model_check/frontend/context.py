@@ -132,9 +132,7 @@ class ProtocolContext:
     open: list[str] = field(default_factory=list)  # the stack of methods being translated
     recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
     names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
-    truth_only: set[str] = field(
-        default_factory=set
-    )  # helpers, see `Method.is_usable_only_as_condition`
+    truth_only: set[str] = field(default_factory=set)  # helpers usable only as conditions
     sharing: SharingFacts = field(default_factory=SharingFacts)
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
     errors: ErrorCollector = field(default_factory=ErrorCollector)

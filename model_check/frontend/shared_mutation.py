@@ -162,9 +162,8 @@ class _SharingAnalysis:
         for s in body:
             reference = self.d.references.get(id(s.span))
             if reference is not None and isinstance(s, n.Let) and s.name == reference.marker:
-                self.check_reference_still_valid(
-                    reference.root, s.span, heap
-                )  # it may be made from another
+                # It may be made from another reference.
+                self.check_reference_still_valid(reference.root, s.span, heap)
                 heap.moved -= {id(s.span)}
             self.check_stale_reads(s, heap)
             values = [self.objects_in(e, heap, {}) for e in expressions_of(s)]

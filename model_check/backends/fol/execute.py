@@ -337,9 +337,8 @@ class _SymbolicExecutor:
             if isinstance(s, n.Branch):
                 steps = (*steps, self.collect_branch_assignments(s, steps, env))
         if self.ev.collecting and (not body or isinstance(body[-1], n.Let)):
-            list(
-                self.iterations_reaching_statement(steps, env)
-            )  # statements without effect can still raise
+            # Statements without effect can still raise.
+            list(self.iterations_reaching_statement(steps, env))
 
     def refuse_loop_carried_local(
         self, s: n.Let, steps: Sequence[_Step], env: SymbolicEnvironment
