@@ -161,8 +161,9 @@ def test_a_kept_program_is_the_one_that_would_be_made(tmp_path: Path) -> None:
                     kept.load_or_build_program(PropertyChecker(system), bounds, symmetry)
                 )
             made, found = sources
-            for name in ("text", "packing", "words", "actions", "batch", "successors", "record",
-                         "scratch", "saved", "pending", "factors", "stride"):  # fmt: skip
+            for name in ("text", "packing", "words", "action_count", "states_per_batch",
+                         "max_successors", "record_words", "scratch_words", "saved", "pending",
+                         "hash_multiplier_offset", "stride"):  # fmt: skip
                 assert getattr(made, name) == getattr(found, name), name
             assert found.spans == {}
             assert made.spans
