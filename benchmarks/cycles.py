@@ -31,14 +31,18 @@ from .search import measured
 __all__ = ["by_function", "by_thread"]
 
 PARTS = {
-    "actions": r"act_.*|taken|listed",
-    "packing and hashing": r"run|expanded|grouped|moving|recorded|pack|unpack|kept",
-    "looking up and storing": r"insert|probed|doubtful|recognise|frozen_as|entered|passed|ordered",
-    "renewing the table": r"rehash|thaw|empty|sort|renumber.*",
-    "compressing": r"freeze",
-    "claims": r".*",
+    "actions": r"act_.*|apply_action_to_group|list_changing_steps",
+    "packing and hashing": r"run|expand_group|unpack_group|make_successor_records|canonical",
+    "looking up and storing": (
+        r"insert_records|probe_table_for_tag_matches|filter_duplicates|store_new_states"
+        r"|store_states|try_admit_batch|admit_one_by_one|compare_with_compressed_states"
+        r"|compressed_key_equals|sort_records_by_source"
+    ),
+    "renewing the table": r"rehash|decompress_states|clear_table|sort_level",
+    "compressing": r"compress_blocks",
+    "properties": r".*",
 }
-"""The functions of each; small ones count where they are called."""
+"""The native functions of each part. Inlined functions count where they are called."""
 
 
 def by_function(settings: Settings) -> list[Row]:
