@@ -236,6 +236,7 @@ Log == ndJsonDeserialize("{log.as_posix()}")
 Says(line, value) == line.event.n = value
 Step == n < Len(Log) /\ n' = n + 1 /\ Says(Log[n + 1], n')
 Matched == [](n < Len(Log) => [](TLCGet("queue") = 1 \/ n >= Len(Log)))"""
-    monkeypatch.delattr(EvaluatorFallback, "append_steps")  # no state is left to the evaluator
+    # No state is left to the evaluator.
+    monkeypatch.delattr(EvaluatorFallback, "expand_state_into_batch")
     case = Case("holds", text, "INIT Init NEXT Step PROPERTY Matched CHECK_DEADLOCK FALSE")
     assert check(case, tmp_path, "--engine", "native").exit_code == code
