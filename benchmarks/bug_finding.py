@@ -30,13 +30,13 @@ from typing import Any
 
 from ballotproof.model_check.answers.verdict import Violated
 from ballotproof.model_check.check import check, property_names
-from ballotproof.model_check.compare import base_protocol_of, with_protocol
+from ballotproof.model_check.compare import base_protocol_of, same_instance_for_protocol
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models, shipped_modules
 from ballotproof.model_check.sweep.grid import explain_invalid_instance
-from ballotproof.model_check.sweep.incomplete_searches import SwarmSearchedModel
+from ballotproof.model_check.sweep.incomplete_searches import ResumableSwarmSearch
 from ballotproof.model_check.sweep.portfolio import Portfolio
 from ballotproof.model_check.sweep.strategy import SearchAttempt
-from ballotproof.model_check.system_loading import load_with_properties
+from ballotproof.model_check.system_loading import load_system_and_properties
 from ballotproof.spec.lang import Holds, Model
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import constants_of, sorts_of
@@ -127,7 +127,10 @@ def is_due_to_the_bug(failure: SearchAttempt) -> bool:
     if base is None or ".broken." not in failure.model.protocol.__module__:
         return True  # the instance has the faulty parameter, or the whole class is the bug
     assert isinstance(failure.verdict, Violated)
-    violation, model = failure.verdict.violations[0], with_protocol(failure.model, base)
+    violation, model = (
+        failure.verdict.violations[0],
+        same_instance_for_protocol(failure.model, base),
+    )
     if violation.name not in property_names(model):
         return True
     model = replace(model, properties=[violation.name])
@@ -135,7 +138,7 @@ def is_due_to_the_bug(failure: SearchAttempt) -> bool:
     if behaviour is None or violation.counterexample.cycle is not None:
         return not isinstance(check(model), Violated)
     try:
-        system, claims = load_with_properties(model)
+        system, claims = load_system_and_properties(model)
     except SpecError:  # the base has no such instance: the bug is that it forgets on a restart
         return True
     states = set(system.initial())
@@ -153,7 +156,9 @@ def is_due_to_the_bug(failure: SearchAttempt) -> bool:
 
 
 def survives_random_search(model: Model) -> bool:
-    return not isinstance(SwarmSearchedModel(model, seed=0).take_turn(CONTROL_S), Violated)
+    return not isinstance(
+        ResumableSwarmSearch(model, seed=0).search_for_time_slice(CONTROL_S), Violated
+    )
 
 
 def sweep_one(name: str, seconds: float) -> dict[str, Any]:

@@ -59,14 +59,16 @@ def first_false_obligation(
         return None
     execution = Execution(instance)
     (state,) = execution.initial()
-    for name in conditions.proof_order:
+    for name in conditions.invariant_order_indices:
         if not execution.holds(name, state):
             return f"init/{name}", 0
     for number, step in enumerate(behaviour.steps, start=1):
         after = execution.take(state, step.action, tuple(step.arguments.values()))
         if after is None:
             return None
-        for name in conditions.proof_order:  # an obligation may assume the earlier ones afterwards
+        for name in (
+            conditions.invariant_order_indices
+        ):  # an obligation may assume the earlier ones afterwards
             if not execution.holds(name, after):
                 return f"{step.action}/{name}", number
         for p in conditions.steps:

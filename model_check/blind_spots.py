@@ -26,7 +26,7 @@ from .ir import walk
 from .ir.sorts import MapSort, Sort, SubsetSort, TupleSort
 from .passes.inline import inline
 
-__all__ = ["find_blind_spots"]
+__all__ = ["warn_of_unchecked_behaviour"]
 
 MAX_STATES_TO_SEARCH_AGAIN = 5_000_000
 """Up to this many states, a native search is repeated to confirm that an action is idle."""
@@ -37,13 +37,13 @@ QUORUM_STATES = 150
 MAX_EXTRA_QUORUMS = 50
 
 
-def find_blind_spots(
+def warn_of_unchecked_behaviour(
     system: Interpreter, claims: PropertyChecker, found: Exploration
 ) -> Iterator[UnusedCodeWarning]:
     """Yield the warnings for a search that has visited every state."""
     yield from _warn_of_no_op_actions(system, found)
-    yield from _warn_of_message_absence(system, claims)
-    yield from _warn_of_larger_quorums(system, claims, found.expanded)
+    yield from _warn_of_reliance_on_absent_messages(system, claims)
+    yield from _warn_of_unexplored_larger_quorums(system, claims, found.expanded)
 
 
 # ------------------------------------------------------------------------------- idle actions
@@ -98,19 +98,19 @@ def _confirm_no_op_actions(
 
 
 # ------------------------------------------------------------------------------------ networks
-def _warn_of_message_absence(
+def _warn_of_reliance_on_absent_messages(
     system: Interpreter, claims: PropertyChecker
 ) -> Iterator[UnusedCodeWarning]:
     """Warn of expressions that depend on a message being gone, which never happens on a set
     network."""
     if all(f.network is not n.Network.SET for f in system.spec.fields):
         return
-    from .induction.message_absence import find_absence_dependencies  # noqa: PLC0415  # only with a network
+    from .induction.message_absence import find_tests_of_message_absence  # noqa: PLC0415  # only with a network
 
     checked = (*claims.invariants, *claims.step_invariants)
     with suppress(SpecError, Unsupported, RecursionError):  # helpers that cannot be expanded
         for span in dict.fromkeys(
-            e.span for e in find_absence_dependencies(inline(system.spec), checked)
+            e.span for e in find_tests_of_message_absence(inline(system.spec), checked)
         ):
             yield UnusedCodeWarning(
                 "this may need a message to be gone, but a set network keeps every message",
@@ -121,7 +121,7 @@ def _warn_of_message_absence(
 
 
 # ------------------------------------------------------------------------------------- quorums
-def _warn_of_larger_quorums(
+def _warn_of_unexplored_larger_quorums(
     system: Interpreter, claims: PropertyChecker, states: Sequence[State]
 ) -> Iterator[UnusedCodeWarning]:
     """Warn of a step or a violation that needs a larger quorum than the listed minimal ones."""

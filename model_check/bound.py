@@ -33,7 +33,7 @@ from .search_plan import Plan
 from .system_loading import Engine
 from .validation.circuit import simulate_circuit
 
-__all__ = ["check_bounded", "expectation_within_bound", "unsupported_properties"]
+__all__ = ["check_bounded", "expected_verdict_within_bound", "properties_if_all_unsupported"]
 
 
 def check_bounded(
@@ -58,7 +58,7 @@ def check_bounded(
     **Errors** SpecError when the specification cannot be read or raises an error at run time;
     Unsupported when it cannot be encoded as a formula.
     """
-    if model.properties and (wanted := unsupported_properties(model)):
+    if model.properties and (wanted := properties_if_all_unsupported(model)):
         raise UsageError(f"{wanted[0]} cannot be checked by `bound`; use `check`")
     from .backends.z3.solver import SolverName, solver_version  # noqa: PLC0415  # importing Z3 takes a while
 
@@ -121,7 +121,7 @@ def check_bounded(
     verdict = run_check_stages(loaded, run_solver)
     if not made:
         return verdict
-    verdict = _restrict_verdict(verdict, made[0], {solver: solver_version(using)})
+    verdict = _restrict_verdict_to_bound(verdict, made[0], {solver: solver_version(using)})
     if isinstance(verdict, Holds) and (dropped := dropped_properties(model.protocol)):
         return Unknown(replace(verdict.evidence, stopped_by=", ".join(dropped)), StopReason.IMPORT)
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
@@ -135,7 +135,7 @@ def check_bounded(
     return _check_vacuity(verdict, loaded, system)
 
 
-def unsupported_properties(model: Model) -> tuple[str, ...]:
+def properties_if_all_unsupported(model: Model) -> tuple[str, ...]:
     """Return the model's properties if bounded model checking supports none of them, else ()."""
     kinds = ("refines", "reachable", *(form.value for form in TemporalOperator))
     elsewhere = [name for kind in kinds for name in methods_of(model.protocol, kind)]
@@ -161,7 +161,9 @@ def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Ve
     return Holds(evidence) if first.initial else Unknown(evidence, StopReason.NOTHING)
 
 
-def _restrict_verdict(verdict: Verdict, result: BoundedResult, solver: dict[str, str]) -> Verdict:
+def _restrict_verdict_to_bound(
+    verdict: Verdict, result: BoundedResult, solver: dict[str, str]
+) -> Verdict:
     """Restrict a verdict to the steps and properties that were checked."""
     evidence = verdict.evidence
     looked_at = set(result.claims)
@@ -197,7 +199,7 @@ def _restrict_verdict(verdict: Verdict, result: BoundedResult, solver: dict[str,
             return verdict
 
 
-def expectation_within_bound(
+def expected_verdict_within_bound(
     expect: Expectation | None, steps: int, verdict: Verdict
 ) -> Expectation | None:
     """Return what a model's expectation implies for behaviours of at most ``steps`` steps; None if

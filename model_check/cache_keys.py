@@ -24,10 +24,10 @@ from .native.machine.cache import Cache, find_cache_folder, hash_key_parts
 from .native.program.program_cache import package_source_digest
 from .system_loading import universe_of
 
-__all__ = ["CacheKeys", "is_cacheable", "verdict_cache"]
+__all__ = ["VerdictCacheKeys", "is_cacheable", "open_verdict_cache"]
 
 
-def verdict_cache(*, enabled: bool = True) -> Cache:
+def open_verdict_cache(*, enabled: bool = True) -> Cache:
     """Open the cache of verdicts. It is disabled if ballotproof cannot read its own source."""
     there = find_cache_folder() if enabled and package_source_digest() else None
     return Cache(None if there is None else there / "verdicts")
@@ -43,7 +43,7 @@ def is_cacheable(subject: Model | Proof) -> bool:
     return not (subject.rankings or subject.witnesses) and (parent is None or is_cacheable(parent))
 
 
-class CacheKeys:
+class VerdictCacheKeys:
     """Computes the cache keys of one run, reading each IR only once."""
 
     def __init__(self) -> None:

@@ -33,21 +33,21 @@ from .explore.search import (
 )
 from .explore.system import TemporalOperator
 from .languages.base import ABORTED, LoadedModel, RuntimeErrorReport, discard_checkpoint
-from .search_plan import Order, Plan, resolve_plan
-from .system_loading import Engine, system_of
+from .search_plan import Plan, SearchOrder, validate_plan_and_choose_engine
+from .system_loading import Engine, build_transition_system
 from .tla_model import AnyModel, TlaModel, run_with_large_stack_if_tla
 
 __all__ = [
-    "Order",
     "RuntimeErrorReport",
+    "SearchOrder",
     "SimulationSettings",
     "check",
     "property_names",
     "run_check_stages",
-    "sample",
+    "sample_random_behaviour",
     "simulate",
     "software_versions",
-    "with_options",
+    "with_check_options",
 ]
 
 M = TypeVar("M", Model, TlaModel)
@@ -58,7 +58,7 @@ def check(
     model: AnyModel,
     *,
     engine: Engine = Engine.AUTO,
-    order: Order = Order.BREADTH_FIRST,
+    order: SearchOrder = SearchOrder.BREADTH_FIRST,
     limits: Limits = NO_LIMITS,
     keep_going: bool = False,
     cache: bool = True,
@@ -76,7 +76,7 @@ def check(
     **Errors** SpecError when the specification cannot be read; Mistake when it has a run-time
     error; UsageError and Unsupported for options that do not fit.
     """
-    _require_model(model)
+    _require_model_argument(model)
     plan = Plan(
         engine=engine,
         order=order,
@@ -88,7 +88,7 @@ def check(
         resources=resources,
         coverage=coverage,
     )
-    plan = resolve_plan(model, plan)
+    plan = validate_plan_and_choose_engine(model, plan)
     verdict = run_with_large_stack_if_tla(
         model, lambda: run_check_stages(_load_model(model, plan), _search_all_states)
     )
@@ -124,20 +124,20 @@ def simulate(
         checked=checked,
         report=report,
     )
-    plan = resolve_plan(model, plan)
+    plan = validate_plan_and_choose_engine(model, plan)
     return run_with_large_stack_if_tla(
         model, lambda: run_check_stages(_load_model(model, plan), _take_random_walks)
     )
 
 
-def sample(
+def sample_random_behaviour(
     model: AnyModel, walks: SimulationSettings, *, engine: Engine = Engine.AUTO
 ) -> Behaviour | None:
     """Return the first of the walks, unchecked; None if the model has no initial state."""
     from .explore.random_walk import generate_walk  # noqa: PLC0415  # only on request
 
     def take_walk() -> Behaviour | None:
-        system = system_of(model, engine)
+        system = build_transition_system(model, engine)
         try:
             path = generate_walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
         except RuntimeErrorFound as found:
@@ -230,7 +230,7 @@ def _build_verdict(loaded: Loaded, found: Exploration) -> Verdict:
     return Violated(evidence, violations)
 
 
-def _require_model(given: object) -> None:
+def _require_model_argument(given: object) -> None:
     if not isinstance(given, Model | TlaModel):
         name = getattr(given, "__name__", "Lease")
         raise UsageError(
@@ -240,7 +240,7 @@ def _require_model(given: object) -> None:
 
 
 # ------------------------------------------------------------------------------------ options
-def with_options(
+def with_check_options(
     model: M,
     *,
     properties: Sequence[str] = (),

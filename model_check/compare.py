@@ -28,10 +28,10 @@ from .frontend.read import read
 from .ir import nodes as n
 from .languages.python_search import search_natively
 from .passes.inline import inline
-from .trace_inclusion import InclusionResult, SubsetConstructionNode, TraceInclusion
+from .trace_inclusion import InclusionResult, SubsetConstructionNode, TraceInclusionChecker
 from .validation.inclusion import validate_trace_inclusion
 
-__all__ = ["ProtocolPair", "base_protocol_of", "with_protocol"]
+__all__ = ["ProtocolComparison", "base_protocol_of", "same_instance_for_protocol"]
 
 MOST_PERMUTATIONS = 48
 """The interpreter applies every permutation to every state, so larger groups cost too much."""
@@ -39,7 +39,7 @@ MOST_PERMUTATIONS = 48
 ALLOWED = "allowed_by_the_other"
 
 
-class ProtocolPair(TraceInclusion[Interpreter]):
+class ProtocolComparison(TraceInclusionChecker[Interpreter]):
     """Two protocols in the same instance, explored within the constraints of the second.
 
     **Errors** UsageError if the second lacks a field of the first; SpecError.
@@ -56,7 +56,7 @@ class ProtocolPair(TraceInclusion[Interpreter]):
         records = tuple(dict.fromkeys([*all_record_sorts(ours), *all_record_sorts(theirs)]))
         self.mine = Interpreter(replace(ours, records=records), mine)
         base.universe()  # raises if the first needs a size or a constant that is not given
-        self.base = self.make_compatible_interpreter(theirs, base.protocol)
+        self.base = self.make_interpreter_with_shared_encoding(theirs, base.protocol)
         numbers = {(c.field, c.record): c.number for c in self.mine.cells.all_cells}
         retyped = [f.name for f in theirs.fields if f.sort != ours.field(f.name).sort]
         for c in self.base.cells.all_cells:
@@ -82,16 +82,20 @@ class ProtocolPair(TraceInclusion[Interpreter]):
         self.reworded = []
         self.narrowing = []
         with suppress(Unsupported):  # a helper with a loop: nothing is taken to be the same
-            self.find_shared_definitions(inline(self.base.spec), inline(self.mine.spec))
+            self.record_identical_definitions(inline(self.base.spec), inline(self.mine.spec))
         changed = tuple(a for a in theirs.actions if a.name not in self.shared)
         rest = replace(theirs, actions=changed, properties=(), refinements=())
-        self.changed = self.make_compatible_interpreter(rest, base.protocol) if changed else None
+        self.changed = (
+            self.make_interpreter_with_shared_encoding(rest, base.protocol) if changed else None
+        )
 
-    def make_compatible_interpreter(self, spec: n.Spec, protocol: type[Protocol]) -> Interpreter:
+    def make_interpreter_with_shared_encoding(
+        self, spec: n.Spec, protocol: type[Protocol]
+    ) -> Interpreter:
         """Build an interpreter that encodes values as the second protocol does."""
         return Interpreter(spec, self.mine.model, refined_by=self.mine, protocol=protocol)
 
-    def find_shared_definitions(self, theirs: n.Spec, ours: n.Spec) -> None:
+    def record_identical_definitions(self, theirs: n.Spec, ours: n.Spec) -> None:
         """Record the actions and properties that are identical; a shared action is run only
         once."""
         self.shared = {a.name for a in theirs.actions if a in ours.actions}
@@ -108,18 +112,20 @@ class ProtocolPair(TraceInclusion[Interpreter]):
                 elif p.name in before:
                     self.reworded.append(p.name)
 
-    def project(self, state: State) -> State:
+    def project_onto_base_state(self, state: State) -> State:
         """Project a state of the second protocol onto the fields of the first."""
         if self.whole:
             return state
         found = self.pick(state)
         return found if len(self.taken) > 1 else (found,)
 
-    def symmetric_nodes(self, node: State) -> Iterator[SubsetConstructionNode]:
+    def symmetric_search_nodes(self, node: State) -> Iterator[SubsetConstructionNode]:
         """The nodes that are symmetric to this one, and so need not be followed."""
         if self.symmetric and isinstance(node, SubsetConstructionNode):
             for there in zip(*map(self.symmetry.orbit, node.there), strict=True):
-                yield SubsetConstructionNode(self.project(there[0]), frozenset(there))
+                yield SubsetConstructionNode(
+                    self.project_onto_base_state(there[0]), frozenset(there)
+                )
 
     # -------------------------------------------------------------------------- native code
     def compare_natively(
@@ -184,7 +190,7 @@ def base_protocol_of(protocol: type[Protocol]) -> type[Protocol] | None:
     return next((cls for cls in bases if cls is not Protocol and methods_of(cls, "action")), None)
 
 
-def with_protocol(model: Model, protocol: type[Protocol]) -> Model:
+def same_instance_for_protocol(model: Model, protocol: type[Protocol]) -> Model:
     """Return the same instance for another protocol, without an expected verdict."""
     constants = {x: v for x, v in model.constants.items() if x in constants_of(protocol)}
     fair = [f for f in model.fairness if all(_has_action(model, protocol, a) for a in f.actions)]

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ..spec.lang.errors import UsageError
 from .explore.system import State
-from .system_loading import Engine, system_of
+from .system_loading import Engine, build_transition_system
 from .tla import syntax as s
 from .tla.errors import TlaError
 from .tla.evaluate.levels import children
@@ -17,12 +17,12 @@ from .tla.model import Model, NamedFormula
 from .tla.names import DefinedOperator, Scope, Substitution
 from .tla.system import TlaState, TlaSystem, as_tla_state
 from .tla_model import TlaModel
-from .trace_inclusion import TraceInclusion
+from .trace_inclusion import TraceInclusionChecker
 
-__all__ = ["ModulePair"]
+__all__ = ["TlaModuleComparison"]
 
 
-class ModulePair(TraceInclusion[TlaSystem]):
+class TlaModuleComparison(TraceInclusionChecker[TlaSystem]):
     """Two modules with equal constants, explored within the constraints of the second.
 
     SYMMETRY and VIEW are ignored. Use it on a large stack. **Errors** UsageError for modules that
@@ -43,20 +43,22 @@ class ModulePair(TraceInclusion[TlaSystem]):
         self.whole = there == here
         self._positions = [here.index(name) for name in there]
         theirs, ours = self.base.machine.model, self.mine.machine.model
-        before = {c.name: _definition_closure(c, theirs) for c in _configured_properties(theirs)}
+        before = {
+            c.name: _transitive_definitions(c, theirs) for c in _configured_properties(theirs)
+        }
         self.reworded = [
             c.name
             for c in _configured_properties(ours)
-            if c.name in before and _definition_closure(c, ours) != before[c.name]
+            if c.name in before and _transitive_definitions(c, ours) != before[c.name]
         ]
-        bounds = [_definition_closure(c, theirs) for c in theirs.constraints]
+        bounds = [_transitive_definitions(c, theirs) for c in theirs.constraints]
         self.narrowing = [
             f"constraint {c.name}"
             for c in ours.constraints
-            if _definition_closure(c, ours) not in bounds
+            if _transitive_definitions(c, ours) not in bounds
         ]
 
-    def project(self, state: State) -> State:
+    def project_onto_base_state(self, state: State) -> State:
         if self.whole:
             return state
         values = as_tla_state(state).values
@@ -87,7 +89,7 @@ class ModulePair(TraceInclusion[TlaSystem]):
 
 
 def _load_for_comparison(model: TlaModel) -> TlaSystem:
-    system = system_of(replace(model, symmetry=False), Engine.INTERPRET)
+    system = build_transition_system(replace(model, symmetry=False), Engine.INTERPRET)
     machine = system.machine
     unsupported = {
         "an ACTION_CONSTRAINT": machine.model.action_constraints,
@@ -104,7 +106,7 @@ def _configured_properties(model: Model) -> list[NamedFormula]:
     return [*model.invariants, *model.properties, *model.postconditions, *model.possible]
 
 
-def _definition_closure(claim: NamedFormula, model: Model) -> list[object]:
+def _transitive_definitions(claim: NamedFormula, model: Model) -> list[object]:
     """List the syntax that a formula depends on, so that equal lists have the same meaning.
 
     A formula that reaches into a named instance depends on all other modules.
@@ -124,11 +126,11 @@ def _definition_closure(claim: NamedFormula, model: Model) -> list[object]:
                     and id(meaning) not in visited
                 ):
                     visited.add(id(meaning))
-                    waiting += _add_definition_to_closure(meaning, model, closure)
+                    waiting += _collect_definition(meaning, model, closure)
     return closure
 
 
-def _add_definition_to_closure(
+def _collect_definition(
     meaning: DefinedOperator | Substitution, model: Model, closure: list[object]
 ) -> list[tuple[s.Expr, Scope]]:
     """Add the syntax of a name to a closure, and return the expressions in it."""
@@ -141,11 +143,15 @@ def _add_definition_to_closure(
         return [(body, meaning.scope)]
     modules = [m for m in model.root.library.read.values() if m is not model.root.module]
     closure += modules
-    implicit = [s.Apply(name) for name in meaning.scope.names if name in _declared_names(modules)]
+    implicit = [
+        s.Apply(name)
+        for name in meaning.scope.names
+        if name in _constant_and_variable_names(modules)
+    ]
     return [(e, meaning.scope) for e in (*implicit, *(e for _, e in body.substitutions))]
 
 
-def _declared_names(modules: list[s.Module]) -> set[str]:
+def _constant_and_variable_names(modules: list[s.Module]) -> set[str]:
     """The constants and variables of modules, for which INSTANCE substitutes equal names."""
     return {declared.name for m in modules for declared in (*m.constants, *m.variables)}
 

@@ -27,14 +27,14 @@ from .backends.interpret import Interpreter
 from .backends.prelude import UnexpectedNoneError
 from .explore.reachable import ReachableStates
 from .explore.system import State, System, UnusedCodeWarning
-from .system_loading import Engine, system_of
+from .system_loading import Engine, build_transition_system
 
 __all__ = [
-    "Coverage",
+    "LineCoverage",
     "find_smallest_covering_instance",
     "format_coverage_table",
-    "measure_coverage",
-    "measure_full_coverage",
+    "measure_exhaustive_line_coverage",
+    "measure_sampled_line_coverage",
     "uncovered_in_own_file",
     "unreached_line_warnings",
 ]
@@ -49,7 +49,7 @@ LONGEST_TEXT = 60
 
 
 @dataclass(frozen=True)
-class Coverage:
+class LineCoverage:
     """The source locations of a protocol, each with the number of times it was reached.
 
     ``whole`` says that every state was examined, so an unreached location is unreachable.
@@ -79,7 +79,7 @@ class Coverage:
 
 
 @contextmanager
-def _report_overlooked_none() -> Generator[None, None, None]:
+def _reporting_unexpected_none() -> Generator[None, None, None]:
     """Report a None that a search in plain Python has overlooked, as the other engines do."""
     try:
         yield
@@ -87,20 +87,20 @@ def _report_overlooked_none() -> Generator[None, None, None]:
         raise none_used(Span(*error.args)) from None
 
 
-@_report_overlooked_none()
-def measure_coverage(
+@_reporting_unexpected_none()
+def measure_sampled_line_coverage(
     model: Model,
     system: System | None = None,
     states: Sequence[State] = (),
     *,
     total: int | None = None,
     search: bool = True,
-) -> Coverage:
+) -> LineCoverage:
     """Measure coverage from a sample of ``states``, out of ``total`` reachable ones. If the sample
     leaves a line uncovered, ``search`` is set and the model is small, every state is examined. The
     counts only tell whether a location was reached."""
     if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
-        system = system_of(model, Engine.INTERPRET)
+        system = build_transition_system(model, Engine.INTERPRET)
         assert isinstance(system, Interpreter)
         states = [system.encode(cast("Snapshot", state)) for state in states]
     marked = InstrumentedInterpreter(system)
@@ -109,21 +109,21 @@ def measure_coverage(
     for number, state in enumerate(strided, 1):
         marked.run_uncovered_actions(state)
         if marked.is_covered():
-            return Coverage(tuple(marked.coverage_points()), number, True, marked.witnesses)
+            return LineCoverage(tuple(marked.coverage_points()), number, True, marked.witnesses)
     number, whole = len(states), len(states) == total
     if search and not whole and (total or 0) <= MOST_STATES:
         number, whole = _explore_until_covered(marked, most=MOST_STATES)
-    return Coverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
+    return LineCoverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
 
 
-@_report_overlooked_none()
-def measure_full_coverage(model: Model) -> Coverage:
+@_reporting_unexpected_none()
+def measure_exhaustive_line_coverage(model: Model) -> LineCoverage:
     """Count how often each location is reached when every step of every state is taken once."""
-    system = system_of(model, Engine.INTERPRET)
+    system = build_transition_system(model, Engine.INTERPRET)
     assert isinstance(system, Interpreter)
     marked = InstrumentedInterpreter(system)
     number, whole = _explore_until_covered(marked, wanted=None, every=True)
-    return Coverage(tuple(marked.coverage_points()), number, whole)
+    return LineCoverage(tuple(marked.coverage_points()), number, whole)
 
 
 def _explore_until_covered(
@@ -146,7 +146,7 @@ def _explore_until_covered(
 
 
 def unreached_line_warnings(
-    model: Model, coverage: Coverage, *, seconds: float = 1.0
+    model: Model, coverage: LineCoverage, *, seconds: float = 1.0
 ) -> list[UnusedCodeWarning]:
     """Warn about unreached locations in the protocol's own file (for a variant, its changes). Each
     warning names the smallest instance that reaches the location, if one is found in time."""
@@ -163,13 +163,13 @@ def unreached_line_warnings(
     return found
 
 
-def uncovered_in_own_file(model: Model, coverage: Coverage) -> list[CoveragePoint]:
+def uncovered_in_own_file(model: Model, coverage: LineCoverage) -> list[CoveragePoint]:
     """The uncovered locations in the file that defines the protocol."""
     own, _ = class_ast(model.protocol)
     return [place for place in coverage.uncovered if place.span.file == own]
 
 
-def format_coverage_table(coverage: Coverage) -> list[str]:
+def format_coverage_table(coverage: LineCoverage) -> list[str]:
     """Format every line of the protocol with the number of times it was reached."""
     said = f"times that each line was reached, from {coverage.states:,} states"
     lines = [said if coverage.whole else f"{said} and not all"]
@@ -196,7 +196,7 @@ def find_smallest_covering_instance(model: Model, span: Span, *, until_s: float)
         if time.monotonic() > until_s:
             return None
         try:
-            system = system_of(larger, Engine.INTERPRET)
+            system = build_transition_system(larger, Engine.INTERPRET)
             assert isinstance(system, Interpreter)
             marked = InstrumentedInterpreter(system)
             _explore_until_covered(marked, most=MOST_STATES, until_s=until_s, wanted=[span])

@@ -40,23 +40,27 @@ from .induction.inference.instance_sizes import (
 from .induction.inference.lemma import Claim
 from .induction.inference.lemma_source import LemmaWriter
 from .induction.inference.proof_source import ProofSource
-from .induction.inference.search import LemmaSearch, SampledViolationError, SearchLimits
+from .induction.inference.search import LemmaSearch, RandomWalkViolationError, SearchLimits
 from .induction.inference.starting_proof import StartingProof
 from .induction.proof_obligations import generate_obligations
 from .induction.prover import ProofStatus, ProverSettings
 from .induction.time_limit import interrupt_after
-from .induction.vacuity_witnesses import InvariantViolation, VacuityWitnesses, find_witnesses
+from .induction.vacuity_witnesses import (
+    InvariantViolation,
+    NonVacuityEvidence,
+    find_non_vacuity_witnesses,
+)
 from .prove import ProofResult, cpu_time_s, prove
 
 if TYPE_CHECKING:
-    from .sweep.incomplete_searches import SwarmSearchedModel
+    from .sweep.incomplete_searches import ResumableSwarmSearch
 
 __all__ = [
     "DEFAULT_SECONDS",
     "QUERY_RESOURCES",
     "InferenceResult",
     "UnresolvedCti",
-    "prove_automatically",
+    "infer_lemmas_and_prove",
 ]
 
 DEFAULT_SECONDS = 600.0
@@ -111,7 +115,7 @@ class InferenceResult:
         return ExitCode.INTERRUPTED if self.interrupted else self.result.code
 
 
-def prove_automatically(
+def infer_lemmas_and_prove(
     start: StartingProof,
     settings: ProverSettings,
     *,
@@ -137,12 +141,12 @@ def prove_automatically(
         with interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S):
             return run.run()
     except TimeoutError:
-        return run.give_up("the time limit was reached")
+        return run.build_incomplete_result("the time limit was reached")
     except KeyboardInterrupt:
-        return replace(run.give_up("interrupted"), interrupted=True)
+        return replace(run.build_incomplete_result("interrupted"), interrupted=True)
 
 
-def _find_violation(verdict: Verdict, model: Model) -> InvariantViolation | None:
+def _violation_from_verdict(verdict: Verdict, model: Model) -> InvariantViolation | None:
     """Return the counterexample of a search, if any. **Errors** KeyboardInterrupt."""
     if isinstance(verdict, Unknown) and verdict.why is StopReason.INTERRUPTED:
         raise KeyboardInterrupt
@@ -185,31 +189,33 @@ class _InferenceRun:
         try:
             if self.start.proof.instances and (settled := self.try_given_lemmas()):
                 return settled
-            return self.infer()
-        except SampledViolationError as found:
+            return self.infer_and_prove_lemmas()
+        except RandomWalkViolationError as found:
             self.report(f"replaying a violation of {found.claim}")
             if (
                 violation := replay_violation(self.shrink_violation(found))
                 or replay_violation(found)
             ) is None:
-                return self.give_up(explain_failed_replay(found))
+                return self.build_incomplete_result(explain_failed_replay(found))
             if self.has_fixed_quorums and found.instance.subsets:
-                return self.retry_with_own_quorums(violation)
+                return self.recheck_with_module_quorums(violation)
             return self.refuted_result(violation)
         except Unsupported as error:
             with suppress(Unsupported):
-                if violation := self.model_check_user_models() or self.search_randomly(LAST_TURNS):
+                if violation := self.model_check_user_models() or self.continue_swarm_search(
+                    LAST_TURNS
+                ):
                     return self.refuted_result(violation)
             if self.last is None and self.start.proof.instances:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
-            return self.give_up(f"no lemmas were inferred: {error}")
+            return self.build_incomplete_result(f"no lemmas were inferred: {error}")
 
     @property
     def has_fixed_quorums(self) -> bool:
         """Whether the protocol is an import of a TLA+ module, which defines its quorums itself."""
         return getattr(sys.modules[self.start.proof.of.__module__], "__file__", "") in SOURCE_MAPS
 
-    def retry_with_own_quorums(self, violation: InvariantViolation) -> InferenceResult:
+    def recheck_with_module_quorums(self, violation: InvariantViolation) -> InferenceResult:
         """Report a violation under other quorums only if the module's own have one too."""
         own = self.start.proof.instances[:1]
         sizes = violation.model.sizes
@@ -223,18 +229,18 @@ class _InferenceRun:
         if real := self.model_check_user_models():
             return self.refuted_result(real)
         sorts = " and ".join(sort.__name__ for sort in violation.model.quorums)
-        return self.give_up(
+        return self.build_incomplete_result(
             f"{', '.join(violation.claims)} needs more facts about {sorts} than the import "
             f"keeps: it fails in `{violation.model.name}`"
         )
 
-    def shrink_violation(self, found: SampledViolationError) -> SampledViolationError:
+    def shrink_violation(self, found: RandomWalkViolationError) -> RandomWalkViolationError:
         """Return a violation in an instance that is as small as the walks can find."""
         assert self.search is not None
         for bounds in next_smaller_sizes(found.instance.bounds):
             try:
                 self.search.add_instance(bounds)
-            except SampledViolationError as smaller:
+            except RandomWalkViolationError as smaller:
                 return self.shrink_violation(smaller)
             except TimeoutError:
                 break
@@ -244,15 +250,15 @@ class _InferenceRun:
         """Look for a violation in the user's instances, and try the inherited lemmas as they are,
         without those that are seen to be false."""
         turns = FIRST_TURNS if self.conditions.has_sequences else int(bool(self.start.inherited))
-        if violation := self.search_randomly(turns):
+        if violation := self.continue_swarm_search(turns):
             return self.refuted_result(
                 violation
             )  # sooner than the solver gives up on a large proof
         dropped = list(self.unused)
         while True:
-            self.begin_phase("searching the instances")
+            self.report_phase_and_time_left("searching the instances")
             source = ProofSource(self.start, dropped=tuple(dropped))
-            found = find_witnesses(
+            found = find_non_vacuity_witnesses(
                 generate_obligations(source.proof) if dropped else self.conditions
             )
             if found.broken is None or not set(found.broken.claims) <= set(self.optional):
@@ -262,56 +268,58 @@ class _InferenceRun:
             claims = tuple(x for x in found.broken.claims if x not in self.optional)
             return self.refuted_result(replace(found.broken, claims=claims))
         if found.false:
-            return self.finish(source, self.unproved_result(found))
+            return self.build_inference_result(source, self.unproved_result(found))
         has_lemmas = self.start.inherited or self.optional
-        if has_lemmas and not self.prove(source, self.trial_settings).unproved:
-            return self.give_up("")
-        if self.start.inherited and (violation := self.search_randomly(FIRST_TURNS)):
+        if has_lemmas and not self.prove(source, self.quick_prover_settings).unproved:
+            return self.build_incomplete_result("")
+        if self.start.inherited and (violation := self.continue_swarm_search(FIRST_TURNS)):
             return self.refuted_result(violation)
         return None
 
-    def begin_phase(self, text: str) -> float:
+    def report_phase_and_time_left(self, text: str) -> float:
         """Report a phase, and return the seconds that are left. **Errors** TimeoutError."""
         if (seconds := (self.limits.deadline_s or math.inf) - time.monotonic()) <= 0:
             raise TimeoutError
         self.report(text)
         return seconds
 
-    def search_randomly(self, turns: int) -> InvariantViolation | None:
+    def continue_swarm_search(self, turns: int) -> InvariantViolation | None:
         """Continue the swarm search of the user's models and of larger ones."""
         if self.has_fixed_quorums or not self.start.models or not self.conditions.goals:
             return None
-        for search in islice(self.random_searches, turns):
-            seconds = self.begin_phase(f"random search of `{search.model.name}`")
-            if violation := _find_violation(search.take_turn(seconds), search.model):
+        for search in islice(self.swarm_search_schedule, turns):
+            seconds = self.report_phase_and_time_left(f"random search of `{search.model.name}`")
+            if violation := _violation_from_verdict(
+                search.search_for_time_slice(seconds), search.model
+            ):
                 return violation
         return None
 
     @cached_property
-    def random_searches(self) -> Iterator[SwarmSearchedModel]:
-        from .sweep.search_before_proof import schedule_searches  # noqa: PLC0415  # slow to load
+    def swarm_search_schedule(self) -> Iterator[ResumableSwarmSearch]:
+        from .sweep.search_before_proof import schedule_swarm_searches  # noqa: PLC0415  # slow to load
 
         restarts = self.start.proof.restarts
-        return schedule_searches(self.start.models, self.conditions.goals, restarts=restarts)
+        return schedule_swarm_searches(self.start.models, self.conditions.goals, restarts=restarts)
 
     def model_check_user_models(self) -> InvariantViolation | None:
         """Model-check the user's own models, which finds a deep violation that walks may miss."""
         goals, states = self.conditions.goals, CHECKED_STATES
         for model in sorted(self.start.models, key=lambda m: m.slow) if goals else ():
-            seconds = self.begin_phase(f"checking the model `{model.name}`")
+            seconds = self.report_phase_and_time_left(f"checking the model `{model.name}`")
             model = replace(model, properties=goals, expect=None, deadlock=False, fairness=())  # noqa: PLW2901
             verdict = check(model, limits=Limits(states=states, seconds=seconds))
-            if violation := _find_violation(verdict, model):
+            if violation := _violation_from_verdict(verdict, model):
                 return violation
             if (states := states - verdict.evidence.states) <= 0:
                 break
         return None
 
     @property
-    def trial_settings(self) -> ProverSettings:
+    def quick_prover_settings(self) -> ProverSettings:
         return replace(self.settings, thorough=False)
 
-    def infer(self) -> InferenceResult:
+    def infer_and_prove_lemmas(self) -> InferenceResult:
         search = self.search = LemmaSearch(self.conditions, self.optional, self.limits, self.report)
         first, *others = initial_instance_sizes(self.conditions)
         search.add_instance(first)
@@ -322,19 +330,21 @@ class _InferenceRun:
             models = models_covering_actions(*list(search.walks.items())[-1])
             self.start = replace(self.start, proof=replace(self.start.proof, instances=models))
         if not (has_lemmas := search.run()):
-            if violation := self.model_check_user_models() or self.search_randomly(LAST_TURNS):
+            if violation := self.model_check_user_models() or self.continue_swarm_search(
+                LAST_TURNS
+            ):
                 return self.refuted_result(violation)
-            self.add_instance_with_counterexample(search, None, every=True)  # for a violation
+            self.add_instances_until_lemmas_fail(search, None, every=True)  # for a violation
         reason = "no lemma of the language excludes a counterexample to induction"
         for _ in range(MAX_ROUNDS if has_lemmas else 0):
-            source = self.write_lemmas(search)
-            result = self.prove(source, self.trial_settings)
+            source = self.lemmas_to_proof_source(search)
+            result = self.prove(source, self.quick_prover_settings)
             broken = result.witnesses.broken
             if broken and not set(broken.claims).isdisjoint(search.goals):
                 return self.refuted_result(broken)
             if not result.unproved and not broken:
                 break
-            if not self.add_instance_with_counterexample(search, result):
+            if not self.add_instances_until_lemmas_fail(search, result):
                 reason = "the lemmas are inductive on all instances that were tried"
                 if any(r.status is ProofStatus.UNSUPPORTED for r in result.unproved):
                     reason = "small instances are safe, but a proof for every size cannot be stated"
@@ -345,9 +355,9 @@ class _InferenceRun:
                     break
             if not search.run():
                 break
-        return self.give_up(reason)
+        return self.build_incomplete_result(reason)
 
-    def add_instance_with_counterexample(
+    def add_instances_until_lemmas_fail(
         self, search: LemmaSearch, result: ProofResult | None, *, every: bool = False
     ) -> bool:
         """Add further instances until the lemmas fail on one, and return whether they do."""
@@ -375,7 +385,7 @@ class _InferenceRun:
                 yield sizes_from_solver_model(largest, dict(sizes))
         yield from next_larger_sizes(largest)
 
-    def write_lemmas(self, search: LemmaSearch) -> ProofSource:
+    def lemmas_to_proof_source(self, search: LemmaSearch) -> ProofSource:
         protocol = self.start.proof.protocol
         writer = LemmaWriter({*dir(protocol), *(f.name for f in self.conditions.spec.fields)})
         written = {x: writer.write(x) for x in sorted(search.lemmas, key=lambda x: x.complexity)}
@@ -384,7 +394,7 @@ class _InferenceRun:
             return claim if isinstance(claim, str) else written[claim].name
 
         support = {
-            name_of(claim): tuple(map(name_of, search.support_of(claim)))
+            name_of(claim): tuple(map(name_of, search.hypotheses_used_for(claim)))
             for claim in (*search.goals, *search.claims)
             if claim != DEFINED
         }
@@ -395,7 +405,7 @@ class _InferenceRun:
         def report(done: int, of: int, name: str) -> None:
             self.report(f"proving {done} of {of}: {name}")
 
-        self.begin_phase("proving")
+        self.report_phase_and_time_left("proving")
         result = prove(
             source.proof,
             settings,
@@ -412,18 +422,18 @@ class _InferenceRun:
     # ------------------------------------------------------------------------------------ results
     def refuted_result(self, violation: InvariantViolation) -> InferenceResult:
         source = ProofSource(self.start)
-        found = VacuityWitnesses(instances=(violation.model.name,), broken=violation)
-        return self.finish(source, self.unproved_result(found))
+        found = NonVacuityEvidence(instances=(violation.model.name,), broken=violation)
+        return self.build_inference_result(source, self.unproved_result(found))
 
-    def give_up(self, reason: str) -> InferenceResult:
+    def build_incomplete_result(self, reason: str) -> InferenceResult:
         """Return the prover's last result, or the lemmas so far if the search has gone on since."""
         search, obstacle = self.search, None
         is_searching = search is not None and search.obstacle is not None
         if not is_searching and self.last is not None and self.last[1].witnesses.broken is None:
             source, result = self.last
-            return self.finish(source, result, reason if result.unproved else "")
-        source = ProofSource(self.start) if search is None else self.write_lemmas(search)
-        if search is not None and is_searching and (cti := search.find_last_counterexample()):
+            return self.build_inference_result(source, result, reason if result.unproved else "")
+        source = ProofSource(self.start) if search is None else self.lemmas_to_proof_source(search)
+        if search is not None and is_searching and (cti := search.find_final_cti_to_report()):
             ordered = sorted(search.lemmas, key=lambda x: x.complexity)
             names: dict[Claim, str] = {
                 x: y.name for x, y in zip(ordered, source.lemmas, strict=True)
@@ -431,13 +441,13 @@ class _InferenceRun:
             claim = names.get(cti.claim) or str(cti.claim).strip("/")
             name = claim if cti.step is None else f"{cti.step.action.name}/{claim}"
             obstacle = UnresolvedCti(claim, name, *replay_counterexample(cti))
-        found = VacuityWitnesses(instances=tuple(m.name for m in self.start.proof.instances))
-        return self.finish(source, self.unproved_result(found), reason, obstacle)
+        found = NonVacuityEvidence(instances=tuple(m.name for m in self.start.proof.instances))
+        return self.build_inference_result(source, self.unproved_result(found), reason, obstacle)
 
-    def unproved_result(self, found: VacuityWitnesses) -> ProofResult:
+    def unproved_result(self, found: NonVacuityEvidence) -> ProofResult:
         return ProofResult(self.conditions, {}, found, None, 0.0, partial=True)
 
-    def finish(
+    def build_inference_result(
         self,
         source: ProofSource,
         result: ProofResult,

@@ -29,16 +29,16 @@ from .induction.proof_obligations import (
     VerificationConditions,
     generate_obligations,
 )
-from .induction.proof_scope import ProofScope, scope_of
+from .induction.proof_scope import ProofScope, compute_proof_scope
 from .induction.prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from .induction.queries import is_trivially_preserved
-from .induction.ranking import with_rankings
-from .induction.refinement import with_refinements
+from .induction.ranking import add_ranking_obligations
+from .induction.refinement import add_refinement_obligations
 from .induction.strategies import fallback_encodings, first_attempt_encoding
-from .induction.vacuity_witnesses import VacuityWitnesses, find_witnesses
+from .induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
 from .validation.proofs.instances import ValidationSummary, validate_proof
 
-__all__ = ["ProofResult", "cpu_time_s", "prove", "validate_encodings"]
+__all__ = ["ProofResult", "cpu_time_s", "cross_check_encodings_with_python", "prove"]
 
 CACHE_WRITE_INTERVAL_S = 5.0
 """How often newly proved obligations are written to the cache."""
@@ -62,7 +62,7 @@ class ProofResult:
 
     conditions: VerificationConditions
     results: Mapping[str, ObligationResult]
-    witnesses: VacuityWitnesses
+    witnesses: NonVacuityEvidence
     fragment: LogicFragment | None
     seconds: float
     partial: bool = False
@@ -109,26 +109,26 @@ class ProofResult:
     @cached_property
     def scope(self) -> ProofScope | None:
         """The instances that the proof covers; None unless everything is proved."""
-        closed = self.conditions.goals and self._exit_code_ignoring_dropped in (
+        closed = self.conditions.goals and self._exit_code_ignoring_dropped_properties in (
             ExitCode.HOLDS,
             ExitCode.VACUOUS,
         )
-        return scope_of(self.conditions) if closed else None
+        return compute_proof_scope(self.conditions) if closed else None
 
     @property
     def code(self) -> ExitCode:
         """The exit code of the command."""
-        code = self._exit_code_ignoring_dropped
+        code = self._exit_code_ignoring_dropped_properties
         passes = code in (ExitCode.HOLDS, ExitCode.VACUOUS)
-        return ExitCode.INCONCLUSIVE if passes and self.lost_in_import else code
+        return ExitCode.INCONCLUSIVE if passes and self.properties_dropped_by_tla_import else code
 
     @property
-    def lost_in_import(self) -> tuple[str, ...]:
+    def properties_dropped_by_tla_import(self) -> tuple[str, ...]:
         """The properties of a TLA+ module that its import has left out."""
         return dropped_properties(self.conditions.proof.of)
 
     @property
-    def _exit_code_ignoring_dropped(self) -> ExitCode:
+    def _exit_code_ignoring_dropped_properties(self) -> ExitCode:
         if self.witnesses.broken:
             return ExitCode.SAFETY
         if self.witnesses.false:
@@ -167,7 +167,7 @@ def prove(
         )
     start_s, before_s = time.monotonic(), cpu_time_s()
     conditions = with_inherited_invariants(
-        with_rankings(with_refinements(generate_obligations(proof)))
+        add_ranking_obligations(add_refinement_obligations(generate_obligations(proof)))
     )
     cells = conditions.select_obligations(selection)
     inherited: dict[str, ObligationResult] = {}
@@ -180,8 +180,8 @@ def prove(
             report=report,
             earlier=earlier,
         )
-        inherited = _inherited_results(conditions, parent)
-    found = find_witnesses(conditions)
+        inherited = _results_for_inherited_invariants(conditions, parent)
+    found = find_non_vacuity_witnesses(conditions)
     store = ProofCache(proof, enabled=cache)
     cores = OnDemand(conditions, cache=cache)
     memory = store.read()
@@ -219,7 +219,7 @@ def prove(
         )
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):
-        validated = validate_encodings(prover, results.values(), found)
+        validated = cross_check_encodings_with_python(prover, results.values(), found)
     fragment = _logic_fragment(
         prover, _obligations_needing_solver(conditions, cells, results), results.values()
     )
@@ -237,7 +237,7 @@ def prove(
     )
 
 
-def _inherited_results(
+def _results_for_inherited_invariants(
     conditions: VerificationConditions, parent: ProofResult
 ) -> dict[str, ObligationResult]:
     """Return a result for each inherited invariant: it is open unless all of its proof holds."""
@@ -246,14 +246,14 @@ def _inherited_results(
         status = ProofStatus.UNKNOWN
         reason = f"it is inherited from `{parent.conditions.proof.name}`, which is not proved"
     cells = (
-        conditions.implication_obligation(conditions.invariants_by_name[x])
+        conditions.implied_invariant_obligation(conditions.invariants_by_name[x])
         for x in conditions.inherited
     )
     return {cell.name: ObligationResult(cell.name, status, reason=reason) for cell in cells}
 
 
-def validate_encodings(
-    prover: Prover, results: Collection[ObligationResult], found: VacuityWitnesses
+def cross_check_encodings_with_python(
+    prover: Prover, results: Collection[ObligationResult], found: NonVacuityEvidence
 ) -> ValidationSummary:
     """Compare the formulas with plain Python, in each encoding that proved an obligation.
 
@@ -265,7 +265,9 @@ def validate_encodings(
     for style in used:
         styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
     work = sum(r.work for r in results)
-    return validate_proof(prover.conditions, prover.encoder_for, list(styles.values()), found, work)
+    return validate_proof(
+        prover.conditions, prover.encoder_for_options, list(styles.values()), found, work
+    )
 
 
 def cpu_time_s() -> float:
@@ -283,7 +285,7 @@ def _obligations_needing_solver(
     for cell in cells:
         status = results[cell.name].status if cell.name in results else None
         if status is ProofStatus.IMPLIED and cell.goal is not None:
-            yield conditions.implication_obligation(cell.goal)
+            yield conditions.implied_invariant_obligation(cell.goal)
         elif status is not ProofStatus.UNCHANGED:
             yield cell
 
@@ -294,7 +296,7 @@ def _logic_fragment(
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
     style = fallback_encodings(first_attempt_encoding(prover.conditions))["all unfolded"]
-    lowering = prover.encoder_for(style if sealed else replace(style, sealed=False))
+    lowering = prover.encoder_for_options(style if sealed else replace(style, sealed=False))
     formulas: dict[Term, None] = {}
     try:
         for cell in cells:

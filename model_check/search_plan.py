@@ -13,10 +13,15 @@ from .explore.search import NO_LIMITS, Limits, Report, SimulationSettings
 from .system_loading import Engine
 from .tla_model import AnyModel, TlaModel
 
-__all__ = ["Order", "Plan", "refuse_fingerprints_for_liveness", "resolve_plan"]
+__all__ = [
+    "Plan",
+    "SearchOrder",
+    "refuse_fingerprints_for_liveness",
+    "validate_plan_and_choose_engine",
+]
 
 
-class Order(Enum):
+class SearchOrder(Enum):
     """The order in which an exhaustive search visits states."""
 
     BREADTH_FIRST = "breadth first"
@@ -28,7 +33,7 @@ class Plan:
     """The arguments of :func:`.check.check`, or with ``walks`` of :func:`.check.simulate`."""
 
     engine: Engine = Engine.AUTO
-    order: Order = Order.BREADTH_FIRST
+    order: SearchOrder = SearchOrder.BREADTH_FIRST
     walks: SimulationSettings | None = None
     limits: Limits = NO_LIMITS
     keep_going: bool = False
@@ -43,10 +48,10 @@ class Plan:
     @property
     def is_breadth_first(self) -> bool:
         """Whether the search finds shortest counterexamples."""
-        return self.walks is None and self.order is Order.BREADTH_FIRST
+        return self.walks is None and self.order is SearchOrder.BREADTH_FIRST
 
 
-def resolve_plan(model: AnyModel, plan: Plan) -> Plan:
+def validate_plan_and_choose_engine(model: AnyModel, plan: Plan) -> Plan:
     """Return the plan with the engine that its resources require.
 
     **Errors** UsageError for options that exclude each other.
@@ -56,12 +61,12 @@ def resolve_plan(model: AnyModel, plan: Plan) -> Plan:
         _refuse_options_unsupported_for_tla(plan)
         # These bound native code if it runs. The evaluator may still have to do the search.
         resources = replace(resources, threads=None, memory_bytes=None)
-    elif model.symmetry and plan.order is not Order.BREADTH_FIRST:
+    elif model.symmetry and plan.order is not SearchOrder.BREADTH_FIRST:
         raise UsageError("symmetry is for breadth-first search; leave out --search dfs")
     if plan.engine is Engine.AUTO and resources.needs_native_code:
         plan = replace(plan, engine=Engine.NATIVE)
     if plan.engine is Engine.NATIVE:
-        if plan.order is not Order.BREADTH_FIRST:
+        if plan.order is not SearchOrder.BREADTH_FIRST:
             raise UsageError("the engine native searches breadth first; leave out --search dfs")
     elif replace(resources, forget_outside=False) != NO_RESOURCES:
         raise UsageError(
@@ -85,7 +90,9 @@ def _refuse_options_unsupported_for_tla(plan: Plan) -> None:
     }
     if flags := ", ".join(flag for flag, is_given in given.items() if is_given):
         raise UsageError(f"{flags} is for specifications in Python, and not for TLA+ modules")
-    if plan.order is not Order.BREADTH_FIRST and (resources.threads or resources.memory_bytes):
+    if plan.order is not SearchOrder.BREADTH_FIRST and (
+        resources.threads or resources.memory_bytes
+    ):
         raise UsageError("--threads and --memory are for breadth-first search; leave out --search")
 
 

@@ -16,7 +16,7 @@ from .tla_model import TlaModel
 if TYPE_CHECKING:
     from .tla.system import TlaSystem
 
-__all__ = ["Engine", "load_with_properties", "system_of", "universe_of"]
+__all__ = ["Engine", "build_transition_system", "load_system_and_properties", "universe_of"]
 
 
 class Engine(Enum):
@@ -34,10 +34,10 @@ class Engine(Enum):
 
 
 @overload
-def system_of(model: Model, engine: Engine) -> PythonSystem: ...
+def build_transition_system(model: Model, engine: Engine) -> PythonSystem: ...
 @overload
-def system_of(model: TlaModel, engine: Engine) -> TlaSystem: ...
-def system_of(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSystem:
+def build_transition_system(model: TlaModel, engine: Engine) -> TlaSystem: ...
+def build_transition_system(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSystem:
     """Return the model as a transition system. **Errors** SpecError when it cannot be read.
 
     Only the requested engine is imported. A TLA+ model always uses the evaluator; call this and
@@ -63,14 +63,14 @@ def system_of(model: Model | TlaModel, engine: Engine) -> PythonSystem | TlaSyst
             assert_never(engine)
 
 
-def load_with_properties(
+def load_system_and_properties(
     model: Model | TlaModel,
 ) -> tuple[PythonSystem | TlaSystem, PropertyChecker]:
     """Return a model's interpreted system, without symmetry reduction, and its properties."""
     if isinstance(model, Model):
-        system = system_of(model, Engine.INTERPRET)
+        system = build_transition_system(model, Engine.INTERPRET)
         return system, PropertyChecker(system, model.properties, deadlock=model.deadlock)
-    module = system_of(replace(model, symmetry=False), Engine.INTERPRET)
+    module = build_transition_system(replace(model, symmetry=False), Engine.INTERPRET)
     configured = module.machine.model.configuration.deadlock
     return module, PropertyChecker(
         module, deadlock=configured if model.deadlock is None else model.deadlock

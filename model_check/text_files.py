@@ -19,11 +19,11 @@ from ..spec.lang.errors import UsageError
 
 __all__ = [
     "decode_text",
-    "decoding_error",
+    "make_decoding_error",
     "read_byte_lines",
     "read_text",
     "read_text_lines",
-    "refuse_large_trace",
+    "refuse_oversized_trace_files",
     "words_occur_more_often_than",
     "write_text",
 ]
@@ -51,7 +51,7 @@ LARGEST_TRACE = 1 << 30
 
 
 # -------------------------------------------------------------------------------------- limits
-def refuse_large_trace(paths: Sequence[Path]) -> None:
+def refuse_oversized_trace_files(paths: Sequence[Path]) -> None:
     """Check file sizes before reading. **Errors** UsageError if they would not fit in memory."""
     with suppress(OSError):  # reported when the file is read
         size = sum(path.stat().st_size for path in paths)
@@ -112,7 +112,7 @@ def decode_text(data: bytes, path: Path) -> str:
     try:
         text = data.decode(encoding)
     except UnicodeDecodeError as error:
-        raise decoding_error(data[: error.start], data[error.start], encoding, path) from None
+        raise make_decoding_error(data[: error.start], data[error.start], encoding, path) from None
     return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
@@ -147,7 +147,7 @@ def read_text_lines(path: Path) -> Iterator[str]:
             yield line.decode()
         except UnicodeDecodeError as error:
             if line.endswith(b"\n") or error.end < len(line):
-                raise decoding_error(
+                raise make_decoding_error(
                     line[: error.start], line[error.start], "utf-8", path, number
                 ) from None
             yield line[: error.start].decode()  # cut off within a letter
@@ -164,7 +164,7 @@ def _detect_encoding(start: bytes, path: Path) -> str:
     return next((encoding for where, encoding in ZEROS if where == zeros), "utf-8")
 
 
-def decoding_error(
+def make_decoding_error(
     before: bytes, byte: int, encoding: str, path: Path, first: int = 1
 ) -> UsageError:
     """Build the error for an undecodable byte. ``before`` precedes it, starting at line

@@ -13,7 +13,13 @@ from ..spec.lang.model import Expectation, Model
 if TYPE_CHECKING:
     from .tla.model import Model as ParsedModel
 
-__all__ = ["AnyModel", "FoundModule", "TlaModel", "is_tla", "run_with_large_stack_if_tla"]
+__all__ = [
+    "AnyModel",
+    "DiscoveredTlaModel",
+    "TlaModel",
+    "is_tla_target",
+    "run_with_large_stack_if_tla",
+]
 
 T = TypeVar("T")
 
@@ -71,7 +77,7 @@ AnyModel = Model | TlaModel
 
 
 @dataclass(frozen=True, slots=True)
-class FoundModule:
+class DiscoveredTlaModel:
     """A TLA+ model with the path that named it; the counterpart of ``discover.Found``."""
 
     module: str
@@ -101,6 +107,6 @@ def run_with_large_stack_if_tla(model: AnyModel, work: Callable[[], T]) -> T:
     return with_large_stack(work)
 
 
-def is_tla(target: str) -> bool:
+def is_tla_target(target: str) -> bool:
     """Whether a target on the command line names a TLA+ module."""
     return target.lower().endswith(".tla")

@@ -21,7 +21,12 @@ from .explore.reachable import ReachableStates
 from .explore.search import Path
 from .explore.system import State, System, Transition
 
-__all__ = ["InclusionResult", "SubsetConstructionNode", "TraceInclusion", "TwoWayInclusionResult"]
+__all__ = [
+    "InclusionResult",
+    "SubsetConstructionNode",
+    "TraceInclusionChecker",
+    "TwoWayInclusionResult",
+]
 
 S = TypeVar("S", bound=System)
 
@@ -78,7 +83,7 @@ def _with_searched_depth(direction: InclusionResult, steps: int) -> InclusionRes
     )
 
 
-class TraceInclusion(ABC, Generic[S]):
+class TraceInclusionChecker(ABC, Generic[S]):
     """The search over a ``base`` system and its variant ``mine``; each language has a subclass."""
 
     base: S
@@ -96,10 +101,10 @@ class TraceInclusion(ABC, Generic[S]):
     same_claims = False
 
     @abstractmethod
-    def project(self, state: State) -> State:
+    def project_onto_base_state(self, state: State) -> State:
         """Project a state of the variant onto the variables of the base."""
 
-    def symmetric_nodes(self, node: State) -> Iterable[State]:
+    def symmetric_search_nodes(self, node: State) -> Iterable[State]:
         """Return the nodes that are symmetric to this one, and so need not be followed."""
         return ()
 
@@ -116,14 +121,18 @@ class TraceInclusion(ABC, Generic[S]):
             return frozenset(states)
 
         def hidden_steps(state: State) -> list[Transition]:
-            return [step for step in self.variant_steps(state) if self.project(step.target) == seen]
+            return [
+                step
+                for step in self.variant_steps(state)
+                if self.project_onto_base_state(step.target) == seen
+            ]
 
         return frozenset(visit.state for visit in ReachableStates(states, hidden_steps))
 
     def variant_steps(self, state: State) -> Sequence[Transition]:
         return self.mine.successors(state) if self.mine.within(state) else ()
 
-    def find_differences(
+    def check_inclusion_both_ways(
         self, seconds: float | None = None, *, worth: float = WORTH_NODES
     ) -> TwoWayInclusionResult:
         """Search for at most ``seconds``, and switch to native code after ``worth`` nodes."""
@@ -136,13 +145,17 @@ class TraceInclusion(ABC, Generic[S]):
             nonlocal gained, lost, identical
             node = cast("SubsetConstructionNode | None", state)
             mine, theirs, alike = (
-                self.initial_observations() if node is None else self.next_observations(node)
+                self.initial_states_by_observation()
+                if node is None
+                else self.successors_by_observation(node)
             )
             identical &= alike
             if gained.is_undecided and (new := [s for s in mine if s not in theirs]):
-                gained = InclusionResult(self.variant_behaviour([*run_to(node), new[0]]))
+                gained = InclusionResult(
+                    self.reconstruct_variant_behaviour([*run_to(node), new[0]])
+                )
             if lost.is_undecided and (gone := [s for s in theirs if s not in mine]):
-                lost = InclusionResult(self.base_behaviour([*run_to(node), gone[0]]))
+                lost = InclusionResult(self.reconstruct_base_behaviour([*run_to(node), gone[0]]))
             return [
                 Transition(
                     "", (), SubsetConstructionNode(seen, self.hidden_step_closure(seen, states))
@@ -156,7 +169,7 @@ class TraceInclusion(ABC, Generic[S]):
             return [cast("SubsetConstructionNode", step.target).seen for step in path.steps]
 
         # The search starts from None, which stands before the initial states.
-        nodes = ReachableStates([None], common_steps, aliases=self.symmetric_nodes)
+        nodes = ReachableStates([None], common_steps, aliases=self.symmetric_search_nodes)
         for visit in nodes:
             worth -= 1
             if worth < 0:
@@ -173,14 +186,14 @@ class TraceInclusion(ABC, Generic[S]):
             none if gained.is_undecided else gained, none if lost.is_undecided else lost, identical
         )
 
-    def initial_observations(self) -> _Next:
+    def initial_states_by_observation(self) -> _Next:
         mine: dict[State, list[State]] = {}
         for state in self.mine.initial():
-            mine.setdefault(self.project(state), []).append(state)
+            mine.setdefault(self.project_onto_base_state(state), []).append(state)
         theirs = dict.fromkeys(self.base.initial())
         return mine, theirs, mine.keys() == theirs.keys()
 
-    def next_observations(self, node: SubsetConstructionNode) -> _Next:
+    def successors_by_observation(self, node: SubsetConstructionNode) -> _Next:
         mine: dict[State, list[State]] = {}
         theirs: dict[State, None] = {}
         inside = [state for state in node.there if self.mine.within(state)]
@@ -189,7 +202,7 @@ class TraceInclusion(ABC, Generic[S]):
         own = []
         for state in inside:
             for step in self.mine.successors(state):
-                seen = self.project(step.target)
+                seen = self.project_onto_base_state(step.target)
                 mine.setdefault(seen, []).append(step.target)
                 if step.action in self.shared:
                     theirs[seen] = None
@@ -202,14 +215,14 @@ class TraceInclusion(ABC, Generic[S]):
         return mine, theirs, own == others
 
     # --------------------------------------------------------------------------------- runs
-    def base_behaviour(self, run: list[State]) -> Behaviour:
+    def reconstruct_base_behaviour(self, run: list[State]) -> Behaviour:
         steps = [
             next(s for s in self.base.successors(here) if s.target == there)
             for here, there in pairwise(run)
         ]
         return behaviour_from_path(self.base, Path(run[0], tuple(steps)))
 
-    def variant_behaviour(self, run: list[State]) -> Behaviour:
+    def reconstruct_variant_behaviour(self, run: list[State]) -> Behaviour:
         """Find a shortest behaviour of the second protocol with these observations."""
 
         def matching_steps(node: State) -> list[Transition]:
@@ -218,10 +231,14 @@ class TraceInclusion(ABC, Generic[S]):
                 step._replace(target=(step.target, at))
                 for step in self.variant_steps(state)
                 for at in (place, place + 1)
-                if self.project(step.target) == run[at]
+                if self.project_onto_base_state(step.target) == run[at]
             ]
 
-        first = [(state, 0) for state in self.mine.initial() if self.project(state) == run[0]]
+        first = [
+            (state, 0)
+            for state in self.mine.initial()
+            if self.project_onto_base_state(state) == run[0]
+        ]
         nodes = ReachableStates(first, matching_steps)
         for visit in nodes:
             path = nodes.path_to(visit) if cast("Any", visit.state)[1] == len(run) - 1 else None

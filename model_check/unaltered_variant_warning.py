@@ -14,14 +14,14 @@ from ..spec.lang.model import Model
 from ..spec.lang.protocol import Protocol, fields_of, methods_of
 from ..spec.lang.source import span_of
 from .answers.phrases import count
-from .compare import ProtocolPair, base_protocol_of, with_protocol
+from .compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
 from .explore.system import UnusedCodeWarning
 from .frontend.discover import SPEC
 
-__all__ = ["warn_of_unaltered_steps"]
+__all__ = ["warn_if_variant_equals_base"]
 
 
-def warn_of_unaltered_steps(
+def warn_if_variant_equals_base(
     models: Sequence[Model], target: str, seconds: float
 ) -> UnusedCodeWarning | None:
     """Compare a variant with its base in its ``models``, in turn, until they differ in a step.
@@ -41,10 +41,10 @@ def warn_of_unaltered_steps(
     complete = True
     for model in models:
         try:
-            pair = ProtocolPair(with_protocol(model, base), model)
+            pair = ProtocolComparison(same_instance_for_protocol(model, base), model)
             if _has_identical_actions(pair):
                 continue
-            found = pair.find_differences(max(0.0, until_s - time.monotonic()))
+            found = pair.check_inclusion_both_ways(max(0.0, until_s - time.monotonic()))
         except (SpecError, Unsupported, UsageError):  # the base does not run in this instance
             return None
         if found.gained.run is not None or found.lost.run is not None:
@@ -58,7 +58,9 @@ def warn_of_unaltered_steps(
     )
 
 
-def _own_methods(protocol: type[Protocol], base: type[Protocol]) -> dict[str, object]:
+def _methods_defined_by_variant(
+    protocol: type[Protocol], base: type[Protocol]
+) -> dict[str, object]:
     """Return the methods that the user has written for the protocol, and not for its base."""
     return {
         name: member
@@ -74,7 +76,7 @@ def _changed_actions_and_helpers(protocol: type[Protocol], base: type[Protocol])
     actions = methods_of(protocol, "action")
     return [
         name
-        for name, member in _own_methods(protocol, base).items()
+        for name, member in _methods_defined_by_variant(protocol, base).items()
         if name in actions or (hasattr(base, name) and not hasattr(member, "__kind__"))
         if inspect.isfunction(getattr(protocol, name))
     ]
@@ -85,11 +87,11 @@ def _adds_history_variables(protocol: type[Protocol], base: type[Protocol]) -> b
     actions = methods_of(protocol, "action")
     return fields_of(base).keys() != fields_of(protocol).keys() and any(
         hasattr(member, "__kind__") and name not in actions
-        for name, member in _own_methods(protocol, base).items()
+        for name, member in _methods_defined_by_variant(protocol, base).items()
     )
 
 
-def _has_identical_actions(pair: ProtocolPair) -> bool:
+def _has_identical_actions(pair: ProtocolComparison) -> bool:
     theirs, ours = pair.base.inlined_spec, pair.mine.inlined_spec
     parts = ("init", "actions", "functions")
     return all(getattr(theirs, part) == getattr(ours, part) for part in parts)

@@ -15,7 +15,11 @@ from markup import code, plural
 from spec_text import ROOT, Method, ProtocolText
 
 from ballotproof.model_check.frontend.discover import FoundProof, shipped_proofs
-from ballotproof.model_check.induction.lemma_graph import DEFINED, LemmaGraph, decode_graphs
+from ballotproof.model_check.induction.lemma_graph import (
+    DEFINED,
+    LemmaGraph,
+    decode_graphs_from_json,
+)
 from ballotproof.spec.lang import Holds, Violated
 
 SUPPORT = ROOT / "docs" / "reference" / "support.json"
@@ -64,7 +68,7 @@ def program(module: str, action: str) -> tuple[str, str]:
 # -------------------------------------------------------------------------------------- proof
 @cache
 def supports() -> dict[str, LemmaGraph]:
-    return {s.proof: s for s in decode_graphs(SUPPORT.read_bytes())}
+    return {s.proof: s for s in decode_graphs_from_json(SUPPORT.read_bytes())}
 
 
 @cache

@@ -44,7 +44,7 @@ from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
 from ..frontend.model_overrides import format_network, parse_network
-from ..text_files import read_text, refuse_large_trace, write_text
+from ..text_files import read_text, refuse_oversized_trace_files, write_text
 from .counterexample import Behaviour, Step, ViolatedProperty
 from .value_formatting import is_record, record_fields, render, sort_values
 
@@ -160,7 +160,7 @@ class _LazyStates(Collection[dict[str, Any]]):
 
 def read_document(path: Path) -> ItfDocument:
     """Read an ITF file. **Errors** UsageError if it cannot be read or is not ITF."""
-    refuse_large_trace([path])
+    refuse_oversized_trace_files([path])
     try:
         found = msgspec.json.decode(read_text(path), type=_DocumentWithUnparsedStates)
     except msgspec.DecodeError as error:

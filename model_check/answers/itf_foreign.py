@@ -33,7 +33,7 @@ from ...spec.lang.network import BagNetwork, FifoNetwork, Network
 from ...spec.lang.protocol import fields_of, persistence
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, elements
 from ..explore.system import Transition
-from ..system_loading import Engine, system_of
+from ..system_loading import Engine, build_transition_system
 from .counterexample import Behaviour, State, Step
 from .itf import NONE, ItfCodec, ItfDocument, decode_integer
 from .value_formatting import render
@@ -317,7 +317,7 @@ def _element_multiplicities(raw: Any) -> list[tuple[Any, Any]]:
 def _infer_actions(model: Model, states: Sequence[State], loop: int | None) -> Behaviour:
     """Build a behaviour from states, by finding an action for each consecutive pair."""
     execution = Execution(model)
-    system = system_of(model, Engine.PYTHON)
+    system = build_transition_system(model, Engine.PYTHON)
     fields = len(execution.fields)
     steps: list[Step] = []
     place = [0]  # of each state, how many steps lead there

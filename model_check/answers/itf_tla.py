@@ -12,7 +12,7 @@ from typing import Any
 from ...spec.lang.errors import UsageError
 from ..tla.evaluate.values import Function, Value, function, sort_values
 from ..tla.notation import force_if_lazy
-from ..tla_model import FoundModule
+from ..tla_model import DiscoveredTlaModel
 from .counterexample import Behaviour, ViolatedProperty
 
 __all__ = ["decode_value", "encode_behaviour", "encode_value", "format_trace"]
@@ -41,7 +41,7 @@ def encode_behaviour(behaviour: Behaviour, source: str) -> dict[str, Any]:
 
 
 def format_trace(
-    behaviour: Behaviour, found: FoundModule, claim: ViolatedProperty | None = None
+    behaviour: Behaviour, found: DiscoveredTlaModel, claim: ViolatedProperty | None = None
 ) -> str:
     """Return the text of an ITF file, with all that ``ballotproof replay`` needs to know."""
     document, model = encode_behaviour(behaviour, found.source), found.model

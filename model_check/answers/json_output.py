@@ -16,7 +16,7 @@ import msgspec
 
 from ...spec.lang.errors import BallotproofError, InternalError, SpecError
 from ..explore.fingerprint import Fingerprint
-from ..tla_model import FoundModule
+from ..tla_model import DiscoveredTlaModel
 from .counterexample import Counterexample
 from .expectation import Outcome, format_expectation
 from .instance_bounds import InstanceBounds
@@ -261,21 +261,25 @@ def fingerprint_to_json(fingerprint: Fingerprint | None) -> FingerprintJson | No
 
 
 def unchecked_model_error_to_json(
-    found: FoundModel | FoundModule, error: BaseException, code: ExitCode
+    found: FoundModel | DiscoveredTlaModel, error: BaseException, code: ExitCode
 ) -> ModelResultJson:
     """Return the entry of a model that could not be checked."""
     return ModelResultJson(
         module=found.module,
         model=found.model.name,
         slug=found.slug,
-        protocol=found.slug if isinstance(found, FoundModule) else found.model.protocol.__name__,
+        protocol=found.slug
+        if isinstance(found, DiscoveredTlaModel)
+        else found.model.protocol.__name__,
         verdict="error",
         exit_code=int(code),
         error=error_to_json(error),
     )
 
 
-def model_result_to_json(found: FoundModel | FoundModule, outcome: Outcome) -> ModelResultJson:
+def model_result_to_json(
+    found: FoundModel | DiscoveredTlaModel, outcome: Outcome
+) -> ModelResultJson:
     """Return the entry of a model that was checked."""
     verdict = outcome.verdict
     evidence = verdict.evidence
@@ -372,10 +376,10 @@ def first_counterexample_as_itf(found: FoundModel, verdict: Verdict) -> ItfDocum
 
 
 def first_counterexample_as_itf_text(
-    found: FoundModel | FoundModule, verdict: Verdict
+    found: FoundModel | DiscoveredTlaModel, verdict: Verdict
 ) -> str | None:
     """Return the first counterexample that has a behaviour as the text of an ITF file."""
-    if not isinstance(found, FoundModule):
+    if not isinstance(found, DiscoveredTlaModel):
         document = first_counterexample_as_itf(found, verdict)
         return None if document is None else document.text()
     from .itf_tla import format_trace  # noqa: PLC0415  # only for TLA+
@@ -387,9 +391,9 @@ def first_counterexample_as_itf_text(
 
 
 def _violation_to_itf_json(
-    broken: Counterexample, found: FoundModel | FoundModule, evidence: Evidence
+    broken: Counterexample, found: FoundModel | DiscoveredTlaModel, evidence: Evidence
 ) -> msgspec.Raw | None:
-    if not isinstance(found, FoundModule):
+    if not isinstance(found, DiscoveredTlaModel):
         document = _violation_to_itf(broken, found, evidence)
         return None if document is None else msgspec.Raw(document.encode())
     from .itf_tla import encode_behaviour  # noqa: PLC0415  # only for TLA+

@@ -21,7 +21,7 @@ from ..explore.predicate_liveness import lasso_violates
 from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ..explore.search import Path
 from ..explore.system import Transition
-from ..system_loading import Engine, system_of
+from ..system_loading import Engine, build_transition_system
 from .ansi_colours import PLAIN, Colouriser
 from .counterexample import Behaviour, State, Step
 from .state_diff import differences
@@ -97,7 +97,7 @@ class _Replayer:
     def __init__(self, model: Model) -> None:
         self.model = model
         self.execution = Execution(model)
-        self.system = system_of(model, Engine.PYTHON)
+        self.system = build_transition_system(model, Engine.PYTHON)
         self.claims = PropertyChecker(self.system, model.properties, deadlock=model.deadlock)
         self.targets = lru_cache(REMEMBERED)(self._successors_by_action)
         self.of_state = lru_cache(REMEMBERED)(self.claims.check_state)

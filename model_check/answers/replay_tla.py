@@ -14,7 +14,7 @@ from ...spec.lang.errors import SpecError, UsageError
 from ..explore.ltl_tableau import Always, Atom, Conjunction, Disjunction, Eventually, Ltl
 from ..explore.property_checks import PropertyKind, ViolatedProperty
 from ..explore.system import State, Transition
-from ..system_loading import load_with_properties
+from ..system_loading import load_system_and_properties
 from ..tla.evaluate.values import ModelValue, Value, values_equal
 from ..tla.system import TlaState, TlaSystem, as_tla_state
 from ..tla_model import TlaModel
@@ -37,7 +37,7 @@ def replay_tla_trace(model: TlaModel, document: ItfDocument) -> Replay:
 
 class _TraceReplayer:
     def __init__(self, model: TlaModel) -> None:
-        system, self.claims = load_with_properties(model)
+        system, self.claims = load_system_and_properties(model)
         assert isinstance(system, TlaSystem)
         self.system = system
         self.path: list[TlaState] = []

@@ -12,7 +12,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.source import class_ast
 from ..frontend.discover import SPEC, FoundModel
 from ..text_files import write_text
-from ..tla_model import AnyModel, FoundModule, TlaModel
+from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from .ansi_colours import PLAIN
 from .counterexample import Behaviour, Counterexample
 from .counterexample_drawing import render_fragment, render_page, render_svg
@@ -134,10 +134,10 @@ class Result:
         protocol = self.model.protocol if isinstance(self.model, Model) else None
         return build_trace_data(headline(self.verdict), found.behaviour, protocol, found.claim)
 
-    def _model_with_origin(self) -> FoundModel | FoundModule:
+    def _model_with_origin(self) -> FoundModel | DiscoveredTlaModel:
         """Pair the model with the file or module that defines it."""
         if isinstance(self.model, TlaModel):
-            return FoundModule(str(self.model.path), self.model)
+            return DiscoveredTlaModel(str(self.model.path), self.model)
         protocol = self.model.protocol
         module = protocol.__module__
         if module.startswith(f"{SPEC}."):

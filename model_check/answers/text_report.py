@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
-from ..tla_model import FoundModule
+from ..tla_model import DiscoveredTlaModel
 from .ansi_colours import Colouriser
 from .expectation import Outcome, format_expectation
 from .phrases import count
@@ -61,14 +61,14 @@ class ModelResult:
 
     def __init__(
         self,
-        found: FoundModel | FoundModule,
+        found: FoundModel | DiscoveredTlaModel,
         outcome: Outcome | None,
         error: BallotproofError | None = None,
     ) -> None:
         self.found = found
         self.outcome = outcome
         self.error = error
-        self.same_as: FoundModel | FoundModule | None = (
+        self.same_as: FoundModel | DiscoveredTlaModel | None = (
             None  # the model whose search was reused for this one
         )
 
@@ -173,7 +173,7 @@ def format_result_paragraph(
     """
     outcome = result.outcome
     found = result.found
-    if isinstance(found, FoundModule):
+    if isinstance(found, DiscoveredTlaModel):
         title, marks = found.model.name, None  # a diagram needs the sorts of a protocol
     else:
         title = f"{found.module}: {found.model.name} ({found.model.protocol.__name__})"

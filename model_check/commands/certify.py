@@ -92,7 +92,7 @@ class Certifier:
                     name, "the proof that it inherits from is not certified"
                 )
                 return
-            parent = self.directory.reference_to(earlier)
+            parent = self.directory.proof_name_and_hash(earlier)
         try:
             made = produce_certificate(
                 name, p.conditions, p.results, p.scope, settings, report, parent=parent
@@ -102,7 +102,7 @@ class Certifier:
             return
         # The statement has its own formulas, so they are compared with plain Python as well.
         validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
-        self.directory.add_certificate(name, made)
+        self.directory.write_and_check_certificate(name, made)
         lacking = f"no refutation was found for {count(len(made.missing), 'proof obligation')}"
         self.answers[name] = CertificateJson(
             directory=str(self.directory.path),

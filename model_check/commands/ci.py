@@ -27,7 +27,7 @@ from ..answers.ci_reports import (
     format_markdown,
 )
 from ..answers.verdict import ExitCode, worst_exit_code
-from ..cache_keys import CacheKeys, is_cacheable, verdict_cache
+from ..cache_keys import VerdictCacheKeys, is_cacheable, open_verdict_cache
 from ..explore.resources import count_processors
 from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.file_listing import (
@@ -82,7 +82,7 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     for file in files:
         # No report of an earlier run outlives one that is cut off.
         write_text(Path(file), "", folders=True)
-    kept = verdict_cache(enabled=options.cache)
+    kept = open_verdict_cache(enabled=options.cache)
     questions, entries = collect_jobs(options)
     if not questions and not entries:
         raise UsageError("nothing was checked, since every model and proof is slow; add --all")
@@ -151,7 +151,7 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
     per unchecked protocol. **Errors** UsageError."""
     questions: list[Job] = []
     mistakes: list[ReportEntry] = []
-    keys, slow = CacheKeys(), 0
+    keys, slow = VerdictCacheKeys(), 0
     files = list(find_specifications(options.targets))
     for file in files:
         at = SourceLocation(Path(shown_path(str(file))).as_posix())

@@ -29,16 +29,22 @@ from ..answers.variant_comparison import (
     verdict_to_protocol_result,
 )
 from ..answers.verdict import ExitCode, exit_code_of_verdict
-from ..cache_keys import CacheKeys, verdict_cache
+from ..cache_keys import VerdictCacheKeys, open_verdict_cache
 from ..check import RuntimeErrorReport, check, property_names
-from ..compare import ProtocolPair, base_protocol_of, with_protocol
+from ..compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
 from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
-from ..prove import validate_encodings
-from ..tla_model import AnyModel, FoundModule, TlaModel, is_tla, run_with_large_stack_if_tla
+from ..prove import cross_check_encodings_with_python
+from ..tla_model import (
+    AnyModel,
+    DiscoveredTlaModel,
+    TlaModel,
+    is_tla_target,
+    run_with_large_stack_if_tla,
+)
 from ..trace_inclusion import InclusionResult
 from .common import echo_lines, error_message_and_exit_code, print_warnings
 from .options import Options
@@ -62,9 +68,9 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     """Compare in every instance of the variant, and try the base's proof for ``proof_s``
     seconds."""
     paint = PLAIN if options.json else colouriser_for(sys.stdout)
-    if options.config is not None and not any(map(is_tla, options.targets)):
+    if options.config is not None and not any(map(is_tla_target, options.targets)):
         raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
-    if all(map(is_tla, options.targets)):
+    if all(map(is_tla_target, options.targets)):
         whole, tasks = plan_module_comparison(options, paint)
         if proof_s is not None:
             whole.proof = ProofReuseResult(reason="a TLA+ module has no proof to reuse")
@@ -94,14 +100,14 @@ def plan_protocol_comparison(
     *first, last = options.targets
     found = (
         [import_tla_for_comparison(last, options)]
-        if is_tla(last)
+        if is_tla_target(last)
         else variant_instances(last, options)
     )
     for target in (last, *first) if first else ():
         import_file_of_target(target)
     mine = found[0].model.protocol
     print_warnings(warn_of_cross_step_aliases(found[0].model))
-    if first and is_tla(first[0]):
+    if first and is_tla_target(first[0]):
         base = import_tla_for_comparison(first[0], options).model.protocol
     else:
         base = (
@@ -113,7 +119,9 @@ def plan_protocol_comparison(
         for one in reversed(found)
     ]
     if proof_s is not None:
-        reuse = partial(check_proof_on_variant, base, found[0].model, proof_s, validate_encodings)
+        reuse = partial(
+            check_proof_on_variant, base, found[0].model, proof_s, cross_check_encodings_with_python
+        )
         tasks.insert(0, partial(reuse, cache=options.cache))
     return Comparison(base=base.__name__, mine=mine.__name__), tasks
 
@@ -136,9 +144,9 @@ def import_tla_for_comparison(target: str, options: Options) -> FoundModel:
     return found
 
 
-def select_tla_module(target: str, options: Options) -> FoundModule:
+def select_tla_module(target: str, options: Options) -> DiscoveredTlaModel:
     reject_options_invalid_for_tla(options, 1, 0)
-    return apply_options(FoundModule(target, TlaModel(Path(target))), options)
+    return apply_options(DiscoveredTlaModel(target, TlaModel(Path(target))), options)
 
 
 def plan_module_comparison(options: Options, paint: Colouriser) -> tuple[Comparison, list[Task]]:
@@ -158,10 +166,10 @@ def plan_module_comparison(options: Options, paint: Colouriser) -> tuple[Compari
 def compare_modules(
     base: TlaModel, mine: TlaModel, options: Options, paint: Colouriser
 ) -> InstanceComparison:
-    from ..compare_tla import ModulePair  # noqa: PLC0415  # loads the parser
+    from ..compare_tla import TlaModuleComparison  # noqa: PLC0415  # loads the parser
 
-    pair = ModulePair(base, mine)
-    found = pair.find_differences(options.time_s)
+    pair = TlaModuleComparison(base, mine)
+    found = pair.check_inclusion_both_ways(options.time_s)
     there_names, here_names = pair.property_names()
     there = check_every_property(base, there_names, options)
     return InstanceComparison(
@@ -223,9 +231,12 @@ def base_protocol_of_variant(mine: type[Protocol], target: str) -> type[Protocol
 def compare_protocols_in_instance(
     base: type[Protocol], model: Model, options: Options, paint: Colouriser
 ) -> InstanceComparison:
-    ours, theirs = with_protocol(model, model.protocol), with_protocol(model, base)
-    pair = ProtocolPair(theirs, ours)
-    found = pair.find_differences(options.time_s)
+    ours, theirs = (
+        same_instance_for_protocol(model, model.protocol),
+        same_instance_for_protocol(model, base),
+    )
+    pair = ProtocolComparison(theirs, ours)
+    found = pair.check_inclusion_both_ways(options.time_s)
     orbits = pair.symmetric or bool(model.symmetry)
     orbits &= not liveness_property_names(ours) and not liveness_property_names(theirs)
     there = here = check_with_cache(replace(theirs, symmetry=orbits), options)
@@ -267,7 +278,10 @@ def decorator_kind(protocol: type[Protocol], name: str) -> str | None:
 
 def check_with_cache(model: Model, options: Options, most: int | None = None) -> ProtocolResult:
     """Check every property. The result is cached, since the base rarely changes between runs."""
-    kept, name = verdict_cache(enabled=options.cache), CacheKeys().key_for(model, "compare")
+    kept, name = (
+        open_verdict_cache(enabled=options.cache),
+        VerdictCacheKeys().key_for(model, "compare"),
+    )
     if (known := kept.get(name)) is not None:
         return msgspec.json.decode(known, type=ProtocolResult)
     made = check_every_property(model, property_names(model), options, most)

@@ -22,7 +22,11 @@ from ..frontend.model_overrides import Overrides, apply_overrides
 from ..frontend.unchecked_code_warnings import warn_of_method_errors, warn_of_unchecked_methods
 from ..observed.logs.etcd import is_etcd_trace, read_etcd_trace
 from ..observed.logs.read import LogHeader, read_logs
-from ..observed.logs.trace_validation import TraceRejected, check_unlogged_actions, validate_trace
+from ..observed.logs.trace_validation import (
+    TraceRejected,
+    validate_trace,
+    validate_unlogged_action_names,
+)
 from .common import print_warnings
 
 __all__ = ["model_for_log", "run_conform"]
@@ -41,7 +45,7 @@ def run_conform(
     head, lines = logs.head, logs.lines
     try:
         model = model_for_log(head, spec)
-        check_unlogged_actions(model, head.unseen)
+        validate_unlogged_action_names(model, head.unseen)
     except UsageError as error:
         said = str(error).removeprefix("--size ").removeprefix("--const ")
         raise UsageError(f"{head.place}: {said}") from None

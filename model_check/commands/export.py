@@ -12,13 +12,13 @@ from ...spec.lang.proof import Proof
 from ..answers.itf import behaviour_to_document
 from ..answers.json_output import first_counterexample_as_itf_text
 from ..answers.verdict import AssumptionFalse, ExitCode, exit_code_of_verdict, headline
-from ..check import SimulationSettings, check, sample
+from ..check import SimulationSettings, check, sample_random_behaviour
 from ..convert.dot import MOST_STATES, export_dot
 from ..convert.latex import export_latex
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel
 from ..frontend.read import read
-from ..tla_model import FoundModule, is_tla, run_with_large_stack_if_tla
+from ..tla_model import DiscoveredTlaModel, is_tla_target, run_with_large_stack_if_tla
 from .common import echo_lines
 from .options import Options
 from .run_models import apply_options, select_models
@@ -57,9 +57,9 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
     return ExitCode.HOLDS
 
 
-def _find_models(options: Options, to: str) -> Sequence[FoundModel | FoundModule]:
+def _find_models(options: Options, to: str) -> Sequence[FoundModel | DiscoveredTlaModel]:
     target = options.targets[0]
-    if not is_tla(target):
+    if not is_tla_target(target):
         if options.config is not None:
             raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
         return models_of_target(target)
@@ -71,12 +71,14 @@ def _find_models(options: Options, to: str) -> Sequence[FoundModel | FoundModule
     return select_models(options)[0]
 
 
-def _file_stem(found: FoundModel | FoundModule) -> str:
-    return found.model.name if isinstance(found, FoundModule) else found.model.protocol.__name__
+def _file_stem(found: FoundModel | DiscoveredTlaModel) -> str:
+    return (
+        found.model.name if isinstance(found, DiscoveredTlaModel) else found.model.protocol.__name__
+    )
 
 
 def render_export_files(
-    found: FoundModel | FoundModule, to: str, steps: int | None, options: Options
+    found: FoundModel | DiscoveredTlaModel, to: str, steps: int | None, options: Options
 ) -> Written:
     name = _file_stem(found)
     if to == "dot":
@@ -101,13 +103,13 @@ def render_export_files(
 def export_obligations(found: FoundModel, options: Options) -> Written:
     """Export the obligations of the protocol's proof, or else those of its own invariants."""
     from ..convert.smt2 import export_smt2  # noqa: PLC0415  # brings the solver
-    from ..induction.proof_reuse import find_proof  # noqa: PLC0415  # likewise
+    from ..induction.proof_reuse import find_existing_proof  # noqa: PLC0415  # likewise
 
     if options.sizes or options.quorums or options.constants:
         raise UsageError("--to smt2 speaks of every size; leave out --size, --quorum and --const")
     model, protocol = found.model, found.model.protocol
     own = Proof(name="own", protocol=protocol, of=protocol, restarts=bool(model.restarts))
-    proof = find_proof(protocol) or own
+    proof = find_existing_proof(protocol) or own
     if options.network:
         proof = replace(proof, network=model.network)
     if options.restarts is not None:
@@ -117,7 +119,7 @@ def export_obligations(found: FoundModel, options: Options) -> Written:
 
 
 def export_counterexample_or_sample(
-    found: FoundModel | FoundModule, steps: int | None, most: int
+    found: FoundModel | DiscoveredTlaModel, steps: int | None, most: int
 ) -> Written:
     """Export a shortest counterexample, or else a reproducible sample behaviour."""
     model = found.model
@@ -128,10 +130,10 @@ def export_counterexample_or_sample(
     if (text := first_counterexample_as_itf_text(found, verdict)) is not None:
         return {file: text}, [said]
     walks = SimulationSettings(seed=0, steps=30 if steps is None else steps)
-    run = None if isinstance(verdict, AssumptionFalse) else sample(model, walks)
+    run = None if isinstance(verdict, AssumptionFalse) else sample_random_behaviour(model, walks)
     if run is None:
         raise UsageError(f"{model.name} has no behaviour: {said}")
-    if isinstance(found, FoundModule):
+    if isinstance(found, DiscoveredTlaModel):
         text = itf_text(run, found)
     else:
         text = behaviour_to_document(found.model, run, found.source, seed=0).text()

@@ -20,12 +20,12 @@ from ..answers.ansi_colours import Colouriser
 from ..answers.phrases import count
 from ..answers.progress import Progress
 from ..frontend.discover import FoundProof, NoProofsError, find_models
-from ..induction.bounded_json import encode_trace
-from ..induction.inference.starting_proof import StartingProof, starting_proof
+from ..induction.bounded_json import encode_itf_trace
+from ..induction.inference.starting_proof import StartingProof, build_starting_proof
 from ..induction.prover import ProverSettings
-from ..infer import QUERY_RESOURCES, InferenceResult, prove_automatically
+from ..infer import QUERY_RESOURCES, InferenceResult, infer_lemmas_and_prove
 from ..prove import ProofResult
-from ..tla_model import is_tla
+from ..tla_model import is_tla_target
 from .options import ProveOptions
 from .proof_runs import Lookup
 
@@ -50,11 +50,11 @@ class InferenceInputFinder:
         except UsageError as error:
             if isinstance(error, NoProofsError):
                 return self._make_proofs_for_protocols(target)
-            if self._auto and not is_tla(target):
+            if self._auto and not is_tla_target(target):
                 with suppress(UsageError):
                     return self._make_proofs_for_protocols(target)
             raise
-        if self._auto or (is_tla(target) and not self._selected):
+        if self._auto or (is_tla_target(target) and not self._selected):
             self._starts |= {id(f.proof): StartingProof.from_user_proof(f.proof) for f in found}
         return found
 
@@ -66,7 +66,7 @@ class InferenceInputFinder:
             models.setdefault((f.module, f.model.protocol), []).extend([f.model] * is_instance)
         made = []
         for (module, protocol), own in models.items():
-            start = starting_proof(protocol, own)
+            start = build_starting_proof(protocol, own)
             self._starts[id(start.proof)] = start
             is_shared = sum(other == module for other, _ in models) > 1
             made.append(
@@ -118,7 +118,7 @@ class InferenceRunner:
         if (start := self._starts.starting_proof_for(one)) is None:
             return None
         spent_s = time.monotonic() - self._start_s
-        made = self.results[one.identity] = prove_automatically(
+        made = self.results[one.identity] = infer_lemmas_and_prove(
             replace(start, may_drop_lemmas=True),
             replace(settings, resources=options.resources or QUERY_RESOURCES),
             seconds=None if options.time_s is None else options.time_s - spent_s,
@@ -233,7 +233,7 @@ def _inference_to_json(one: FoundProof, made: InferenceResult) -> InferenceJson:
     source, obstacle, cti = made.source, made.obstacle, None
     if obstacle is not None:
         said = f"a counterexample to induction for {obstacle.claim}"
-        cti = encode_trace(one.source, obstacle.model, obstacle.behaviour, description=said)
+        cti = encode_itf_trace(one.source, obstacle.model, obstacle.behaviour, description=said)
     return InferenceJson(
         lemmas=[
             InferredLemmaJson(

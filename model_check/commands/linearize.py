@@ -40,7 +40,9 @@ def run_linearize(
     if initial is not None and model != "linearizable":
         raise UsageError("--initial is only for linearizability; leave it out, or --model")
     found = read_history_file(Path(file), None if of is None else OBJECTS[of])
-    shared = OBJECTS[of] if of else found.detect_object(Path(file), has_initial=initial is not None)
+    shared = (
+        OBJECTS[of] if of else found.detect_object_type(Path(file), has_initial=initial is not None)
+    )
     if initial is not None:
         try:
             shared = with_initial_value(shared, to_hashable_value(msgspec.json.decode(initial)))

@@ -13,7 +13,7 @@ from ..answers.ansi_colours import colouriser_for
 from ..answers.expectation import format_expectation
 from ..answers.instance_bounds import instance_bounds_of
 from ..answers.verdict import ExitCode
-from ..check import Order
+from ..check import SearchOrder
 from ..frontend.discover import SPEC, FoundModel, find_models, shipped_models
 from ..system_loading import Engine
 from .common import echo_lines
@@ -80,7 +80,7 @@ def run_show(options: Options) -> int:
         from ..languages.python_search import uses_symmetry  # noqa: PLC0415  # only for this form
         from ..native.standalone_program import render_standalone_program  # noqa: PLC0415  # brings the compiler
 
-        symmetric = uses_symmetry(made.model, Engine.NATIVE, Order.BREADTH_FIRST)
+        symmetric = uses_symmetry(made.model, Engine.NATIVE, SearchOrder.BREADTH_FIRST)
         bounds = str(instance_bounds_of(made.model, made.model.universe()))
         text = render_standalone_program(
             f"{made.identity}: {bounds}", spec, made.model, symmetric=symmetric

@@ -16,8 +16,8 @@ from ..frontend.unchecked_code_warnings import (
     warn_of_overwritten_model_list,
     warn_of_unchecked_methods,
 )
-from ..induction.proof_reuse import reorder_bases_lemmas_first
-from ..tla_model import FoundModule, TlaModel, is_tla
+from ..induction.proof_reuse import put_lemma_base_class_first
+from ..tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
 from .common import print_error
 from .options import Options, ProveOptions
 from .targets import resolve_targets
@@ -53,13 +53,13 @@ def make_target_to_proofs_resolver(
     **Errors** UsageError for options of TLA+ with another target.
     """
     if options.config or options.constants:
-        if len(options.targets) != 1 or not is_tla(options.targets[0]):
+        if len(options.targets) != 1 or not is_tla_target(options.targets[0]):
             raise UsageError("--config and --const are for one TLA+ module; name Foo.tla")
 
     def lookup(target: str) -> list[FoundProof]:
-        if not is_tla(target):
+        if not is_tla_target(target):
             return [
-                replace(f, proof=reorder_bases_lemmas_first(f.proof)) for f in find_proofs(target)
+                replace(f, proof=put_lemma_base_class_first(f.proof)) for f in find_proofs(target)
             ]
         from .tla_import import import_module_as_inductive_proof  # noqa: PLC0415  # loads the parser
 
@@ -67,7 +67,7 @@ def make_target_to_proofs_resolver(
         model = TlaModel(Path(target), configuration, options.constants)
         return [
             import_module_as_inductive_proof(
-                FoundModule(target, model), for_every_size=for_every_size
+                DiscoveredTlaModel(target, model), for_every_size=for_every_size
             )
         ]
 

@@ -21,10 +21,10 @@ from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import count_processors
 from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import FoundProof, slug_of
-from ..induction.bounded_json import FailedProofJson, encode_trace, failure_to_json
+from ..induction.bounded_json import ProofErrorJson, encode_itf_trace, proof_error_to_json
 from ..induction.cores import NOT_INDUCTIVE
 from ..induction.file_names import unique_file_names
-from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_file
+from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_by_file_suffix
 from ..induction.lemma_minimisation import MinimalProof
 from ..induction.proof_obligations import RefinementPremise
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
@@ -118,7 +118,7 @@ def run_prove(options: ProveOptions) -> int:
             ]
         versions = {"z3": z3_version(), "cvc5": cvc5_version() or "not installed"}
         errors = [
-            failure_to_json(a.found, a.error, a.code) for a in attempts if a.error is not None
+            proof_error_to_json(a.found, a.error, a.code) for a in attempts if a.error is not None
         ]
         made = ProveRunJson(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
         echo_json(made)
@@ -217,7 +217,9 @@ def lemma_graph(one: FoundProof, p: ProofResult) -> LemmaGraph:
 def write_lemma_graphs(file: Path, graphs: Sequence[LemmaGraph]) -> None:
     """Write the dependency graphs. **Errors** UsageError if the file cannot be written."""
     try:
-        file.write_text("\n".join([*render_file(graphs, file.suffix), ""]), encoding="utf-8")
+        file.write_text(
+            "\n".join([*render_by_file_suffix(graphs, file.suffix), ""]), encoding="utf-8"
+        )
     except OSError as error:
         raise UsageError(f"{file} cannot be written: {error.strerror}") from error
 
@@ -285,9 +287,9 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
             what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
         case _ if p.partial and not p.results:
             what = paint("open", "open: no inductive invariant was found")
-        case _ if p.lost_in_import and not (p.unproved or p.partial):
+        case _ if p.properties_dropped_by_tla_import and not (p.unproved or p.partial):
             rest = "" if p.scope is None else f"; the rest is proved for {p.scope}"
-            lost = ", ".join(p.lost_in_import)
+            lost = ", ".join(p.properties_dropped_by_tla_import)
             what = paint("open", f"in part: the import leaves out {lost}{rest}")
         case _ if not p.unproved:
             what = paint("open", "in part: the selected proof obligations are proved")
@@ -349,7 +351,7 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     if p.conditions.proof.restarts:
         yield "  nodes restart any number of times"
     if p.scope is not None:
-        yield from (paint("open", f"  {line}") for line in p.scope.widening_advice())
+        yield from (paint("open", f"  {line}") for line in p.scope.advice_for_widening_scope())
 
 
 MARKS = {
@@ -572,7 +574,8 @@ def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colourise
     if good == len(attempts):
         scopes = [a.made.scope for a in attempts if a.made is not None]
         whole = not any(
-            s and (s.limits or s.absences or s.network or s.is_restricted) for s in scopes
+            s and (s.limits or s.absences or s.network or s.covers_only_some_instances)
+            for s in scopes
         )
         how = "for every size" if whole else "within the scope that each states"
         closing = paint("good", f"all {len(attempts)} proofs hold {how}")
@@ -656,7 +659,7 @@ class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
 
     exit_code: int
     proofs: list[ProofJson]
-    errors: list[FailedProofJson]
+    errors: list[ProofErrorJson]
     versions: Mapping[str, str]
 
 
@@ -682,7 +685,7 @@ def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
         broken=[] if broken is None else list(broken.claims),
         broken_trace=None
         if broken is None
-        else encode_trace(one.source, broken.model, broken.behaviour, description=said),
+        else encode_itf_trace(one.source, broken.model, broken.behaviour, description=said),
         fragment=None if p.fragment is None else p.fragment.describe(),
         unused=list(p.unused_lemmas),
         covers="" if p.scope is None else str(p.scope),

@@ -23,18 +23,18 @@ from ..frontend.discover import FoundProof
 from ..induction.bounded_json import (
     BoundedOutputJson,
     BoundedProofJson,
-    FailedProofJson,
     InstanceResultJson,
-    failure_to_json,
+    ProofErrorJson,
     instance_result_to_json,
+    proof_error_to_json,
 )
 from ..induction.check_on_instance import (
-    InstanceOutcome,
     InstanceProofResult,
+    InstanceProofVerdict,
     ReachabilityLimits,
     check_proof_on_instance,
 )
-from ..induction.cti_reachability import InstanceExploration
+from ..induction.cti_reachability import InstanceSearchSummary
 from ..induction.proof_obligations import VerificationConditions, generate_obligations
 from ..induction.worker_pool import run_in_parallel
 from ..system_loading import Engine
@@ -49,14 +49,14 @@ STATES_BEYOND_LIMITS = 1_000
 """After an inductive result, this many reachable states are searched without the limits."""
 
 CODES = {
-    InstanceOutcome.INDUCTIVE: ExitCode.HOLDS,
-    InstanceOutcome.IN_PART: ExitCode.INCONCLUSIVE,
-    InstanceOutcome.NOT_INDUCTIVE: ExitCode.INCONCLUSIVE,
-    InstanceOutcome.UNKNOWN: ExitCode.INCONCLUSIVE,
-    InstanceOutcome.FALSE_LAW: ExitCode.ASSUMPTION,
-    InstanceOutcome.VACUOUS: ExitCode.VACUOUS,
-    InstanceOutcome.REFUTED: ExitCode.SAFETY,
-    InstanceOutcome.MISTAKEN: ExitCode.SPEC,
+    InstanceProofVerdict.INDUCTIVE: ExitCode.HOLDS,
+    InstanceProofVerdict.IN_PART: ExitCode.INCONCLUSIVE,
+    InstanceProofVerdict.NOT_INDUCTIVE: ExitCode.INCONCLUSIVE,
+    InstanceProofVerdict.UNKNOWN: ExitCode.INCONCLUSIVE,
+    InstanceProofVerdict.FALSE_LAW: ExitCode.ASSUMPTION,
+    InstanceProofVerdict.VACUOUS: ExitCode.VACUOUS,
+    InstanceProofVerdict.REFUTED: ExitCode.SAFETY,
+    InstanceProofVerdict.MISTAKEN: ExitCode.SPEC,
 }
 
 
@@ -67,19 +67,19 @@ class _InstanceResult:
     proof: str
     code: ExitCode
     text: str
-    answer: InstanceResultJson | FailedProofJson
+    answer: InstanceResultJson | ProofErrorJson
 
 
 def run_bounded_induction_check(options: Options) -> int:
     """``ballotproof prove --bounded``."""
     proofs: list[tuple[FoundProof, VerificationConditions]] = []
-    errors: list[FailedProofJson] = []
+    errors: list[ProofErrorJson] = []
     lookup = make_target_to_proofs_resolver(options, for_every_size=False)
     for found in find_target_proofs(options.targets, slow=options.every_model, lookup=lookup):
         try:
             proofs.append((found, _build_obligations(found, options)))
         except (SpecError, Unsupported) as error:
-            errors.append(failure_to_json(found, error, print_error(error)))
+            errors.append(proof_error_to_json(found, error, print_error(error)))
     tasks = [
         partial(_check_instance, found, conditions, model, options)
         for found, conditions in proofs
@@ -88,10 +88,10 @@ def run_bounded_induction_check(options: Options) -> int:
     looked: list[_InstanceResult] = []
     for one in run_in_parallel(tasks, options.jobs):
         looked.append(one)
-        if isinstance(one.answer, FailedProofJson):
+        if isinstance(one.answer, ProofErrorJson):
             errors.append(one.answer)
         if not options.json:
-            click.echo(one.text, err=isinstance(one.answer, FailedProofJson))
+            click.echo(one.text, err=isinstance(one.answer, ProofErrorJson))
     code = worst_exit_code(
         [*(ExitCode(e.exit_code) for e in errors), *(one.code for one in looked)]
     )
@@ -160,12 +160,12 @@ def _check_instance(
             effort=_reachability_limits(options),
             validate=validate_finite_instance,
         )
-        if made.outcome is InstanceOutcome.INDUCTIVE:
+        if made.outcome is InstanceProofVerdict.INDUCTIVE:
             _search_reachable_violations(conditions, made)
     except (SpecError, Unsupported) as error:
         said, code = error_message_and_exit_code(error)
         return _InstanceResult(
-            found.identity, code, said, failure_to_json(found, error, code, model)
+            found.identity, code, said, proof_error_to_json(found, error, code, model)
         )
     code = CODES[made.outcome]
     seconds = time.process_time() - start_s
@@ -173,9 +173,7 @@ def _check_instance(
     paint = colouriser_for(sys.stdout)
     text = "\n".join([paint("action", head), *made.report_lines(paint), ""])
     if options.quiet:
-        text = (
-            f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.verdict_qualification}"
-        )
+        text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.verdict_caveat}"
     return _InstanceResult(
         found.identity, code, text, instance_result_to_json(found, made, code, seconds)
     )
@@ -197,11 +195,11 @@ def _search_reachable_violations(
             unbounded, engine=Engine.INTERPRET, limits=Limits(states=STATES_BEYOND_LIMITS)
         )
     except RuntimeErrorReport as mistake:
-        made.seen = InstanceExploration(0, 0, False, None, {}, mistake)
+        made.seen = InstanceSearchSummary(0, 0, False, None, {}, mistake)
         return
     if isinstance(verdict, Violated):
         found = verdict.violations[0].counterexample
-        made.seen = InstanceExploration(
+        made.seen = InstanceSearchSummary(
             verdict.evidence.states, max(found.steps - 1, 0), False, found, {}
         )
 

@@ -18,7 +18,7 @@ from ..answers.replay import Replay, replay
 from ..answers.verdict import ExitCode, exit_code_of_kind, worst_exit_code
 from ..explore.property_checks import PropertyKind
 from ..frontend.discover import FoundModel, find_models, find_protocol, own_or_inherited_models
-from ..tla_model import FoundModule, TlaModel, is_tla, run_with_large_stack_if_tla
+from ..tla_model import DiscoveredTlaModel, TlaModel, is_tla_target, run_with_large_stack_if_tla
 from .common import echo_lines
 from .options import Options
 from .run_models import print_sequence_chart
@@ -31,10 +31,10 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     document = read_document(Path(file))
     source = protocol or document.meta.module or document.meta.source
     module = source.partition("::")[0]
-    if not is_tla(module) and (options.config or options.constants):
+    if not is_tla_target(module) and (options.config or options.constants):
         raise UsageError("--config and --const are for TLA+ modules; name one with --protocol")
-    is_known = protocol is not None or "::" in source or is_tla(source)
-    if is_tla(module) and protocol is None:
+    is_known = protocol is not None or "::" in source or is_tla_target(source)
+    if is_tla_target(module) and protocol is None:
         module = str(_locate_file_named_in_trace(module, file))
         is_known = Path(module).is_file()
     if not is_known:
@@ -44,15 +44,15 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
         )
     model, behaviour = None, None
     try:
-        if is_tla(source):
+        if is_tla_target(source):
             taken = _replay_tla_trace(
                 document, _tla_model_from_trace(document, module, file, options)
             )
-        elif is_tla(module):  # written by `bound`, in the terms of the imported protocol
+        elif is_tla_target(module):  # written by `bound`, in the terms of the imported protocol
             from .tla_import import import_model  # noqa: PLC0415  # loads the parser
 
             settings = _tla_model_from_trace(ItfDocument(vars=[], states=[]), module, file, options)
-            imported = import_model(FoundModule(module, settings)).model.protocol
+            imported = import_model(DiscoveredTlaModel(module, settings)).model.protocol
             model, behaviour, taken = _replay_itf_against_protocol(document, imported)
         else:
             model, behaviour, taken = _replay_itf_against_protocol(

@@ -20,7 +20,7 @@ from ..answers.text_report import format_full_report
 from ..answers.verdict import ExitCode, headline, holds_vacuously
 from ..frontend.discover import FoundModel, FoundProof
 from ..frontend.specification_files import has_configuration
-from ..tla_model import FoundModule, TlaModel
+from ..tla_model import DiscoveredTlaModel, TlaModel
 from .common import error_message_and_exit_code
 from .options import Options, ProveOptions
 from .run_models import prepare_check
@@ -101,7 +101,7 @@ def _check_tla_module(name: str, file: Path, at: SourceLocation, options: Option
     if not has_configuration(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
     result = prepare_check(replace(options, quiet=True)).check_model(
-        FoundModule(str(file), TlaModel(file))
+        DiscoveredTlaModel(str(file), TlaModel(file))
     )
     if result.outcome is None:
         assert result.error is not None

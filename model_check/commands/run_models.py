@@ -36,17 +36,17 @@ from ..answers.text_report import (
 )
 from ..answers.verdict import ExitCode, Verdict, worst_exit_code
 from ..check import (
-    Order,
+    SearchOrder,
     SimulationSettings,
     check,
-    sample,
+    sample_random_behaviour,
     simulate,
     software_versions,
-    with_options,
+    with_check_options,
 )
 from ..explore.resources import Resources
 from ..system_loading import Engine
-from ..tla_model import AnyModel, FoundModule, TlaModel, is_tla
+from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, is_tla_target
 from .common import (
     echo_lines,
     error_message_and_exit_code,
@@ -133,7 +133,7 @@ def select_python_models(
 
 def select_models(
     options: Options, *, in_folders: bool = True
-) -> tuple[list[FoundModel | FoundModule], int]:
+) -> tuple[list[FoundModel | DiscoveredTlaModel], int]:
     """Like :func:`select_python_models`, but the targets may include TLA+ modules, which come last.
 
     With ``in_folders``, a folder also stands for its configured modules, unless an option is given
@@ -144,8 +144,8 @@ def select_models(
         from .targets import expand_tla_folders  # noqa: PLC0415  # loads the Python front end
 
         options = replace(options, targets=expand_tla_folders(options.targets))
-    files = [Path(target) for target in dict.fromkeys(options.targets) if is_tla(target)]
-    others = tuple(target for target in options.targets if not is_tla(target))
+    files = [Path(target) for target in dict.fromkeys(options.targets) if is_tla_target(target)]
+    others = tuple(target for target in options.targets if not is_tla_target(target))
     if files:
         reject_options_invalid_for_tla(options, len(files), len(others))
     elif options.config is not None:
@@ -155,16 +155,18 @@ def select_models(
         if files and not others
         else select_python_models(replace(options, targets=others), skips_tla=not in_folders)
     )
-    return [*found, *(FoundModule(str(file), TlaModel(file)) for file in files)], left_out
+    return [*found, *(DiscoveredTlaModel(str(file), TlaModel(file)) for file in files)], left_out
 
 
 @overload
 def apply_options(found: FoundModel, options: Options) -> FoundModel: ...
 @overload
-def apply_options(found: FoundModule, options: Options) -> FoundModule: ...
-def apply_options(found: FoundModel | FoundModule, options: Options) -> FoundModel | FoundModule:
+def apply_options(found: DiscoveredTlaModel, options: Options) -> DiscoveredTlaModel: ...
+def apply_options(
+    found: FoundModel | DiscoveredTlaModel, options: Options
+) -> FoundModel | DiscoveredTlaModel:
     """Apply the options that change the instance, and those that select what is checked."""
-    if isinstance(found, FoundModule):
+    if isinstance(found, DiscoveredTlaModel):
         module = replace(
             found.model,
             configuration=Path(options.config) if options.config else found.model.configuration,
@@ -186,7 +188,7 @@ def apply_options(found: FoundModel | FoundModule, options: Options) -> FoundMod
 
 
 def _with_selected_properties(model: M, options: Options) -> M:
-    return with_options(
+    return with_check_options(
         model, properties=options.properties, deadlock=options.deadlock, symmetry=options.symmetry
     )
 
@@ -236,7 +238,7 @@ def run_check(options: Options) -> int:
 
 def prepare_check(options: Options) -> ModelCommandRunner:
     """Prepare a ``check`` without running it."""
-    order = Order.BREADTH_FIRST if options.search == "bfs" else Order.DEPTH_FIRST
+    order = SearchOrder.BREADTH_FIRST if options.search == "bfs" else SearchOrder.DEPTH_FIRST
 
     def check_model(model: AnyModel, progress: Progress) -> Verdict:
         return check(
@@ -252,7 +254,9 @@ def prepare_check(options: Options) -> ModelCommandRunner:
             coverage=run.alone or options.strict,
         )
 
-    run = ModelCommandRunner("check", options, check_model, shortest=order is Order.BREADTH_FIRST)
+    run = ModelCommandRunner(
+        "check", options, check_model, shortest=order is SearchOrder.BREADTH_FIRST
+    )
     return run
 
 
@@ -296,7 +300,7 @@ def locate_resumed_files(options: Options) -> Options:
     """
 
     def locate(target: str) -> str:
-        is_file = is_tla(target) or target == options.config
+        is_file = is_tla_target(target) or target == options.config
         file = target if is_file else "".join(target.rpartition(".py")[:2])
         if Path(file or target).exists() or (not file and is_shipped(target)):
             return target
@@ -350,7 +354,7 @@ def run_bounded_model_check(options: Options) -> int:
 
 def prepare_bounded_model_check(options: Options) -> ModelCommandRunner:
     """Prepare a ``bound`` without running it."""
-    from ..bound import check_bounded, expectation_within_bound  # noqa: PLC0415  # brings Z3
+    from ..bound import check_bounded, expected_verdict_within_bound  # noqa: PLC0415  # brings Z3
 
     steps = options.steps
 
@@ -368,7 +372,7 @@ def prepare_bounded_model_check(options: Options) -> ModelCommandRunner:
         )
 
     run = ModelCommandRunner("bound", options, check_model_bounded, shortest=True)
-    run.expected = lambda expect, verdict: expectation_within_bound(expect, steps, verdict)
+    run.expected = lambda expect, verdict: expected_verdict_within_bound(expect, steps, verdict)
     return run
 
 
@@ -415,7 +419,9 @@ class ModelCommandRunner:
             self.print_json(code, error)
             return code
 
-    def check_and_report(self, found: Sequence[FoundModel | FoundModule], left_out: int) -> int:
+    def check_and_report(
+        self, found: Sequence[FoundModel | DiscoveredTlaModel], left_out: int
+    ) -> int:
         alone = self.alone = len(found) == 1
         self.check_and_print_each_model(found, alone=alone)
         code = worst_exit_code(r.code for r in self.results)
@@ -440,7 +446,7 @@ class ModelCommandRunner:
         return int(code)
 
     def check_and_print_each_model(
-        self, found: Sequence[FoundModel | FoundModule], *, alone: bool = False
+        self, found: Sequence[FoundModel | DiscoveredTlaModel], *, alone: bool = False
     ) -> None:
         """Check one model after another, and print each result."""
         for number, one in enumerate(found, start=1):
@@ -456,12 +462,12 @@ class ModelCommandRunner:
             if result.code is ExitCode.INTERRUPTED:
                 break
 
-    def check_model(self, found: FoundModel | FoundModule) -> ModelResult:
+    def check_model(self, found: FoundModel | DiscoveredTlaModel) -> ModelResult:
         """Check one model. An error in its specification is its result, and the others go on."""
-        is_module = isinstance(found, FoundModule)
+        is_module = isinstance(found, DiscoveredTlaModel)
         try:
             name, found = found.model.name, apply_options(found, self.options)
-            if self.command == "bound" and isinstance(found, FoundModule):
+            if self.command == "bound" and isinstance(found, DiscoveredTlaModel):
                 from .tla_import import import_model  # noqa: PLC0415  # loads both front ends
 
                 found = import_model(found)
@@ -496,12 +502,12 @@ class ModelCommandRunner:
         return result
 
     def find_verdict_of_same_instance(
-        self, found: FoundModel | FoundModule
+        self, found: FoundModel | DiscoveredTlaModel
     ) -> tuple[FoundModel, Verdict] | None:
         """Return an earlier model with the same instance, and its verdict renamed for this one."""
         model = found.model
         for earlier in self.results:
-            if isinstance(earlier.found, FoundModule):
+            if isinstance(earlier.found, DiscoveredTlaModel):
                 continue
             renamed = replace(earlier.found.model, name=model.name, slow=model.slow)
             if earlier.outcome is not None and renamed == model:
@@ -533,12 +539,16 @@ class ModelCommandRunner:
                 print_warnings(urgent)
                 return
         tell = format_full_report if alone else format_result_paragraph
-        drawn = None if isinstance(result.found, FoundModule) else diagram_characters(self.options)
+        drawn = (
+            None
+            if isinstance(result.found, DiscoveredTlaModel)
+            else diagram_characters(self.options)
+        )
         shown = tell(result, self.paint, width=width(), marks=drawn)
         echo_lines(shown if alone else ["", *shown, ""])
         if not self.options.coverage or result.outcome is None:
             return
-        if isinstance(result.found, FoundModule):
+        if isinstance(result.found, DiscoveredTlaModel):
             from ..tla.coverage import search_and_format_line_coverage  # noqa: PLC0415  # when asked for
 
             echo_lines(
@@ -550,9 +560,11 @@ class ModelCommandRunner:
                 ]
             )
         else:
-            from ..coverage import format_coverage_table, measure_full_coverage  # noqa: PLC0415  # when asked for
+            from ..coverage import format_coverage_table, measure_exhaustive_line_coverage  # noqa: PLC0415  # when asked for
 
-            echo_lines(["", *format_coverage_table(measure_full_coverage(result.found.model))])
+            echo_lines(
+                ["", *format_coverage_table(measure_exhaustive_line_coverage(result.found.model))]
+            )
 
     def print_summary(self, code: ExitCode, left_out: int) -> None:
         if self.results:
@@ -578,7 +590,7 @@ class ModelCommandRunner:
         if result.outcome is None:
             return
         found, verdict = result.found, result.outcome.verdict
-        if isinstance(found, FoundModule):
+        if isinstance(found, DiscoveredTlaModel):
             write_counterexample_files(found, verdict, self.options)
         elif self.options.itf is not None:
             from ..answers.itf import write_document  # noqa: PLC0415  # likewise
@@ -606,14 +618,14 @@ def print_sample_behaviour(options: Options, walks: SimulationSettings) -> int:
     paint = colouriser_for(sys.stdout)
     for one in found:
         made = apply_options(one, options)
-        behaviour = sample(made.model, walks, engine=Engine(options.engine))
+        behaviour = sample_random_behaviour(made.model, walks, engine=Engine(options.engine))
         heading = paint("action", f"{made.module}: {made.model.name}")
         if behaviour is None:
             echo_lines("null" if options.json else [heading, "  there is no initial state"])
             continue
         if not options.json:
             echo_lines([heading, *behaviour.text(paint)])
-            if not isinstance(made, FoundModule):
+            if not isinstance(made, DiscoveredTlaModel):
                 print_sequence_chart(behaviour, options)
             echo_lines(f"seed {walks.seed}, walk {walks.first}: a sample, nothing was checked")
         if options.json or options.itf is not None:
@@ -622,13 +634,13 @@ def print_sample_behaviour(options: Options, walks: SimulationSettings) -> int:
 
 
 def write_sample_as_itf(
-    found: FoundModel | FoundModule, behaviour: Behaviour, options: Options, seed: int
+    found: FoundModel | DiscoveredTlaModel, behaviour: Behaviour, options: Options, seed: int
 ) -> None:
     """Write a sampled behaviour as ITF: to the file of ``--itf``, and with ``--json`` to stdout."""
     from ..answers.itf import behaviour_to_document  # noqa: PLC0415  # slow to load
     from ..text_files import write_text  # noqa: PLC0415  # likewise
 
-    if isinstance(found, FoundModule):
+    if isinstance(found, DiscoveredTlaModel):
         text = itf_text(behaviour, found)
     else:
         trace = behaviour_to_document(

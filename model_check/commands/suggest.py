@@ -16,14 +16,18 @@ from ..answers.progress import Progress
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
 from ..frontend.discover import FoundProof, find_proofs
-from ..induction.finite_instance import ObligationStatus, fastest_solver, try_encode_instance
-from ..induction.inference.compile_subclasses import classes_by_name
-from ..induction.inference.lemma_source import helper_lines
+from ..induction.finite_instance import (
+    ObligationStatus,
+    fastest_installed_sat_solver,
+    try_encode_instance,
+)
+from ..induction.inference.compile_subclasses import protocol_types_by_name
+from ..induction.inference.lemma_source import format_helper_method
 from ..induction.inference.proof_source import import_lines
 from ..induction.inference.starting_proof import StartingProof
 from ..induction.proof_obligations import VerificationConditions, generate_obligations
 from ..induction.prover import ObligationResult, ProverSettings
-from ..infer import QUERY_RESOURCES, InferenceResult, prove_automatically
+from ..infer import QUERY_RESOURCES, InferenceResult, infer_lemmas_and_prove
 from ..prove import prove
 from .common import echo_json, echo_lines
 from .lemma_inference import InferenceInputFinder
@@ -80,7 +84,7 @@ def suggest_lemmas(
     made = _find_failing_obligations(start.proof, settings)
     if not made.failing:
         return made
-    inference = prove_automatically(start, settings, states=states, cache=False, report=report)
+    inference = infer_lemmas_and_prove(start, settings, states=states, cache=False, report=report)
     return replace(made, inference=inference)
 
 
@@ -88,7 +92,7 @@ def _find_failing_obligations(proof: Proof, settings: ProverSettings) -> Suggest
     """Check a proof on its instance, or for every size if no instance can be encoded."""
     conditions = generate_obligations(proof)
     for model in sorted(proof.instances, key=lambda m: m.slow)[:1]:
-        if finite := try_encode_instance(conditions, model, fastest_solver()):
+        if finite := try_encode_instance(conditions, model, fastest_installed_sat_solver()):
             statuses = {c.name: finite.check_obligation(c) for c in conditions.obligations}
             failing = [name for name, x in statuses.items() if x is not ObligationStatus.HOLDS]
             return Suggestions(failing, f"`{model.name}`")
@@ -172,7 +176,7 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
         yield f"and without {', '.join(dropped)}"
     lines, protocol = inference.source.method_lines(), one.proof.protocol
     defined = vars(sys.modules[protocol.__module__])
-    if needed := import_lines(lines, classes_by_name(protocol), defined):
+    if needed := import_lines(lines, protocol_types_by_name(protocol), defined):
         yield from ("", *(f"    {line}" for line in needed))
     yield from ("", *lines)
 
@@ -242,7 +246,7 @@ def _lemmas_to_json(made: Suggestions, inference: InferenceResult) -> Iterator[S
     )
     for lemma in inference.source.lemmas:
         users = (r.name for r in result.results.values() if lemma.name in r.lemmas)
-        helpers = [line for helper in lemma.helpers for line in helper_lines(helper)]
+        helpers = [line for helper in lemma.helpers for line in format_helper_method(helper)]
         yield SuggestedLemmaJson(
             name=lemma.name,
             claim=lemma.expression,

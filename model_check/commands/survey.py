@@ -21,7 +21,7 @@ from ..answers.phrases import count
 from ..answers.progress import Progress, format_duration
 from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
-from ..bound import unsupported_properties
+from ..bound import properties_if_all_unsupported
 from ..explore.resources import count_processors
 from ..frontend.discover import (
     SPEC,
@@ -77,7 +77,7 @@ def run_survey(options: Options) -> int:
         print_model_output(result, told_of)
     print_heading(f"all behaviours of at most {count(options.steps, 'step')}", options, paint)
     if not is_interrupted(table):
-        asked = [f for f in found if not unsupported_properties(f.model)]
+        asked = [f for f in found if not properties_if_all_unsupported(f.model)]
         for result in check_models(prepare_bounded_model_check(options), asked, jobs):
             table[result.module].bounded.append(result)
             print_model_output(result, told_of)
@@ -208,7 +208,7 @@ def format_table(table: Mapping[str, SurveyRow], steps: int) -> list[str]:
 def is_proved_for_some_sizes_only(attempt: ProofAttempt[ProofResult]) -> bool:
     """Whether an assumption or a restriction keeps the proof from being for every size."""
     scope = None if attempt.made is None else attempt.made.scope
-    return scope is not None and bool(scope.limits or scope.is_restricted)
+    return scope is not None and bool(scope.limits or scope.covers_only_some_instances)
 
 
 def summarise_verdicts(results: Sequence[ModelSummary]) -> str:

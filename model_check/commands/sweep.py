@@ -19,13 +19,13 @@ from ..answers.progress import Progress
 from ..answers.terminal import width
 from ..answers.text_report import ModelResult, align_columns, format_full_report
 from ..answers.verdict import ExitCode, Unknown, Verdict, Violated, headline
-from ..check import property_names, with_options
+from ..check import property_names, with_check_options
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel, find_models
 from ..frontend.model_overrides import format_network, parse_network
 from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
-from ..sweep.grid import Axis, Grid, GridPoint, safety_property_names
-from ..sweep.known_bugs import uncovered_known_bugs
+from ..sweep.grid import GridPoint, InstanceGrid, ParameterRange, safety_property_names
+from ..sweep.known_bugs import known_bugs_needing_larger_instances
 from ..sweep.portfolio import Portfolio
 from ..sweep.strategy import SearchAttempt
 from .common import echo_json, echo_lines, print_warnings
@@ -67,7 +67,7 @@ def run_sweep(
     grid, failure, code = swept.grid, swept.failure, swept.exit_code()
     missed, again = [], ""
     if failure is None:
-        missed = uncovered_known_bugs(grid.model.protocol, swept.verified_models())
+        missed = known_bugs_needing_larger_instances(grid.model.protocol, swept.verified_models())
     else:
         again = format_reproduction_command(failure, options, networks, restarts, seed)
     print_warnings(warn_of_cross_step_aliases(grid.model))
@@ -95,7 +95,7 @@ def select_properties(models: Sequence[FoundModel], names: Sequence[str]) -> lis
 
     **Errors** UsageError if the first model lacks one, or if one is of a kind that is not swept.
     """
-    first = with_options(models[0].model, properties=names)
+    first = with_check_options(models[0].model, properties=names)
     for name in names:
         if name not in (*safety_property_names(first), *liveness_property_names(first)):
             raise UsageError(
@@ -103,13 +103,13 @@ def select_properties(models: Sequence[FoundModel], names: Sequence[str]) -> lis
                 f"use `ballotproof check {shlex.quote(models[0].identity)} --property {name}`"
             )
     return [
-        replace(found, model=with_options(found.model, properties=names))
+        replace(found, model=with_check_options(found.model, properties=names))
         for found in models
         if set(names) <= set(property_names(found.model))
     ]
 
 
-def parse_size_range_axis(kind: Literal["size", "const", "restarts"], said: str) -> Axis:
+def parse_size_range_axis(kind: Literal["size", "const", "restarts"], said: str) -> ParameterRange:
     """Parse ``Server=3``, ``Server=3..5`` or ``Server=3..``. **Errors** UsageError."""
     parts = re.fullmatch(r"(\w+)=([0-9]{1,6})(?:\.\.([0-9]{0,6}))?", said)
     if parts is None or (parts[3] and int(parts[3]) < int(parts[2])):
@@ -119,7 +119,7 @@ def parse_size_range_axis(kind: Literal["size", "const", "restarts"], said: str)
             f"{name}2..4 for a range, or {name}2.. to go on while there is time"
         )
     name, low, high = parts.groups()
-    return Axis(kind, name, int(low), None if high == "" else int(high or low))
+    return ParameterRange(kind, name, int(low), None if high == "" else int(high or low))
 
 
 def command_line_for_instance(attempt: SearchAttempt) -> Iterator[str]:
@@ -178,7 +178,7 @@ def format_table(portfolio: Portfolio) -> Iterator[str]:
     )
     if swept.skipped:
         point, reason = next(iter(swept.skipped.items()))
-        example = grid.overrides(point).describe()
+        example = grid.model_overrides_at(point).describe()
         yield f"{len(swept.skipped):,} skipped, such as {example}: {reason}"
     yield ""
 
@@ -239,7 +239,7 @@ def _count_properties(number: int) -> str:
     return f"{number} safety {'property' if number == 1 else 'properties'}"
 
 
-def describe_known_bug_instance(grid: Grid, known: Model) -> str:
+def describe_known_bug_instance(grid: InstanceGrid, known: Model) -> str:
     said = [f"{sort.__name__}={size}" for sort, size in known.sizes.items()]
     said += [f"{a.name}={known.constants[a.name]}" for a in grid.axes if a.name in known.constants]
     said += [count(known.restarts, "restart")] * bool(known.restarts)
@@ -247,7 +247,9 @@ def describe_known_bug_instance(grid: Grid, known: Model) -> str:
     return ", ".join(said)
 
 
-def warn_of_known_bugs_outside_sweep(grid: Grid, missed: Sequence[FoundModel]) -> Iterator[str]:
+def warn_of_known_bugs_outside_sweep(
+    grid: InstanceGrid, missed: Sequence[FoundModel]
+) -> Iterator[str]:
     if missed:
         yield ""
         yield "warning: these known bugs appear only in instances that were not covered:"
@@ -288,7 +290,7 @@ def json_document(portfolio: Portfolio, missed: Sequence[FoundModel], again: str
 
     verdicts = list(swept.verdicts.items())
     if failure is not None and failure.strategy != swept.name:  # it is always the last instance
-        values = tuple(axis.value_in(failure.model) for axis in grid.axes)
+        values = tuple(axis.value_in_model(failure.model) for axis in grid.axes)
         verdicts.append((GridPoint(values, format_network(failure.model.network)), failure.verdict))
 
     return {

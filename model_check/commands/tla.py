@@ -9,7 +9,7 @@ import click
 from ...spec.lang.errors import UsageError
 from ..answers.counterexample import Behaviour, ViolatedProperty
 from ..answers.verdict import ExitCode, Verdict, violations_of
-from ..tla_model import FoundModule
+from ..tla_model import DiscoveredTlaModel
 from .common import echo_lines
 from .options import Options
 
@@ -45,7 +45,7 @@ def reject_options_invalid_for_tla(options: Options, modules: int, others: int) 
 
 
 def itf_text(
-    behaviour: Behaviour, found: FoundModule, claim: ViolatedProperty | None = None
+    behaviour: Behaviour, found: DiscoveredTlaModel, claim: ViolatedProperty | None = None
 ) -> str:
     """Return a behaviour as the text of an ITF file."""
     from ..answers.itf_tla import format_trace  # noqa: PLC0415  # only on request
@@ -53,7 +53,9 @@ def itf_text(
     return format_trace(behaviour, found, claim)
 
 
-def write_counterexample_files(found: FoundModule, verdict: Verdict, options: Options) -> None:
+def write_counterexample_files(
+    found: DiscoveredTlaModel, verdict: Verdict, options: Options
+) -> None:
     """Write the first counterexample to the files of ``--itf`` and ``--replay-module``."""
     counterexamples = (v.counterexample for v in violations_of(verdict))
     first = next((each for each in counterexamples if each.behaviour is not None), None)

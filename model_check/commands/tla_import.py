@@ -40,14 +40,14 @@ from ..tla import model as tla
 from ..tla.errors import TlaError
 from ..tla.large_stack import with_large_stack
 from ..tla.names import DefinedOperator
-from ..tla_model import FoundModule, TlaModel
+from ..tla_model import DiscoveredTlaModel, TlaModel
 
 __all__ = ["import_model", "import_module_as_inductive_proof"]
 
 UNCHECKED = "the import (too large to compare) is faithful"
 
 
-def import_model(found: FoundModule) -> FoundModel:
+def import_model(found: DiscoveredTlaModel) -> FoundModel:
     """Translate a module with its configuration to a Python model without an expected verdict.
 
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
@@ -57,7 +57,7 @@ def import_model(found: FoundModule) -> FoundModel:
 
 
 def _import_module_as_model(
-    found: FoundModule, *, careful: bool = False, for_proof: bool = False
+    found: DiscoveredTlaModel, *, careful: bool = False, for_proof: bool = False
 ) -> tuple[Model, translator.ImportResult]:
     source, translation = _translate_to_python(found.model, careful=careful, for_proof=for_proof)
     for warning in () if careful else translation.warnings:
@@ -84,7 +84,7 @@ def _import_module_as_model(
 
 
 def import_module_as_inductive_proof(
-    found: FoundModule, *, for_every_size: bool = True
+    found: DiscoveredTlaModel, *, for_every_size: bool = True
 ) -> FoundProof:
     """State that the invariants of a module are inductive.
 

@@ -39,11 +39,11 @@ def find_unaltered_variants(results: Sequence[ModelResult]) -> dict[int, UnusedC
     for checked in variants.values():
         held = [(model, holds.evidence) for _, model, holds in checked if holds is not None]
         if len(held) == len(checked):
-            from ..unaltered_variant_warning import warn_of_unaltered_steps  # noqa: PLC0415  # only for a variant
+            from ..unaltered_variant_warning import warn_if_variant_equals_base  # noqa: PLC0415  # only for a variant
 
             first, seconds = checked[0][0], COMPARISON_S + 3 * sum(x.seconds for _, x in held)
             models = [model for model, _ in sorted(held, key=lambda x: x[1].states)]
-            if warning := warn_of_unaltered_steps(models, results[first].found.module, seconds):
+            if warning := warn_if_variant_equals_base(models, results[first].found.module, seconds):
                 warnings[first] = warning
     return warnings
 

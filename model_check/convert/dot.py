@@ -14,7 +14,7 @@ from ...spec.lang.model import Model
 from ..answers.counterexample import notation_of
 from ..explore.reachable import DiscoveredState, ReachableStates, filter_by_step_constraint
 from ..explore.system import State, Transition
-from ..system_loading import load_with_properties
+from ..system_loading import load_system_and_properties
 from ..tla_model import AnyModel
 
 __all__ = ["MOST_STATES", "export_dot"]
@@ -28,7 +28,7 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
 
     **Errors** UsageError for more than ``most`` states; SpecError.
     """
-    system, claims = load_with_properties(model)
+    system, claims = load_system_and_properties(model)
     notation = notation_of(system)
     name = model.protocol.__name__ if isinstance(model, Model) else model.name
     lines = [

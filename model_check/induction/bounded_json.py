@@ -26,7 +26,7 @@ from ..answers.json_output import (
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof
 from .check_on_instance import DiagnosedCti, InstanceProofResult
-from .cti_reachability import InstanceExploration, Reachability
+from .cti_reachability import InstanceSearchSummary, Reachability
 from .obligation_matrix import ObligationMatrix
 from .proof_obligations import ProofObligation
 from .vacuity import VacuityReport
@@ -34,11 +34,11 @@ from .vacuity import VacuityReport
 __all__ = [
     "BoundedOutputJson",
     "BoundedProofJson",
-    "FailedProofJson",
     "InstanceResultJson",
-    "encode_trace",
-    "failure_to_json",
+    "ProofErrorJson",
+    "encode_itf_trace",
     "instance_result_to_json",
+    "proof_error_to_json",
 ]  # fmt: skip
 
 
@@ -54,7 +54,7 @@ class ObligationStatusJson(msgspec.Struct, frozen=True, kw_only=True):
     unchanged: bool
 
 
-class ReachabilityJson(msgspec.Struct, frozen=True, kw_only=True):
+class CtiReachabilityJson(msgspec.Struct, frozen=True, kw_only=True):
     """Whether the first state of a counterexample to induction is reachable.
 
     If ``reached``, ``trace`` is a shortest path to it, as an ITF document. Otherwise no behaviour
@@ -87,7 +87,7 @@ class CtiJson(msgspec.Struct, frozen=True, kw_only=True):
     claim: ViolatedProperty | None
     error: ErrorJson | None
     trace: msgspec.Raw
-    reach: ReachabilityJson | None
+    reach: CtiReachabilityJson | None
     excluded_by: list[str]
 
 
@@ -102,7 +102,7 @@ class VacuityJson(msgspec.Struct, frozen=True, kw_only=True):
     no_initial_state: bool
 
 
-class ExplorationJson(msgspec.Struct, frozen=True, kw_only=True):
+class StateSearchJson(msgspec.Struct, frozen=True, kw_only=True):
     """The result of the possibly incomplete state-space search of an instance.
 
     ``broken`` is a property that is violated in a reachable state. ``error`` is a run-time error
@@ -134,7 +134,7 @@ class InstanceResultJson(msgspec.Struct, frozen=True, kw_only=True):
     ctis: list[CtiJson]
     not_shown: list[str]
     vacuity: VacuityJson | None
-    seen: ExplorationJson | None
+    seen: StateSearchJson | None
     seconds: float
     limits: tuple[str, ...] = ()
     """Limits on the pre-states that were considered, in addition to the bounds of the model."""
@@ -152,7 +152,7 @@ class BoundedProofJson(msgspec.Struct, frozen=True, kw_only=True):
     instances: list[InstanceResultJson]
 
 
-class FailedProofJson(msgspec.Struct, frozen=True, kw_only=True):
+class ProofErrorJson(msgspec.Struct, frozen=True, kw_only=True):
     """A proof that could not be checked, and why. ``model`` is null unless the error belongs to one
     instance."""
 
@@ -168,11 +168,11 @@ class BoundedOutputJson(msgspec.Struct, frozen=True, kw_only=True):
 
     exit_code: int
     proofs: list[BoundedProofJson]
-    errors: list[FailedProofJson]
+    errors: list[ProofErrorJson]
     versions: Mapping[str, str]
 
 
-def encode_trace(
+def encode_itf_trace(
     source: str,
     model: Model,
     behaviour: Behaviour,
@@ -188,11 +188,11 @@ def encode_trace(
     return msgspec.Raw(made.encode())
 
 
-def failure_to_json(
+def proof_error_to_json(
     one: FoundProof, error: BallotproofError, code: ExitCode, model: Model | None = None
-) -> FailedProofJson:
+) -> ProofErrorJson:
     """Describe the error that prevented checking a proof, or one of its instances."""
-    return FailedProofJson(
+    return ProofErrorJson(
         module=one.module,
         proof=one.proof.name,
         model=None if model is None else model.name,
@@ -213,7 +213,7 @@ def instance_result_to_json(
         exit_code=int(code),
         conditions=list(_obligations_to_json(made.matrix)),
         ctis=[encoder.cti_to_json(j) for j in made.diagnosed],
-        not_shown=[c.name for c in made.omitted_failures],
+        not_shown=[c.name for c in made.failures_not_displayed],
         vacuity=None if made.vacuity is None else _vacuity_to_json(made.vacuity),
         seen=None if made.seen is None else encoder.exploration_to_json(made.seen),
         seconds=seconds,
@@ -265,10 +265,10 @@ class _InstanceJsonEncoder:
             excluded_by=list(j.excluded),
         )
 
-    def reachability_to_json(self, reach: Reachability) -> ReachabilityJson:
+    def reachability_to_json(self, reach: Reachability) -> CtiReachabilityJson:
         way = reach.way
         said = "the path to the first state of a counterexample to induction"
-        return ReachabilityJson(
+        return CtiReachabilityJson(
             reached=way is not None,
             never=reach.never,
             steps=reach.steps,
@@ -278,10 +278,10 @@ class _InstanceJsonEncoder:
             trace=None if way is None else self.encode_behaviour(way, said),
         )
 
-    def exploration_to_json(self, seen: InstanceExploration) -> ExplorationJson:
+    def exploration_to_json(self, seen: InstanceSearchSummary) -> StateSearchJson:
         way = None if seen.mistake is None else seen.mistake.behaviour
         said = "the next step reads an undefined value"
-        return ExplorationJson(
+        return StateSearchJson(
             states=seen.states,
             steps=seen.steps,
             complete=seen.complete,
@@ -301,7 +301,7 @@ class _InstanceJsonEncoder:
     def encode_behaviour(
         self, behaviour: Behaviour, said: str, claim: ViolatedProperty | None = None
     ) -> msgspec.Raw:
-        return encode_trace(self.source, self.model, behaviour, description=said, claim=claim)
+        return encode_itf_trace(self.source, self.model, behaviour, description=said, claim=claim)
 
 
 def _cti_title(cell: ProofObligation, start: str) -> str:

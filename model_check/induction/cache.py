@@ -29,8 +29,8 @@ __all__ = [
     "CachedProofs",
     "JsonCache",
     "ProofCache",
+    "hash_obligation_inputs",
     "instance_cache_key",
-    "query_digest",
 ]
 
 T = TypeVar("T")
@@ -106,7 +106,7 @@ def instance_cache_key(model: Model) -> str:
     return repr((pools, sorted((x, repr(v)) for x, v in universe.constants.items())))
 
 
-def query_digest(
+def hash_obligation_inputs(
     conditions: VerificationConditions,
     cell: ProofObligation,
     lemmas: Iterable[str],
@@ -114,28 +114,30 @@ def query_digest(
 ) -> str:
     """Hash all inputs of an obligation's queries. Source locations and comments are excluded."""
     made = [encoder_source_hash(), z3_version(), repr(how), cell.part.value, cell.name]
-    made.append(repr(conditions.assumes_invariants(cell)))  # if not, the queries omit the lemmas
-    made += [_serialise_cached(conditions, f) for f in conditions.spec.fields]
-    made += [_serialise_cached(conditions, p) for p in conditions.assumptions]
+    made.append(repr(conditions.may_assume_invariants(cell)))  # if not, the queries omit the lemmas
+    made += [_serialise_node_memoised(conditions, f) for f in conditions.spec.fields]
+    made += [_serialise_node_memoised(conditions, p) for p in conditions.assumptions]
     if cell.action is not None:
-        made.append(_serialise_cached(conditions, cell.action))
+        made.append(_serialise_node_memoised(conditions, cell.action))
     if cell.goal is not None:
-        made.append(_serialise_cached(conditions, cell.goal))
+        made.append(_serialise_node_memoised(conditions, cell.goal))
     for name in sorted(lemmas):
         made += [
             name,
-            _serialise_cached(conditions, conditions.invariants_by_name[name.removesuffix("'")]),
+            _serialise_node_memoised(
+                conditions, conditions.invariants_by_name[name.removesuffix("'")]
+            ),
         ]
     return hash_key_parts(made)
 
 
-def _serialise_cached(
+def _serialise_node_memoised(
     conditions: VerificationConditions, x: n.FieldDecl | n.Action | n.Property
 ) -> str:
     """Serialise a field, an action or a property, only once for all queries."""
-    found = conditions.serialised_nodes.get(id(x))
+    found = conditions.ir_serialisation_cache.get(id(x))
     if found is None:
-        found = conditions.serialised_nodes[id(x)] = (x, _serialise_node(x))
+        found = conditions.ir_serialisation_cache[id(x)] = (x, _serialise_node(x))
     return found[1]
 
 

@@ -22,7 +22,7 @@ from ..answers.phrases import count
 from ..backends.z3.solver import SolverName
 from .cti import Cti, replay_cti, shrink_counterexample
 from .cti_reachability import (
-    InstanceExploration,
+    InstanceSearchSummary,
     Reachability,
     ReachabilityChecker,
     ReachabilityLimits,
@@ -34,14 +34,14 @@ from .vacuity import VacuityReport, check_vacuity
 
 __all__ = [
     "DiagnosedCti",
-    "InstanceOutcome",
     "InstanceProofResult",
+    "InstanceProofVerdict",
     "ReachabilityLimits",
     "check_proof_on_instance",
 ]
 
 
-class InstanceOutcome(Enum):
+class InstanceProofVerdict(Enum):
     """The verdict on a proof for one instance. The values appear in JSON output."""
 
     INDUCTIVE = "inductive on this instance"
@@ -80,7 +80,7 @@ class InstanceProofResult:
     matrix: ObligationMatrix
     diagnosed: list[DiagnosedCti] = field(default_factory=list)
     vacuity: VacuityReport | None = None
-    seen: InstanceExploration | None = None
+    seen: InstanceSearchSummary | None = None
     gates: int = 0
     partial: bool = False
     limits: tuple[str, ...] = ()
@@ -93,37 +93,39 @@ class InstanceProofResult:
         return [j.cti for j in self.diagnosed]
 
     @property
-    def omitted_failures(self) -> list[ProofObligation]:
+    def failures_not_displayed(self) -> list[ProofObligation]:
         """The failing obligations whose counterexamples are not shown."""
         shown = {j.cti.cell for j in self.diagnosed}
-        return [c for c in self.matrix.with_status(ObligationStatus.FAILS) if c not in shown]
+        return [
+            c for c in self.matrix.obligations_with_status(ObligationStatus.FAILS) if c not in shown
+        ]
 
     @property
-    def outcome(self) -> InstanceOutcome:
+    def outcome(self) -> InstanceProofVerdict:
         if self.seen is not None and self.seen.mistake is not None:
-            return InstanceOutcome.MISTAKEN
+            return InstanceProofVerdict.MISTAKEN
         if self.seen is not None and self.seen.broken is not None:
-            return InstanceOutcome.REFUTED
+            return InstanceProofVerdict.REFUTED
         if any(j.reach is not None and j.reach.way is not None for j in self.diagnosed):
-            return InstanceOutcome.REFUTED
-        if self.matrix.with_status(ObligationStatus.FAILS):
-            return InstanceOutcome.NOT_INDUCTIVE
-        if self.matrix.with_status(ObligationStatus.UNKNOWN):
-            return InstanceOutcome.UNKNOWN
+            return InstanceProofVerdict.REFUTED
+        if self.matrix.obligations_with_status(ObligationStatus.FAILS):
+            return InstanceProofVerdict.NOT_INDUCTIVE
+        if self.matrix.obligations_with_status(ObligationStatus.UNKNOWN):
+            return InstanceProofVerdict.UNKNOWN
         if self.partial or dropped_properties(self.model.protocol):
-            return InstanceOutcome.IN_PART
+            return InstanceProofVerdict.IN_PART
         if self.vacuity is not None and self.vacuity.laws:
-            return InstanceOutcome.FALSE_LAW
+            return InstanceProofVerdict.FALSE_LAW
         if self.vacuity is not None and self.vacuity.is_vacuous:
-            return InstanceOutcome.VACUOUS
-        return InstanceOutcome.INDUCTIVE
+            return InstanceProofVerdict.VACUOUS
+        return InstanceProofVerdict.INDUCTIVE
 
     @property
-    def verdict_qualification(self) -> str:
+    def verdict_caveat(self) -> str:
         """The qualification that follows the verdict: omitted properties, or limited pre-states."""
         if dropped := dropped_properties(self.model.protocol):
             return f"; the import leaves out {', '.join(dropped)}"
-        limited = self.limits and self.outcome is InstanceOutcome.INDUCTIVE
+        limited = self.limits and self.outcome is InstanceProofVerdict.INDUCTIVE
         return f", from states with {' and '.join(self.limits)}" if limited else ""
 
     def report_lines(self, paint: Colouriser = PLAIN) -> list[str]:
@@ -133,14 +135,14 @@ class InstanceProofResult:
         for j in self.diagnosed:
             lines += [paint("bad", f"{j.cti.cell.name} fails"), *j.cti.report_lines(paint)]
             lines += [*self._describe_reachability(j, paint), ""]
-        more = self.omitted_failures
+        more = self.failures_not_displayed
         if more:
             some = ", ".join(c.name for c in more[:6]) + ", ..." * (len(more) > 6)
             fail = "fail" if len(more) > 1 else "fails"
             lines += [f"  {len(more)} more {fail}: {some}", ""]
         if self.seen is not None:
-            lines += [*self._describe_exploration(self.seen, paint), ""]
-            if not self.matrix.with_status(ObligationStatus.FAILS):
+            lines += [*self._describe_state_search(self.seen, paint), ""]
+            if not self.matrix.obligations_with_status(ObligationStatus.FAILS):
                 within = " and ".join(self.limits) or "the model's `lengths` and `integers`"
                 lines.append(
                     f"  The obligations hold only from states within the limits: {within}."
@@ -151,8 +153,8 @@ class InstanceProofResult:
             lines.append(
                 f"  {count(self.cross_checked, 'state')} cross-checked against plain Python"
             )
-        good = self.outcome is InstanceOutcome.INDUCTIVE
-        said = f"{self.matrix.summary()}: {self.outcome.value}{self.verdict_qualification}"
+        good = self.outcome is InstanceProofVerdict.INDUCTIVE
+        said = f"{self.matrix.summary()}: {self.outcome.value}{self.verdict_caveat}"
         lines.append(paint("good" if good else "bad", said))
         if good:
             lines.append(
@@ -185,9 +187,9 @@ class InstanceProofResult:
                 f"This state is not reached within {count(reach.steps, 'step')} ({how}); "
                 "longer behaviours were not checked."
             )
-        yield from self._describe_candidates(j)
+        yield from self._describe_candidate_lemmas(j)
 
-    def _describe_candidates(self, j: DiagnosedCti) -> Iterator[str]:
+    def _describe_candidate_lemmas(self, j: DiagnosedCti) -> Iterator[str]:
         """Say which candidate lemmas exclude the state, and whether they are invariants."""
         if self.seen is None or not self.seen.candidates:
             return
@@ -209,7 +211,7 @@ class InstanceProofResult:
             names = ", ".join(f"`{x}`" for x in self.seen.candidates)
             yield f"No candidate excludes it: {names}."
 
-    def _describe_exploration(self, seen: InstanceExploration, paint: Colouriser) -> list[str]:
+    def _describe_state_search(self, seen: InstanceSearchSummary, paint: Colouriser) -> list[str]:
         if seen.mistake is not None:
             lines = [
                 paint("bad", "an error is raised in a reachable state"),
@@ -261,10 +263,10 @@ def check_proof_on_instance(
     finite = FiniteInstance(conditions, model, solver=solver, resources=resources)
     matrix = check_obligations(finite, cells)
     made = InstanceProofResult(finite.model, matrix, partial=cells is not None)
-    failing = matrix.with_status(ObligationStatus.FAILS)
+    failing = matrix.obligations_with_status(ObligationStatus.FAILS)
     made.diagnosed = [
         DiagnosedCti(replay_cti(finite, shrink_counterexample(finite, cell)))
-        for cell in _order_for_display(failing)[:ctis]
+        for cell in _order_failures_for_display(failing)[:ctis]
         if finite.check_obligation(cell) is ObligationStatus.FAILS
     ]
     laws = evaluate_assumptions(finite.model.protocol, finite.codec.universe)
@@ -274,7 +276,7 @@ def check_proof_on_instance(
         made.vacuity = check_vacuity(finite)
     made.limits = tuple(sorted(finite.free.typable.own_limits))
     made.gates = len(finite.circuit)
-    if validate is not None and made.outcome is InstanceOutcome.INDUCTIVE:
+    if validate is not None and made.outcome is InstanceProofVerdict.INDUCTIVE:
         made.cross_checked = validate(finite)
     return made
 
@@ -283,18 +285,20 @@ def diagnose_failures(
     made: InstanceProofResult, conditions: VerificationConditions, effort: ReachabilityLimits
 ) -> None:
     """Search for reachable violations of the failing properties, and for each CTI's first state."""
-    failing = made.matrix.with_status(ObligationStatus.FAILS)
+    failing = made.matrix.obligations_with_status(ObligationStatus.FAILS)
     reaching = ReachabilityChecker(conditions, made.model, effort)
     states = {i: j.cti.state for i, j in enumerate(made.diagnosed) if j.cti.state is not None}
     claims = [c.property_name for c in failing if c.property_name]
-    found = reaching.check_states([*claims, *conditions.goals], list(states.values()))
+    found = reaching.check_properties_and_reachability(
+        [*claims, *conditions.goals], list(states.values())
+    )
     made.seen = found.seen
     for (i, state), reach in zip(states.items(), found.reach, strict=True):
-        excluded = reaching.candidates_excluding(state)
+        excluded = reaching.candidate_lemmas_false_in(state)
         made.diagnosed[i] = DiagnosedCti(made.diagnosed[i].cti, reach, excluded)
 
 
-def _order_for_display(failing: Sequence[ProofObligation]) -> list[ProofObligation]:
+def _order_failures_for_display(failing: Sequence[ProofObligation]) -> list[ProofObligation]:
     """Order the failures with one obligation of each property first, followed by the rest."""
     by_claim: dict[str, ProofObligation] = {}
     for cell in failing:

@@ -20,7 +20,7 @@ from .finite_instance import (
     FiniteInstance,
     ObligationStatus,
     adapt_model_to_proof,
-    fastest_solver,
+    fastest_installed_sat_solver,
     try_encode_instance,
 )
 from .proof_obligations import ObligationKind, ProofObligation, VerificationConditions
@@ -48,7 +48,7 @@ class OnDemand:
 
     def __init__(self, conditions: VerificationConditions, *, cache: bool = True) -> None:
         self.conditions = conditions
-        self.solver = fastest_solver()
+        self.solver = fastest_installed_sat_solver()
         self._store = JsonCache("cores", tuple[str, ...], enabled=cache)
         self._finite: FiniteInstance | None = None
         self._impossible = not conditions.proof.instances
@@ -177,7 +177,9 @@ def cores_on(finite: FiniteInstance, cells: Iterable[ProofObligation] | None = N
     for cell in finite.conditions.obligations if cells is None else cells:
         if cell.part is ObligationKind.INITIATION:
             continue
-        if cell.part is ObligationKind.CONSECUTION and finite.is_unaffected(cell):
+        if cell.part is ObligationKind.CONSECUTION and finite.is_property_unaffected_by_action(
+            cell
+        ):
             made[cell.name] = (cell.property_name,)
         elif finite.check_obligation(cell) is ObligationStatus.HOLDS:
             made[cell.name] = _minimise_core(finite, cell, finite.unsat_core(cell))

@@ -103,11 +103,13 @@ class _CtiShrinker:
         self.cell = cell
         self.found = found
         self.here = finite.circuit.new_input()
-        self.simplest = _initial_values(finite)
+        self.simplest = _initial_field_values(finite)
 
     def run(self) -> SolverCounterexample:
         for f in self.finite.spec.fields:
-            self._remove_elements(list(self._absence_literals(self.finite.before[f.name], f.sort)))
+            self._minimise_collection_members(
+                list(self._literals_for_absent_members(self.finite.before[f.name], f.sort))
+            )
         for f in self.finite.spec.fields:
             self._simplify_values(self.finite.before[f.name], f.sort, self.simplest.get(f.name))
         if self._still_fails():
@@ -121,7 +123,7 @@ class _CtiShrinker:
         asked = self.finite.check_obligation(self.cell, extra=[self.here, *literals])
         return asked is ObligationStatus.FAILS
 
-    def _commit_literals(self, literals: Sequence[Literal]) -> None:
+    def _assert_literals_permanently(self, literals: Sequence[Literal]) -> None:
         no = self.finite.circuit.negate
         self.finite.solver.add_clauses([[no(self.here), x] for x in literals])
 
@@ -129,7 +131,7 @@ class _CtiShrinker:
         return x == TRUE or (x != FALSE and self.finite.solver.is_true(x))
 
     # Sets: remove the elements that are not needed.
-    def _absence_literals(self, x: Guarded, sort: Sort) -> Iterator[Literal]:
+    def _literals_for_absent_members(self, x: Guarded, sort: Sort) -> Iterator[Literal]:
         """Yield, for each possible element, the literal that says that it is absent."""
         match sort:
             case SetSort():
@@ -138,30 +140,30 @@ class _CtiShrinker:
                 yield from (cases[0] for cases in x.values())
             case MapSort():
                 for entry in x:
-                    yield from self._absence_literals(entry, sort.value)
+                    yield from self._literals_for_absent_members(entry, sort.value)
             case _:
                 pass
 
-    def _remove_elements(self, absent: list[Literal]) -> None:
+    def _minimise_collection_members(self, absent: list[Literal]) -> None:
         """Make as many of the literals true as possible, by bisection: most succeed together."""
         if not absent:
             return
         self._still_fails()
         there = [x for x in absent if not self._is_true_in_model(x)]
         some = set(there)
-        self._commit_literals([x for x in absent if x not in some])
+        self._assert_literals_permanently([x for x in absent if x not in some])
         work = [there] if there else []
         while work:
             part = work.pop()
-            if self._can_remove_all(part):
-                self._commit_literals(part)
+            if self._can_remove_all_members(part):
+                self._assert_literals_permanently(part)
             elif len(part) > 1:
                 middle = len(part) // 2
                 work += [part[middle:], part[:middle]]
             else:
-                self._commit_literals([self.finite.circuit.negate(part[0])])
+                self._assert_literals_permanently([self.finite.circuit.negate(part[0])])
 
-    def _can_remove_all(self, part: Sequence[Literal]) -> bool:
+    def _can_remove_all_members(self, part: Sequence[Literal]) -> bool:
         """Return whether the literals can all be true, using one new literal that implies them."""
         if len(part) == 1:
             return self._still_fails(part[0])
@@ -180,7 +182,7 @@ class _CtiShrinker:
                     self._simplify_values(entry, sort.value, value)
             case BoolSort():
                 want = x if simple else self.finite.circuit.negate(x)
-                self._commit_literals(
+                self._assert_literals_permanently(
                     [want if self._still_fails(want) else self.finite.circuit.negate(want)]
                 )
             case _:
@@ -190,13 +192,15 @@ class _CtiShrinker:
         wanted = [v for v in (simple, next(iter(cases))) if v in cases]
         for v in dict.fromkeys(wanted):
             if self._still_fails(cases[v]):
-                self._commit_literals([cases[v]])
+                self._assert_literals_permanently([cases[v]])
                 return
         self._still_fails()
-        self._commit_literals([c for c in cases.values() if self._is_true_in_model(c)][:1])
+        self._assert_literals_permanently(
+            [c for c in cases.values() if self._is_true_in_model(c)][:1]
+        )
 
 
-def _initial_values(finite: FiniteInstance) -> dict[str, Value]:
+def _initial_field_values(finite: FiniteInstance) -> dict[str, Value]:
     """Return the fields' values in the first initial state, as far as they are constant."""
     outcomes = finite.evaluator.initial_outcomes()
     finite.evaluator.mistakes.clear()
@@ -205,13 +209,13 @@ def _initial_values(finite: FiniteInstance) -> dict[str, Value]:
     state = outcomes[0].state
     made: dict[str, Value] = {}
     for f in finite.spec.fields:
-        cases = _constant_value(state[f.name], f.sort)
+        cases = _value_if_unconditional(state[f.name], f.sort)
         if cases is not None:
             made[f.name] = cases
     return made
 
 
-def _constant_value(x: Guarded, sort: Sort) -> Value | None:
+def _value_if_unconditional(x: Guarded, sort: Sort) -> Value | None:
     """Return the value of a guarded value if it is unconditional, else None."""
     match sort:
         case BoolSort():
@@ -219,7 +223,7 @@ def _constant_value(x: Guarded, sort: Sort) -> Value | None:
         case SetSort() | BagSort():
             return None
         case MapSort():
-            return tuple(_constant_value(entry, sort.value) for entry in x)
+            return tuple(_value_if_unconditional(entry, sort.value) for entry in x)
         case _:
             return next((v for v, c in x.items() if c == TRUE), None)
 
@@ -256,18 +260,18 @@ class _CtiReplayer:
         if self.system.execution.counts_restarts:
             state = (*state, 0)
         if cell.action is None or cell.part is ObligationKind.DEFINED:
-            return self._replay_error(found, state)
+            return self._replay_runtime_error(found, state)
         arguments = self._decode_arguments(found)
         for step in self.system.execution.steps_of(cell.action_name, state):
             if step.arguments == arguments:
                 taken = Transition(step.action, step.arguments, step.state)
                 called = self.system.arguments_by_name(taken)
-                shown = Step(step.action, called, self._display_state(step.state))
-                behaviour = Behaviour(self._display_state(state), (shown,))
+                shown = Step(step.action, called, self._state_for_display(step.state))
+                behaviour = Behaviour(self._state_for_display(state), (shown,))
                 return self._confirm_violation(found, behaviour, state, step.state)
-        raise self._disagreement_error(found)
+        raise self._solver_python_mismatch_error(found)
 
-    def _display_state(self, state: Snapshot) -> dict[str, object]:
+    def _state_for_display(self, state: Snapshot) -> dict[str, object]:
         shown = dict(self.system.show(state))
         if self.system.execution.counts_restarts:
             del shown["restarts"]
@@ -276,13 +280,13 @@ class _CtiReplayer:
     def _replay_initiation(self, found: SolverCounterexample) -> Cti:
         """Find the initial state that violates the property. **Errors** SpecError from ``init``."""
         for state in list(self.system.execution.initial()):
-            behaviour = Behaviour(self._display_state(state), ())
+            behaviour = Behaviour(self._state_for_display(state), ())
             try:
                 if not self.system.execution.holds(found.cell.property_name, state):
                     return self._confirm_violation(found, behaviour, state, state)
             except SpecError:
                 return self._confirm_violation(found, behaviour, state, state)
-        raise self._disagreement_error(found)
+        raise self._solver_python_mismatch_error(found)
 
     def _confirm_violation(
         self, found: SolverCounterexample, behaviour: Behaviour, before: Snapshot, after: Snapshot
@@ -298,7 +302,7 @@ class _CtiReplayer:
         except SpecError as error:
             return Cti(cell, found.before, behaviour, None, error)
         if true:
-            raise self._disagreement_error(found)
+            raise self._solver_python_mismatch_error(found)
         kind = (
             PropertyKind.STEP_INVARIANT
             if cell.part is ObligationKind.STEP
@@ -309,8 +313,8 @@ class _CtiReplayer:
         )
         return Cti(cell, found.before, behaviour, claim)
 
-    def _replay_error(self, found: SolverCounterexample, state: Snapshot) -> Cti:
-        behaviour = Behaviour(self._display_state(state), ())
+    def _replay_runtime_error(self, found: SolverCounterexample, state: Snapshot) -> Cti:
+        behaviour = Behaviour(self._state_for_display(state), ())
         try:
             if found.cell.goal is not None:
                 self.system.execution.holds(found.cell.property_name, state)
@@ -318,7 +322,7 @@ class _CtiReplayer:
                 list(self.system.execution.steps_of(found.cell.action_name, state))
         except SpecError as error:
             return Cti(found.cell, found.before, behaviour, None, error)
-        raise self._disagreement_error(found)
+        raise self._solver_python_mismatch_error(found)
 
     def _decode_arguments(self, found: SolverCounterexample) -> tuple[object, ...]:
         assert found.cell.action is not None
@@ -326,7 +330,7 @@ class _CtiReplayer:
         with self.finite.codec.universe:
             return tuple(self.finite.codec.decode(p.sort, v) for p, v in given)
 
-    def _disagreement_error(self, found: SolverCounterexample) -> Exception:
+    def _solver_python_mismatch_error(self, found: SolverCounterexample) -> Exception:
         """The formula counts the errors of the elements that Python skips; nothing else may
         differ."""
         cell = found.cell

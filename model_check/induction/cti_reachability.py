@@ -38,17 +38,17 @@ from ..explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFou
 from ..ir import nodes as n
 from ..ir.sorts import SetSort
 from .finite_instance import adapt_model_to_proof
-from .growing_sets import growing_set_fields
+from .growing_sets import grow_only_set_fields
 from .proof_obligations import VerificationConditions
 from .state_formula import (
-    add_element_constants,
-    state_predicate,
-    value_expression,
-    with_element_constants,
+    bind_constant_to_each_element,
+    declare_constant_for_each_element,
+    predicate_for_exact_state,
+    value_to_expression,
 )
 
 __all__ = [
-    "InstanceExploration",
+    "InstanceSearchSummary",
     "Reachability",
     "ReachabilityChecker",
     "ReachabilityLimits",
@@ -92,7 +92,7 @@ class Reachability:
 
 
 @dataclass(frozen=True, slots=True)
-class InstanceExploration:
+class InstanceSearchSummary:
     """The result of the breadth-first search of an instance.
 
     If ``complete``, all states were visited; otherwise all within ``steps`` steps. ``broken`` is a
@@ -113,7 +113,7 @@ class InstanceExploration:
 class ReachabilityReport:
     """The result of the search, and the reachability of each requested state, in order."""
 
-    seen: InstanceExploration
+    seen: InstanceSearchSummary
     reach: tuple[Reachability, ...]
 
 
@@ -127,16 +127,18 @@ class ReachabilityChecker:
         self.effort = effort
         instance = adapt_model_to_proof(conditions.proof, model)
         # Restarts are already an action of the specification, so the model must not add them.
-        self.model = with_element_constants(
+        self.model = bind_constant_to_each_element(
             replace(instance, lengths=None, integers=None, restarts=0)
         )
         self.spec = replace(conditions.spec, refinements=())
         self.codec = Interpreter(replace(self.spec, properties=()), self.model).codec
-        self.named = add_element_constants(self.spec, self.codec)
+        self.named = declare_constant_for_each_element(self.spec, self.codec)
         self.kept = tuple(p for p in self.spec.properties if p.kind is n.PropertyKind.CONSTRAINT)
 
     # ------------------------------------------------------------------ breadth-first search
-    def check_states(self, claims: Sequence[str], states: Sequence[State]) -> ReachabilityReport:
+    def check_properties_and_reachability(
+        self, claims: Sequence[str], states: Sequence[State]
+    ) -> ReachabilityReport:
         """Check the named properties, and the reachability of ``states``.
 
         **Errors** The run-time error of a step that only the pruned search reaches.
@@ -147,11 +149,11 @@ class ReachabilityChecker:
         asked = tuple(
             self._unreachability_invariant(f"the_state_{i}", s) for i, s in enumerate(states)
         )
-        system = self._interpreter_with((*self.kept, *mine, *asked))
+        system = self._interpreter_for_properties((*self.kept, *mine, *asked))
         try:
             found = self._search_breadth_first(system, min(self.effort.states, self.effort.more))
         except RuntimeErrorFound as mistake:
-            return self._report_error(system, mistake, len(states))
+            return self._build_runtime_error_report(system, mistake, len(states))
         seen = self._summarise_exploration(system, found)
         by_name = {f.name: f for f in found.findings}
         made = []
@@ -163,7 +165,7 @@ class ReachabilityChecker:
                 made.append(Reachability(None, seen.steps, never=True, states=seen.states))
             else:
                 try:
-                    made.append(self._search_pruned(state, seen))
+                    made.append(self._search_pruned_by_grow_only_sets(state, seen))
                 except RuntimeErrorFound as mistake:
                     way = (
                         None if mistake.path is None else behaviour_from_path(system, mistake.path)
@@ -171,29 +173,29 @@ class ReachabilityChecker:
                     raise RuntimeErrorReport(mistake.error, way) from mistake
         return ReachabilityReport(seen, tuple(made))
 
-    def _report_error(
+    def _build_runtime_error_report(
         self, system: Interpreter, mistake: RuntimeErrorFound, states: int
     ) -> ReachabilityReport:
         """Build the report for a search that a run-time error ended."""
         way = None if mistake.path is None else behaviour_from_path(system, mistake.path)
-        seen = InstanceExploration(0, 0, False, None, {}, RuntimeErrorReport(mistake.error, way))
+        seen = InstanceSearchSummary(0, 0, False, None, {}, RuntimeErrorReport(mistake.error, way))
         return ReachabilityReport(seen, (Reachability(None, 0),) * states)
 
-    def candidates_excluding(self, state: State) -> tuple[str, ...]:
+    def candidate_lemmas_false_in(self, state: State) -> tuple[str, ...]:
         """Return the candidates that are false in a state."""
         candidates = self.conditions.candidates
         if not candidates:
             return ()
-        system = self._interpreter_with(candidates)
+        system = self._interpreter_for_properties(candidates)
         snapshot = self.codec.decode_state(state)
         return tuple(system.broken_invariants(system.encode(snapshot)))
 
-    def _interpreter_with(self, properties: tuple[n.Property, ...]) -> Interpreter:
+    def _interpreter_for_properties(self, properties: tuple[n.Property, ...]) -> Interpreter:
         return Interpreter(replace(self.named, properties=properties), self.model)
 
     def _unreachability_invariant(self, name: str, state: State) -> n.Property:
         """Build the invariant that every state differs from ``state``."""
-        body = n.Return(n.Not(state_predicate(self.codec, state)))
+        body = n.Return(n.Not(predicate_for_exact_state(self.codec, state)))
         return n.Property(name, n.PropertyKind.INVARIANT, (body,))
 
     def _search_breadth_first(self, system: Interpreter, states: int) -> Exploration:
@@ -203,7 +205,7 @@ class ReachabilityChecker:
 
     def _summarise_exploration(
         self, system: Interpreter, found: Exploration
-    ) -> InstanceExploration:
+    ) -> InstanceSearchSummary:
         candidates = {p.name: None for p in self.conditions.candidates}
         lengths = {f.name: len(f.path.steps) for f in found.findings if f.path is not None}
         names = {*self.conditions.invariants_by_name, *(p.name for p in self.conditions.steps)}
@@ -211,7 +213,7 @@ class ReachabilityChecker:
         broken = None
         if false:
             broken = self._build_counterexample(system, min(false, key=lambda f: lengths[f.name]))
-        return InstanceExploration(
+        return InstanceSearchSummary(
             found.states,
             _fully_searched_depth(found),
             found.complete,
@@ -229,12 +231,14 @@ class ReachabilityChecker:
         return Counterexample(claim, behaviour)
 
     # ------------------------------------------------------------------------- pruned search
-    def _search_pruned(self, state: State, seen: InstanceExploration) -> Reachability:
+    def _search_pruned_by_grow_only_sets(
+        self, state: State, seen: InstanceSearchSummary
+    ) -> Reachability:
         """Search only states whose grow-only sets are subsets of the target's; then try bounded
         model checking."""
-        fewer = tuple(self._subset_constraints(state))
+        fewer = tuple(self._grow_only_set_constraints(state))
         there = self._unreachability_invariant("the_state", state)
-        system = self._interpreter_with((*self.kept, *fewer, there))
+        system = self._interpreter_for_properties((*self.kept, *fewer, there))
         limits = Limits(states=self.effort.more)
         found = self._search_breadth_first(system, min(self.effort.states, self.effort.more))
         if not (found.findings or found.complete) and self.effort.more > self.effort.states:
@@ -256,21 +260,21 @@ class ReachabilityChecker:
             )
         steps = max(_fully_searched_depth(found), seen.steps)
         open_ = Reachability(None, steps, states=found.states, apart=bool(fewer))
-        return self._search_bounded(system, state, open_)
+        return self._search_by_bounded_model_checking(system, state, open_)
 
-    def _subset_constraints(self, state: State) -> Iterator[n.Property]:
+    def _grow_only_set_constraints(self, state: State) -> Iterator[n.Property]:
         """Yield state constraints that keep each grow-only set within its value in ``state``."""
-        grow = growing_set_fields(self.spec)
+        grow = grow_only_set_fields(self.spec)
         for f, v in zip(self.spec.fields, state, strict=True):
             if f.name in grow and isinstance(f.sort, SetSort):
                 within = n.IsSubset(
-                    n.Field(f.name, f.sort), value_expression(self.codec, f.sort, v)
+                    n.Field(f.name, f.sort), value_to_expression(self.codec, f.sort, v)
                 )
                 yield n.Property(
                     f"no_more_{f.name}", n.PropertyKind.CONSTRAINT, (n.Return(within),)
                 )
 
-    def _search_bounded(
+    def _search_by_bounded_model_checking(
         self, system: Interpreter, state: State, so_far: Reachability
     ) -> Reachability:
         """Use bounded model checking on behaviours longer than those already searched."""

@@ -15,7 +15,14 @@ from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, SetSort, Sort
 
-__all__ = ["TRUE", "FormulaBuilder", "Variables", "in_next_state", "quantify", "wrap_in_let"]
+__all__ = [
+    "TRUE",
+    "ActionFormulaBuilder",
+    "Variables",
+    "prime_expression",
+    "quantify",
+    "wrap_in_let",
+]
 
 TRUE = n.Literal(True, BOOL)
 
@@ -32,11 +39,11 @@ def quantify(op: n.FoldOp, variables: Iterable[n.Var], body: n.Expr) -> n.Expr:
     return n.Fold(op, body, generators, BOOL) if generators else body
 
 
-def in_next_state(e: n.Expr) -> n.Expr:
+def prime_expression(e: n.Expr) -> n.Expr:
     """Return an expression that reads the state after the step, and not the one before."""
     if isinstance(e, n.Field):
         return n.NextField(e.name, e.sort, span=e.span)
-    return walk.map_children(in_next_state, e)
+    return walk.map_children(prime_expression, e)
 
 
 def wrap_in_let(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
@@ -46,20 +53,20 @@ def wrap_in_let(bound: Sequence[tuple[n.Var, n.Expr]], body: n.Expr) -> n.Expr:
     return body
 
 
-def _only_assigns(block: Sequence[n.Stmt]) -> bool:
+def _contains_only_assignments(block: Sequence[n.Stmt]) -> bool:
     return all(isinstance(s, n.Let | n.Assign | n.Branch) for s in walk.statements_in(block))
 
 
-def _always_assigned(block: Sequence[n.Stmt]) -> set[str]:
+def _definitely_assigned_locals(block: Sequence[n.Stmt]) -> set[str]:
     """Return the locals that a block assigns on every path."""
     found = {s.name for s in block if isinstance(s, n.Let)}
     for s in block:
         if isinstance(s, n.Branch):
-            found |= _always_assigned(s.then) & _always_assigned(s.orelse)
+            found |= _definitely_assigned_locals(s.then) & _definitely_assigned_locals(s.orelse)
     return found
 
 
-class FormulaBuilder:
+class ActionFormulaBuilder:
     """Builds formulas from inlined IR. Every variable gets a new name, so none is captured."""
 
     def __init__(self) -> None:
@@ -69,7 +76,9 @@ class FormulaBuilder:
         """Return a variable whose name no Python identifier and no other variable has."""
         return n.Var(f"{name}#{next(self._numbers)}", sort)
 
-    def instantiate(self, e: n.Expr, variables: Variables, fields: Variables = NONE) -> n.Expr:
+    def substitute_variables(
+        self, e: n.Expr, variables: Variables, fields: Variables = NONE
+    ) -> n.Expr:
         """Copy an expression, with variables in place of its free names and of some fields."""
 
         def copy(e: n.Expr, scope: Mapping[str, str]) -> n.Expr:
@@ -105,7 +114,7 @@ class FormulaBuilder:
 
         return copy(e, {name: x.name for name, x in variables.items()})
 
-    def quantify_over_steps(
+    def quantify_over_enabled_steps(
         self,
         op: n.FoldOp,
         action: n.Action,
@@ -164,28 +173,33 @@ class FormulaBuilder:
             s, rest = block[0], block[1:]
             match s:
                 case n.Require():
-                    condition = self.instantiate(s.condition, names, fields)
+                    condition = self.substitute_variables(s.condition, names, fields)
                     return guard(condition, run(rest, names, fields))
                 case n.Choose():
-                    x, domain = arguments[s.name], self.instantiate(s.domain, names, fields)
+                    x, domain = (
+                        arguments[s.name],
+                        self.substitute_variables(s.domain, names, fields),
+                    )
                     if s.name in given:
                         return guard(n.In(x, domain), run(rest, names, fields))
                     drawn = n.Generator(x.name, s.sort, domain, None)
                     return n.Fold(op, run(rest, names, fields), (drawn,), BOOL)
                 case n.Let():
                     x = self.fresh_variable(s.name, s.value.sort)
-                    value = self.instantiate(s.value, names, fields)
+                    value = self.substitute_variables(s.value, names, fields)
                     return n.LetIn(x.name, value, run(rest, {**names, s.name: x}, fields), BOOL)
                 case n.Assign():
                     x = self.fresh_variable(s.field, s.value.sort)
-                    value = self.instantiate(s.value, names, fields)
+                    value = self.substitute_variables(s.value, names, fields)
                     return n.LetIn(x.name, value, run(rest, names, {**fields, s.field: x}), BOOL)
-                case n.Branch() if start and _only_assigns([s]):
+                case n.Branch() if start and _contains_only_assignments([s]):
                     bound, names, fields = self._join_branches(s, names, fields)
                     return wrap_in_let(bound, run(rest, names, fields))
                 case n.Branch():
                     then, orelse = (run((*b, *rest), names, fields) for b in (s.then, s.orelse))
-                    return n.If(self.instantiate(s.test, names, fields), then, orelse, BOOL)
+                    return n.If(
+                        self.substitute_variables(s.test, names, fields), then, orelse, BOOL
+                    )
                 case n.Loop() if (assignments := self._loop_to_map_assignments(s)) is not None:
                     return run((*assignments, *rest), names, fields)
                 case _ if start or action.name == "init":
@@ -215,14 +229,16 @@ class FormulaBuilder:
             block: Sequence[n.Stmt], of: n.Expr, names: Variables, fields: Variables
         ) -> n.Expr:
             if not block:
-                return self.instantiate(of, names, fields)
+                return self.substitute_variables(of, names, fields)
             x, rest = block[0], block[1:]
             if isinstance(x, n.Branch):
                 sides = [value_after((*b, *rest), of, names, fields) for b in (x.then, x.orelse)]
-                return n.If(self.instantiate(x.test, names, fields), sides[0], sides[1], of.sort)
+                return n.If(
+                    self.substitute_variables(x.test, names, fields), sides[0], sides[1], of.sort
+                )
             assert isinstance(x, n.Let | n.Assign)
             value, made = (
-                self.instantiate(x.value, names, fields),
+                self.substitute_variables(x.value, names, fields),
                 self.fresh_variable("v", x.value.sort),
             )
             if isinstance(x, n.Let):
@@ -232,7 +248,7 @@ class FormulaBuilder:
             return n.LetIn(made.name, value, value_after(rest, of, names, fields), of.sort)
 
         inside = list(walk.statements_in([s]))
-        defined = {*names, *_always_assigned([s])}
+        defined = {*names, *_definitely_assigned_locals([s])}
         results: list[n.Var | n.Field] = [
             *(
                 n.Var(x.name, x.value.sort)

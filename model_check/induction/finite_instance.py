@@ -36,12 +36,12 @@ from .proof_obligations import ObligationKind, ProofObligation, VerificationCond
 
 __all__ = [
     "EncodedAction",
+    "EncodedArgumentChoice",
     "FiniteInstance",
     "ObligationStatus",
-    "ParameterChoice",
     "SolverCounterexample",
     "adapt_model_to_proof",
-    "fastest_solver",
+    "fastest_installed_sat_solver",
     "try_encode_instance",
 ]
 
@@ -59,7 +59,7 @@ class ObligationStatus(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class ParameterChoice:
+class EncodedArgumentChoice:
     """One choice of an action's arguments, with the literals that it is selected and enabled."""
 
     arguments: tuple[Value, ...]
@@ -76,7 +76,7 @@ class EncodedAction:
     """
 
     action: n.Action
-    choices: tuple[ParameterChoice, ...]
+    choices: tuple[EncodedArgumentChoice, ...]
     taken: Literal
     after: Guarded
     mistake: Literal
@@ -147,7 +147,9 @@ class FiniteInstance:
         self._encoded: dict[int, EncodedAction] = {}
         self._bad: dict[tuple[int, int], tuple[ProofObligation, Literal]] = {}
 
-    def for_modified_proof(self, conditions: VerificationConditions) -> FiniteInstance:
+    def reuse_encoding_for_modified_proof(
+        self, conditions: VerificationConditions
+    ) -> FiniteInstance:
         """Return an encoding of a modified proof that shares the pre-state and all unchanged parts.
 
         Actions, initial states and invariants may differ; the fields and sorts must be the same.
@@ -199,7 +201,7 @@ class FiniteInstance:
         clauses = [[self.circuit.negate(s), o.enabled] for s, o in chosen if not only]
         self.solver.add_clauses([*clauses, *at_most_one(self.circuit, selectors)])
         after = self.evaluator.select_next_state(chosen, before)
-        choices = tuple(ParameterChoice(o.arguments, s, o.enabled) for s, o in chosen)
+        choices = tuple(EncodedArgumentChoice(o.arguments, s, o.enabled) for s, o in chosen)
         return EncodedAction(action, choices, self.circuit.or_all(selectors), after, mistake)
 
     def encoded_initial_states(self) -> EncodedAction:
@@ -244,7 +246,7 @@ class FiniteInstance:
         return found[1]
 
     # ------------------------------------------------------------------------------ queries
-    def is_unaffected(self, cell: ProofObligation) -> bool:
+    def is_property_unaffected_by_action(self, cell: ProofObligation) -> bool:
         """Return whether the action changes nothing that the property reads."""
         return (
             cell.part is ObligationKind.CONSECUTION
@@ -288,7 +290,7 @@ class FiniteInstance:
             case SatAnswer.UNKNOWN:
                 return ObligationStatus.UNKNOWN
 
-    def check_enabled(self, action: n.Action) -> SatAnswer:
+    def check_action_can_be_enabled(self, action: n.Action) -> SatAnswer:
         """Check whether some state that satisfies the invariant enables an action."""
         taken = self.encoded_action(action).taken
         if taken == FALSE:
@@ -317,17 +319,17 @@ class FiniteInstance:
         if cell.action is None or cell.part is ObligationKind.DEFINED:
             return SolverCounterexample(cell, before, ())
         return SolverCounterexample(
-            cell, before, self._chosen_arguments(self.encoded_action(cell.action))
+            cell, before, self._arguments_in_solver_model(self.encoded_action(cell.action))
         )
 
-    def _chosen_arguments(self, step: EncodedAction) -> tuple[Value, ...]:
+    def _arguments_in_solver_model(self, step: EncodedAction) -> tuple[Value, ...]:
         for choice in step.choices:
             if choice.selector == TRUE or self.solver.is_true(choice.selector):
                 return choice.arguments
         raise InternalError("engines disagree: a step is taken, but it has no arguments selected")
 
 
-def fastest_solver() -> SolverName:
+def fastest_installed_sat_solver() -> SolverName:
     """Return the default solver for finite instances: CaDiCaL if it is installed, else Z3."""
     return SolverName.CADICAL if find_spec("pysat") else SolverName.Z3
 

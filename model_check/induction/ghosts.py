@@ -18,7 +18,12 @@ from ...spec.lang.proof import Proof
 from ..ir import nodes as n
 from ..ir import walk
 
-__all__ = ["check_ghosts", "erase_ghosts", "ghost_fields", "is_same_property"]
+__all__ = [
+    "check_only_ghost_state_added",
+    "erase_ghosts",
+    "ghost_fields",
+    "is_alpha_equivalent_property",
+]
 
 Block = tuple[n.Stmt, ...]
 Stays = Callable[[n.Stmt], bool]
@@ -29,7 +34,7 @@ def ghost_fields(of: n.Spec, extended: n.Spec) -> frozenset[str]:
     return frozenset(f.name for f in extended.fields) - {f.name for f in of.fields}
 
 
-def check_ghosts(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
+def check_only_ghost_state_added(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     """Check that an extension adds only ghost state. Both specifications have helpers inlined.
 
     Actions must be equal once the assignments to ghost fields are erased, up to the names of
@@ -39,29 +44,29 @@ def check_ghosts(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     **Errors** SpecError (BP80x) at the first difference.
     """
     ghosts = ghost_fields(of, extended)
-    _check_same_fields(proof, of, extended)
+    _check_original_fields_kept(proof, of, extended)
     old = {a.name: a for a in of.actions}
     new = {a.name: a for a in extended.actions}
     for name, action in old.items():
         if name not in new:
             at = proof.at("protocol")
             raise Diagnostic.GHOST_CHANGES_ACTION.error(at, action=name, protocol=of.name)
-        _check_same_action(action, new[name], ghosts, of)
-    _check_same_action(of.init, extended.init, ghosts, of)
+        _check_action_same_modulo_ghosts(action, new[name], ghosts, of)
+    _check_action_same_modulo_ghosts(of.init, extended.init, ghosts, of)
     for name, action in new.items():
         if name not in old:
             written = walk.fields_written(erase_ghosts(action.body, ghosts))
             if written:
                 raise Diagnostic.PROOF_ACTION_ADDED.error(
-                    _first_assignment(action.body, written) or action.span,
+                    _span_of_first_assignment(action.body, written) or action.span,
                     name=name,
                     protocol=of.name,
                     field=min(written),
                 )
-    _check_same_properties(proof, of, extended)
+    _check_original_properties_kept(proof, of, extended)
 
 
-def _check_same_fields(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
+def _check_original_fields_kept(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     given = {f.name: f for f in extended.fields}
     for f in of.fields:
         if f.name not in given or (given[f.name].sort, given[f.name].network) != (
@@ -72,7 +77,7 @@ def _check_same_fields(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
             raise Diagnostic.PROOF_FIELD.error(span, name=f.name, protocol=of.name)
 
 
-def _check_same_properties(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
+def _check_original_properties_kept(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     """Check that the extension keeps the protocol's properties and adds no assumption."""
     claims = (
         n.PropertyKind.INVARIANT, n.PropertyKind.STEP_INVARIANT, n.PropertyKind.ASSUMPTION,
@@ -82,21 +87,23 @@ def _check_same_properties(proof: Proof, of: n.Spec, extended: n.Spec) -> None:
     for name, p in old.items():
         if name not in new:
             raise Diagnostic.PROOF_CLAIM.error(proof.at("protocol"), name=name, protocol=of.name)
-        if not is_same_property(p, new[name]):
+        if not is_alpha_equivalent_property(p, new[name]):
             raise Diagnostic.PROOF_CLAIM.error(new[name].span, name=name, protocol=of.name)
     for name, p in new.items():
         if p.kind is n.PropertyKind.ASSUMPTION and name not in old:
             raise Diagnostic.PROOF_ASSUMPTION.error(p.span, name=name, protocol=of.name)
 
 
-def is_same_property(a: n.Property, b: n.Property) -> bool:
+def is_alpha_equivalent_property(a: n.Property, b: n.Property) -> bool:
     """Return whether two properties are equal up to the names of their locals."""
     own = {x.name: x.name for x in a.parameters}
     bodies = [_alpha_normalise(p.body, own) for p in (a, b)]
     return (a.kind, a.parameters, bodies[0]) == (b.kind, b.parameters, bodies[1])
 
 
-def _check_same_action(old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spec) -> None:
+def _check_action_same_modulo_ghosts(
+    old: n.Action, new: n.Action, ghosts: frozenset[str], of: n.Spec
+) -> None:
     needed = _unused_fallible_expressions(old.body)
     body = erase_ghosts(new.body, ghosts, needed)
     for e in walk.subexpressions(body):
@@ -126,7 +133,7 @@ def _unused_fallible_expressions(body: Block) -> tuple[n.Expr, ...]:
     return tuple(e for e in every if id(e) in lost and walk.may_raise_error(e))
 
 
-def _first_assignment(body: Block, fields: Iterable[str]) -> Span | None:
+def _span_of_first_assignment(body: Block, fields: Iterable[str]) -> Span | None:
     wanted = set(fields)
     for s in walk.statements_in(body):
         if isinstance(s, n.Assign) and s.field in wanted:

@@ -6,10 +6,10 @@ from ..ir import nodes as n
 from ..ir.sorts import SetSort
 from ..ir.walk import statements_in
 
-__all__ = ["growing_set_fields"]
+__all__ = ["grow_only_set_fields"]
 
 
-def growing_set_fields(spec: n.Spec) -> frozenset[str]:
+def grow_only_set_fields(spec: n.Spec) -> frozenset[str]:
     """Return the set-valued fields from which no step removes an element.
 
     **In** a specification with helpers inlined. The analysis is syntactic, so it misses a set that

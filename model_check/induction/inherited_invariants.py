@@ -20,7 +20,7 @@ from ..frontend.faults import RESTARTS
 from ..frontend.read import refinement_targets
 from ..ir import nodes as n
 from ..ir import walk
-from .ghosts import is_same_property
+from .ghosts import is_alpha_equivalent_property
 from .proof_obligations import VerificationConditions, generate_obligations
 
 __all__ = ["with_inherited_invariants"]
@@ -51,14 +51,14 @@ def with_inherited_invariants(conditions: VerificationConditions) -> Verificatio
         if differs:
             raise error(f"with another `{argument}`", "give both proofs the same")
     for p in proved.assumptions:
-        if not any(is_same_property(p, own) for own in conditions.assumptions):
+        if not any(is_alpha_equivalent_property(p, own) for own in conditions.assumptions):
             raise error(f"that assumes {p.name}", f"assume it in {proof.of.__name__} too")
     copied = {x for x, e in r.mapping if e == n.Field(x, r.abstract.field(x).sort)}
     inherited = tuple(
         name
         for name, p in conditions.invariants_by_name.items()
         if name in proved.invariants_by_name
-        and is_same_property(p, proved.invariants_by_name[name])
+        and is_alpha_equivalent_property(p, proved.invariants_by_name[name])
         and walk.fields_read(p.body) <= copied
     )
     if not inherited:

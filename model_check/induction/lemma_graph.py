@@ -52,11 +52,11 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
             if f"any state/{claim}" in lemmas and name != f"any state/{claim}":
                 continue
             used = dict.fromkeys(x.removesuffix("'") for x in found or ())
-            others = [x for x in conditions.proof_order if x in used and x != claim]
+            others = [x for x in conditions.invariant_order_indices if x in used and x != claim]
             if others:
                 made[name] = tuple(others)
         steps = [p.name for p in conditions.steps]
-        every = [*conditions.proof_order, *steps]
+        every = [*conditions.invariant_order_indices, *steps]
         claims = [x for x in every if x not in conditions.goals]
         claims += [x for x in conditions.goals if x in every]
         if any(_property_of_obligation(name) == conditions.definedness_label for name in made):
@@ -216,7 +216,7 @@ def render_svg(s: LemmaGraph) -> list[str]:
     for (lemma, claim), rows in s.edges.items():
         dashed = "" if s.is_forward_edge(lemma, claim) else ' stroke-dasharray="4 3"'
         lines.append(
-            f'<path d="{_edge_path(box[lemma], box[claim])}" fill="none" stroke="#888"{dashed} '
+            f'<path d="{_svg_edge_path(box[lemma], box[claim])}" fill="none" stroke="#888"{dashed} '
             f'marker-end="url(#tip)"><title>{escape(f"{lemma} → {claim}")}: '
             f"{escape(', '.join(rows))}</title></path>"
         )
@@ -257,7 +257,7 @@ def _layout_boxes(layers: list[list[str]]) -> dict[str, tuple[float, float, floa
     return made
 
 
-def _edge_path(start: tuple[float, float, float], end: tuple[float, float, float]) -> str:
+def _svg_edge_path(start: tuple[float, float, float], end: tuple[float, float, float]) -> str:
     """Return the SVG path from the bottom of one box to the top of another; a back edge runs from
     top to bottom."""
     x, y, w = start
@@ -269,7 +269,7 @@ def _edge_path(start: tuple[float, float, float], end: tuple[float, float, float
 
 
 # -------------------------------------------------------------------------------------- in files
-def render_file(found: Iterable[LemmaGraph], suffix: str) -> Iterator[str]:
+def render_by_file_suffix(found: Iterable[LemmaGraph], suffix: str) -> Iterator[str]:
     """Yield the lines of a file with this suffix: ``.json`` or a key of :data:`RENDERERS`. An SVG
     file holds one proof."""
     found = list(found)
@@ -280,7 +280,7 @@ def render_file(found: Iterable[LemmaGraph], suffix: str) -> Iterator[str]:
         yield from RENDERERS[suffix](s)
 
 
-def decode_graphs(made: bytes) -> list[LemmaGraph]:
+def decode_graphs_from_json(made: bytes) -> list[LemmaGraph]:
     """Decode the graphs of a JSON file. **Errors** msgspec.MsgspecError."""
     return msgspec.json.decode(made, type=list[LemmaGraph])
 

@@ -23,14 +23,14 @@ from .proof_obligations import (
     ObligationKind,
     ProofObligation,
     VerificationConditions,
-    read_specification,
+    read_inlined_protocol_ir,
 )
 from .prover import ObligationResult, Prover, ProverSettings
 
 __all__ = [
     "LemmaMinimiser",
+    "LemmaSubsetUnsatCores",
     "MinimalProof",
-    "SubproofCores",
     "remove_redundant_lemmas",
     "without_lemmas",
 ]
@@ -71,7 +71,7 @@ def without_lemmas(
     )
 
 
-class SubproofCores(OnDemand):
+class LemmaSubsetUnsatCores(OnDemand):
     """Unsat cores for a subset of a proof's invariants, reusing the whole proof's encoding."""
 
     def __init__(self, whole: OnDemand, part: VerificationConditions) -> None:
@@ -131,7 +131,7 @@ class LemmaMinimiser:
                 return conditions, {}
             results = self.prove_unbounded(conditions)
             open_cells = (c for c in conditions.obligations if not results[c.name].status.holds)
-            lost = self.lemmas_to_drop(open_cells, "is not proved")
+            lost = self.lemmas_with_failed_obligations(open_cells, "is not proved")
             if lost is None:
                 return None
             if not lost:
@@ -156,7 +156,9 @@ class LemmaMinimiser:
                 and not self.has_cached_proof(conditions, c)
                 and finite.check_obligation(c, names) is ObligationStatus.FAILS
             )
-            lost = self.lemmas_to_drop(itertools.islice(failing, 1), "fails in the instance")
+            lost = self.lemmas_with_failed_obligations(
+                itertools.islice(failing, 1), "fails in the instance"
+            )
             if lost is None:
                 return None
             if not lost:
@@ -173,13 +175,15 @@ class LemmaMinimiser:
 
     def prove_unbounded(self, conditions: VerificationConditions) -> Mapping[str, ObligationResult]:
         """Prove all obligations of a part of the proof for every size, and remember the proofs."""
-        cores = SubproofCores(self.cores, conditions)
+        cores = LemmaSubsetUnsatCores(self.cores, conditions)
         prover = Prover(conditions, self.settings, self.memory, cores)
         results = prover.prove(conditions.obligations)
-        remember_proofs(self.memory, results.values())
+        add_to_proof_cache(self.memory, results.values())
         return results
 
-    def lemmas_to_drop(self, open_cells: Iterable[ProofObligation], said: str) -> set[str] | None:
+    def lemmas_with_failed_obligations(
+        self, open_cells: Iterable[ProofObligation], said: str
+    ) -> set[str] | None:
         """Return the lemmas whose obligations failed; None if a failure concerns a property that
         must stay, or the definedness of an action."""
         found: set[str] = set()
@@ -229,15 +233,15 @@ def remove_redundant_lemmas(
 
     **In** the obligations of a proof, and their results, all proved.
     """
-    original = read_specification(conditions.proof, conditions.proof.of)
+    original = read_inlined_protocol_ir(conditions.proof, conditions.proof.of)
     kept = frozenset({*conditions.goals, *(p.name for p in original.properties)})
     made: CachedProofs = {name: list(known) for name, known in memory.items()}
-    remember_proofs(made, results.values())
+    add_to_proof_cache(made, results.values())
     plain = replace(settings, seeds=0, smtlib=None, solver="z3")
     return LemmaMinimiser(conditions, plain, made, cores, kept).run(report)
 
 
-def remember_proofs(memory: CachedProofs, results: Iterable[ObligationResult]) -> None:
+def add_to_proof_cache(memory: CachedProofs, results: Iterable[ObligationResult]) -> None:
     """Add new proofs to ``memory``, ahead of the older ones."""
     for r in results:
         if r.known is not None:

@@ -20,11 +20,11 @@ from ...spec.lang.classes import dataclass
 from ..ir import nodes as n
 from ..ir import walk
 
-__all__ = ["find_absence_dependencies"]
+__all__ = ["find_tests_of_message_absence"]
 
 
 @dataclass(frozen=True, slots=True)
-class ChangeDirection:
+class MonotonicDirection:
     """The directions in which a value can change when messages are added.
 
     A Boolean rises from false to true, a number to a larger one, and a set to a superset. Any other
@@ -34,23 +34,23 @@ class ChangeDirection:
     rises: bool = False
     falls: bool = False
 
-    def __or__(self, other: ChangeDirection) -> ChangeDirection:
-        return ChangeDirection(self.rises or other.rises, self.falls or other.falls)
+    def __or__(self, other: MonotonicDirection) -> MonotonicDirection:
+        return MonotonicDirection(self.rises or other.rises, self.falls or other.falls)
 
-    def __neg__(self) -> ChangeDirection:
-        return ChangeDirection(self.falls, self.rises)
+    def __neg__(self) -> MonotonicDirection:
+        return MonotonicDirection(self.falls, self.rises)
 
     def __bool__(self) -> bool:
         return self.rises or self.falls
 
 
-NONE = ChangeDirection()
-BOTH = ChangeDirection(rises=True, falls=True)
+NONE = MonotonicDirection()
+BOTH = MonotonicDirection(rises=True, falls=True)
 
-Locals = Mapping[str, ChangeDirection]
+Locals = Mapping[str, MonotonicDirection]
 
 
-def find_absence_dependencies(spec: n.Spec, claims: Collection[str]) -> tuple[n.Expr, ...]:
+def find_tests_of_message_absence(spec: n.Spec, claims: Collection[str]) -> tuple[n.Expr, ...]:
     """Return the expressions that may depend on the absence of a message, in source order.
 
     All actions are analysed, and the properties named in ``claims``. The result is empty if there
@@ -81,58 +81,60 @@ class _MonotonicityAnalysis:
         for s in body:
             match s:
                 case n.Require(condition=e) | n.Choose(domain=e):
-                    if self.direction_of(e, scope).falls:
+                    if self.monotonicity_of(e, scope).falls:
                         yield from self.non_monotonic_conjuncts(e, scope)
                 case n.Let():
-                    scope[s.name] = self.direction_of(s.value, scope)
+                    scope[s.name] = self.monotonicity_of(s.value, scope)
                     if _may_fail_without_message(s.value, scope[s.name]):
                         yield s.value
                 case n.Assign():
-                    change = self.direction_of(s.value, scope)
+                    change = self.monotonicity_of(s.value, scope)
                     if change.falls if s.field in self.networks else change:
                         yield s.value
                 case n.Branch():
-                    if self.direction_of(s.test, scope):
+                    if self.monotonicity_of(s.test, scope):
                         yield s.test
                     yield from self.analyse_block(s.then, scope)
                     yield from self.analyse_block(s.orelse, scope)
-                    scope |= self.directions_of_assigned_locals(s, scope)
+                    scope |= self.monotonicity_of_assigned_locals(s, scope)
                 case n.Loop():
-                    if self.direction_of(s.domain, scope):
+                    if self.monotonicity_of(s.domain, scope):
                         yield s.domain
-                    scope |= self.directions_of_assigned_locals(s, scope)
+                    scope |= self.monotonicity_of_assigned_locals(s, scope)
                     yield from self.analyse_block(s.body, scope)
                 case n.EffectCall() | n.Return():
                     raise AssertionError("helpers must be inlined first")
 
-    def directions_of_assigned_locals(
+    def monotonicity_of_assigned_locals(
         self, s: n.Branch | n.Loop, scope: Locals
-    ) -> dict[str, ChangeDirection]:
+    ) -> dict[str, MonotonicDirection]:
         """Return the change directions of the locals that a branch or loop assigns.
 
         If nothing inside depends on messages, each keeps its direction, since it may have kept its
         value.
         """
         inside = list(walk.statements_in((s,)))
-        changes = any(self.direction_of(e, scope) for x in inside for e in walk.expressions_of(x))
+        changes = any(
+            self.monotonicity_of(e, scope) for x in inside for e in walk.expressions_of(x)
+        )
         names = [x.name for x in inside if isinstance(x, n.Let)]
         return {x: BOTH if changes else scope.get(x, NONE) for x in names}
 
     def analyse_property(self, p: n.Property) -> Iterator[n.Expr]:
         """Yield the expressions that may make a property true only with more messages."""
-        scope: dict[str, ChangeDirection] = {}
+        scope: dict[str, MonotonicDirection] = {}
         for s in p.body:
             match s:
                 case n.Let():
-                    scope[s.name] = self.direction_of(s.value, scope)
+                    scope[s.name] = self.monotonicity_of(s.value, scope)
                     if _may_fail_without_message(s.value, scope[s.name]):
                         yield s.value
                 case n.Return(value=n.Node() as value):
-                    if self.direction_of(value, scope).rises:
+                    if self.monotonicity_of(value, scope).rises:
                         yield value
                 case _:  # a property with branches
                     for e in walk.subexpressions((s,)):
-                        if self.direction_of(e, scope):
+                        if self.monotonicity_of(e, scope):
                             yield e
                             break
 
@@ -140,27 +142,27 @@ class _MonotonicityAnalysis:
         """Yield the conjuncts of a guard that may become false when messages are added."""
         if isinstance(e, n.And):
             for part in e.parts:
-                if self.direction_of(part, scope).falls:
+                if self.monotonicity_of(part, scope).falls:
                     yield from self.non_monotonic_conjuncts(part, scope)
         else:
             yield e
 
     # ----------------------------------------------------------------------------- expressions
-    def direction_of(self, e: n.Expr, scope: Locals) -> ChangeDirection:
+    def monotonicity_of(self, e: n.Expr, scope: Locals) -> MonotonicDirection:
         """Return the directions in which an expression's value can change."""
 
-        def direction(x: n.Expr) -> ChangeDirection:
-            return self.direction_of(x, scope)
+        def direction(x: n.Expr) -> MonotonicDirection:
+            return self.monotonicity_of(x, scope)
 
         match e:
             case n.Field() | n.NextField():
-                return ChangeDirection(rises=True) if e.name in self.networks else NONE
+                return MonotonicDirection(rises=True) if e.name in self.networks else NONE
             case n.Var():
                 return scope.get(e.name, NONE)
             case n.Not():
                 return -direction(e.of)
             case n.And() | n.Or():
-                return self.short_circuit_direction(e.parts, scope, until=isinstance(e, n.Or))
+                return self.monotonicity_of_and_or(e.parts, scope, until=isinstance(e, n.Or))
             case n.Implies() if direction(e.left).falls and walk.may_raise_error(e.right):
                 return BOTH
             case n.Implies() | n.Lt() | n.Le() | n.IsSubset():
@@ -170,13 +172,13 @@ class _MonotonicityAnalysis:
             case n.Add() | n.UnionOf() | n.Intersect() | n.Min() | n.Max():
                 return direction(e.left) | direction(e.right)
             case n.ClassFilter() | n.SubsetMembers():
-                return self.direction_of_operand(
+                return self.monotonicity_of_operand(
                     e, e.collection if isinstance(e, n.ClassFilter) else e.of, scope
                 )
             case n.In() | n.WithElement():
-                return self.direction_of_operand(e, e.collection, scope)
+                return self.monotonicity_of_operand(e, e.collection, scope)
             case n.WithoutElement():
-                return self.direction_of_operand(e, e.collection, scope)
+                return self.monotonicity_of_operand(e, e.collection, scope)
             case n.Size():
                 return direction(e.of)
             case n.If() if not direction(e.test):
@@ -185,15 +187,15 @@ class _MonotonicityAnalysis:
                 bound = direction(e.value)
                 if _may_fail_without_message(e.value, bound):
                     return BOTH
-                return self.direction_of(e.body, {**scope, e.name: bound})
+                return self.monotonicity_of(e.body, {**scope, e.name: bound})
             case n.Fold():
-                return self.direction_of_fold(e, scope)
+                return self.monotonicity_of_comprehension(e, scope)
             case _:
                 return BOTH if any(map(direction, walk.children(e))) else NONE
 
-    def short_circuit_direction(
+    def monotonicity_of_and_or(
         self, parts: tuple[n.Expr, ...], scope: Locals, *, until: bool
-    ) -> ChangeDirection:
+    ) -> MonotonicDirection:
         """Analyse the operands of a short-circuit ``and``, or of ``or`` if ``until`` is true.
 
         A missing message may cause a later operand to be evaluated. That operand may raise an
@@ -203,34 +205,36 @@ class _MonotonicityAnalysis:
         for part in parts:
             if (found.rises if until else found.falls) and walk.may_raise_error(part):
                 return BOTH
-            found |= self.direction_of(part, scope)
+            found |= self.monotonicity_of(part, scope)
         return found
 
-    def direction_of_operand(self, e: n.Expr, changing: n.Expr, scope: Locals) -> ChangeDirection:
+    def monotonicity_of_operand(
+        self, e: n.Expr, changing: n.Expr, scope: Locals
+    ) -> MonotonicDirection:
         """Return the direction of one operand if no other operand changes, else both directions."""
         others = [x for x in walk.children(e) if x is not changing]
-        if any(self.direction_of(x, scope) for x in others):
+        if any(self.monotonicity_of(x, scope) for x in others):
             return BOTH
-        return self.direction_of(changing, scope)
+        return self.monotonicity_of(changing, scope)
 
-    def direction_of_fold(self, e: n.Fold, scope: Locals) -> ChangeDirection:
+    def monotonicity_of_comprehension(self, e: n.Fold, scope: Locals) -> MonotonicDirection:
         """Analyse a comprehension: how its bindings change, and how its body does."""
-        if e.default is not None and self.direction_of(e.default, scope):
+        if e.default is not None and self.monotonicity_of(e.default, scope):
             return BOTH
         bindings, inner = NONE, dict(scope)
         for g in e.generators:
             if bindings.falls and walk.may_raise_error(g.domain):
                 return BOTH
-            bindings |= self.direction_of(g.domain, inner)
+            bindings |= self.monotonicity_of(g.domain, inner)
             inner[g.name] = NONE  # an element does not change when others are added
             if g.where is not None:
-                where = self.direction_of(g.where, inner)
+                where = self.monotonicity_of(g.where, inner)
                 if bindings.falls and walk.may_raise_error(g.where):
                     return BOTH
                 bindings |= where
         if bindings.falls and walk.may_raise_error(e.body):
             return BOTH
-        body = self.direction_of(e.body, inner)
+        body = self.monotonicity_of(e.body, inner)
         match e.op:
             case n.FoldOp.ANY:
                 return bindings | body
@@ -246,7 +250,7 @@ class _MonotonicityAnalysis:
                 return BOTH if bindings or body else NONE
 
 
-def _may_fail_without_message(value: n.Expr, change: ChangeDirection) -> bool:
+def _may_fail_without_message(value: n.Expr, change: MonotonicDirection) -> bool:
     """Return whether computing a local may raise an error once a message is gone. That matters even
     if nothing reads the local."""
     return change == BOTH and walk.may_raise_error(value)

@@ -32,7 +32,7 @@ class ObligationMatrix:
     standing: dict[str, ObligationStatus] = field(default_factory=dict)
     untouched: set[str] = field(default_factory=set)
 
-    def with_status(self, standing: ObligationStatus) -> list[ProofObligation]:
+    def obligations_with_status(self, standing: ObligationStatus) -> list[ProofObligation]:
         """Return the obligations that have this status, in order."""
         return [c for c in self.cells if self.standing.get(c.name) is standing]
 
@@ -93,7 +93,9 @@ def check_obligations(
     cells = finite.conditions.obligations if chosen is None else tuple(chosen)
     made = ObligationMatrix(cells)
     for cell in cells:
-        if cell.part is ObligationKind.CONSECUTION and finite.is_unaffected(cell):
+        if cell.part is ObligationKind.CONSECUTION and finite.is_property_unaffected_by_action(
+            cell
+        ):
             made.untouched.add(cell.name)
             made.standing[cell.name] = ObligationStatus.HOLDS
         else:

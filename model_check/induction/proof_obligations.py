@@ -45,8 +45,8 @@ from ..passes.abstract_records import RecordAbstraction, find_abstractable_recor
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from ..passes.substitute_sort import substitute_sort
-from .ghosts import check_ghosts
-from .ranking_ir import Premise, RankingArgument
+from .ghosts import check_only_ghost_state_added
+from .ranking_ir import RankingArgument, RankingRulePremise
 
 __all__ = [
     "ANY_STATE",
@@ -55,10 +55,10 @@ __all__ = [
     "RefinementPremise",
     "VerificationConditions",
     "generate_obligations",
-    "is_premise_hint",
-    "read_specification",
+    "may_name_ranking_premise",
+    "model_without_sort_sizes",
+    "read_inlined_protocol_ir",
     "refinement_premise_names",
-    "unsized_model_of",
 ]
 
 BACKQUOTED_NAME = re.compile(r"`(\w+)`")
@@ -144,8 +144,8 @@ class VerificationConditions:
     the conjuncts of Inv in source order, and ``steps`` the step invariants to prove. ``goals``
     names the protocol's own properties that the proof establishes. ``candidates`` are invariants
     that are neither assumed nor proved, and are not part of ``spec``. ``premises`` are the steps
-    and goals that :func:`~.ranking.with_rankings` has added for liveness, and
-    :func:`~.refinement.with_refinements` for refinement, by name. ``inherited`` names the
+    and goals that :func:`~.ranking.add_ranking_obligations` has added for liveness, and
+    :func:`~.refinement.add_refinement_obligations` for refinement, by name. ``inherited`` names the
     invariants that :mod:`.inherited_invariants` takes from another proof; they have no obligations.
     ``original`` is the protocol without the proof's extension; None stands for ``spec``.
     """
@@ -157,18 +157,20 @@ class VerificationConditions:
     assumptions: tuple[n.Property, ...]
     goals: tuple[str, ...]
     candidates: tuple[n.Property, ...] = ()
-    premises: Mapping[str, Premise | RefinementPremise] = field(default_factory=dict)
+    premises: Mapping[str, RankingRulePremise | RefinementPremise] = field(default_factory=dict)
     inherited: tuple[str, ...] = ()
     original: n.Spec | None = None
 
-    def with_premises(self, added: Sequence[Premise | RefinementPremise]) -> VerificationConditions:
+    def with_rule_premises_as_goals(
+        self, added: Sequence[RankingRulePremise | RefinementPremise]
+    ) -> VerificationConditions:
         """Add premises to the goals. **Errors** Unsupported if the name of one is taken."""
         taken = {p.name for p in (*self.spec.properties, *self.candidates)}
         premises = dict(self.premises)
         for x in added:
             if (name := x.formula.name) in taken or name in premises:
-                of = x.argument.goal if isinstance(x, Premise) else x.refinement
-                rule = "ranking of" if isinstance(x, Premise) else "refinement"
+                of = x.argument.goal if isinstance(x, RankingRulePremise) else x.refinement
+                rule = "ranking of" if isinstance(x, RankingRulePremise) else "refinement"
                 raise Unsupported(
                     f"{of.span}: the {rule} {of.name} has a premise called {name}, and that name "
                     "is taken; rename a property or an action"
@@ -181,7 +183,7 @@ class VerificationConditions:
     @cached_property
     def rankings(self) -> tuple[RankingArgument, ...]:
         """The ranking arguments whose premises are among the obligations."""
-        found = (x.argument for x in self.premises.values() if isinstance(x, Premise))
+        found = (x.argument for x in self.premises.values() if isinstance(x, RankingRulePremise))
         return tuple({x.goal.name: x for x in found}.values())
 
     @cached_property
@@ -190,10 +192,14 @@ class VerificationConditions:
         found = (x.refinement for x in self.premises.values() if isinstance(x, RefinementPremise))
         return tuple({x.name: x for x in found}.values())
 
-    def premises_of(self, argument: RankingArgument) -> dict[str, Premise]:
+    def premises_of_ranking(self, argument: RankingArgument) -> dict[str, RankingRulePremise]:
         """Return the premises of one ranking, by name."""
         every = self.premises.items()
-        return {name: x for name, x in every if isinstance(x, Premise) and x.argument is argument}
+        return {
+            name: x
+            for name, x in every
+            if isinstance(x, RankingRulePremise) and x.argument is argument
+        }
 
     @property
     def safety_goals(self) -> tuple[str, ...]:
@@ -243,7 +249,7 @@ class VerificationConditions:
             )
             for p in self.invariants
         ]
-        _check_unique_names([*made, *map(self.implication_obligation, self.invariants)])
+        _check_unique_names([*made, *map(self.implied_invariant_obligation, self.invariants)])
         return tuple(cell for cell in made if cell.property_name not in self.inherited)
 
     def is_initiation(self, cell: ProofObligation) -> bool:
@@ -254,7 +260,7 @@ class VerificationConditions:
             and cell.action_label == self.spec.init.name
         )
 
-    def assumes_invariants(self, cell: ProofObligation) -> bool:
+    def may_assume_invariants(self, cell: ProofObligation) -> bool:
         """Return whether an obligation may assume the invariants. That initial states refine may
         not rest on inherited ones, which hold only because of it."""
         premise = self.premises.get(cell.property_name)
@@ -264,7 +270,7 @@ class VerificationConditions:
     @cached_property
     def definedness_label(self) -> str:
         """The word that stands for definedness in the names of obligations."""
-        return _unused_definedness_label(self.spec)
+        return _fresh_definedness_label(self.spec)
 
     def select_obligations(self, names: Sequence[str]) -> Sequence[ProofObligation]:
         """Return the obligations with these names, or all if ``names`` is empty.
@@ -296,13 +302,13 @@ class VerificationConditions:
         ]
 
     @cached_property
-    def serialised_nodes(self) -> dict[int, tuple[n.Node, str]]:
+    def ir_serialisation_cache(self) -> dict[int, tuple[n.Node, str]]:
         """A cache of serialised IR nodes for :mod:`.cache`. It is keyed by identity, so each entry
         keeps its node alive."""
         return {}
 
     @cached_property
-    def proof_order(self) -> dict[str, int]:
+    def invariant_order_indices(self) -> dict[str, int]:
         """The position of each invariant in the proof: lemmas in source order, then those that
         ``Proof(last=...)`` names, then the goals.
 
@@ -315,18 +321,18 @@ class VerificationConditions:
         names += [x for x in self.invariants_by_name if x in self.goals]
         return {x: i for i, x in enumerate(names)}
 
-    def cited_lemmas(self, claim: str) -> tuple[str, ...]:
+    def lemmas_cited_in_docstring(self, claim: str) -> tuple[str, ...]:
         """Return the invariants that a property's docstring cites in backquotes."""
         found = next((p for p in (*self.invariants, *self.steps) if p.name == claim), None)
         named = BACKQUOTED_NAME.findall(found.doc) if found is not None else []
         return tuple(dict.fromkeys(x for x in named if x in self.invariants_by_name and x != claim))
 
-    def implication_obligation(self, p: n.Property) -> ProofObligation:
+    def implied_invariant_obligation(self, p: n.Property) -> ProofObligation:
         """Return the obligation that an invariant follows from other invariants."""
         return ProofObligation(ObligationKind.IMPLIED, None, p)
 
     @cached_property
-    def record_abstraction(self) -> RecordAbstraction:
+    def opaque_record_rewriter(self) -> RecordAbstraction:
         """The pass that replaces records by opaque elements if no obligation reads their fields."""
         spec, claims = self.spec, (*self.invariants, *self.steps, *self.assumptions)
         return RecordAbstraction(
@@ -336,7 +342,7 @@ class VerificationConditions:
         )
 
     @cached_property
-    def threshold_quorum_pass(self) -> ThresholdToQuorumRewriter:
+    def majority_to_quorum_rewriter(self) -> ThresholdToQuorumRewriter:
         """The pass that replaces counted majorities by quorums. It has seen all obligations."""
         made = ThresholdToQuorumRewriter()
         for action in (self.spec.init, *self.spec.actions):
@@ -348,9 +354,11 @@ class VerificationConditions:
     @cached_property
     def majorities(self) -> tuple[MajorityEncoding, ...]:
         """The sorts of majorities of sets that the obligations speak of."""
-        bodies = [self.threshold_quorum_pass(a).body for a in (self.spec.init, *self.spec.actions)]
+        bodies = [
+            self.majority_to_quorum_rewriter(a).body for a in (self.spec.init, *self.spec.actions)
+        ]
         claims = (*self.invariants, *self.steps, *self.assumptions)
-        bodies += [self.threshold_quorum_pass(p).body for p in claims]
+        bodies += [self.majority_to_quorum_rewriter(p).body for p in claims]
         tests = (match_majority_test(e) for body in bodies for e in walk.subexpressions(body))
         return tuple(dict.fromkeys(x.majorities for x in tests if x is not None))
 
@@ -372,14 +380,14 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
     **Errors** SpecError for an error in the protocol or in the proof.
     """
     proof.check()
-    extended = read_specification(proof, proof.protocol)
-    original = read_specification(proof, proof.of)
+    extended = read_inlined_protocol_ir(proof, proof.protocol)
+    original = read_inlined_protocol_ir(proof, proof.of)
     if not issubclass(proof.protocol, proof.of):
         raise Diagnostic.PROOF_NOT_EXTENSION.error(
             proof.at("protocol"), name=proof.protocol.__name__, of=proof.of.__name__
         )
     if proof.protocol is not proof.of:
-        check_ghosts(proof, original, extended)
+        check_only_ghost_state_added(proof, original, extended)
     candidates = _candidate_invariants(proof, original, extended)
     left = tuple(p for p in extended.properties if p not in candidates)
     extended = replace(extended, properties=left)
@@ -415,7 +423,7 @@ def _check_unique_names(cells: Sequence[ProofObligation]) -> None:
         seen.add(cell.name)
 
 
-def _unused_definedness_label(spec: n.Spec) -> str:
+def _fresh_definedness_label(spec: n.Spec) -> str:
     word = "defined"
     while any(p.name == word for p in spec.properties):
         word += "_"
@@ -478,7 +486,7 @@ def _check_lemma_hints(
     candidates."""
     known = {p.name for p in invariants}
     actions = {"any state", extended.init.name, *(a.name for a in extended.actions)}
-    claims = known | {p.name for p in steps} | {"defined", _unused_definedness_label(extended)}
+    claims = known | {p.name for p in steps} | {"defined", _fresh_definedness_label(extended)}
     claims |= {x for name in proof.refinements for x in refinement_premise_names(name)}
     for name in proof.last:
         if name not in known:
@@ -486,7 +494,9 @@ def _check_lemma_hints(
     for cell, names in proof.lemmas.items():
         action, _, claim = cell.removeprefix("claim ").removeprefix("action ").rpartition("/")
         fits = claim in claims and (not action or action in actions or action in claims)
-        fits = fits or is_premise_hint(proof, cell)  # `with_rankings` checks these names
+        fits = fits or may_name_ranking_premise(
+            proof, cell
+        )  # `add_ranking_obligations` checks these names
         wrong = [cell] if not fits else [x for x in names if x.removesuffix("'") not in known]
         if wrong:
             raise Diagnostic.PROOF_LEMMA.error(
@@ -499,13 +509,13 @@ def refinement_premise_names(mapping: str) -> tuple[str, str]:
     return f"{mapping}_initial", f"{mapping}_step"
 
 
-def is_premise_hint(proof: Proof, key: str) -> bool:
+def may_name_ranking_premise(proof: Proof, key: str) -> bool:
     """Return whether a key of ``Proof.lemmas`` may name a premise of one of the rankings."""
     prefixes = tuple(f"{getattr(r.of, '__name__', '')}_" for r in proof.rankings)
     return key.rpartition("/")[2].startswith(prefixes)
 
 
-def unsized_model_of(proof: Proof, protocol: type[Protocol]) -> Model:
+def model_without_sort_sizes(proof: Proof, protocol: type[Protocol]) -> Model:
     """Return a model without sizes that has the proof's network and restarts."""
     return Model(
         name=proof.name,
@@ -516,12 +526,12 @@ def unsized_model_of(proof: Proof, protocol: type[Protocol]) -> Model:
     )
 
 
-def read_specification(proof: Proof, protocol: type[Protocol]) -> n.Spec:
+def read_inlined_protocol_ir(proof: Proof, protocol: type[Protocol]) -> n.Spec:
     """Read a protocol as IR with helpers inlined, the proof's network and unlimited restarts.
 
     **Errors** SpecError when the protocol cannot be read.
     """
-    spec = inline(inline_effects(read(protocol, unsized_model_of(proof, protocol))))
+    spec = inline(inline_effects(read(protocol, model_without_sort_sizes(proof, protocol))))
     if proof.restarts:
         spec = remove_restart_limit(spec)
     for sort in () if proof.quorums_intersect else spec.sorts:

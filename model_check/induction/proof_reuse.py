@@ -28,18 +28,18 @@ from .proof_obligations import (
     ProofObligation,
     VerificationConditions,
     generate_obligations,
-    read_specification,
+    read_inlined_protocol_ir,
 )
 from .prover import ObligationResult, ProofStatus, Prover, ProverSettings
-from .strategies import FIRST_TRY_RESOURCES, Strategy
-from .vacuity_witnesses import VacuityWitnesses, find_witnesses
+from .strategies import FIRST_TRY_RESOURCES, ProofStrategy
+from .vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
 
 __all__ = [
     "check_proof_on_variant",
     "combine_proof_with_variant",
-    "find_proof",
+    "find_existing_proof",
     "inherit_solver_hints",
-    "reorder_bases_lemmas_first",
+    "put_lemma_base_class_first",
 ]
 
 ROUNDS = (
@@ -51,7 +51,7 @@ ROUNDS = (
 the time of the others."""
 
 
-def find_proof(protocol: type[Protocol]) -> Proof | None:
+def find_existing_proof(protocol: type[Protocol]) -> Proof | None:
     """Find a proof of a protocol, or of its extension with ghost state, in the protocol's file or
     among the shipped proofs."""
     own = getattr(sys.modules[protocol.__module__], "PROOFS", ())
@@ -69,7 +69,7 @@ def find_proof(protocol: type[Protocol]) -> Proof | None:
     return None
 
 
-def reorder_bases_lemmas_first(proof: Proof) -> Proof:
+def put_lemma_base_class_first(proof: Proof) -> Proof:
     """Return the proof ``class P(Variant, Lemmas)`` as ``class P(Lemmas, Variant)`` if it adds
     nothing, and an action of the variant hides the one that updates the ghost fields."""
     proof.check()
@@ -80,7 +80,7 @@ def reorder_bases_lemmas_first(proof: Proof) -> Proof:
     if adds or len(bases) != 2 or bases[0] is not proof.of or not issubclass(bases[1], Protocol):
         return proof
     try:
-        read_specification(proof, proof.protocol)
+        read_inlined_protocol_ir(proof, proof.protocol)
     except SpecError:
         with suppress(SpecError, Unsupported):
             protocol = combine_proof_with_variant(bases[1], proof.of, proof.of)
@@ -121,7 +121,7 @@ def check_proof_on_variant(
     base: type[Protocol],
     variant: Model,
     seconds: float,
-    validate: Callable[[Prover, Collection[ObligationResult], VacuityWitnesses], object],
+    validate: Callable[[Prover, Collection[ObligationResult], NonVacuityEvidence], object],
     *,
     cache: bool = True,
 ) -> ProofReuseResult:
@@ -130,7 +130,7 @@ def check_proof_on_variant(
     If the solver completes the proof, ``validate`` compares its formulas with plain Python.
     """
     mine = variant.protocol
-    proof = find_proof(base)
+    proof = find_existing_proof(base)
     if proof is None:
         return ProofReuseResult(reason=f"{base.__name__} has none.")
     try:
@@ -156,14 +156,16 @@ def check_proof_on_variant(
     store = ProofCache(after.proof, enabled=cache)
     memory = ProofCache(before.proof, enabled=cache).read() | store.read()
     prover = _TimeLimitedProver(after, ProverSettings(), memory)
-    results = prover.prove_in_rounds(cells, start_s + seconds)
+    results = prover.prove_with_increasing_effort(cells, start_s + seconds)
     store.write({name: r.known for name, r in results.items() if r.known is not None})
     proved = [
-        cell.name for cell in cells if _is_fully_proved(cell.action_label, cell.name, results)
+        cell.name
+        for cell in cells
+        if _is_proved_with_dependencies(cell.action_label, cell.name, results)
     ]
     rest = [cell.name for cell in cells if cell.name not in proved]
     if proved and not rest:
-        validate(prover, results.values(), find_witnesses(after))
+        validate(prover, results.values(), find_non_vacuity_witnesses(after))
     return ProofReuseResult(
         name=proof.protocol.__name__
         + " (without its rankings)" * bool(proof.rankings)
@@ -232,14 +234,17 @@ def _unchanged_obligations(
     ]
 
 
-def _is_fully_proved(action: str, name: str, results: dict[str, ObligationResult]) -> bool:
+def _is_proved_with_dependencies(
+    action: str, name: str, results: dict[str, ObligationResult]
+) -> bool:
     """Return whether an obligation is proved, along with all that it assumes in the post-state."""
     result = results.get(name)
     if result is None:  # untouched
         return True
     assumed = [x for x in result.lemmas if x.endswith("'") or result.status is ProofStatus.IMPLIED]
     return result.status.holds and all(
-        _is_fully_proved(action, f"{action}/" + x.removesuffix("'"), results) for x in assumed
+        _is_proved_with_dependencies(action, f"{action}/" + x.removesuffix("'"), results)
+        for x in assumed
     )
 
 
@@ -251,7 +256,7 @@ class _TimeLimitedProver(Prover):
     cut_short: set[str]
     """The obligations that the deadline interrupted before the last round."""
 
-    def prove_in_rounds(
+    def prove_with_increasing_effort(
         self, cells: Sequence[ProofObligation], until_s: float
     ) -> dict[str, ObligationResult]:
         self.until_s, self.cut_short = until_s, set()
@@ -270,7 +275,7 @@ class _TimeLimitedProver(Prover):
 
     def strategies(
         self, cell: ProofObligation, among: Sequence[str] | None = None
-    ) -> Iterator[Strategy]:
+    ) -> Iterator[ProofStrategy]:
         ladder = super().strategies(cell, among)
         for strategy in ladder if among else islice(ladder, self.ladder.start, self.ladder.stop):
             if time.process_time() > self.until_s:

@@ -22,18 +22,18 @@ from ..frontend.read import find_cross_step_aliases, refinement_targets
 from ..ir import nodes as n
 from ..ir.sorts import ElementSort, SubsetSort
 from ..ir.walk import subexpressions
-from .ghosts import is_same_property
-from .message_absence import find_absence_dependencies
+from .ghosts import is_alpha_equivalent_property
+from .message_absence import find_tests_of_message_absence
 from .proof_obligations import (
     ObligationKind,
     ProofObligation,
     VerificationConditions,
     generate_obligations,
-    unsized_model_of,
+    model_without_sort_sizes,
 )
 from .queries import Query, QueryEncoder
 
-__all__ = ["ProofScope", "relies_on_stuttering", "scope_of"]
+__all__ = ["ProofScope", "compute_proof_scope", "needs_stuttering_invariance"]
 
 MAX_SIZE_TRIED = 10
 """Assumptions are tested on sorts of up to this many elements."""
@@ -87,11 +87,11 @@ class ProofScope:
         return f"{said}; {self.liveness}" if self.liveness else said
 
     @property
-    def is_restricted(self) -> bool:
+    def covers_only_some_instances(self) -> bool:
         """Whether the protocol declares that it represents only some instances."""
         return bool(self.fixed or self.restrictions)
 
-    def widening_advice(self) -> Iterator[str]:
+    def advice_for_widening_scope(self) -> Iterator[str]:
         """Yield one line for each way to widen the scope of the proof."""
         if self.crashes is False:
             yield "some fields are durable or volatile; Proof(restarts=True) lets nodes crash"
@@ -109,7 +109,7 @@ def _uses_majorities(conditions: VerificationConditions) -> bool:
     return _uses_majorities(generate_obligations(parent))
 
 
-def scope_of(conditions: VerificationConditions) -> ProofScope:
+def compute_proof_scope(conditions: VerificationConditions) -> ProofScope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
@@ -122,17 +122,17 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
     sends = any(f.network is not None for f in spec.fields)
     found: tuple[n.Node, ...] = ()
     if sends and keeps:
-        found = find_absence_dependencies(spec, conditions.goals) or tuple(
-            _step_invariants_without_stuttering(conditions)
+        found = find_tests_of_message_absence(spec, conditions.goals) or tuple(
+            _step_invariants_unproved_for_stuttering(conditions)
         )
-        found += tuple(_networks_in_mappings(conditions))
-    left_out = dict(_omitted_properties(conditions))
+        found += tuple(_networks_read_by_refinement_mappings(conditions))
+    left_out = dict(_properties_not_proved(conditions))
     if sends and keeps and not found:
         left_out |= dict.fromkeys(_loss_sensitive_invariants(conditions), "invariant")
     refined = refinement_targets(proof.protocol)
     abstract = [refined[r.name] for r in conditions.refinements]
     fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
-    for x in find_cross_step_aliases(unsized_model_of(proof, proof.of), abstract):
+    for x in find_cross_step_aliases(model_without_sort_sizes(proof, proof.of), abstract):
         restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
     specs = (spec, conditions.original or spec, *(r.abstract for r in conditions.refinements))
     for line in sorted({at.line for x in specs for at in x.float_operands}):
@@ -141,7 +141,8 @@ def scope_of(conditions: VerificationConditions) -> ProofScope:
         fixed=fixed,
         restrictions=restrictions,
         assumptions=(*axioms, *declared),
-        limits=_size_limits(conditions, declared) | _size_limits_by_solver(conditions),
+        limits=_sort_size_limits_from_assumptions(conditions, declared)
+        | _sort_size_limits_by_solver(conditions),
         crashes=proof.restarts if kept or proof.restarts or can_restart(proof.of) else None,
         absences=tuple(f"{e.span}" for e in found),
         left_out=left_out,
@@ -161,7 +162,7 @@ def _identically_mapped_networks(r: n.Refinement) -> set[str]:
     return {f.name for f in networks if (f.name, n.Field(f.name, f.sort)) in r.mapping}
 
 
-def _networks_in_mappings(conditions: VerificationConditions) -> Iterator[n.Field]:
+def _networks_read_by_refinement_mappings(conditions: VerificationConditions) -> Iterator[n.Field]:
     """Yield the places where a proved refinement mapping reads a network. The loss of a message
     would change the abstract state, unless it is lost from an abstract network too."""
     for r in conditions.refinements:
@@ -190,14 +191,16 @@ def _describe_liveness(conditions: VerificationConditions, *, keeps_messages: bo
     return said
 
 
-def relies_on_stuttering(conditions: VerificationConditions, scope: ProofScope) -> bool:
+def needs_stuttering_invariance(conditions: VerificationConditions, scope: ProofScope) -> bool:
     """Return whether a proof covers lossy networks, which requires its step invariants to hold for
     stuttering steps."""
     sends = any(f.network is not None for f in conditions.spec.fields)
     return sends and scope.network is None and not scope.absences
 
 
-def _step_invariants_without_stuttering(conditions: VerificationConditions) -> Iterator[n.Property]:
+def _step_invariants_unproved_for_stuttering(
+    conditions: VerificationConditions,
+) -> Iterator[n.Property]:
     """Yield the step invariants that cannot be proved for a stuttering step.
 
     Other networks have steps that lose or duplicate a message. These map to stuttering steps of the
@@ -227,7 +230,7 @@ def _step_invariants_without_stuttering(conditions: VerificationConditions) -> I
         yield p
 
 
-def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[str, str]]:
+def _properties_not_proved(conditions: VerificationConditions) -> Iterator[tuple[str, str]]:
     """Yield the properties that are not proved, with their kinds. The extension may remove one of
     the protocol's, or give its name to a property of another kind."""
     specs = conditions.spec, conditions.original or conditions.spec
@@ -242,7 +245,7 @@ def _omitted_properties(conditions: VerificationConditions) -> Iterator[tuple[st
             yield r.name, "refinement"
     for r in conditions.refinements:  # what is known of an abstract protocol may rest on these
         for p in r.abstract.properties_of_kind(n.PropertyKind.ASSUMPTION):
-            if not any(is_same_property(p, own) for own in conditions.assumptions):
+            if not any(is_alpha_equivalent_property(p, own) for own in conditions.assumptions):
                 yield f"{r.abstract.name}.{p.name}", "assumption"
 
 
@@ -253,11 +256,11 @@ def _loss_sensitive_invariants(conditions: VerificationConditions) -> Iterator[s
     """
     for name in methods_of(conditions.proof.of, "invariant"):
         is_lemma = name in conditions.invariants_by_name and name not in conditions.goals
-        if is_lemma and find_absence_dependencies(conditions.spec, (name,)):
+        if is_lemma and find_tests_of_message_absence(conditions.spec, (name,)):
             yield name
 
 
-def _size_limits(
+def _sort_size_limits_from_assumptions(
     conditions: VerificationConditions, assumptions: tuple[str, ...]
 ) -> dict[str, int]:
     """Return the sorts whose size an assumption limits, with the limits.
@@ -268,7 +271,7 @@ def _size_limits(
     chosen = {
         p.name
         for p in conditions.assumptions
-        if any(map(_is_instance_parameter, subexpressions(p.body)))
+        if any(map(_is_constant_or_quorum_system, subexpressions(p.body)))
     }
     assumptions = tuple(name for name in assumptions if name not in chosen)
     if not assumptions:
@@ -289,13 +292,15 @@ def _size_limits(
     return found
 
 
-def _size_limits_by_solver(conditions: VerificationConditions) -> dict[str, int]:
+def _sort_size_limits_by_solver(conditions: VerificationConditions) -> dict[str, int]:
     """Return the size limits that hold for every choice of quorums and constants.
 
     The solver shows that the assumptions contradict the existence of N distinct elements.
     """
     said = [e for p in conditions.assumptions for e in subexpressions(p.body)]
-    if not any(map(_is_instance_parameter, said)) or not any(map(_can_distinguish_elements, said)):
+    if not any(map(_is_constant_or_quorum_system, said)) or not any(
+        map(_can_distinguish_elements, said)
+    ):
         return {}
     from ..backends.fol.solver import SolverAnswer, solve_with_z3  # noqa: PLC0415  # importing Z3 takes a while
 
@@ -334,7 +339,7 @@ def _can_distinguish_elements(e: n.Expr) -> bool:
     )
 
 
-def _is_instance_parameter(e: n.Expr) -> bool:
+def _is_constant_or_quorum_system(e: n.Expr) -> bool:
     """Return whether an expression is a constant or a quorum system, which an instance chooses."""
     return isinstance(e, n.Constant) or (
         isinstance(e, n.WholeSort) and isinstance(e.of, SubsetSort)

@@ -29,7 +29,7 @@ from ..backends.fol.solver import (
     solve_with_z3,
 )
 from ..backends.fol.terms import Term, conjuncts, negate
-from .cache import CachedProof, CachedProofs, query_digest
+from .cache import CachedProof, CachedProofs, hash_obligation_inputs
 from .cores import NOT_INDUCTIVE, NotInductive, OnDemand
 from .file_names import unique_file_names
 from .proof_obligations import ANY_STATE, ObligationKind, ProofObligation, VerificationConditions
@@ -37,15 +37,15 @@ from .queries import Query, QueryEncoder, is_trivially_preserved
 from .strategies import (
     FIRST_TRY_RESOURCES,
     LemmaHint,
-    Strategy,
-    abstracting_strategies,
+    ProofStrategy,
     assumes_own_invariant,
     default_encoding,
     escalating_strategies,
     fallback_encodings,
     first_attempt_encoding,
     guess_lemma_sets,
-    model_based_strategy,
+    mbqi_strategy,
+    strategies_with_abstraction,
 )
 
 __all__ = [
@@ -140,7 +140,7 @@ class Prover:
     _implied: dict[str, tuple[str, ...]] = field(default_factory=dict)
     _in_haste: bool = False
 
-    def encoder_for(self, style: EncodingOptions) -> QueryEncoder:
+    def encoder_for_options(self, style: EncodingOptions) -> QueryEncoder:
         """Return the cached encoder for a style. ``style.closed`` is applied to its formulas
         later."""
         style = replace(style, closed="")
@@ -164,7 +164,7 @@ class Prover:
         left = cells
         for in_haste in (True, False):
             self._in_haste = in_haste
-            new = self.prove_implications(left)
+            new = self.find_implied_invariants(left)
             implied |= {r.name.partition("/")[2]: r for r in new}
             waiting = []
             for cell in cells:
@@ -216,7 +216,7 @@ class Prover:
                 return
             yield self.prove_obligation(waiting.popleft())
 
-    def prove_implications(self, cells: Sequence[ProofObligation]) -> list[ObligationResult]:
+    def find_implied_invariants(self, cells: Sequence[ProofObligation]) -> list[ObligationResult]:
         """Find the invariants that follow from other invariants in every state.
 
         A lemma is tried only if its docstring cites other lemmas, and only from those. A premise
@@ -228,17 +228,17 @@ class Prover:
             if c.part is ObligationKind.CONSECUTION and c.goal is not None
         }
         found = []
-        order = self.conditions.proof_order
+        order = self.conditions.invariant_order_indices
         for p in sorted(wanted.values(), key=lambda p: -order[p.name]):  # the last ones first
             among = [
                 x for x in self.conditions.invariants_by_name if not self.depends_on(x, p.name)
             ]
             if p.name not in self.conditions.goals:
-                reasons = self.conditions.cited_lemmas(p.name)
+                reasons = self.conditions.lemmas_cited_in_docstring(p.name)
                 among = [x for x in among if x in reasons]
             if not among:
                 continue
-            cell = self.conditions.implication_obligation(p)
+            cell = self.conditions.implied_invariant_obligation(p)
             known = self.trivial_or_cached_result(cell)
             if known is None or not set(known.lemmas) <= set(among):
                 known = self.prove_obligation(cell, among)
@@ -247,7 +247,7 @@ class Prover:
                 self._implied[p.name] = known.lemmas
         return found
 
-    def assume_implication(self, claim: str, lemmas: tuple[str, ...]) -> None:
+    def record_implied_invariant(self, claim: str, lemmas: tuple[str, ...]) -> None:
         """Record that an invariant follows from ``lemmas`` in every state, as proved elsewhere."""
         self._implied[claim] = lemmas
 
@@ -255,12 +255,12 @@ class Prover:
         """Return whether ``name`` is ``claim``, or is implied by invariants that depend on it."""
         return name == claim or any(self.depends_on(x, claim) for x in self._implied.get(name, ()))
 
-    def proof_position(self, name: str) -> int:
+    def position_in_proof_order(self, name: str) -> int:
         """Return an invariant's position in the proof order; an implied one has that of its last
         premise."""
         if name in self._implied:
-            return max(map(self.proof_position, self._implied[name]), default=0)
-        return self.conditions.proof_order[name]
+            return max(map(self.position_in_proof_order, self._implied[name]), default=0)
+        return self.conditions.invariant_order_indices[name]
 
     def post_state_hypotheses(self, cell: ProofObligation) -> list[str]:
         """Return the primed invariants that may be assumed in the post-state: those whose
@@ -271,9 +271,11 @@ class Prover:
             return [f"{x}'" for x in self.conditions.invariants_by_name]
         if cell.part is not ObligationKind.CONSECUTION:
             return []
-        here = self.conditions.proof_order[cell.property_name]
+        here = self.conditions.invariant_order_indices[cell.property_name]
         return [
-            f"{x}'" for x in self.conditions.invariants_by_name if self.proof_position(x) < here
+            f"{x}'"
+            for x in self.conditions.invariants_by_name
+            if self.position_in_proof_order(x) < here
         ]
 
     # --------------------------------------------------------------------------- one obligation
@@ -292,7 +294,7 @@ class Prover:
             if not self.is_non_circular(cell, known.lemmas):
                 continue
             how = (known.style, known.split)
-            if query_digest(self.conditions, cell, known.lemmas, how) == known.digest:
+            if hash_obligation_inputs(self.conditions, cell, known.lemmas, how) == known.digest:
                 return ObligationResult(
                     cell.name,
                     ProofStatus.KNOWN,
@@ -323,13 +325,13 @@ class Prover:
                     break
                 reply = self.try_strategy(cell, strategy)
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
-                    result = self.finish_proved_obligation(cell, strategy, reply)
+                    result = self.build_proved_result(cell, strategy, reply)
                     return replace(result, seconds=time.process_time() - start_s)
                 if reply.answer is SolverAnswer.SATISFIABLE and not strategy.style.named:
                     if among is None and set(strategy.lemmas) >= set(
                         self.usable_hypotheses(cell, None)
                     ):
-                        best, sizes = _describe_model(reply.sizes), reply.sizes
+                        best, sizes = _describe_solver_counterexample(reply.sizes), reply.sizes
                         break
                 best = reply.reason or best
         except Unsupported as error:
@@ -344,11 +346,13 @@ class Prover:
     def is_syntactically_preserved(self, cell: ProofObligation) -> bool:
         """Return whether the invariant is the same formula in the post-state as in the
         pre-state."""
-        return not self.encoder_for(first_attempt_encoding(self.conditions)).queries(cell, ())
+        return not self.encoder_for_options(first_attempt_encoding(self.conditions)).queries(
+            cell, ()
+        )
 
     def strategies(
         self, cell: ProofObligation, among: Sequence[str] | None = None
-    ) -> Iterator[Strategy]:
+    ) -> Iterator[ProofStrategy]:
         """Yield the strategies to try, those with small resource limits first.
 
         The lemmas come, in this order, from earlier proofs, from the proof's source, from the unsat
@@ -358,9 +362,9 @@ class Prover:
         """
         main = default_encoding(self.conditions)
         most = self.settings.resources
-        named = self.source_hints(cell, among)
+        named = self.lemma_hints_from_source(cell, among)
         for h in self.cached_hints(cell, among):
-            yield Strategy(
+            yield ProofStrategy(
                 h.name, h.lemmas, h.style or main, min(most, 10 * FIRST_TRY_RESOURCES), h.split
             )
         small, little, more = (
@@ -368,70 +372,74 @@ class Prover:
             for x in (FIRST_TRY_RESOURCES // 4, FIRST_TRY_RESOURCES, 3 * FIRST_TRY_RESOURCES)
         )
         if among is not None:
-            yield from self.likely_implication_strategies(cell, among)
+            yield from self.cheap_implication_strategies(cell, among)
             if self.settings.thorough and not self._in_haste:
-                yield from abstracting_strategies(main, self.exact_source_hints(cell, among), most)
+                yield from strategies_with_abstraction(
+                    main, self.explicitly_named_lemma_hints(cell, among), most
+                )
                 yield from escalating_strategies(main, named, [little], styles=2)
                 yield from escalating_strategies(
                     main, self.heuristic_hints(cell, among), [little], styles=0
                 )
             return
-        yield from self.likely_strategies(cell, named)
+        yield from self.first_choice_strategies(cell, named)
         yield from escalating_strategies(main, named, [small], styles=0)
         if self._in_haste:
             return
-        yield from self.model_based_strategies(cell, named, more)
+        yield from self.mbqi_strategies(cell, named, more)
         yield from escalating_strategies(main, named, [little], styles=0)
         if not self.settings.thorough:
             return
-        yield from abstracting_strategies(main, self.exact_source_hints(cell), most)
+        yield from strategies_with_abstraction(main, self.explicitly_named_lemma_hints(cell), most)
         yield from escalating_strategies(main, named, [little], styles=2)
         yield from escalating_strategies(main, named, [more], styles=2)
         cores = self.unsat_core_hints(cell)
-        yield from abstracting_strategies(main, cores[:1], most)
+        yield from strategies_with_abstraction(main, cores[:1], most)
         found = [*named, *cores]
         yield from escalating_strategies(main, found, [little, min(most, 8 * FIRST_TRY_RESOURCES)])
-        yield from self.model_based_strategies(cell, [*cores, *named], most)
+        yield from self.mbqi_strategies(cell, [*cores, *named], most)
         yield from escalating_strategies(main, [*found, *self.heuristic_hints(cell)], [most])
 
-    def model_based_strategies(
+    def mbqi_strategies(
         self, cell: ProofObligation, hints: Sequence[LemmaHint], limit: int
-    ) -> Iterator[Strategy]:
+    ) -> Iterator[ProofStrategy]:
         """Yield MBQI from the first hint and from all invariants, and then from all hypotheses in
         the form that may refute the obligation. It seldom ends on the indices of a sequence."""
         if not self.conditions.has_sequences:
             main = default_encoding(self.conditions)
             for hint in (*hints[:1], self.heuristic_hints(cell)[-1]):
                 style = replace(main, by_premises=True)
-                yield Strategy(f"{hint.name}, by premises", hint.lemmas, style, limit, models=True)
+                yield ProofStrategy(
+                    f"{hint.name}, by premises", hint.lemmas, style, limit, models=True
+                )
             every = LemmaHint("all lemmas", tuple(self.usable_hypotheses(cell, None)))
-            yield model_based_strategy(main, every, limit)
+            yield mbqi_strategy(main, every, limit)
 
-    def likely_strategies(
+    def first_choice_strategies(
         self, cell: ProofObligation, named: Sequence[LemmaHint]
-    ) -> Iterator[Strategy]:
+    ) -> Iterator[ProofStrategy]:
         """Yield the strategies that prove nearly every obligation, from the author's own lemmas."""
         first, most = first_attempt_encoding(self.conditions), self.settings.resources
         small, ample = min(most, FIRST_TRY_RESOURCES // 4), min(most, 3 * FIRST_TRY_RESOURCES // 2)
         written = [h for h in named if h.name == "lemmas of the text"]
         yield from escalating_strategies(first, written or named[:1], [small], styles=0)
-        for h in self.exact_source_hints(cell):
+        for h in self.explicitly_named_lemma_hints(cell):
             if written and h.name == written[0].name:
-                yield from islice(abstracting_strategies(first, [h], small), 1)
+                yield from islice(strategies_with_abstraction(first, [h], small), 1)
         reasons = [h for h in named if h.name == "reasons of the text"]
         yield from escalating_strategies(first, written or reasons, [ample], styles=0)
 
-    def likely_implication_strategies(
+    def cheap_implication_strategies(
         self, cell: ProofObligation, among: Sequence[str]
-    ) -> Iterator[Strategy]:
+    ) -> Iterator[ProofStrategy]:
         """Yield cheap strategies for an implication; most invariants are not implied by others."""
         first, most = first_attempt_encoding(self.conditions), self.settings.resources
         small = min(most, FIRST_TRY_RESOURCES // 4)
-        hints = [h for h in self.exact_source_hints(cell, among) if h.lemmas]
+        hints = [h for h in self.explicitly_named_lemma_hints(cell, among) if h.lemmas]
         yield from escalating_strategies(first, hints, [small], styles=0)
         for h in hints:
-            yield from islice(abstracting_strategies(first, [h], most), 2)
-            yield Strategy(
+            yield from islice(strategies_with_abstraction(first, [h], most), 2)
+            yield ProofStrategy(
                 f"{h.name}, all unfolded",
                 h.lemmas,
                 fallback_encodings(first)["all unfolded"],
@@ -439,10 +447,10 @@ class Prover:
             )
         if cell.name in self.conditions.proof.lemmas:  # the author says that it is implied
             yield from escalating_strategies(first, hints, [most], styles=0)
-        yield Strategy("all lemmas", tuple(among), first, min(most, FIRST_TRY_RESOURCES // 8))
+        yield ProofStrategy("all lemmas", tuple(among), first, min(most, FIRST_TRY_RESOURCES // 8))
 
     # --------------------------------------------------------------------------- lemma selection
-    def make_hint(
+    def make_lemma_hint(
         self, cell: ProofObligation, name: str, lemmas: Iterable[str], among: Iterable[str]
     ) -> LemmaHint:
         """Build a hint from lemmas in source order, adding the obligation's own invariant if it is
@@ -463,14 +471,14 @@ class Prover:
         usable = self.usable_hypotheses(cell, among)
         return [
             replace(
-                self.make_hint(cell, known.strategy, known.lemmas, usable),
+                self.make_lemma_hint(cell, known.strategy, known.lemmas, usable),
                 style=known.style,
                 split=known.split,
             )
             for known in self.memory.get(cell.name, ())
         ]
 
-    def source_hints(
+    def lemma_hints_from_source(
         self, cell: ProofObligation, among: Sequence[str] | None = None
     ) -> list[LemmaHint]:
         """Return the sets of lemmas that the proof's source suggests.
@@ -481,32 +489,34 @@ class Prover:
         usable = self.usable_hypotheses(cell, among)
         written = self.conditions.proof.lemmas
         found = [
-            self.make_hint(cell, "lemmas of the text", written[x], usable)
+            self.make_lemma_hint(cell, "lemmas of the text", written[x], usable)
             for x in (cell.name, cell.property_name)
             if x in written
         ]
         if assumes_own_invariant(cell):
-            found.append(self.make_hint(cell, "goal only", (), usable))
-        reasons = self.conditions.cited_lemmas(cell.property_name)
+            found.append(self.make_lemma_hint(cell, "goal only", (), usable))
+        reasons = self.conditions.lemmas_cited_in_docstring(cell.property_name)
         after = [f"{x}'" for x in reasons]
-        further = [y for x in reasons for y in (x, *self.conditions.cited_lemmas(x))]
-        found.append(self.make_hint(cell, "reasons of the text", reasons, usable))
-        found.append(self.make_hint(cell, "reasons of the text, kept", [*reasons, *after], usable))
-        found.append(self.make_hint(cell, "their reasons", further, usable))
+        further = [y for x in reasons for y in (x, *self.conditions.lemmas_cited_in_docstring(x))]
+        found.append(self.make_lemma_hint(cell, "reasons of the text", reasons, usable))
+        found.append(
+            self.make_lemma_hint(cell, "reasons of the text, kept", [*reasons, *after], usable)
+        )
+        found.append(self.make_lemma_hint(cell, "their reasons", further, usable))
         return found
 
-    def exact_source_hints(
+    def explicitly_named_lemma_hints(
         self, cell: ProofObligation, among: Sequence[str] | None = None
     ) -> list[LemmaHint]:
         """Return exactly the lemmas that the source names; then the same with the obligation's own
         invariant, which an author need not name."""
         written = self.conditions.proof.lemmas
         here = next((written[x] for x in (cell.name, cell.property_name) if x in written), ())
-        reasons = self.conditions.cited_lemmas(cell.property_name)
+        reasons = self.conditions.lemmas_cited_in_docstring(cell.property_name)
         sets = {"lemmas of the text": here, "reasons of the text": reasons}
         usable = self.conditions.invariants_by_name if among is None else among
         bare = [LemmaHint(x, tuple(y for y in usable if y in ls)) for x, ls in sets.items()]
-        own = [self.make_hint(cell, h.name, h.lemmas, usable) for h in bare if h.lemmas]
+        own = [self.make_lemma_hint(cell, h.name, h.lemmas, usable) for h in bare if h.lemmas]
         return list(dict.fromkeys([*bare, *own]))
 
     def unsat_core_hints(self, cell: ProofObligation) -> list[LemmaHint]:
@@ -518,12 +528,12 @@ class Prover:
         if core is None:
             return []
         usable = self.usable_hypotheses(cell, None)
-        reasons = self.conditions.cited_lemmas(cell.property_name)
+        reasons = self.conditions.lemmas_cited_in_docstring(cell.property_name)
         after = [f"{x}'" for x in reasons]
         return [
-            self.make_hint(cell, "core of the instance", core, usable),
-            self.make_hint(cell, "core and reasons", [*core, *reasons], usable),
-            self.make_hint(cell, "core and reasons, kept", [*core, *reasons, *after], usable),
+            self.make_lemma_hint(cell, "core of the instance", core, usable),
+            self.make_lemma_hint(cell, "core and reasons", [*core, *reasons], usable),
+            self.make_lemma_hint(cell, "core and reasons, kept", [*core, *reasons, *after], usable),
         ]
 
     def heuristic_hints(
@@ -533,16 +543,16 @@ class Prover:
         usable = self.usable_hypotheses(cell, among)
         own = (cell.property_name,) if assumes_own_invariant(cell) else ()
         made = guess_lemma_sets(self.conditions, cell, own)
-        return [self.make_hint(cell, name, lemmas, usable) for name, lemmas in made.items()]
+        return [self.make_lemma_hint(cell, name, lemmas, usable) for name, lemmas in made.items()]
 
     def try_strategy(
-        self, cell: ProofObligation, strategy: Strategy, seed: int = 0
+        self, cell: ProofObligation, strategy: ProofStrategy, seed: int = 0
     ) -> SolverResult:
         """Send all queries of an obligation to Z3. The reply is unsatisfiable if each query is."""
         used: dict[str, None] = {}
         work = 0
-        lowering = self.encoder_for(strategy.style)
-        problems, special = self.build_problems(lowering, cell, strategy)
+        lowering = self.encoder_for_options(strategy.style)
+        problems, special = self.build_smt_problems(lowering, cell, strategy)
         if problems and not special:
             return SolverResult(SolverAnswer.UNKNOWN)
         for problem in problems:
@@ -559,8 +569,8 @@ class Prover:
             used.update(dict.fromkeys(reply.used))
         return SolverResult(SolverAnswer.UNSATISFIABLE, used=tuple(used), work=work)
 
-    def build_problems(
-        self, lowering: QueryEncoder, cell: ProofObligation, strategy: Strategy
+    def build_smt_problems(
+        self, lowering: QueryEncoder, cell: ProofObligation, strategy: ProofStrategy
     ) -> tuple[list[Problem], bool]:
         """Return the assertions of each query under a strategy, and whether the strategy is worth
         running.
@@ -577,7 +587,9 @@ class Prover:
             for extra in self.case_splits(q) if strategy.split else [()]:
                 problem = lowering.named_assertions(q, extra)
                 shorter = abstract_shared_subformulas(problem, sorts) if style.closed else None
-                changed = shorter is not None if style.closed else lowering.omits_axioms(problem)
+                changed = (
+                    shorter is not None if style.closed else lowering.omits_relevant_axioms(problem)
+                )
                 special = special or changed
                 made.append(shorter or problem)
         return made, special
@@ -589,8 +601,8 @@ class Prover:
             made = [(*b, f) for b in made for f in (test, negate(test))]
         return made
 
-    def finish_proved_obligation(
-        self, cell: ProofObligation, strategy: Strategy, reply: SolverResult
+    def build_proved_result(
+        self, cell: ProofObligation, strategy: ProofStrategy, reply: SolverResult
     ) -> ObligationResult:
         """Build the result of a proved obligation, keeping only the lemmas used if they suffice.
 
@@ -606,7 +618,7 @@ class Prover:
         style = strategy.style
         how = (style, strategy.split)
         known = CachedProof(
-            digest=query_digest(self.conditions, cell, lemmas, how),
+            digest=hash_obligation_inputs(self.conditions, cell, lemmas, how),
             lemmas=lemmas,
             style=style,
             split=strategy.split,
@@ -615,7 +627,7 @@ class Prover:
             seconds=0.0,
             confirmed=(cvc5_version() or "") if confirmed else "",
         )
-        stable = self.measure_stability(cell, replace(strategy, lemmas=lemmas))
+        stable = self.count_successful_random_seeds(cell, replace(strategy, lemmas=lemmas))
         self.export_smtlib(cell, replace(strategy, lemmas=lemmas))
         return ObligationResult(
             cell.name,
@@ -629,20 +641,22 @@ class Prover:
         )
 
     # ----------------------------------------------------------------- confirmation and export
-    def confirm_with_cvc5(self, cell: ProofObligation, strategy: Strategy) -> bool | None:
+    def confirm_with_cvc5(self, cell: ProofObligation, strategy: ProofStrategy) -> bool | None:
         """Return whether cvc5 confirms the proof; None if confirmation was not requested.
 
         **Errors** InternalError when cvc5 contradicts Z3.
         """
         if self.settings.solver == "z3":
             return None
-        lowering = self.encoder_for(strategy.style)
-        problems, _ = self.build_problems(lowering, cell, strategy)
-        if all(self.cvc5_refutes(cell, problem, lowering) for problem in problems):
+        lowering = self.encoder_for_options(strategy.style)
+        problems, _ = self.build_smt_problems(lowering, cell, strategy)
+        if all(self.cvc5_finds_unsat(cell, problem, lowering) for problem in problems):
             return True
-        return self.cvc5_refutes_by_conjunct(cell, strategy)
+        return self.cvc5_proves_each_conjunct(cell, strategy)
 
-    def cvc5_refutes(self, cell: ProofObligation, problem: Problem, lowering: QueryEncoder) -> bool:
+    def cvc5_finds_unsat(
+        self, cell: ProofObligation, problem: Problem, lowering: QueryEncoder
+    ) -> bool:
         """Return whether cvc5, with any of its option sets, refutes a query that Z3 has refuted."""
         for options in CVC5_OPTION_SETS:
             reply = solve_with_cvc5(
@@ -657,7 +671,7 @@ class Prover:
                 )
         return False
 
-    def cvc5_refutes_by_conjunct(self, cell: ProofObligation, strategy: Strategy) -> bool:
+    def cvc5_proves_each_conjunct(self, cell: ProofObligation, strategy: ProofStrategy) -> bool:
         """Return whether cvc5 proves the obligation from the same lemmas in another encoding, with
         one query for each conjunct of the property.
 
@@ -666,28 +680,30 @@ class Prover:
         main = default_encoding(self.conditions)
         for laws, shut, options in CVC5_STYLES:
             style = replace(main, named=False, laws=laws, closed=shut)
-            lowering = self.encoder_for(style)
+            lowering = self.encoder_for_options(style)
             replies = (
                 solve_with_cvc5(
                     lowering.signature, problem, resources=CVC5_RESOURCES, options=options
                 )
                 for q in lowering.queries(cell, strategy.lemmas)
                 for part in conjuncts(q.goal)
-                for problem in [self.abstracted_problem(lowering, replace(q, goal=part), style)]
+                for problem in [
+                    self.assertions_with_opaque_subformulas(lowering, replace(q, goal=part), style)
+                ]
             )
             if all(reply.answer is SolverAnswer.UNSATISFIABLE for reply in replies):
                 return True
         return False
 
-    def abstracted_problem(
+    def assertions_with_opaque_subformulas(
         self, lowering: QueryEncoder, q: Query, style: EncodingOptions
     ) -> Problem:
         """Return a query's assertions, with subformulas made opaque if the style asks for it."""
         problem = lowering.named_assertions(q)
         return (abstract_shared_subformulas(problem, None) if style.closed else None) or problem
 
-    def measure_stability(
-        self, cell: ProofObligation, strategy: Strategy
+    def count_successful_random_seeds(
+        self, cell: ProofObligation, strategy: ProofStrategy
     ) -> tuple[int, int] | None:
         """Return how many random seeds prove the obligation with this strategy at the full resource
         limit, and how many were tried."""
@@ -700,27 +716,27 @@ class Prover:
         )
         return done, self.settings.seeds
 
-    def file_name(self, cell: ProofObligation) -> str:
+    def obligation_file_name(self, cell: ProofObligation) -> str:
         """Return a file name that is unique to the obligation, even where file names ignore
         case."""
         conditions = self.conditions
         every = (
             *conditions.obligations,
-            *map(conditions.implication_obligation, conditions.invariants),
+            *map(conditions.implied_invariant_obligation, conditions.invariants),
         )
         return unique_file_names([c.name for c in every], lambda x: re.sub("[/ ]", "-", x))[
             cell.name
         ]
 
-    def export_smtlib(self, cell: ProofObligation, strategy: Strategy) -> None:
+    def export_smtlib(self, cell: ProofObligation, strategy: ProofStrategy) -> None:
         """Write the queries of an obligation as SMT-LIB files, if that was requested."""
         if self.settings.smtlib is None:
             return
-        lowering = self.encoder_for(strategy.style)
+        lowering = self.encoder_for_options(strategy.style)
         self.settings.smtlib.mkdir(parents=True, exist_ok=True)
-        for number, problem in enumerate(self.build_problems(lowering, cell, strategy)[0]):
+        for number, problem in enumerate(self.build_smt_problems(lowering, cell, strategy)[0]):
             text = lowering.signature.to_smtlib(problem)
-            name = self.file_name(cell) + (f"-{number}" if number else "")
+            name = self.obligation_file_name(cell) + (f"-{number}" if number else "")
             head = [
                 f"; {cell.name}, of {self.conditions.proof.protocol.__name__}",
                 f"; lemmas: {', '.join(strategy.lemmas) or 'none'}; expected: unsat",
@@ -732,7 +748,7 @@ class Prover:
             file.write_text("\n".join(head) + f"\n{text}(check-sat)\n", encoding="utf-8")
 
 
-def _describe_model(sizes: Iterable[tuple[str, int]]) -> str:
+def _describe_solver_counterexample(sizes: Iterable[tuple[str, int]]) -> str:
     where = ", ".join(f"{sort}={size}" for sort, size in sizes if "/" not in sort)
     return f"{NOT_INDUCTIVE}: the solver has found a counterexample{f' with {where}' * bool(where)}"
 

@@ -64,7 +64,7 @@ class QueryEncoder:
         self.style = style
         self.signature = Signature(style)
         self.seal = (
-            conditions.record_abstraction if style.sealed else RecordAbstraction(frozenset())
+            conditions.opaque_record_rewriter if style.sealed else RecordAbstraction(frozenset())
         )
         fields = tuple(map(self.seal, conditions.spec.fields))
         self.evaluator = SymbolicEvaluator(replace(conditions.spec, fields=fields), self.signature)
@@ -82,9 +82,9 @@ class QueryEncoder:
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
 
-    def prepare(self, x: Body) -> Body:
+    def rewrite_counts_and_records(self, x: Body) -> Body:
         """Return an action or a property with quorums for counts, and sealed records if any."""
-        return self.seal(self.conditions.threshold_quorum_pass(x))
+        return self.seal(self.conditions.majority_to_quorum_rewriter(x))
 
     def _memoised(self, key: tuple[object, ...], make: Callable[..., R], *given: object) -> R:
         """Return ``make(*given)``, cached by ``key``: many strategies use the same formulas."""
@@ -100,16 +100,16 @@ class QueryEncoder:
             return ()
         env = SymbolicEnvironment({}, {})
         return tuple(
-            self.evaluator.evaluate_formula(self.prepare(p).value, env)
+            self.evaluator.evaluate_formula(self.rewrite_counts_and_records(p).value, env)
             for p in self.conditions.assumptions
         )
 
-    def invariant_before(self, name: str) -> Term:
+    def encode_pre_state_invariant(self, name: str) -> Term:
         """Encode an invariant in the pre-state."""
         if name not in self._hypotheses:
             p = self.conditions.invariants_by_name[name]
             self._hypotheses[name] = self.evaluator.evaluate_formula(
-                self.prepare(p).value, SymbolicEnvironment({}, self.before)
+                self.rewrite_counts_and_records(p).value, SymbolicEnvironment({}, self.before)
             )
         return self._hypotheses[name]
 
@@ -119,7 +119,9 @@ class QueryEncoder:
         Actions are cached by identity, because one may be called ``init`` like the initial states.
         """
         if id(action) not in self._cases:
-            found = execute_symbolically(self.evaluator, self.prepare(action), self.before)
+            found = execute_symbolically(
+                self.evaluator, self.rewrite_counts_and_records(action), self.before
+            )
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 
@@ -133,16 +135,18 @@ class QueryEncoder:
         """
         hypotheses: dict[str, Term] = {}
         primed: list[str] = []
-        if self.conditions.assumes_invariants(cell):
+        if self.conditions.may_assume_invariants(cell):
             names = list(self.conditions.invariants_by_name if lemmas is None else lemmas)
-            hypotheses = {x: self.invariant_before(x) for x in names if not x.endswith("'")}
+            hypotheses = {
+                x: self.encode_pre_state_invariant(x) for x in names if not x.endswith("'")
+            }
             primed = [x for x in names if x.endswith("'")]
         if cell.part is ObligationKind.DEFINED:
             bare = self._memoised((cell.part, cell.name), self._definedness_queries, cell)
             return [replace(q, hypotheses=hypotheses) for q in bare]
         if cell.part is ObligationKind.IMPLIED:
             assert cell.goal is not None
-            goal = self.invariant_before(cell.goal.name)
+            goal = self.encode_pre_state_invariant(cell.goal.name)
             return [Query(cell.name, hypotheses, self.assumptions, goal)]
         assert cell.action is not None
         made = []
@@ -152,7 +156,7 @@ class QueryEncoder:
                 continue
             name = f"{cell.name} {strip_name_prefixes(case.label)}".strip()
             facts = (*case.facts, case.guard, *self.assumptions)
-            after = {x: self.invariant_after(x[:-1], case) for x in primed}
+            after = {x: self.encode_post_state_invariant(x[:-1], case) for x in primed}
             made.append(Query(name, {**hypotheses, **after}, facts, goal, case.tests, i))
         return made
 
@@ -162,13 +166,15 @@ class QueryEncoder:
             (cell.part, cell.name, id(case)), self._encode_goal, cell, cell.goal, case
         )
 
-    def invariant_after(self, name: str, case: SymbolicActionResult) -> Term:
+    def encode_post_state_invariant(self, name: str, case: SymbolicActionResult) -> Term:
         """Encode an invariant in the post-state of one case of an action."""
-        return self._memoised(("after", name, id(case)), self._encode_invariant_after, name, case)
+        return self._memoised(
+            ("after", name, id(case)), self._encode_post_state_invariant_uncached, name, case
+        )
 
-    def _encode_invariant_after(self, name: str, case: SymbolicActionResult) -> Term:
+    def _encode_post_state_invariant_uncached(self, name: str, case: SymbolicActionResult) -> Term:
         return self.evaluator.evaluate_formula(
-            self.prepare(self.conditions.invariants_by_name[name]).value,
+            self.rewrite_counts_and_records(self.conditions.invariants_by_name[name]).value,
             SymbolicEnvironment({}, case.fields),
         )
 
@@ -178,7 +184,7 @@ class QueryEncoder:
         """Encode the property after the step. A step invariant must also be well defined."""
         if cell.part is not ObligationKind.STEP:
             return self.evaluator.evaluate_formula(
-                self.prepare(goal).value, SymbolicEnvironment({}, case.fields)
+                self.rewrite_counts_and_records(goal).value, SymbolicEnvironment({}, case.fields)
             )
         arguments = {p.name: case.parameters[p.name] for p in goal.parameters}
         env = SymbolicEnvironment(arguments, self.before, case.fields)
@@ -186,8 +192,8 @@ class QueryEncoder:
 
     def encode_with_definedness(self, p: n.Property, env: SymbolicEnvironment) -> tuple[Term, Term]:
         """Return the formulas that evaluating a property raises no error, and that it is true."""
-        held, obligations = self._collect_definedness(
-            lambda: self.evaluator.evaluate_formula(self.prepare(p).value, env)
+        held, obligations = self._collect_definedness_conditions(
+            lambda: self.evaluator.evaluate_formula(self.rewrite_counts_and_records(p).value, env)
         )
         return t.conjunction(obligations), held
 
@@ -202,12 +208,13 @@ class QueryEncoder:
         before = self._parts.get(cell.property_name)
         if before is None:
             before = {
-                t.alpha_normalise(f) for f in t.conjuncts(self.invariant_before(cell.property_name))
+                t.alpha_normalise(f)
+                for f in t.conjuncts(self.encode_pre_state_invariant(cell.property_name))
             }
             self._parts[cell.property_name] = before
         return t.conjunction(f for f in t.conjuncts(goal) if t.alpha_normalise(f) not in before)
 
-    def omits_axioms(self, problem: Iterable[tuple[str, Term]]) -> bool:
+    def omits_relevant_axioms(self, problem: Iterable[tuple[str, Term]]) -> bool:
         """Return whether this style omits an assumption or axiom that is relevant to a problem."""
         if self.style.laws:
             return False
@@ -219,14 +226,16 @@ class QueryEncoder:
         facts = list(self.assumptions)
         if cell.action is not None:
             action = cell.action
-            found, obligations = self._collect_definedness(
-                lambda: execute_symbolically(self.evaluator, self.prepare(action), self.before)
+            found, obligations = self._collect_definedness_conditions(
+                lambda: execute_symbolically(
+                    self.evaluator, self.rewrite_counts_and_records(action), self.before
+                )
             )
             facts += [f for case in found for f in case.facts]
         else:
             assert cell.goal is not None
-            body = self.prepare(cell.goal).value
-            _, obligations = self._collect_definedness(
+            body = self.rewrite_counts_and_records(cell.goal).value
+            _, obligations = self._collect_definedness_conditions(
                 lambda: self.evaluator.evaluate_formula(body, SymbolicEnvironment({}, self.before))
             )
         goal = t.conjunction(obligations)
@@ -234,7 +243,7 @@ class QueryEncoder:
             return []
         return [Query(cell.name, {}, tuple(facts), goal)]
 
-    def _collect_definedness(self, run: Callable[[], R]) -> tuple[R, list[Term]]:
+    def _collect_definedness_conditions(self, run: Callable[[], R]) -> tuple[R, list[Term]]:
         """Call ``run``, and return its result with the conditions under which it raises no
         error."""
         ev = self.evaluator

@@ -59,15 +59,21 @@ from ...spec.lang.errors import Unsupported
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, INT, Sort, TupleSort
-from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify
-from .proof_obligations import ANY_STATE, VerificationConditions, is_premise_hint
+from .enabledness import TRUE, ActionFormulaBuilder, Variables, prime_expression, quantify
+from .proof_obligations import ANY_STATE, VerificationConditions, may_name_ranking_premise
 from .ranking_arguments import read_rankings
-from .ranking_ir import HelpfulAction, InlinedMethod, Premise, PremiseKind, RankingArgument
+from .ranking_ir import (
+    HelpfulAction,
+    InlinedMethod,
+    PremiseKind,
+    RankingArgument,
+    RankingRulePremise,
+)
 
-__all__ = ["RankingFormulas", "with_rankings"]
+__all__ = ["RankingFormulas", "add_ranking_obligations"]
 
 
-def with_rankings(conditions: VerificationConditions) -> VerificationConditions:
+def add_ranking_obligations(conditions: VerificationConditions) -> VerificationConditions:
     """Add the premises of a proof's rankings to its goals.
 
     **Errors** SpecError for an error in a ranking; Unsupported.
@@ -77,12 +83,16 @@ def with_rankings(conditions: VerificationConditions) -> VerificationConditions:
     arguments = read_rankings(proof, spec)
     if not arguments:
         return conditions
-    ranked = conditions.with_premises(
+    ranked = conditions.with_rule_premises_as_goals(
         [x for argument in arguments for x in RankingFormulas(spec, argument).premises()]
     )
     known = {x for cell in ranked.obligations for x in (cell.name, cell.property_name)}
     for key in proof.lemmas:
-        if is_premise_hint(proof, key) and key not in known and key.partition("/")[2] not in taken:
+        if (
+            may_name_ranking_premise(proof, key)
+            and key not in known
+            and key.partition("/")[2] not in taken
+        ):
             raise Diagnostic.PROOF_LEMMA.error(
                 proof.at("lemmas", key), name=key, protocol=spec.name
             )
@@ -95,42 +105,53 @@ class RankingFormulas:
 
     def __init__(self, spec: n.Spec, argument: RankingArgument) -> None:
         self.spec, self.argument, self.goal = spec, argument, argument.goal
-        self.builder = FormulaBuilder()
+        self.builder = ActionFormulaBuilder()
         self.parameters = [
             self.builder.fresh_variable(p.name, p.sort) for p in self.goal.parameters
         ]
 
     # ------------------------------------------------------------------------------- premises
-    def premises(self) -> Iterator[Premise]:
+    def premises(self) -> Iterator[RankingRulePremise]:
         """Yield the premises of the rule, except those that are true by the default of
         ``pending``."""
         argument, rank = self.argument, self.argument.rank
         if argument.pending is not None:
-            begins = n.Implies(self.premise(), n.Or((self.conclusion(), self.pending())))
+            begins = n.Implies(
+                self.leads_to_antecedent(), n.Or((self.leads_to_consequent(), self.pending()))
+            )
             yield self._make_premise(
                 PremiseKind.BECOMES_PENDING, begins, argument.pending, ANY_STATE
             )
-        some_helps = n.Or(tuple(map(self.is_helpful, argument.helpful)))
+        some_helps = n.Or(tuple(map(self.helpful_condition_formula, argument.helpful)))
         # The model checker evaluates the whole property in every state, so it must be defined.
         progress = n.LetIn(
-            "#", self._instantiate_property(), n.Implies(self.is_waiting(), some_helps), BOOL
+            "#",
+            self._instantiate_property(),
+            n.Implies(self.awaiting_goal_formula(), some_helps),
+            BOOL,
         )
         yield self._make_premise(PremiseKind.CAN_PROGRESS, progress, rank, ANY_STATE)
         if self.pending() != TRUE:
-            stays = self._require_while_waiting(in_next_state(self.pending()))
+            stays = self._require_on_steps_before_goal(prime_expression(self.pending()))
             yield self._make_premise(PremiseKind.STAYS_PENDING, stays, argument.pending or rank)
-        never_rises = self._require_while_waiting(self.compare_ranks(strictly=False))
+        never_rises = self._require_on_steps_before_goal(
+            self.rank_comparison_formula(strictly=False)
+        )
         yield self._make_premise(PremiseKind.RANK_NEVER_RISES, never_rises, rank)
         for helpful in argument.helpful:
-            kept = self._quantify_helpful(
-                n.FoldOp.ALL, helpful, partial(self._is_helpful_after_step, helpful)
+            kept = self._quantify_over_helpful_arguments(
+                n.FoldOp.ALL, helpful, partial(self._helpful_after_step_formula, helpful)
             )
-            stays = self._require_while_waiting(n.Or((self.compare_ranks(strictly=True), kept)))
+            stays = self._require_on_steps_before_goal(
+                n.Or((self.rank_comparison_formula(strictly=True), kept))
+            )
             yield self._make_premise(
                 PremiseKind.STAYS_HELPFUL, stays, helpful.condition, None, helpful
             )
             for action in helpful.actions:
-                lowers = self._require_while_waiting(self._lowers_rank(helpful, action))
+                lowers = self._require_on_steps_before_goal(
+                    self._rank_decrease_formula(helpful, action)
+                )
                 yield self._make_premise(
                     PremiseKind.LOWERS_RANK, lowers, helpful.condition, action, helpful
                 )
@@ -142,7 +163,7 @@ class RankingFormulas:
         source: InlinedMethod,
         action: n.Action | None = None,
         helpful: HelpfulAction | None = None,
-    ) -> Premise:
+    ) -> RankingRulePremise:
         """Close a formula and name it. The docstrings of ``source`` and the rank cite lemmas."""
         words = [self.goal.name, *([helpful.name] if helpful else []), kind.value]
         if helpful is not None and action is not None and action.name != helpful.name:
@@ -158,16 +179,16 @@ class RankingFormulas:
             parameters=() if action is None else action.parameters,
             span=source.span,
         )
-        return Premise(kind, self.argument, closed, action, helpful)
+        return RankingRulePremise(kind, self.argument, closed, action, helpful)
 
-    def _require_while_waiting(self, formula: n.Expr) -> n.Expr:
+    def _require_on_steps_before_goal(self, formula: n.Expr) -> n.Expr:
         """Require a formula of the steps that the rule is about."""
         if self.goal.kind is n.PropertyKind.EVENTUALLY_ALWAYS:
             return formula
-        still_waiting = n.Not(in_next_state(self.conclusion()))
-        return n.Implies(n.And((self.is_waiting(), still_waiting)), formula)
+        still_waiting = n.Not(prime_expression(self.leads_to_consequent()))
+        return n.Implies(n.And((self.awaiting_goal_formula(), still_waiting)), formula)
 
-    def _lowers_rank(self, helpful: HelpfulAction, action: n.Action) -> n.Expr:
+    def _rank_decrease_formula(self, helpful: HelpfulAction, action: n.Action) -> n.Expr:
         arguments = {p.name: n.Var(p.name, p.sort) for p in action.parameters}
         for s in walk.statements_in(action.body):
             if isinstance(s, n.Let) and s.name in arguments:
@@ -178,28 +199,28 @@ class RankingFormulas:
         holds = self._instantiate_method(
             helpful.condition, [arguments[x] for x in helpful.fairness.each]
         )
-        return n.Implies(holds, self.compare_ranks(strictly=True))
+        return n.Implies(holds, self.rank_comparison_formula(strictly=True))
 
     # --------------------------------------------------------------------------- the property
     def _instantiate_property(self) -> n.Expr:
         names = (p.name for p in self.goal.parameters)
-        return self.builder.instantiate(
+        return self.builder.substitute_variables(
             self.goal.value, dict(zip(names, self.parameters, strict=True))
         )
 
     def _instantiate_method(self, method: InlinedMethod, each: Sequence[n.Var] = ()) -> n.Expr:
         names = (p.name for p in method.parameters)
         arguments = dict(zip(names, (*self.parameters, *each), strict=True))
-        return self.builder.instantiate(method.value, arguments)
+        return self.builder.substitute_variables(method.value, arguments)
 
-    def premise(self) -> n.Expr:
+    def leads_to_antecedent(self) -> n.Expr:
         """P: the states from which the conclusion must follow."""
         if self.goal.kind is n.PropertyKind.LEADS_TO:
             return n.TupleItem(self._instantiate_property(), 0, BOOL)
         is_eventually = self.goal.kind is n.PropertyKind.EVENTUALLY
         return self.builder.initial_state_formula(self.spec) if is_eventually else TRUE
 
-    def conclusion(self) -> n.Expr:
+    def leads_to_consequent(self) -> n.Expr:
         """Q: what must come true."""
         is_pair = self.goal.kind is n.PropertyKind.LEADS_TO
         return (
@@ -212,18 +233,18 @@ class RankingFormulas:
         """The condition that holds from the premise until the conclusion."""
         if self.argument.pending is not None:
             return self._instantiate_method(self.argument.pending)
-        return self.premise() if self.goal.kind is n.PropertyKind.LEADS_TO else TRUE
+        return self.leads_to_antecedent() if self.goal.kind is n.PropertyKind.LEADS_TO else TRUE
 
-    def is_waiting(self) -> n.Expr:
+    def awaiting_goal_formula(self) -> n.Expr:
         """The state is pending, and the conclusion is false."""
-        return n.And((n.Not(self.conclusion()), self.pending()))
+        return n.And((n.Not(self.leads_to_consequent()), self.pending()))
 
     # ------------------------------------------------------------------------ helpful actions
-    def is_helpful(self, helpful: HelpfulAction) -> n.Expr:
+    def helpful_condition_formula(self, helpful: HelpfulAction) -> n.Expr:
         """H(x) holds for some x."""
-        return self._quantify_helpful(n.FoldOp.ANY, helpful, lambda _: TRUE)
+        return self._quantify_over_helpful_arguments(n.FoldOp.ANY, helpful, lambda _: TRUE)
 
-    def _quantify_helpful(
+    def _quantify_over_helpful_arguments(
         self, op: n.FoldOp, helpful: HelpfulAction, body: Callable[[Sequence[n.Var]], n.Expr]
     ) -> n.Expr:
         """Say ``body`` of ALL or ANY of the x with H(x)."""
@@ -233,22 +254,24 @@ class RankingFormulas:
             parts = self._instantiate_method(helpful.condition, each), body(each)
             return n.And(parts) if op is n.FoldOp.ANY else n.Implies(*parts)
 
-        cases = tuple(self.builder.quantify_over_steps(op, a, of_step) for a in helpful.actions)
+        cases = tuple(
+            self.builder.quantify_over_enabled_steps(op, a, of_step) for a in helpful.actions
+        )
         return n.Or(cases) if op is n.FoldOp.ANY else n.And(cases)
 
-    def _is_helpful_after_step(self, helpful: HelpfulAction, each: Sequence[n.Var]) -> n.Expr:
+    def _helpful_after_step_formula(self, helpful: HelpfulAction, each: Sequence[n.Var]) -> n.Expr:
         """H(x) holds after the step."""
         given = dict(zip(helpful.fairness.each, each, strict=True))
         enabled = (
-            self.builder.quantify_over_steps(n.FoldOp.ANY, a, lambda _: TRUE, given)
+            self.builder.quantify_over_enabled_steps(n.FoldOp.ANY, a, lambda _: TRUE, given)
             for a in helpful.actions
         )
-        return in_next_state(
+        return prime_expression(
             n.And((n.Or(tuple(enabled)), self._instantiate_method(helpful.condition, each)))
         )
 
     # ------------------------------------------------------------------------------- the rank
-    def compare_ranks(self, *, strictly: bool) -> n.Expr:
+    def rank_comparison_formula(self, *, strictly: bool) -> n.Expr:
         """The rank falls in the step, or without ``strictly``, it does not rise."""
         further = self.argument.rank.parameters[len(self.parameters) :]
 
@@ -271,7 +294,7 @@ class RankingFormulas:
             at_most, below = _compare_rank_component(a, b, a.sort)
             result = n.And((at_most, n.Or((below, result))))
         result = n.LetIn(
-            new.name, in_next_state(self._instantiate_method(rank, point)), result, BOOL
+            new.name, prime_expression(self._instantiate_method(rank, point)), result, BOOL
         )
         return n.LetIn(old.name, self._instantiate_method(rank, point), result, BOOL)
 

@@ -19,11 +19,11 @@ from ..ir import nodes as n
 from ..ir.sorts import BOOL, INT, SetSort, Sort, SubsetSort, TupleSort
 from ..passes.inline import inline
 from ..passes.substitute_sort import substitute_sort
-from .ghosts import is_same_property
-from .proof_obligations import read_specification, unsized_model_of
+from .ghosts import is_alpha_equivalent_property
+from .proof_obligations import model_without_sort_sizes, read_inlined_protocol_ir
 from .ranking_ir import HelpfulAction, InlinedMethod, RankingArgument
 
-__all__ = ["read_method", "read_rankings"]
+__all__ = ["read_rankings", "translate_method_to_ir"]
 
 
 def read_rankings(proof: Proof, spec: n.Spec) -> tuple[RankingArgument, ...]:
@@ -50,10 +50,10 @@ class _RankingReader:
         return Diagnostic.RANKING.error(self.ranking.at(argument), problem=problem, fix=fix)
 
     def read(self) -> RankingArgument:
-        ranking, goal = self.ranking, self.read_goal()
+        ranking, goal = self.ranking, self.read_liveness_property()
         rank = self.read_method("rank", ranking.rank)
         points = [p for p in rank.parameters[len(goal.parameters) :] if is_enumerable(p.sort)]
-        self.check_parameters("rank", rank, [(*goal.parameters, *points)])
+        self.index_of_matching_signature("rank", rank, [(*goal.parameters, *points)])
         if not _is_valid_rank_sort(rank.result):
             raise self.error(
                 "rank",
@@ -65,18 +65,18 @@ class _RankingReader:
             if goal.kind is n.PropertyKind.EVENTUALLY_ALWAYS:
                 problem = "has `pending`, but the rank of eventually_always must never rise"
                 raise self.error("pending", problem, "leave it out")
-            pending = self.read_condition("pending", ranking.pending)
-            self.check_parameters("pending", pending, [goal.parameters])
+            pending = self.read_boolean_method("pending", ranking.pending)
+            self.index_of_matching_signature("pending", pending, [goal.parameters])
         given: object = ranking.helpful
         if not isinstance(given, Mapping):  # pyright: ignore[reportUnnecessaryIsInstance]  # a user's
             raise self.error("helpful", "needs a dict", "write `helpful={action: condition}`")
-        helpful = tuple(self.read_helpful(goal, *pair) for pair in ranking.helpful.items())
+        helpful = tuple(self.read_helpful_action(goal, *pair) for pair in ranking.helpful.items())
         return RankingArgument(goal, rank, pending, helpful)
 
-    def read_goal(self) -> n.Property:
+    def read_liveness_property(self) -> n.Property:
         """Return the liveness property, which the proof's class must leave as it is."""
         proof, name = self.proof, _name_of(self.ranking.of)
-        stated = read_specification(proof, proof.of).properties
+        stated = read_inlined_protocol_ir(proof, proof.of).properties
         known = {p.name: p for p in stated if p.kind in n.LIVENESS}
         if name not in known:
             raise self.error(
@@ -85,16 +85,16 @@ class _RankingReader:
                 f"its liveness properties are: {', '.join(known) or 'none'}",
             )
         own = next((p for p in self.spec.properties if p.name == name), None)
-        if own is None or not is_same_property(known[name], own):
+        if own is None or not is_alpha_equivalent_property(known[name], own):
             at = proof.at("protocol") if own is None else own.span
             raise Diagnostic.PROOF_CLAIM.error(at, name=name, protocol=proof.of.__name__)
         return own
 
-    def read_helpful(
+    def read_helpful_action(
         self, goal: n.Property, action: Callable[..., Any], given: Callable[..., Any]
     ) -> HelpfulAction:
         """Pair a condition with the first fairness assumption whose ``each`` it takes."""
-        name, condition = _name_of(action), self.read_condition("helpful", given)
+        name, condition = _name_of(action), self.read_boolean_method("helpful", given)
         assumed = [f for f in self.proof.fairness if name in f.actions]
         if not assumed:
             raise self.error(
@@ -105,13 +105,13 @@ class _RankingReader:
         actions = {a.name: a for a in self.spec.actions}
         known = {p.name: p for p in actions[name].parameters}
         signatures = [(*goal.parameters, *(known[x] for x in f.each)) for f in assumed]
-        fairness = assumed[self.check_parameters("helpful", condition, signatures)]
+        fairness = assumed[self.index_of_matching_signature("helpful", condition, signatures)]
         if len(set(fairness.each)) < len(fairness.each):
             raise self.error("helpful", f"relies on {fairness}", "name each parameter once")
         fair = tuple(actions[x] for x in dict.fromkeys(fairness.actions))
         return HelpfulAction(name, fairness, fair, condition)
 
-    def check_parameters(
+    def index_of_matching_signature(
         self, argument: str, method: InlinedMethod, signatures: Sequence[Sequence[n.Parameter]]
     ) -> int:
         """Return the index of the first signature whose types the method has."""
@@ -126,7 +126,7 @@ class _RankingReader:
             f"write `def {method.name}({wanted})`",
         )
 
-    def read_condition(self, argument: str, given: Callable[..., Any]) -> InlinedMethod:
+    def read_boolean_method(self, argument: str, given: Callable[..., Any]) -> InlinedMethod:
         method = self.read_method(argument, given)
         if method.result != BOOL:
             problem = f"names {method.name}, which returns {method.result}"
@@ -135,7 +135,7 @@ class _RankingReader:
 
     def read_method(self, argument: str, given: Callable[..., Any]) -> InlinedMethod:
         protocol, name = self.proof.protocol, _name_of(given)
-        method = read_method(self.proof, self.spec, name)
+        method = translate_method_to_ir(self.proof, self.spec, name)
         if method is None:
             raise self.error(
                 argument,
@@ -145,14 +145,16 @@ class _RankingReader:
         return method
 
 
-def read_method(proof: Proof, spec: n.Spec, name: str) -> InlinedMethod | None:
+def translate_method_to_ir(proof: Proof, spec: n.Spec, name: str) -> InlinedMethod | None:
     """Translate a method of the proof's class, with its helpers inlined. Return None unless there
     is one of that name that returns a value."""
     method = inspect.getattr_static(proof.protocol, name, None)
     if not inspect.isfunction(method):
         return None
     functions = tuple(
-        translate_single_helper(proof.protocol, unsized_model_of(proof, proof.protocol), method)
+        translate_single_helper(
+            proof.protocol, model_without_sort_sizes(proof, proof.protocol), method
+        )
     )
     for sort in () if proof.quorums_intersect else spec.sorts:
         if isinstance(sort, SubsetSort):

@@ -10,7 +10,7 @@ from ...spec.lang.fairness import Fairness
 from ..ir import nodes as n
 from ..ir.sorts import Sort
 
-__all__ = ["HelpfulAction", "InlinedMethod", "Premise", "PremiseKind", "RankingArgument"]
+__all__ = ["HelpfulAction", "InlinedMethod", "PremiseKind", "RankingArgument", "RankingRulePremise"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ class PremiseKind(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Premise:
+class RankingRulePremise:
     """One premise of the rule for one ranking.
 
     ``formula`` must hold of every step, or if ``action`` is given, of the steps of that action; it

@@ -29,27 +29,36 @@ from ..frontend.faults import RESTARTS
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import Sort, TupleSort
-from .enabledness import TRUE, FormulaBuilder, Variables, in_next_state, quantify, wrap_in_let
+from .enabledness import (
+    TRUE,
+    ActionFormulaBuilder,
+    Variables,
+    prime_expression,
+    quantify,
+    wrap_in_let,
+)
 from .proof_obligations import (
     ANY_STATE,
     RefinementPremise,
     VerificationConditions,
-    read_specification,
+    read_inlined_protocol_ir,
     refinement_premise_names,
 )
-from .ranking_arguments import read_method
+from .ranking_arguments import translate_method_to_ir
 from .ranking_ir import InlinedMethod
 
-__all__ = ["with_refinements"]
+__all__ = ["add_refinement_obligations"]
 
 
-def with_refinements(conditions: VerificationConditions) -> VerificationConditions:
+def add_refinement_obligations(conditions: VerificationConditions) -> VerificationConditions:
     """Add the premises of the refinements that a proof names to its goals.
 
     **Errors** SpecError for an error in ``refinements`` or its hints; Unsupported.
     """
     proof = conditions.proof
-    found = [_find_refinement(conditions, name) for name in dict.fromkeys(proof.refinements)]
+    found = [
+        _find_refinement_mapping(conditions, name) for name in dict.fromkeys(proof.refinements)
+    ]
     abstract_actions = {a.name for r in found for a in r.abstract.actions}
     actions = {a.name for a in conditions.spec.actions}
     for action, steps in proof.abstract_steps.items():
@@ -62,26 +71,28 @@ def with_refinements(conditions: VerificationConditions) -> VerificationConditio
             )
     witnesses: dict[str, InlinedMethod] = {}
     for action, given in proof.witnesses.items():
-        method = read_method(proof, conditions.spec, given.__name__)
+        method = translate_method_to_ir(proof, conditions.spec, given.__name__)
         if action.__name__ not in abstract_actions:
             problem = f"has a witness for {action.__name__}, which is not an abstract action"
-            raise _witness_error(conditions, problem, "name its mapping in `refinements`")
+            raise _invalid_witness_error(conditions, problem, "name its mapping in `refinements`")
         if method is None:
             problem = f"has the witness {given.__name__}, which is not a method with a value"
-            raise _witness_error(conditions, problem, f"define it in {proof.protocol.__name__}")
+            raise _invalid_witness_error(
+                conditions, problem, f"define it in {proof.protocol.__name__}"
+            )
         witnesses[action.__name__] = method
-    return conditions.with_premises(
+    return conditions.with_rule_premises_as_goals(
         [x for r in found for x in _ForwardSimulation(conditions, r, witnesses).premises()]
     )
 
 
-def _witness_error(conditions: VerificationConditions, problem: str, fix: str) -> SpecError:
+def _invalid_witness_error(conditions: VerificationConditions, problem: str, fix: str) -> SpecError:
     return Diagnostic.PROOF_REFINEMENT.error(
         conditions.proof.at("witnesses"), problem=problem, fix=fix
     )
 
 
-def _find_refinement(conditions: VerificationConditions, name: str) -> n.Refinement:
+def _find_refinement_mapping(conditions: VerificationConditions, name: str) -> n.Refinement:
     """Return a mapping of the proof's class. One of the protocol itself must be left as it is."""
     proof, spec = conditions.proof, conditions.spec
     known = {r.name: r for r in spec.refinements}
@@ -93,7 +104,7 @@ def _find_refinement(conditions: VerificationConditions, name: str) -> n.Refinem
         )
     found = known[name]
     if name in methods_of(proof.of, "refines"):
-        if found not in read_specification(proof, proof.of).refinements:
+        if found not in read_inlined_protocol_ir(proof, proof.of).refinements:
             raise Diagnostic.PROOF_CLAIM.error(found.span, name=name, protocol=proof.of.__name__)
     foreign = [x for x, sort in found.abstract.constants if (x, sort) not in spec.constants]
     foreign += [sort.name for sort in found.abstract.sorts if sort not in spec.sorts]
@@ -115,7 +126,7 @@ class _ForwardSimulation:
         witnesses: Mapping[str, InlinedMethod],
     ) -> None:
         self.conditions, self.refinement, self.witnesses = conditions, refinement, witnesses
-        self.builder = FormulaBuilder()
+        self.builder = ActionFormulaBuilder()
 
     def premises(self) -> Iterator[RefinementPremise]:
         r, spec = self.refinement, self.conditions.spec
@@ -159,12 +170,16 @@ class _ForwardSimulation:
         names: dict[str, n.Var] = {}
         bound: list[tuple[n.Var, n.Expr]] = []
         for let in self.refinement.bindings:
-            value = builder.instantiate(let.value, names)
+            value = builder.substitute_variables(let.value, names)
             names[let.name] = builder.fresh_variable(let.name, value.sort)
             bound.append((names[let.name], value))
         image = {x: builder.fresh_variable(x, e.sort) for x, e in self.refinement.mapping}
-        bound += [(image[x], builder.instantiate(e, names)) for x, e in self.refinement.mapping]
-        return wrap_in_let([(x, in_next_state(e) if after else e) for x, e in bound], body(image))
+        bound += [
+            (image[x], builder.substitute_variables(e, names)) for x, e in self.refinement.mapping
+        ]
+        return wrap_in_let(
+            [(x, prime_expression(e) if after else e) for x, e in bound], body(image)
+        )
 
     def step_simulation_formula(
         self, concrete: Sequence[n.Parameter], likely: Collection[str]
@@ -207,7 +222,9 @@ class _ForwardSimulation:
         }
         given |= free
         whole = self.builder.fresh_variable(witness.name, witness.result)
-        bound = [(whole, in_next_state(self.builder.instantiate(witness.value, own | free)))]
+        bound = [
+            (whole, prime_expression(self.builder.substitute_variables(witness.value, own | free)))
+        ]
         for i, p in enumerate(supplied):
             given[p.name] = self.builder.fresh_variable(p.name, p.sort)
             bound.append(
@@ -228,7 +245,7 @@ class _ForwardSimulation:
             ) <= _names_and_sorts((*first, *concrete)):
                 return last
         signature = ", ".join(f"{p.name}: {p.sort}" for p in action.parameters)
-        raise _witness_error(
+        raise _invalid_witness_error(
             self.conditions,
             f"has the witness {witness.name}, which does not fit {action.name}({signature})",
             "return the values of the last parameters; take those of the concrete action, or "

@@ -34,10 +34,10 @@ from ..ir.sorts import (
 
 __all__ = [
     "ModelWithNamedElements",
-    "add_element_constants",
-    "state_predicate",
-    "value_expression",
-    "with_element_constants",
+    "bind_constant_to_each_element",
+    "declare_constant_for_each_element",
+    "predicate_for_exact_state",
+    "value_to_expression",
 ]
 
 
@@ -51,13 +51,13 @@ class ModelWithNamedElements(Model):
         return made
 
 
-def with_element_constants(model: Model) -> ModelWithNamedElements:
+def bind_constant_to_each_element(model: Model) -> ModelWithNamedElements:
     """Return the same instance with a constant bound to each element."""
     fields = {name: getattr(model, name) for name in model.__dataclass_fields__}
     return ModelWithNamedElements(**fields)
 
 
-def add_element_constants(spec: n.Spec, codec: Codec) -> n.Spec:
+def declare_constant_for_each_element(spec: n.Spec, codec: Codec) -> n.Spec:
     """Return the specification with a constant declared for each element of the instance."""
     names = [(_constant_name(s.name, i), s) for s in spec.sorts for i in range(codec.sort_size(s))]
     return replace(spec, constants=(*spec.constants, *names))
@@ -67,7 +67,7 @@ def _constant_name(sort: str, number: int) -> str:
     return f"the_{sort}_{number}"
 
 
-def state_predicate(codec: Codec, state: State) -> n.Expr:
+def predicate_for_exact_state(codec: Codec, state: State) -> n.Expr:
     """Build the predicate that holds only in ``state``. **In** the codec of the specification that
     will be searched."""
     parts = [
@@ -84,21 +84,23 @@ def _equality_conjuncts(codec: Codec, e: n.Expr, v: Value) -> Iterator[n.Expr]:
         case MapSort() as sort:
             keys = codec.all_values(sort.key)
             for key, entry in zip(keys, v, strict=True):
-                place = n.MapGet(e, value_expression(codec, sort.key, key), sort.value)
+                place = n.MapGet(e, value_to_expression(codec, sort.key, key), sort.value)
                 yield from _equality_conjuncts(codec, place, entry)
         case SetSort() as sort:
-            yield from (n.In(value_expression(codec, sort.of, x), e) for x in _sorted_elements(v))
+            yield from (
+                n.In(value_to_expression(codec, sort.of, x), e) for x in _sorted_elements(v)
+            )
             yield n.Eq(n.Size(e), n.Literal(len(v), INT))
         case BagSort() as sort:
             for x, copies in _sorted_elements(v):
-                count = n.BagCount(e, value_expression(codec, sort.of, x))
+                count = n.BagCount(e, value_to_expression(codec, sort.of, x))
                 yield n.Eq(count, n.Literal(copies, INT))
             yield n.Eq(n.Size(e), n.Literal(sum(copies for _, copies in v), INT))
         case _:
-            yield n.Eq(e, value_expression(codec, e.sort, v))
+            yield n.Eq(e, value_to_expression(codec, e.sort, v))
 
 
-def value_expression(codec: Codec, sort: Sort, v: Value) -> n.Expr:
+def value_to_expression(codec: Codec, sort: Sort, v: Value) -> n.Expr:
     """Build an expression with the value ``v``, using the element constants."""
     match sort:
         case BoolSort() | IntSort() | EnumSort():
@@ -108,21 +110,21 @@ def value_expression(codec: Codec, sort: Sort, v: Value) -> n.Expr:
         case RecordSort() | UnionSort():
             record = codec.records[v[0]]
             parts = zip(record.fields, v[1:], strict=True)
-            return n.Record(record, tuple(value_expression(codec, s, x) for (_, s), x in parts))
+            return n.Record(record, tuple(value_to_expression(codec, s, x) for (_, s), x in parts))
         case OptionSort():
             return (
                 n.Literal(None, sort)
                 if v is None
-                else n.Some(value_expression(codec, sort.of, v), sort)
+                else n.Some(value_to_expression(codec, sort.of, v), sort)
             )
         case TupleSort():
             items = zip(sort.items, v, strict=True)
-            return n.Tuple(tuple(value_expression(codec, s, x) for s, x in items), sort)
+            return n.Tuple(tuple(value_to_expression(codec, s, x) for s, x in items), sort)
         case SeqSort():
-            return n.Seq(tuple(value_expression(codec, sort.of, x) for x in v), sort)
+            return n.Seq(tuple(value_to_expression(codec, sort.of, x) for x in v), sort)
         case SetSort():
             return n.SetOf(
-                tuple(value_expression(codec, sort.of, x) for x in _sorted_elements(v)), sort
+                tuple(value_to_expression(codec, sort.of, x) for x in _sorted_elements(v)), sort
             )
         case _:
             raise InternalError(f"a value cannot contain a {sort}")

@@ -19,15 +19,15 @@ from .proof_obligations import ObligationKind, ProofObligation, VerificationCond
 __all__ = [
     "FIRST_TRY_RESOURCES",
     "LemmaHint",
-    "Strategy",
-    "abstracting_strategies",
+    "ProofStrategy",
     "assumes_own_invariant",
     "default_encoding",
     "escalating_strategies",
     "fallback_encodings",
     "first_attempt_encoding",
     "guess_lemma_sets",
-    "model_based_strategy",
+    "mbqi_strategy",
+    "strategies_with_abstraction",
 ]
 
 FIRST_TRY_RESOURCES = 200_000
@@ -46,7 +46,7 @@ class LemmaHint:
 
 
 @dataclass(frozen=True, slots=True)
-class Strategy:
+class ProofStrategy:
     """One way to try an obligation. ``split`` makes one query for each combination of outcomes of
     the action's branch conditions. ``models`` adds model-based quantifier instantiation (MBQI)."""
 
@@ -65,7 +65,9 @@ def default_encoding(conditions: VerificationConditions) -> EncodingOptions:
 
 def first_attempt_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the main style with records sealed where possible, which is faster but proves less."""
-    return replace(default_encoding(conditions), sealed=bool(conditions.record_abstraction.records))
+    return replace(
+        default_encoding(conditions), sealed=bool(conditions.opaque_record_rewriter.records)
+    )
 
 
 def fallback_encodings(main: EncodingOptions) -> dict[str, EncodingOptions]:
@@ -86,7 +88,7 @@ def escalating_strategies(
     limits: Sequence[int],
     *,
     styles: int | None = None,
-) -> Iterator[Strategy]:
+) -> Iterator[ProofStrategy]:
     """Yield, for each limit, every distinct set of lemmas in the main style and then in others.
 
     ``styles`` is the number of alternative styles to use. By default all are used, followed by case
@@ -97,18 +99,18 @@ def escalating_strategies(
         sets.setdefault(h.lemmas, h.name)
     for limit in limits:
         for lemmas, name in sets.items():
-            yield Strategy(name, lemmas, main, limit)
+            yield ProofStrategy(name, lemmas, main, limit)
         for said, style in list(fallback_encodings(main).items())[:styles]:
             for lemmas, name in sets.items():
-                yield Strategy(f"{name}, {said}", lemmas, style, limit)
+                yield ProofStrategy(f"{name}, {said}", lemmas, style, limit)
         if styles is None:
             for lemmas, name in sets.items():
-                yield Strategy(f"{name}, by cases", lemmas, main, limit, split=True)
+                yield ProofStrategy(f"{name}, by cases", lemmas, main, limit, split=True)
 
 
-def abstracting_strategies(
+def strategies_with_abstraction(
     main: EncodingOptions, hints: Iterable[LemmaHint], most: int
-) -> Iterator[Strategy]:
+) -> Iterator[ProofStrategy]:
     """Yield strategies that give the solver less: subformulas made opaque, or quorum axioms
     omitted.
 
@@ -124,17 +126,17 @@ def abstracting_strategies(
                 ("without laws", bare, more),
                 ("quorums closed, with laws", replace(bare, closed="quorums", laws=True), little),
             ):
-                yield Strategy(f"{h.name}, {said}", h.lemmas, style, limit)
+                yield ProofStrategy(f"{h.name}, {said}", h.lemmas, style, limit)
 
 
-def model_based_strategy(main: EncodingOptions, hint: LemmaHint, limit: int) -> Strategy:
+def mbqi_strategy(main: EncodingOptions, hint: LemmaHint, limit: int) -> ProofStrategy:
     """Return the strategy that leaves instantiation to the solver's candidate models. It decides
     stratified formulas, and so can also refute an obligation.
 
     Tags only hinder it. An order among the integers needs them, since they say which are in it.
     """
     style = replace(main, tags=main.order == "int", named=False)
-    return Strategy(f"{hint.name}, by models", hint.lemmas, style, limit, models=True)
+    return ProofStrategy(f"{hint.name}, by models", hint.lemmas, style, limit, models=True)
 
 
 def assumes_own_invariant(cell: ProofObligation) -> bool:
@@ -148,7 +150,7 @@ def guess_lemma_sets(
     conditions: VerificationConditions, cell: ProofObligation, own: tuple[str, ...]
 ) -> Mapping[str, list[str]]:
     """Return heuristic sets of lemmas: none, those over the same fields, and all."""
-    fields = fields_involved(cell)
+    fields = fields_of_obligation(cell)
     near = [
         x for x, p in conditions.invariants_by_name.items() if walk.fields_read(p.body) <= fields
     ]
@@ -159,7 +161,7 @@ def guess_lemma_sets(
     }
 
 
-def fields_involved(cell: ProofObligation) -> set[str]:
+def fields_of_obligation(cell: ProofObligation) -> set[str]:
     """Return the fields that the property reads, and those that the action reads or writes."""
     found: set[str] = set()
     if cell.action is not None:

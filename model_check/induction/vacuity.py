@@ -55,7 +55,7 @@ def check_vacuity(finite: FiniteInstance) -> VacuityReport:
     contradiction = finite.solver.solve(*hypotheses) is SatAnswer.UNSATISFIABLE
     dead, unknown = [], []
     for action in finite.spec.actions:
-        answer = finite.check_enabled(action)
+        answer = finite.check_action_can_be_enabled(action)
         if answer is SatAnswer.UNSATISFIABLE:
             dead.append(action.name)
         elif answer is SatAnswer.UNKNOWN:

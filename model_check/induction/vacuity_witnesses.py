@@ -25,7 +25,7 @@ from ..frontend.read import read
 from ..ir.nodes import PropertyKind
 from .proof_obligations import VerificationConditions
 
-__all__ = ["InvariantViolation", "VacuityWitnesses", "find_witnesses"]
+__all__ = ["InvariantViolation", "NonVacuityEvidence", "find_non_vacuity_witnesses"]
 
 MAX_SEARCHED_STATES = 3_000
 """This many states are searched breadth-first, unless a few random walks take every action."""
@@ -51,7 +51,7 @@ class InvariantViolation:
 
 
 @dataclass(slots=True)
-class VacuityWitnesses:
+class NonVacuityEvidence:
     """What the instances of a proof show about its assumptions and actions.
 
     ``false`` maps each violated assumption to an instance that violates it. ``fired`` maps each
@@ -77,7 +77,7 @@ class VacuityWitnesses:
         return bool(self.instances) and not (self.false or missing or self.broken)
 
 
-def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
+def find_non_vacuity_witnesses(conditions: VerificationConditions) -> NonVacuityEvidence:
     """Check the assumptions and look for each action in the proof's instances: briefly in all of
     them, and then thoroughly.
 
@@ -86,7 +86,7 @@ def find_witnesses(conditions: VerificationConditions) -> VacuityWitnesses:
     proof = conditions.proof
     wanted = {a.name for a in conditions.spec.actions}
     goals = (x.goal for x in conditions.rankings)
-    found = VacuityWitnesses(
+    found = NonVacuityEvidence(
         untriggered=tuple(p.name for p in goals if p.kind is PropertyKind.LEADS_TO)
     )
     models = [_without_encoding_bounds(m, restarts=proof.restarts) for m in proof.instances]
@@ -123,7 +123,7 @@ class _WitnessSearch:
         model: Model,
         wanted: set[str],
         claims: frozenset[str],
-        found: VacuityWitnesses,
+        found: NonVacuityEvidence,
     ) -> None:
         self.system = system
         self.model = model
@@ -148,7 +148,7 @@ class _WitnessSearch:
             self.search_by_novelty()
         if not thorough and self.found.broken:  # there may be a shorter counterexample
             again = _WitnessSearch(
-                self.system, self.model, self.wanted, self.claims, VacuityWitnesses()
+                self.system, self.model, self.wanted, self.claims, NonVacuityEvidence()
             )
             again.search_breadth_first(MAX_SEARCHED_STATES, every=True)
             self.found.broken = again.found.broken or self.found.broken
@@ -162,14 +162,14 @@ class _WitnessSearch:
         """
         starts = [Path(state) for state in self.system.initial()]
         taken: set[str] = set()
-        paths = (x for start in starts for x in _novel_paths(self.system, start))
+        paths = (x for start in starts for x in _paths_to_novel_states(self.system, start))
         for path, steps in islice(paths, MAX_NOVEL_STATES):
             for step in steps:
                 if step.action not in taken:
                     if self.record_invariant_violation(path):
                         return
                     taken.add(step.action)
-                    self.record_action(path.last, step)
+                    self.record_action_taken(path.last, step)
                     starts.append(path.extended_by(step))
             if self.wanted <= self.found.fired.keys():
                 return
@@ -182,7 +182,7 @@ class _WitnessSearch:
             if self.record_invariant_violation(states.path_to(visit)):
                 return
             for step in states.expand(visit):
-                self.record_action(visit.state, step)
+                self.record_action_taken(visit.state, step)
 
     def random_walk(self, chance: random.Random) -> None:
         """Take a random walk that picks an enabled action uniformly, and then its arguments."""
@@ -198,17 +198,17 @@ class _WitnessSearch:
             for step in self.system.successors(path.last):
                 if step.target != path.last:
                     by_action.setdefault(step.action, []).append(step)
-                self.record_action(path.last, step)
+                self.record_action_taken(path.last, step)
             if not by_action:
                 return
             path = path.extended_by(chance.choice(by_action[chance.choice(sorted(by_action))]))
 
-    def record_action(self, source: State, step: Transition) -> None:
+    def record_action_taken(self, source: State, step: Transition) -> None:
         if step.action not in self.found.fired:
             self.found.fired[step.action] = self.model.name
             self.found.enabling[step.action] = self.system, source
 
-    def record_triggered_premises(self, state: State) -> None:
+    def record_satisfied_antecedents(self, state: State) -> None:
         system = self.system
         self.found.untriggered = tuple(
             name
@@ -222,7 +222,7 @@ class _WitnessSearch:
 
     def record_invariant_violation(self, path: Path) -> bool:
         """Record the path if its last state violates an invariant; return whether any path has."""
-        self.record_triggered_premises(path.last)
+        self.record_satisfied_antecedents(path.last)
         false = self.system.broken_invariants(path.last)
         claims = tuple(name for name in false if name in self.claims)  # the others are candidates
         if claims and self.found.broken is None:
@@ -232,7 +232,9 @@ class _WitnessSearch:
         return self.found.broken is not None
 
 
-def _novel_paths(system: Interpreter, start: Path) -> Iterator[tuple[Path, Sequence[Transition]]]:
+def _paths_to_novel_states(
+    system: Interpreter, start: Path
+) -> Iterator[tuple[Path, Sequence[Transition]]]:
     """Yield extensions of a path breadth-first, each with the steps that can follow it. A state is
     skipped unless one of its cells has a value, or an element, that no earlier one had."""
     seen: set[tuple[int, object]] = set()

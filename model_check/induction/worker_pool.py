@@ -20,7 +20,7 @@ from typing import Any, ParamSpec, TypeVar
 
 from ..explore.resources import count_processors
 
-__all__ = ["can_fork", "fork_pool", "run_in_parallel", "submit_tasks"]
+__all__ = ["can_fork", "create_forked_process_pool", "run_in_parallel", "submit_tasks"]
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -33,7 +33,7 @@ def can_fork() -> bool:
     return "fork" in multiprocessing.get_all_start_methods()
 
 
-def fork_pool(number: int, *, patient: bool = False) -> ProcessPoolExecutor:
+def create_forked_process_pool(number: int, *, patient: bool = False) -> ProcessPoolExecutor:
     """Create a pool of ``number`` workers, forked on first use. Requires :func:`can_fork`.
 
     If the work is interrupted or abandoned, the workers are killed at once. With ``patient`` the
@@ -113,7 +113,7 @@ def submit_tasks(
 ) -> Generator[list[Future[T]]]:
     """Submit the tasks to a pool of ``jobs`` workers. After an error, no further task starts."""
     _tasks[:] = tasks
-    with fork_pool(jobs, patient=patient) as pool:
+    with create_forked_process_pool(jobs, patient=patient) as pool:
         waiting = [pool.submit(_run_task, number) for number in range(len(tasks))]
         try:
             yield waiting

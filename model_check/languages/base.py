@@ -16,7 +16,7 @@ from ..explore.breadth_first import Orbit, breadth_first
 from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import Exploration, Finding, Limits, Report, StopReason
 from ..explore.system import State, System
-from ..search_plan import Order, Plan
+from ..search_plan import Plan, SearchOrder
 
 __all__ = ["ABORTED", "LoadedModel", "RuntimeErrorReport", "discard_checkpoint"]
 
@@ -108,7 +108,7 @@ class LoadedModel(ABC, Generic[S]):
     ) -> Exploration:
         """Search without native code, in the planned order."""
         keep_going = self.plan.keep_going
-        if self.plan.order is Order.DEPTH_FIRST:
+        if self.plan.order is SearchOrder.DEPTH_FIRST:
             from ..explore.depth_first import depth_first  # noqa: PLC0415  # only on request
 
             return depth_first(system, claims, limits, keep_going=keep_going, report=self.report)

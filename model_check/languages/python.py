@@ -24,13 +24,13 @@ from ..explore.search import Exploration, Finding, StopReason
 from ..explore.system import PythonSystem, State, UnusedCodeWarning
 from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..search_plan import Plan, refuse_fingerprints_for_liveness
-from ..system_loading import Engine, system_of, universe_of
+from ..system_loading import Engine, build_transition_system, universe_of
 from .base import ABORTED
 from .python_search import ProtocolSearchStage
 
 if TYPE_CHECKING:
     from ...spec.lang.execute import Snapshot
-    from ..coverage import Coverage
+    from ..coverage import LineCoverage
 
 __all__ = ["LoadedProtocol"]
 
@@ -62,7 +62,7 @@ class LoadedProtocol(ProtocolSearchStage):
         ignored = () if model.assume else self._false_assumptions
         self._bounds = instance_bounds_of(model, self.universe, ignored)
         self._cross_checked = 0
-        self._coverage: Coverage | None = None
+        self._coverage: LineCoverage | None = None
         self._growing: tuple[str, ...] | None = None  # not computed yet
         if plan.report is not None:
             self.report = self._report_progress_and_growth
@@ -76,7 +76,7 @@ class LoadedProtocol(ProtocolSearchStage):
         return self.false_assumption_verdict(name, doc)
 
     def compile(self) -> None:
-        self.system = system_of(self.model, self.plan.engine)
+        self.system = build_transition_system(self.model, self.plan.engine)
         self.claims = PropertyChecker(
             self.system, self.model.properties, deadlock=self.model.deadlock
         )
@@ -136,15 +136,15 @@ class LoadedProtocol(ProtocolSearchStage):
         symmetry = None if self.permutations is None else system.symmetry()
         self._cross_checked = validate_search(system, claims, found, witnesses, symmetry)
 
-    def measure_coverage(self, system: PythonSystem, found: Exploration) -> Coverage | None:
+    def measure_coverage(self, system: PythonSystem, found: Exploration) -> LineCoverage | None:
         """Return the lines that the run reaches; None if the instrumented text nests too deeply."""
-        from ..coverage import measure_coverage  # noqa: PLC0415  # loads the interpreter
+        from ..coverage import measure_sampled_line_coverage  # noqa: PLC0415  # loads the interpreter
 
         if self._coverage is None:
             states = _sample_evenly(found.expanded, STATES_FOR_GUARDS)
             whole = self.plan.coverage and found.complete and found.states > 0
             try:
-                self._coverage = measure_coverage(
+                self._coverage = measure_sampled_line_coverage(
                     self.model, system, states, total=found.states, search=whole
                 )
             except (RecursionError, SpecError) as error:
@@ -236,15 +236,15 @@ class LoadedProtocol(ProtocolSearchStage):
         if not self.plan.coverage or not found.complete or found.findings or not found.states:
             return []
         from ..backends.interpret import Interpreter  # noqa: PLC0415  # only on request
-        from ..blind_spots import find_blind_spots  # noqa: PLC0415  # likewise
+        from ..blind_spots import warn_of_unchecked_behaviour  # noqa: PLC0415  # likewise
 
         system = self.system
         if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
-            system = system_of(self.model, Engine.INTERPRET)
+            system = build_transition_system(self.model, Engine.INTERPRET)
             assert isinstance(system, Interpreter)
             states = cast("Sequence[Snapshot]", found.expanded)
             found = replace(found, expanded=[system.encode(state) for state in states])
-        return list(find_blind_spots(system, self.claims, found))
+        return list(warn_of_unchecked_behaviour(system, self.claims, found))
 
     def _warn_of_fault_never_taken(self, fault: DeadAction) -> UnusedCodeWarning:
         """Warn of a fault that the model allows and that never happens."""

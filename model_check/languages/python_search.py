@@ -18,7 +18,7 @@ from ..explore.property_checks import PropertyChecker
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Limits, Report
 from ..explore.system import PythonSystem, State, System
-from ..search_plan import Order
+from ..search_plan import SearchOrder
 from ..system_loading import Engine
 from .base import LoadedModel
 
@@ -212,7 +212,7 @@ def expects_a_lasso(model: Model) -> bool:
             return False
 
 
-def uses_symmetry(model: Model, engine: Engine, order: Order) -> bool:
+def uses_symmetry(model: Model, engine: Engine, order: SearchOrder) -> bool:
     """Whether the search uses symmetry reduction.
 
     If the model leaves it open, the engine native does, unless the model has liveness properties or
@@ -220,7 +220,7 @@ def uses_symmetry(model: Model, engine: Engine, order: Order) -> bool:
     """
     if model.symmetry is not None:
         return model.symmetry
-    if engine is not Engine.NATIVE or order is not Order.BREADTH_FIRST:
+    if engine is not Engine.NATIVE or order is not SearchOrder.BREADTH_FIRST:
         return False
     if liveness_property_names(model):
         return False

@@ -23,7 +23,7 @@ from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.resources import Resources
 from ..explore.search import Exploration, Finding, LimitReached, Limits, Path, StopReason
 from ..explore.system import State
-from ..search_plan import Order, Plan, refuse_fingerprints_for_liveness
+from ..search_plan import Plan, SearchOrder, refuse_fingerprints_for_liveness
 from ..system_loading import Engine
 from ..tla.assumptions import (
     Assumption,
@@ -166,7 +166,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         refuse_fingerprints_for_liveness(self.plan, self.claims.liveness)
         if self.plan.engine is Engine.PYTHON:
             self.engine_note = "for a module, --engine python means the evaluator"
-        if self.plan.order is Order.DEPTH_FIRST:
+        if self.plan.order is SearchOrder.DEPTH_FIRST:
             self._refuse_depth_first()
 
     def _refuse_tautology(self) -> None:

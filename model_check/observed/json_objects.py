@@ -12,7 +12,7 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
-from ..text_files import decoding_error, read_byte_lines
+from ..text_files import make_decoding_error, read_byte_lines
 
 __all__ = ["JsonObjectReader"]
 
@@ -102,16 +102,16 @@ class JsonObjectReader(Generic[T]):
         try:
             text.decode()
         except UnicodeDecodeError as error:
-            return decoding_error(
+            return make_decoding_error(
                 text[: error.start], text[error.start], "utf-8", self.path, number
             )
         begins = text[:30].decode(errors="ignore").splitlines()[0]
         where = "" if isinstance(why, msgspec.ValidationError) else f", in `{begins}`"
-        detail = _likely_cause(text, why) or where
+        detail = _guess_json_error_cause(text, why) or where
         return UsageError(f"{self.path}:{number}: not a valid {self.what}: {why}{detail}")
 
 
-def _likely_cause(text: bytes, why: object) -> str:
+def _guess_json_error_cause(text: bytes, why: object) -> str:
     """Return the probable cause of a decoding error and its remedy; empty if unknown."""
     lacks = re.search(r"missing required field `(\w+)`", str(why))
     if lacks and (spelt := re.search(rb'"(%s)"\s*:' % lacks[1].encode(), text, re.IGNORECASE)):

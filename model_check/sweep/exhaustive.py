@@ -18,16 +18,27 @@ from ..answers.expectation import outcome_of
 from ..answers.verdict import ExitCode, Holds, Unknown, Verdict
 from ..check import check
 from ..compare import MOST_PERMUTATIONS, base_protocol_of
-from ..coverage import find_smallest_covering_instance, measure_coverage, uncovered_in_own_file
+from ..coverage import (
+    find_smallest_covering_instance,
+    measure_sampled_line_coverage,
+    uncovered_in_own_file,
+)
 from ..explore.reachable import ReachableStates
 from ..explore.search import Limits, StopReason
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides
-from ..system_loading import Engine, system_of
-from .grid import Grid, GridPoint, explain_invalid_instance
-from .strategy import FIRST_TURN_S, TURN_GROWTH, Announce, SearchAttempt, Strategy, is_violation
+from ..system_loading import Engine, build_transition_system
+from .grid import GridPoint, InstanceGrid, explain_invalid_instance
+from .strategy import (
+    FIRST_TURN_S,
+    TURN_GROWTH,
+    Announce,
+    PortfolioSearch,
+    SearchAttempt,
+    is_violation,
+)
 
-__all__ = ["DeclaredModelSearch", "GridSearch", "is_deliberately_failing_model"]
+__all__ = ["DeclaredModelSearch", "InstanceGridSearch", "is_deliberately_failing_model"]
 
 INTERPRETER_STATE_LIMIT = 5_000
 """A larger instance waits until the small ones are done, and is then searched in native code."""
@@ -46,7 +57,7 @@ def is_deliberately_failing_model(model: Model, first: Model) -> bool:
     return isinstance(first.expect, holding) and not isinstance(model.expect, holding)
 
 
-class DeclaredModelSearch(Strategy):
+class DeclaredModelSearch(PortfolioSearch):
     """Checks models exactly as ``check`` does, so that a sweep finds whatever that finds.
 
     ``completion`` has the sizes and constants that the models got from the command line.
@@ -61,12 +72,12 @@ class DeclaredModelSearch(Strategy):
 
     @property
     def has_untried_models(self) -> bool:
-        return self.next_turn_s() == FIRST_TURN_S
+        return self.next_time_slice_s() == FIRST_TURN_S
 
-    def next_turn_s(self) -> float | None:
+    def next_time_slice_s(self) -> float | None:
         return self._waiting[0][1] if self._waiting else None
 
-    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt:
+    def search_for_time_slice(self, seconds: float, announce: Announce) -> SearchAttempt:
         found, turn_s = self._waiting.popleft()
         model = found.model
         announce(model.name)
@@ -82,14 +93,14 @@ class DeclaredModelSearch(Strategy):
         return attempt
 
 
-class GridSearch(Strategy):
+class InstanceGridSearch(PortfolioSearch):
     """Searches the instances of a grid, the cheapest first.
 
     An instance is checked once its immediate predecessors in the grid are done; their state counts
     are used to estimate its cost. ``skipped`` has the points that are not valid instances.
     """
 
-    def __init__(self, name: str, origin: FoundModel, grid: Grid) -> None:
+    def __init__(self, name: str, origin: FoundModel, grid: InstanceGrid) -> None:
         super().__init__()
         self.name, self.grid, self._origin = name, grid, origin
         self.verdicts: dict[GridPoint, Verdict] = {}
@@ -104,72 +115,83 @@ class GridSearch(Strategy):
         return [point for point, verdict in self.verdicts.items() if isinstance(verdict, Holds)]
 
     @property
-    def covers_required_points(self) -> bool:
-        return set(self.grid.required_points()) <= {*self.verified_points, *self.skipped}
+    def has_checked_required_instances(self) -> bool:
+        return set(self.grid.largest_requested_points()) <= {*self.verified_points, *self.skipped}
 
-    def next_turn_s(self) -> float | None:
+    def next_time_slice_s(self) -> float | None:
         return self._waiting[0][0] if self._waiting else None
 
-    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt | None:
+    def search_for_time_slice(self, seconds: float, announce: Announce) -> SearchAttempt | None:
         grid, done = self.grid, self._done
         turn_s, cost, point = heapq.heappop(self._waiting)
         model, below = grid.model_at(point), list(grid.neighbours(point, -1))
         states = max((done[p] for p in below), default=0)
         if reason := explain_invalid_instance(model):
             self.skipped[point] = reason
-            if not self._is_dead_end(below):
-                self._mark_done(point, states)
+            if not self._are_smaller_instances_skipped(below):
+                self._mark_done_and_queue_larger(point, states)
             return None
         announce(model.name)
         if point in self.verdicts:
             states = max(states, INTERPRETER_STATE_LIMIT)
         verdict = _check_instance(model, seconds, states)
         attempt = SearchAttempt(
-            self.name, self._origin, grid.overrides(point), model, verdict, is_violation(verdict)
+            self.name,
+            self._origin,
+            grid.model_overrides_at(point),
+            model,
+            verdict,
+            is_violation(verdict),
         )
         before, states = self.verdicts.get(point), verdict.evidence.states
         if before is None or not isinstance(verdict, Unknown) or states > before.evidence.states:
             self.verdicts[point], self.attempts[point] = verdict, attempt
         match verdict:
             case Unknown(why=StopReason.STATES):
-                self._prefer_needed_axes()
-                heapq.heappush(self._waiting, (turn_s, self._estimate_cost(point, states), point))
+                self._prioritise_axes_needed_for_coverage()
+                heapq.heappush(
+                    self._waiting, (turn_s, self._estimate_log_state_count(point, states), point)
+                )
             case Unknown(why=StopReason.TIME):
                 heapq.heappush(self._waiting, (turn_s * TURN_GROWTH, cost, point))
             case Unknown(why=why) if why is not StopReason.NOTHING:
                 pass
             case _:
-                self._mark_done(point, states)
+                self._mark_done_and_queue_larger(point, states)
         return attempt
 
-    def _is_dead_end(self, below: Sequence[GridPoint]) -> bool:
+    def _are_smaller_instances_skipped(self, below: Sequence[GridPoint]) -> bool:
         """Whether the two layers below a skipped point were skipped too, and nothing is owed."""
         further = [q for p in below for q in self.grid.neighbours(p, -1)]
-        settled = all(p in self.skipped or p in self._done for p in self.grid.required_points())
+        settled = all(
+            p in self.skipped or p in self._done for p in self.grid.largest_requested_points()
+        )
         return bool(further) and settled and all(p in self.skipped for p in (*below, *further))
 
-    def _mark_done(self, point: GridPoint, states: int) -> None:
+    def _mark_done_and_queue_larger(self, point: GridPoint, states: int) -> None:
         self._done[point] = states
         for above in self.grid.neighbours(point, 1):
             if all(p in self._done for p in self.grid.neighbours(above, -1)):
-                heapq.heappush(self._waiting, (FIRST_TURN_S, self._estimate_cost(above), above))
+                heapq.heappush(
+                    self._waiting, (FIRST_TURN_S, self._estimate_log_state_count(above), above)
+                )
 
-    def _prefer_needed_axes(self) -> None:
+    def _prioritise_axes_needed_for_coverage(self) -> None:
         """Once instances get expensive, grow first the axes that a variant's own lines need."""
         if self._needed_axes is None:
             self._needed_axes = (
                 find_axes_needed_for_coverage(self.grid) if self.name == "exhaustive" else set()
             )
             self._waiting = sorted(
-                (turn_s, cost - self._priority_bonus(point), point)
+                (turn_s, cost - self._needed_axis_priority_bonus(point), point)
                 for turn_s, cost, point in self._waiting
             )
 
-    def _priority_bonus(self, point: GridPoint) -> int:
+    def _needed_axis_priority_bonus(self, point: GridPoint) -> int:
         steps = zip(self.grid.axes, point.values, strict=True)
         return sum(4 * min(2, x - a.low) for a, x in steps if a.name in (self._needed_axes or ()))
 
-    def _estimate_cost(self, point: GridPoint, least: int = 0) -> float:
+    def _estimate_log_state_count(self, point: GridPoint, least: int = 0) -> float:
         """Return the logarithm of an estimated state count.
 
         Each step along an axis also adds 1, so that an axis without effect does not take all the
@@ -182,15 +204,15 @@ class GridSearch(Strategy):
         )
         guess = max(least, *(done[p] for p in below), min(growth, default=0))
         guess += 1_000 if guess < INTERPRETER_STATE_LIMIT else COMPILATION_COST_STATES
-        return math.log2(guess) + sum(point.values) - self._priority_bonus(point)
+        return math.log2(guess) + sum(point.values) - self._needed_axis_priority_bonus(point)
 
 
-def find_axes_needed_for_coverage(grid: Grid, seconds: float = COVERAGE_S) -> set[str]:
+def find_axes_needed_for_coverage(grid: InstanceGrid, seconds: float = COVERAGE_S) -> set[str]:
     """Return the axes that must grow before a variant reaches all the lines of its own file."""
     model = grid.model_at(GridPoint(tuple(axis.low for axis in grid.axes), grid.networks[0]))
     if base_protocol_of(model.protocol) is None or explain_invalid_instance(model):
         return set()
-    until_s, system = time.monotonic() + seconds, system_of(model, Engine.INTERPRET)
+    until_s, system = time.monotonic() + seconds, build_transition_system(model, Engine.INTERPRET)
     if not isinstance(check(model, limits=Limits(states=COVERAGE_STATES)), Holds):
         return set()  # a line that only a sample misses says nothing about the axes
     visits = ReachableStates(system.initial(), system.successors, within=system.within)
@@ -198,7 +220,7 @@ def find_axes_needed_for_coverage(grid: Grid, seconds: float = COVERAGE_S) -> se
     words = [
         word.partition("=")[0].removeprefix("--")
         for place in uncovered_in_own_file(
-            model, measure_coverage(model, system, states, search=False)
+            model, measure_sampled_line_coverage(model, system, states, search=False)
         )
         for word in (
             find_smallest_covering_instance(model, place.span, until_s=until_s) or ""

@@ -20,9 +20,9 @@ from ..ir import nodes as n
 from ..ir.walk import subexpressions
 
 __all__ = [
-    "Axis",
-    "Grid",
     "GridPoint",
+    "InstanceGrid",
+    "ParameterRange",
     "build_grid",
     "build_liveness_grid",
     "explain_invalid_instance",
@@ -36,7 +36,7 @@ messages in flight."""
 
 
 @dataclass(frozen=True, slots=True)
-class Axis:
+class ParameterRange:
     """A parameter that grows from ``low`` to ``high``, or without limit if ``high`` is None."""
 
     kind: Literal["size", "const", "restarts"]
@@ -44,7 +44,7 @@ class Axis:
     low: int
     high: int | None = None
 
-    def value_in(self, model: Model) -> int:
+    def value_in_model(self, model: Model) -> int:
         """Return this parameter of a model; ``low`` if the model does not have it."""
         if self.kind == "restarts":
             return model.restarts
@@ -68,14 +68,14 @@ class GridPoint(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Grid:
+class InstanceGrid:
     """The instances to check. Everything but the axes and the network is taken from ``model``."""
 
     model: Model
-    axes: tuple[Axis, ...]
+    axes: tuple[ParameterRange, ...]
     networks: tuple[str, ...]
 
-    def overrides(self, point: GridPoint) -> Overrides:
+    def model_overrides_at(self, point: GridPoint) -> Overrides:
         pairs = list(zip(self.axes, point.values, strict=True))
         return Overrides(
             sizes=[f"{a.name}={v}" for a, v in pairs if a.kind == "size"],
@@ -85,7 +85,7 @@ class Grid:
         )
 
     def model_at(self, point: GridPoint) -> Model:
-        said = self.overrides(point)
+        said = self.model_overrides_at(point)
         return replace(apply_overrides(self.model, said), name=said.describe() or self.model.name)
 
     def neighbours(self, point: GridPoint, by: int) -> Iterator[GridPoint]:
@@ -95,14 +95,16 @@ class Grid:
             if axis.low <= value + by <= (math.inf if axis.high is None else axis.high):
                 yield point.shifted_along_axis(i, by)
 
-    def required_points(self) -> list[GridPoint]:
+    def largest_requested_points(self) -> list[GridPoint]:
         """Return the largest explicitly requested points: each axis at its upper limit, or at its
         start if it has none."""
         ends = tuple(a.low if a.high is None else a.high for a in self.axes)
         return [GridPoint(ends, network) for network in self.networks]
 
 
-def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequence[str]) -> Grid:
+def build_grid(
+    models: Sequence[Model], given: Sequence[ParameterRange], networks: Sequence[str]
+) -> InstanceGrid:
     """Build a grid that starts at the smallest parameters of the models; ``given`` axes take
     precedence.
 
@@ -113,7 +115,7 @@ def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequenc
     if not (safety_property_names(model) or model.deadlock or liveness_property_names(model)):
         raise UsageError(f"{spec.name} has no invariant or refinement to check; add an @invariant")
     axes = [
-        Axis("size", sort.__name__, min(m.sizes.get(sort, 1) for m in models))
+        ParameterRange("size", sort.__name__, min(m.sizes.get(sort, 1) for m in models))
         for sort in sorts_of(model.protocol)
         if not issubclass(sort, SubsetOf)
     ]
@@ -124,16 +126,16 @@ def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequenc
     )
     bounds = {e.name for e in parts if isinstance(e, n.Constant)}
     axes += [
-        Axis("const", name, min(m.constants.get(name, value) for m in models))
+        ParameterRange("const", name, min(m.constants.get(name, value) for m in models))
         for name, value in model.constants.items()
         if type(value) is int and (name in bounds or name.startswith("max_"))
     ]
     if can_restart(model.protocol) and "restart" not in methods_of(model.protocol, "action"):
-        axes.append(Axis("restarts", "restarts", 0))
+        axes.append(ParameterRange("restarts", "restarts", 0))
     if not networks and any(f.network for f in spec.fields):
         own = [format_network(m.network or SetNetwork()) for m in models]
         networks = NETWORKS if "set" in own else own
-    return Grid(
+    return InstanceGrid(
         strip_to_safety_model(model),
         tuple({(a.kind, a.name): a for a in (*axes, *given)}.values()),
         tuple(dict.fromkeys(networks)) or ("",),
@@ -141,8 +143,13 @@ def build_grid(models: Sequence[Model], given: Sequence[Axis], networks: Sequenc
 
 
 def build_liveness_grid(
-    model: Model, grid: Grid, given: Sequence[Axis], networks: Sequence[str], *, requested: bool
-) -> Grid | None:
+    model: Model,
+    grid: InstanceGrid,
+    given: Sequence[ParameterRange],
+    networks: Sequence[str],
+    *,
+    requested: bool,
+) -> InstanceGrid | None:
     """Build the grid in which the liveness properties of a model are checked; None if it is empty.
 
     Fairness assumptions are written for one network and one number of restarts, and a smaller
@@ -151,7 +158,7 @@ def build_liveness_grid(
     """
     axes = []
     for axis in grid.axes:
-        own = axis.value_in(model)
+        own = axis.value_in_model(model)
         if requested and axis in given:
             axes.append(axis)
         elif (
@@ -168,7 +175,7 @@ def build_liveness_grid(
     template = replace(
         model, properties=names, symmetry=False, lengths=None, integers=None, expect=None
     )
-    return Grid(
+    return InstanceGrid(
         template, tuple(axes), tuple(networks) if requested and networks else (own_network,)
     )
 

@@ -10,7 +10,7 @@ from ...spec.lang.model import Model
 from ..answers.verdict import Unknown, Verdict, Violated
 from ..backends.interpret import Interpreter
 from ..check import property_names, run_check_stages, simulate
-from ..compare import base_protocol_of, with_protocol
+from ..compare import base_protocol_of, same_instance_for_protocol
 from ..explore.search import Exploration, Finding, Limits, SimulationSettings, StopReason
 from ..explore.shorten_counterexample import shorten
 from ..languages.python import LoadedProtocol
@@ -18,10 +18,10 @@ from ..native.search.swarm import SwarmSearch
 from ..search_plan import Plan
 from ..system_loading import Engine
 from ..tla_model import run_with_large_stack_if_tla
-from .large_instances import Instance
-from .strategy import FIRST_TURN_S, Announce, SearchAttempt, Strategy, is_violation
+from .large_instances import EnlargedInstance
+from .strategy import FIRST_TURN_S, Announce, PortfolioSearch, SearchAttempt, is_violation
 
-__all__ = ["BoundedSearch", "RandomSearch", "SwarmSearchedModel"]
+__all__ = ["BoundedModelCheckSearch", "RandomSearch", "ResumableSwarmSearch"]
 
 TURN_STEPS = 1 << 20
 """The steps of an instance's first turn. They are counted, not timed, so that a seed repeats."""
@@ -32,7 +32,7 @@ MOST_GROWTH = 16
 BOUNDED_STEPS = 20
 
 
-class SwarmSearchedModel(LoadedProtocol):
+class ResumableSwarmSearch(LoadedProtocol):
     """An instance under swarm search. Each turn passes through all stages of a check, so its states
     are validated against plain Python, and its counterexample is shortened and replayed."""
 
@@ -52,7 +52,7 @@ class SwarmSearchedModel(LoadedProtocol):
     def shorten(self, finding: Finding) -> Finding:
         return shorten(self.system, finding, deadlock=self.claims.deadlock, skip_disabled=True)
 
-    def take_turn(self, seconds: float) -> Verdict:
+    def search_for_time_slice(self, seconds: float) -> Verdict:
         """Continue the search. The interpreter takes plain random walks if native code cannot."""
         self.turns += 1
         steps = TURN_STEPS * min(self.turns, MOST_GROWTH)
@@ -69,38 +69,38 @@ class SwarmSearchedModel(LoadedProtocol):
             return simulate(self.model, walks, engine=Engine.INTERPRET, limits=limits)
 
 
-class RandomSearch(Strategy):
+class RandomSearch(PortfolioSearch):
     """Swarm search of large instances. Turns for new and for old instances alternate."""
 
     name = "random"
 
-    def __init__(self, instances: Iterator[Instance], seed: int) -> None:
+    def __init__(self, instances: Iterator[EnlargedInstance], seed: int) -> None:
         super().__init__()
         self._instances, self._seed = instances, seed
-        self._started: list[tuple[Instance, SwarmSearchedModel]] = []
+        self._started: list[tuple[EnlargedInstance, ResumableSwarmSearch]] = []
         self._turns = 0
         self._is_exhausted = False
 
-    def next_turn_s(self) -> float | None:
+    def next_time_slice_s(self) -> float | None:
         return None if self._is_exhausted else max(1.5 * FIRST_TURN_S, self.used_s / 4)
 
-    def _choose_instance(self) -> tuple[Instance, SwarmSearchedModel] | None:
+    def _choose_instance(self) -> tuple[EnlargedInstance, ResumableSwarmSearch] | None:
         self._turns += 1
         wants_new = self._turns <= 3 or self._turns % 2 or not self._started
         if wants_new and (instance := next(self._instances, None)) is not None:
-            self._started.append((instance, SwarmSearchedModel(instance.model, self._seed)))
+            self._started.append((instance, ResumableSwarmSearch(instance.model, self._seed)))
             return self._started[-1]
         ranked = ((x[1].turns * (rank + 2), rank) for rank, x in enumerate(self._started))
         return self._started[min(ranked)[1]] if self._started else None
 
-    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt | None:
+    def search_for_time_slice(self, seconds: float, announce: Announce) -> SearchAttempt | None:
         if (chosen := self._choose_instance()) is None:
             self._is_exhausted = True
             return None
         (origin, overrides, model, varied), sampled = chosen
         announce(f"random search: {model.name}")
         try:
-            verdict = sampled.take_turn(seconds)
+            verdict = sampled.search_for_time_slice(seconds)
         except SpecError as error:
             if not varied:
                 raise
@@ -108,14 +108,20 @@ class RandomSearch(Strategy):
             self.notes.append(f"Left out {model.name}, whose constants were drawn: {error.message}")
             return None
         attempt = SearchAttempt(self.name, origin, overrides, model, verdict, is_violation(verdict))
-        if attempt.failed and varied and not self._base_protocol_passes(sampled, verdict):
+        if (
+            attempt.failed
+            and varied
+            and not self._base_protocol_passes_same_instance(sampled, verdict)
+        ):
             self._started.remove(chosen)
             note = "; not counted, since the base protocol may fail with these constants too"
             attempt = replace(attempt, failed=False, note=note)
         self.attempts[id(sampled), model.name] = attempt
         return attempt
 
-    def _base_protocol_passes(self, sampled: SwarmSearchedModel, verdict: Verdict) -> bool:
+    def _base_protocol_passes_same_instance(
+        self, sampled: ResumableSwarmSearch, verdict: Verdict
+    ) -> bool:
         """Search the base protocol in the same instance, for longer than the variant took to fail.
 
         Constants that were drawn at random may be nonsense. If the base works with them, the
@@ -123,14 +129,14 @@ class RandomSearch(Strategy):
         """
         base = base_protocol_of(sampled.model.protocol)
         assert base is not None
-        model = with_protocol(sampled.model, base)
+        model = same_instance_for_protocol(sampled.model, base)
         names = [v.name for v in verdict.violations] if isinstance(verdict, Violated) else []
         if not set(names) <= set(property_names(model)):
             return False
         try:
-            control = SwarmSearchedModel(replace(model, properties=names), self._seed)
+            control = ResumableSwarmSearch(replace(model, properties=names), self._seed)
             control.turns = sampled.turns
-            result = control.take_turn(2 * verdict.evidence.seconds + FIRST_TURN_S)
+            result = control.search_for_time_slice(2 * verdict.evidence.seconds + FIRST_TURN_S)
         except SpecError:  # the base does not run with these constants
             return False
         if isinstance(result, Unknown) and result.why is StopReason.INTERRUPTED:
@@ -138,29 +144,29 @@ class RandomSearch(Strategy):
         return isinstance(result, Unknown)
 
 
-class BoundedSearch(Strategy):
+class BoundedModelCheckSearch(PortfolioSearch):
     """One bounded check of a large instance. A solver finds short counterexamples that need rare
     choices, which random walks miss."""
 
     name = "bounded"
 
-    def __init__(self, instances: Iterator[Instance], seconds: float) -> None:
+    def __init__(self, instances: Iterator[EnlargedInstance], seconds: float) -> None:
         super().__init__()
         self._instances = instances
         self._turn_s: float | None = seconds
 
-    def next_turn_s(self) -> float | None:
+    def next_time_slice_s(self) -> float | None:
         return self._turn_s
 
-    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt | None:
-        from ..bound import check_bounded, unsupported_properties  # noqa: PLC0415  # loads the solver
+    def search_for_time_slice(self, seconds: float, announce: Announce) -> SearchAttempt | None:
+        from ..bound import check_bounded, properties_if_all_unsupported  # noqa: PLC0415  # loads the solver
 
         self._turn_s = None
         instance = next((x for x in self._instances if not x.varied), None)
         if (
             instance is None
             or not instance.model.properties
-            or unsupported_properties(instance.model)
+            or properties_if_all_unsupported(instance.model)
         ):
             return None
         origin, overrides, model, _ = instance

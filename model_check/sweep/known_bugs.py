@@ -12,10 +12,12 @@ from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.values import SubsetOf
 from ..frontend.discover import SPEC, FoundModel, find_models
 
-__all__ = ["uncovered_known_bugs"]
+__all__ = ["known_bugs_needing_larger_instances"]
 
 
-def uncovered_known_bugs(protocol: type[Protocol], covered: Sequence[Model]) -> list[FoundModel]:
+def known_bugs_needing_larger_instances(
+    protocol: type[Protocol], covered: Sequence[Model]
+) -> list[FoundModel]:
     """Return the known bugs that apply to a protocol but need a larger instance than any that was
     checked.
 
@@ -30,7 +32,7 @@ def uncovered_known_bugs(protocol: type[Protocol], covered: Sequence[Model]) -> 
     return [
         min(its, key=lambda f: sum(f.model.sizes.values()))
         for its in shown.values()
-        if not any(_instance_covers(model, f.model) for model in covered for f in its)
+        if not any(_is_instance_at_least_as_large(model, f.model) for model in covered for f in its)
     ]
 
 
@@ -45,7 +47,7 @@ def _bug_applies_to(known: Model, protocol: type[Protocol]) -> bool:
     )
 
 
-def _instance_covers(model: Model, known: Model) -> bool:
+def _is_instance_at_least_as_large(model: Model, known: Model) -> bool:
     """Return whether an instance is at least as large as ``known`` in every dimension.
 
     Five servers cannot split into equal halves as four can, so with quorums an odd size does not
@@ -62,11 +64,13 @@ def _instance_covers(model: Model, known: Model) -> bool:
     return (
         all(model.constants.get(name, v) >= v for name, v in numbers.items())
         and model.restarts >= known.restarts
-        and _network_covers(model.network, known.network)
+        and _is_network_at_least_as_permissive(model.network, known.network)
     )
 
 
-def _network_covers(one: NetworkModel | None, other: NetworkModel | None) -> bool:
+def _is_network_at_least_as_permissive(
+    one: NetworkModel | None, other: NetworkModel | None
+) -> bool:
     if not isinstance(one, BagNetwork | FifoNetwork):
         return True  # a set loses, repeats and reorders any number of messages
     if not isinstance(other, BagNetwork | FifoNetwork):  # the default needs no special faults

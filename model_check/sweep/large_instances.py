@@ -20,12 +20,18 @@ from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides, apply_overrides
 from ..frontend.read import read
 from ..native.search.coverage_projection import find_node_sort
-from .grid import Axis, Grid, GridPoint, explain_invalid_instance, strip_to_safety_model
+from .grid import (
+    GridPoint,
+    InstanceGrid,
+    ParameterRange,
+    explain_invalid_instance,
+    strip_to_safety_model,
+)
 
-__all__ = ["Instance", "large_instances"]
+__all__ = ["EnlargedInstance", "generate_large_instances"]
 
 
-class Instance(NamedTuple):
+class EnlargedInstance(NamedTuple):
     """The model ``origin``, changed by ``overrides``. If it is ``varied``, its sets of nodes were
     drawn at random, and may be such that the protocol is not meant to work with them."""
 
@@ -58,9 +64,9 @@ MOST_REJECTED = 200
 """The sequence ends after this many instances in a row that are invalid or repeated."""
 
 
-def large_instances(
-    models: Sequence[FoundModel], grid: Grid, given: Sequence[Axis], seed: int
-) -> Iterator[Instance]:
+def generate_large_instances(
+    models: Sequence[FoundModel], grid: InstanceGrid, given: Sequence[ParameterRange], seed: int
+) -> Iterator[EnlargedInstance]:
     """Yield different valid instances within the ranges of a grid, the most promising first."""
     seen: list[Model] = []
     rejected = 0
@@ -76,9 +82,12 @@ def large_instances(
 
 
 def _candidate_instances(
-    models: Sequence[FoundModel], grid: Grid, given: Sequence[Axis], chance: random.Random
-) -> Iterator[Instance]:
-    families = _group_into_families(models, grid)
+    models: Sequence[FoundModel],
+    grid: InstanceGrid,
+    given: Sequence[ParameterRange],
+    chance: random.Random,
+) -> Iterator[EnlargedInstance]:
+    families = _group_models_differing_only_in_size(models, grid)
     node_sort = find_node_sort(read(grid.model.protocol, grid.model))
     nodes = "" if node_sort is None else node_sort.name
     is_variant = base_protocol_of(grid.model.protocol) is not None
@@ -102,12 +111,14 @@ def _candidate_instances(
         yield from varied
 
 
-def _group_into_families(models: Sequence[FoundModel], grid: Grid) -> list[list[FoundModel]]:
+def _group_models_differing_only_in_size(
+    models: Sequence[FoundModel], grid: InstanceGrid
+) -> list[list[FoundModel]]:
     """Group the models that differ only along the axes. The family with the largest comes first."""
     axes = {axis.name for axis in grid.axes if axis.kind == "const"}
     keys: list[object] = []
     families: list[list[FoundModel]] = []
-    for found in sorted(models, key=lambda f: -sum(a.value_in(f.model) for a in grid.axes)):
+    for found in sorted(models, key=lambda f: -sum(a.value_in_model(f.model) for a in grid.axes)):
         model = strip_to_safety_model(found.model)
         constants = {name: x for name, x in model.constants.items() if name not in axes}
         key = constants, model.quorums, model.properties, model.deadlock, model.assume
@@ -121,13 +132,13 @@ def _group_into_families(models: Sequence[FoundModel], grid: Grid) -> list[list[
 
 
 def _enlarge_instance(
-    family: Sequence[FoundModel], grid: Grid, growth: SizeIncrease, nodes: str
-) -> Instance:
+    family: Sequence[FoundModel], grid: InstanceGrid, growth: SizeIncrease, nodes: str
+) -> EnlargedInstance:
     origin = family[0]
     ordered = {sort.__name__ for sort in origin.model.sizes if issubclass(sort, TotalOrder)}
     values = []
     for axis in grid.axes:
-        written = [axis.value_in(found.model) for found in family]
+        written = [axis.value_in_model(found.model) for found in family]
         if axis.kind == "restarts":
             value = max(1, *written) + growth.others
         elif axis.name == nodes:
@@ -139,12 +150,12 @@ def _enlarge_instance(
         values.append(axis.clamp(value))
     point = GridPoint(tuple(values), grid.networks[growth.network % len(grid.networks)])
     grid = replace(grid, model=strip_to_safety_model(origin.model))
-    return Instance(origin, grid.overrides(point), grid.model_at(point))
+    return EnlargedInstance(origin, grid.model_overrides_at(point), grid.model_at(point))
 
 
 def _vary_node_sets(
-    instance: Instance, nodes: str, given: Sequence[Axis], chance: random.Random
-) -> Iterator[Instance]:
+    instance: EnlargedInstance, nodes: str, given: Sequence[ParameterRange], chance: random.Random
+) -> Iterator[EnlargedInstance]:
     """Yield the instance with other sets of nodes, if its constants have a table of such sets.
 
     Such a table, like that of the configurations which a cluster can move to, has the type
@@ -171,7 +182,9 @@ def _vary_node_sets(
                 sizes[key.__name__] = old_keys + 3
             used = {k for k, _ in model.constants[name]}
             rows = [k for k in range(1, sizes[key.__name__] + 1) if k in used or k > old_keys]
-            pairs = [f"{k}:{x}" for k in rows for x in _draw_nearby_set(pool, everyone, chance)]
+            pairs = [
+                f"{k}:{x}" for k in rows for x in _draw_similar_node_set(pool, everyone, chance)
+            ]
             constants.append(f"{name}={','.join(pairs)}")
     if has_table:
         overrides = replace(
@@ -180,10 +193,14 @@ def _vary_node_sets(
             constants=[*instance.overrides.constants, *constants],
         )
         varied = apply_overrides(strip_to_safety_model(written), overrides)
-        yield Instance(instance.origin, overrides, replace(varied, name=overrides.describe()), True)
+        yield EnlargedInstance(
+            instance.origin, overrides, replace(varied, name=overrides.describe()), True
+        )
 
 
-def _draw_nearby_set(pool: list[set[int]], everyone: range, chance: random.Random) -> list[int]:
+def _draw_similar_node_set(
+    pool: list[set[int]], everyone: range, chance: random.Random
+) -> list[int]:
     """Add to the pool a new set that differs from one of its sets in few nodes, and return it.
 
     Every other set is near the first, and the rest continue from the last, so that the pool has

@@ -18,11 +18,17 @@ from ..answers.instance_bounds import liveness_property_names
 from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, worst_exit_code
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides, apply_overrides, format_network
-from .exhaustive import DeclaredModelSearch, GridSearch, is_deliberately_failing_model
-from .grid import Axis, Grid, build_grid, build_liveness_grid, safety_property_names
-from .incomplete_searches import BoundedSearch, RandomSearch
-from .large_instances import large_instances
-from .strategy import FIRST_TURN_S, Announce, SearchAttempt, Strategy
+from .exhaustive import DeclaredModelSearch, InstanceGridSearch, is_deliberately_failing_model
+from .grid import (
+    InstanceGrid,
+    ParameterRange,
+    build_grid,
+    build_liveness_grid,
+    safety_property_names,
+)
+from .incomplete_searches import BoundedModelCheckSearch, RandomSearch
+from .large_instances import generate_large_instances
+from .strategy import FIRST_TURN_S, Announce, PortfolioSearch, SearchAttempt
 
 __all__ = ["Portfolio"]
 
@@ -50,7 +56,7 @@ class Portfolio:
         self,
         models: Sequence[FoundModel],
         written: Sequence[FoundModel],
-        given: Sequence[Axis] = (),
+        given: Sequence[ParameterRange] = (),
         networks: Sequence[str] = (),
         *,
         strategies: Sequence[str] = (),
@@ -71,8 +77,8 @@ class Portfolio:
             f"The ranges vary {first.identity}. {other.identity} has other constants or "
             "properties; name it to sweep those."
             for other in own
-            if _settings_outside_grid(other.model, grid)
-            != _settings_outside_grid(first.model, grid)
+            if _settings_not_varied_by_grid(other.model, grid)
+            != _settings_not_varied_by_grid(first.model, grid)
         ][:1]
         self._notes += [
             f"The ranges vary {first.model.protocol.__name__}, not "
@@ -84,8 +90,8 @@ class Portfolio:
         self.failure: SearchAttempt | None = None
         self._interrupted = False
         self._selected, self._seed = strategies or list(SHARES), seed
-        self._instances = partial(large_instances, own, grid, given, seed)
-        self.safety = GridSearch("exhaustive", first, grid)
+        self._instances = partial(generate_large_instances, own, grid, given, seed)
+        self.safety = InstanceGridSearch("exhaustive", first, grid)
         if given or networks:
             written = [
                 f for f in written if f in own and _is_within_ranges(f.model, given, networks)
@@ -93,12 +99,12 @@ class Portfolio:
         self._written = DeclaredModelSearch(written, first.model, completion)
         self._has_safety = bool(grid.model.properties or grid.model.deadlock)
         self._required = [self.safety] * self._has_safety
-        self._strategies: list[Strategy] = [self._written, *self._required]
+        self._strategies: list[PortfolioSearch] = [self._written, *self._required]
         requested = requires_liveness or not self._has_safety
         for found in _distinct_liveness_models(own):
             its = build_liveness_grid(found.model, grid, given, networks, requested=requested)
             if its is not None:
-                self._strategies.append(search := GridSearch("liveness", found, its))
+                self._strategies.append(search := InstanceGridSearch("liveness", found, its))
                 self._required += [search] * requested
 
     def run(self, seconds: float, announce: Announce) -> None:
@@ -107,13 +113,13 @@ class Portfolio:
         if self._has_safety:
             bounded_s = seconds * (1 if set(self._selected) == {"bounded"} else BOUNDED_PART)
             self._strategies.append(RandomSearch(self._instances(), self._seed))
-            self._strategies.append(BoundedSearch(self._instances(), bounded_s))
+            self._strategies.append(BoundedModelCheckSearch(self._instances(), bounded_s))
         while (left_s := until_s - time.monotonic()) > 0:
-            if (choice := self._choose_strategy(seconds, left_s)) is None:
+            if (choice := self._choose_next_search(seconds, left_s)) is None:
                 return
             strategy, turn_s = choice
             try:
-                attempt = strategy.take_turn(turn_s, announce)
+                attempt = strategy.search_for_time_slice(turn_s, announce)
             except KeyboardInterrupt:
                 self._interrupted = True
                 return
@@ -123,30 +129,35 @@ class Portfolio:
                 self._interrupted = attempt.was_interrupted
                 return
 
-    def _choose_strategy(self, seconds: float, left_s: float) -> tuple[Strategy, float] | None:
+    def _choose_next_search(
+        self, seconds: float, left_s: float
+    ) -> tuple[PortfolioSearch, float] | None:
         """Return the search that has the next turn, and the length of that turn."""
         turns = {}
         for strategy in self._strategies:
-            is_idle = isinstance(strategy, RandomSearch | BoundedSearch) and (
-                self.safety.next_turn_s() is None  # all instances have been searched exhaustively
+            is_idle = isinstance(strategy, RandomSearch | BoundedModelCheckSearch) and (
+                self.safety.next_time_slice_s()
+                is None  # all instances have been searched exhaustively
             )
-            turn_s = strategy.next_turn_s()
+            turn_s = strategy.next_time_slice_s()
             if turn_s is not None and strategy.name in self._selected and not is_idle:
                 # A search that starts over would have no time for another, longer turn.
                 is_last = turn_s > FIRST_TURN_S and turn_s > left_s / 3
-                starts_over = isinstance(strategy, DeclaredModelSearch | GridSearch)
+                starts_over = isinstance(strategy, DeclaredModelSearch | InstanceGridSearch)
                 turns[strategy] = left_s if is_last and starts_over else min(turn_s, left_s)
         if self._written in turns and self._written.has_untried_models:
             return self._written, turns[self._written]
         is_early = self.safety.used_s < HEAD_START * seconds
-        if is_early and self.safety in turns and self.safety.next_turn_s() == FIRST_TURN_S:
+        if is_early and self.safety in turns and self.safety.next_time_slice_s() == FIRST_TURN_S:
             return self.safety, turns[self.safety]
         return min(
             turns.items(), key=lambda x: (x[0].used_s + x[1]) / self._time_share(x[0]), default=None
         )
 
-    def _time_share(self, strategy: Strategy) -> float:
-        is_owed = any(x is strategy and not x.covers_required_points for x in self._required)
+    def _time_share(self, strategy: PortfolioSearch) -> float:
+        is_owed = any(
+            x is strategy and not x.has_checked_required_instances for x in self._required
+        )
         return REQUIRED_SHARE if is_owed else SHARES[strategy.name]
 
     # --------------------------------------------------------------------------------- results
@@ -171,14 +182,14 @@ class Portfolio:
             return self.failure.outcome.code
         if self._interrupted:
             return ExitCode.INTERRUPTED
-        owed = [x for x in self._required if not x.covers_required_points]
-        unfinished = [self._written] * (self._written.next_turn_s() is not None)
+        owed = [x for x in self._required if not x.has_checked_required_instances]
+        unfinished = [self._written] * (self._written.next_time_slice_s() is not None)
         verdicts = [x.verdict for x in self._written.attempts.values()]
         codes = [
             exit_code_of_verdict(verdict) for verdict in verdicts if isinstance(verdict, Unknown)
         ]
         for strategy in (*owed, *unfinished):
-            ran_out = strategy.next_turn_s() is not None or strategy is self.safety
+            ran_out = strategy.next_time_slice_s() is not None or strategy is self.safety
             is_limit = ran_out and strategy.name in self._selected
             codes.append(ExitCode.LIMIT if is_limit else ExitCode.INCONCLUSIVE)
         if not self.verified_models():
@@ -186,7 +197,7 @@ class Portfolio:
         return worst_exit_code(codes)
 
 
-def _missing_parameters(model: Model, given: Sequence[Axis]) -> Overrides:
+def _missing_parameters(model: Model, given: Sequence[ParameterRange]) -> Overrides:
     """Return the start of each range for which a model has no value, as in a file without
     ``MODELS``."""
     sizes = {x.__name__ for x in sorts_of(model.protocol) if x not in model.sizes}
@@ -197,7 +208,7 @@ def _missing_parameters(model: Model, given: Sequence[Axis]) -> Overrides:
     )
 
 
-def _fill_missing_parameters(found: FoundModel, given: Sequence[Axis]) -> FoundModel:
+def _fill_missing_parameters(found: FoundModel, given: Sequence[ParameterRange]) -> FoundModel:
     missing = _missing_parameters(found.model, given)
     if not (missing.sizes or missing.constants):
         return found
@@ -206,15 +217,19 @@ def _fill_missing_parameters(found: FoundModel, given: Sequence[Axis]) -> FoundM
     )
 
 
-def _settings_outside_grid(model: Model, grid: Grid) -> tuple[object, ...]:
+def _settings_not_varied_by_grid(model: Model, grid: InstanceGrid) -> tuple[object, ...]:
     """Return what the safety of a model depends on, and no axis of the grid varies."""
     varied = {axis.name for axis in grid.axes if axis.kind == "const"}
     constants = {name: x for name, x in model.constants.items() if name not in varied}
     return constants, set(safety_property_names(model)), model.deadlock
 
 
-def _is_within_ranges(model: Model, given: Sequence[Axis], networks: Sequence[str]) -> bool:
-    in_ranges = all(axis.clamp(axis.value_in(model)) == axis.value_in(model) for axis in given)
+def _is_within_ranges(
+    model: Model, given: Sequence[ParameterRange], networks: Sequence[str]
+) -> bool:
+    in_ranges = all(
+        axis.clamp(axis.value_in_model(model)) == axis.value_in_model(model) for axis in given
+    )
     return in_ranges and (not networks or (format_network(model.network) or "set") in networks)
 
 

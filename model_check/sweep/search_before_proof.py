@@ -16,25 +16,25 @@ from ...spec.lang.model import Model
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import format_network
 from .grid import build_grid
-from .incomplete_searches import SwarmSearchedModel
-from .large_instances import large_instances
+from .incomplete_searches import ResumableSwarmSearch
+from .large_instances import generate_large_instances
 
-__all__ = ["schedule_searches"]
+__all__ = ["schedule_swarm_searches"]
 
 OWN_MODELS = 2
 
 
-def schedule_searches(
+def schedule_swarm_searches(
     models: Sequence[Model], properties: Sequence[str], *, restarts: bool
-) -> Iterator[SwarmSearchedModel]:
+) -> Iterator[ResumableSwarmSearch]:
     """Yield the search that has the next turn: a new instance and an earlier one alternately."""
     own = [
         replace(m, properties=properties, expect=None, deadlock=False, fairness=()) for m in models
     ]
     own.sort(key=lambda m: not m.slow)  # a slow model is large enough for more bugs
-    started: list[SwarmSearchedModel] = []
+    started: list[ResumableSwarmSearch] = []
     for number, model in enumerate(chain(own[:OWN_MODELS], _larger_models(own, restarts=restarts))):
-        started.append(SwarmSearchedModel(model, seed=0))
+        started.append(ResumableSwarmSearch(model, seed=0))
         yield started[-1]
         if number:
             yield started[(number - 1) // 2]
@@ -49,6 +49,6 @@ def _larger_models(models: Sequence[Model], *, restarts: bool) -> Iterator[Model
         grid = build_grid(models, (), ())
         if any(grid.networks):
             grid = build_grid(models, (), [format_network(m.network) or "set" for m in models])
-        for x in large_instances([FoundModel("", m) for m in models], grid, (), seed=0):
+        for x in generate_large_instances([FoundModel("", m) for m in models], grid, (), seed=0):
             if not x.varied and (restarts or not x.model.restarts):
                 yield x.model

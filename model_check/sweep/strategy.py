@@ -13,7 +13,14 @@ from ..explore.search import StopReason
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides
 
-__all__ = ["FIRST_TURN_S", "TURN_GROWTH", "Announce", "SearchAttempt", "Strategy", "is_violation"]
+__all__ = [
+    "FIRST_TURN_S",
+    "TURN_GROWTH",
+    "Announce",
+    "PortfolioSearch",
+    "SearchAttempt",
+    "is_violation",
+]
 
 FIRST_TURN_S = 4.0
 TURN_GROWTH = 8
@@ -52,7 +59,7 @@ class SearchAttempt:
         return isinstance(self.verdict, Unknown) and self.verdict.why is StopReason.INTERRUPTED
 
 
-class Strategy(ABC):
+class PortfolioSearch(ABC):
     """One search of the portfolio.
 
     ``attempts`` has the best result for each instance, and ``notes`` what could not be done.
@@ -66,11 +73,11 @@ class Strategy(ABC):
         self.used_s = 0.0
 
     @abstractmethod
-    def next_turn_s(self) -> float | None:
+    def next_time_slice_s(self) -> float | None:
         """Return how long the next turn may take; None if nothing is left to do."""
 
     @abstractmethod
-    def take_turn(self, seconds: float, announce: Announce) -> SearchAttempt | None:
+    def search_for_time_slice(self, seconds: float, announce: Announce) -> SearchAttempt | None:
         """Search for at most ``seconds``. Return None if no instance was searched.
 
         **Errors** SpecError for an error of the specification.

@@ -77,7 +77,7 @@ def check(
     from .model_check.check import check as examine  # noqa: PLC0415  # likewise
     from .model_check.explore.search import Limits, StopReason  # noqa: PLC0415  # likewise
 
-    _check_limit_types(timeout=timeout, max_states=max_states)
+    _require_numeric_limits(timeout=timeout, max_states=max_states)
     if isinstance(properties, str):
         properties = [properties]
     given = {
@@ -93,17 +93,17 @@ def check(
     given = {name: value for name, value in given.items() if value is not None}
     model: Model | TlaModel
     if isinstance(what, str | PathLike) and str(fspath(what)).lower().endswith(".tla"):
-        model = _resolve_tla_model(Path(what), config, given)
+        model = _tla_model_from_arguments(Path(what), config, given)
     elif config is not None:
         raise UsageError('config= is for TLA+ modules: check("Foo.tla", config="Small.cfg")')
     else:
-        model = _resolve_model(what, given)
+        model = _model_from_arguments(what, given)
     try:
         verdict = examine(
             model,
             limits=Limits(states=max_states, seconds=timeout),
-            report=_GrowthWarning().report,
-            resources=_parse_resources(threads, memory, forget_outside),
+            report=_InfiniteStateSpaceWarner().report,
+            resources=_parse_thread_and_memory_options(threads, memory, forget_outside),
             coverage=True,
         )
     except InternalError:
@@ -185,7 +185,7 @@ def prove(
     __tracebackhide__ = True  # pytest then shows the line of the test, not this one
     from .proving import prove_protocol  # noqa: PLC0415  # keeps the import light
 
-    _check_limit_types(timeout=timeout)
+    _require_numeric_limits(timeout=timeout)
     if not isinstance(what, Model) and (not is_class(what, Protocol) or what is Protocol):
         raise UsageError(
             f"{what!r} is neither a protocol nor a model; write prove(Lease) for "
@@ -199,7 +199,7 @@ def prove(
         raise error.with_traceback(None) from None
 
 
-class _GrowthWarning:
+class _InfiniteStateSpaceWarner:
     """Warns once on stderr, during the search, that the state space may be infinite."""
 
     def __init__(self) -> None:
@@ -211,7 +211,7 @@ class _GrowthWarning:
             print("warning: " + "\n  ".join(so_far.growing), file=sys.stderr)
 
 
-def _resolve_tla_model(
+def _tla_model_from_arguments(
     path: Path, config: str | PathLike[str] | None, given: Mapping[str, Any]
 ) -> TlaModel:
     """Build the model of a TLA+ module. **Errors** UsageError for an argument that it lacks."""
@@ -244,7 +244,7 @@ def _resolve_tla_model(
     return TlaModel(path, configuration, assignments, properties, symmetry=given.get("symmetry"))
 
 
-def _resolve_model(what: Any, given: Mapping[str, Any]) -> Model:
+def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:
     """Build the model that the arguments describe. **Errors** UsageError, with what to type."""
     if isinstance(what, Model):
         if not given:
@@ -261,7 +261,7 @@ def _resolve_model(what: Any, given: Mapping[str, Any]) -> Model:
             f"{what!r} is neither a protocol nor a model; write check(Lease, {{Client: 2}}) for "
             "`class Lease(Protocol)` and `class Client(Sort)`"
         )
-    _check_size_types(what, given.get("sizes", {}))
+    _require_numeric_sort_sizes(what, given.get("sizes", {}))
     Model(name="as given", protocol=what, span=called_from(), **given)  # checks the types
     sizes = {
         sort: given.get("sizes", {}).get(sort)
@@ -275,7 +275,9 @@ def _resolve_model(what: Any, given: Mapping[str, Any]) -> Model:
     return Model(name=name, protocol=what, span=called_from(), **given)
 
 
-def _parse_resources(threads: object, memory: object, forget_outside: bool) -> Resources:
+def _parse_thread_and_memory_options(
+    threads: object, memory: object, forget_outside: bool
+) -> Resources:
     """Validate the resource arguments as the command line does. **Errors** UsageError."""
     from .model_check.explore.resources import Resources, parse_byte_size  # noqa: PLC0415  # light
 
@@ -287,7 +289,7 @@ def _parse_resources(threads: object, memory: object, forget_outside: bool) -> R
     return Resources(threads=threads, memory_bytes=size, forget_outside=forget_outside)
 
 
-def _check_limit_types(**limits: object) -> None:
+def _require_numeric_limits(**limits: object) -> None:
     """**Errors** UsageError unless each is a number or None."""
     for name, limit in limits.items():
         if not isinstance(limit, Real | None):
@@ -295,7 +297,7 @@ def _check_limit_types(**limits: object) -> None:
             raise UsageError(f"{name}={limit!r} is no number; write {name}={example}")
 
 
-def _check_size_types(protocol: type[Protocol], given: object) -> None:
+def _require_numeric_sort_sizes(protocol: type[Protocol], given: object) -> None:
     """**Errors** UsageError unless sizes are numbers by sort."""
     sorts = {sort.__name__: sort for sort in sorts_of(protocol)}
     if not isinstance(given, Mapping):
@@ -369,13 +371,13 @@ def check_history(
         OBJECTS,
         SharedObject,
         UnknownOperation,
-        detect_object,
+        detect_object_type,
     )
     from .model_check.observed.history.operation import History  # noqa: PLC0415  # likewise
     from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # likewise
     from .model_check.observed.history.weak_consistency import check_consistency  # noqa: PLC0415  # likewise
 
-    _check_limit_types(timeout=timeout)
+    _require_numeric_limits(timeout=timeout)
     if model in get_args(Consistency):
         raise UsageError(f'the model is the object here; write consistency="{model}"')
     if not isinstance(model, SharedObject | None) and model not in OBJECTS:
@@ -384,12 +386,12 @@ def check_history(
     if isinstance(history, str | PathLike):
         path = Path(history)
         found = read_history_file(path, shared)
-        history, shared = found.history, shared or found.detect_object(path)
+        history, shared = found.history, shared or found.detect_object_type(path)
     elif not isinstance(history, History):
         history, shared = _history_from_events(history, shared)
     budget = Budget(seconds=timeout)
     try:
-        shared = shared or detect_object((op.name for op in history), history)
+        shared = shared or detect_object_type((op.name for op in history), history)
         if consistency == "linearizable":
             return HistoryResult(history, shared, linearize(history, shared, budget))
         judgement = check_consistency(history, shared, consistency, budget)
@@ -411,6 +413,6 @@ def _history_from_events(
         file.write_bytes(b"\n".join(msgspec.json.encode(dict(event)) for event in events))
         try:
             found = read_history_file(file, shared)
-            return found.history, shared or found.detect_object(file)
+            return found.history, shared or found.detect_object_type(file)
         except UsageError as error:
             raise UsageError(str(error).replace(f"{file}:", "event ")) from None

@@ -29,7 +29,7 @@ EXTRA = ("httptools", "prometheus_client", "trustme", "uvloop")
 Command = Callable[..., int | None]
 
 
-def report_errors(command: Command) -> Command:
+def with_one_line_errors(command: Command) -> Command:
     """Wrap a command to report errors in one line: exit code 64 if nothing was started, else 1."""
 
     @wraps(command)
@@ -73,17 +73,17 @@ def read_config(file: Path) -> Config:
     return parse_config(read_text(file), file)
 
 
-def find_local_servers(folder: str) -> dict[Path, Config]:
+def find_initialised_server_configs(folder: str) -> dict[Path, Config]:
     """Return the configurations of a local cluster's servers that have a store."""
     configs = {file: read_config(file) for file in sorted(make_path(folder).glob("node*.toml"))}
     return {file: x for file, x in configs.items() if x.data.is_dir()}
 
 
-def find_local_members(folder: str) -> dict[Path, Config]:
+def find_current_member_configs(folder: str) -> dict[Path, Config]:
     """Return the configurations of a local cluster's servers that were not removed."""
     return {
         file: x
-        for file, x in find_local_servers(folder).items()
+        for file, x in find_initialised_server_configs(folder).items()
         if not x.removal_marker_path.exists()
     }
 
@@ -91,7 +91,10 @@ def find_local_members(folder: str) -> dict[Path, Config]:
 def make_local_client(folder: str) -> Client:
     from .impl.host.cluster.client import Client
 
-    urls, certs = [x.url for x in find_local_members(folder).values()], make_path(folder) / "certs"
+    urls, certs = (
+        [x.url for x in find_current_member_configs(folder).values()],
+        make_path(folder) / "certs",
+    )
     if not urls:
         raise click.ClickException(
             f"there is no cluster in {folder}; name one with --url and --ca, or with --dir"
@@ -108,7 +111,7 @@ def make_local_client(folder: str) -> Client:
 @click.option("--trace", is_flag=True, help="Write traces, for `cluster conform`.")
 @click.option("--config", type=FILE, help="Run one server from this TOML file.")
 @click.option("--new", is_flag=True, help="First start: create the server's store.")
-@report_errors
+@with_one_line_errors
 def serve(
     nodes: int | None,
     folder: str | None,
@@ -149,9 +152,9 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
     for name in EXTRA:
         if find_spec(name) is None:
             raise ModuleNotFoundError(name=name)
-    if not find_local_servers(folder):
+    if not find_initialised_server_configs(folder):
         create_local_cluster(make_path(folder), nodes, port or PORT, trace=trace)
-    first = next(iter(find_local_servers(folder).values()))
+    first = next(iter(find_initialised_server_configs(folder).values()))
     if (
         len(first.founders) != nodes
         or port not in (None, first.clients.port)
@@ -174,7 +177,10 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
         )
 
     run_server_processes(
-        find_local_members(folder), make_local_client(folder), click.echo, format_ready_message
+        find_current_member_configs(folder),
+        make_local_client(folder),
+        click.echo,
+        format_ready_message,
     )
 
 
@@ -197,7 +203,7 @@ def add_client_options(command: Command) -> Command:
     @click.option(
         "--user", metavar="NAME", help="Asks for a password, or takes BALLOTPROOF_PASSWORD."
     )
-    @report_errors
+    @with_one_line_errors
     @wraps(command)
     def run(folder: str, url: tuple[str, ...], user: str | None, **rest: Any) -> int | None:
         from .impl.host.cluster.client import Client
@@ -381,7 +387,7 @@ def move(client: Client, name: str, group: int) -> None:
 @cluster.command()
 @click.argument("traces", type=FILE, nargs=-1, required=True)
 @click.option("--logs", metavar="FOLDER", help="Keep the logs, for `ballotproof conform`.")
-@report_errors
+@with_one_line_errors
 def conform(traces: tuple[str, ...], logs: str | None) -> int:
     """Validate the traces of all servers against the specifications.
 
@@ -436,7 +442,7 @@ def backup(client: Client | None, file: str, data: tuple[str, ...]) -> None:
 
 @cluster.command()
 @click.argument("file", type=FILE)
-@report_errors
+@with_one_line_errors
 def inspect(file: str) -> None:
     """Verify a backup, and show its revision and size."""
     from .impl.host.cluster import admin, data_directory
@@ -455,7 +461,7 @@ def inspect(file: str) -> None:
     help="Continue N revisions later, and cancel watches from before. The same on all servers.",
 )
 @click.option("--mark-compacted", is_flag=True, help="As in etcd; --bump-revision implies it.")
-@report_errors
+@with_one_line_errors
 def restore(file: str, config: str, bump_revision: int, mark_compacted: bool) -> None:
     """Create the store of one server from a backup."""
     from .impl.host.cluster import data_directory

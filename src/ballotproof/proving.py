@@ -10,9 +10,9 @@ from .model_check.answers.verdict import ExitCode
 from .model_check.commands.options import ProveOptions
 from .model_check.commands.prove import format_headline, format_proof_report
 from .model_check.frontend.discover import FoundProof
-from .model_check.induction.inference.starting_proof import starting_proof
+from .model_check.induction.inference.starting_proof import build_starting_proof
 from .model_check.induction.prover import ProverSettings
-from .model_check.infer import QUERY_RESOURCES, InferenceResult, prove_automatically
+from .model_check.infer import QUERY_RESOURCES, InferenceResult, infer_lemmas_and_prove
 from .spec.lang.model import Model
 from .spec.lang.network import NetworkModel
 from .spec.lang.protocol import Protocol
@@ -73,8 +73,8 @@ def prove_protocol(
     else:
         listed = getattr(sys.modules.get(what.__module__), "MODELS", ())
         protocol, models = what, [m for m in listed if isinstance(m, Model) and m.protocol is what]
-    start = starting_proof(protocol, models, network=network, restarts=restarts)
-    made = prove_automatically(start, ProverSettings(resources=QUERY_RESOURCES), seconds=timeout)
+    start = build_starting_proof(protocol, models, network=network, restarts=restarts)
+    made = infer_lemmas_and_prove(start, ProverSettings(resources=QUERY_RESOURCES), seconds=timeout)
     if made.interrupted:
         raise KeyboardInterrupt
     return ProofOutcome(made)

@@ -48,7 +48,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     requested = named or any(map(parent.session.isinitpath, file_path.parents))
     if file_path.suffix == ".py":
         if specification_files.is_specification(file_path):
-            return SpecificationFile.from_parent(parent, path=file_path)
+            return SpecificationFileCollector.from_parent(parent, path=file_path)
         if requested and specification_files.is_protocol_file_without_models(file_path):
             stash.setdefault(WARNINGS, []).append(
                 f"{file_path.name} has a protocol and no models, so it was not checked; add "
@@ -60,7 +60,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
         if specification_files.is_specification(file_path) or (
             named and file_path.suffix == ".tla"
         ):
-            return TlaModuleFile.from_parent(parent, path=file_path)
+            return TlaModuleCollector.from_parent(parent, path=file_path)
     return None
 
 
@@ -89,7 +89,7 @@ def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Non
         terminalreporter.write_line(f"ballotproof: {warning}")
 
 
-class SpecificationFile(pytest.File):
+class SpecificationFileCollector(pytest.File):
     """A file with models, proofs or both."""
 
     def collect(self) -> Iterator[pytest.Item]:
@@ -103,9 +103,13 @@ class SpecificationFile(pytest.File):
         taken: Counter[str] = Counter()
         try:
             for found in list_models_and_proofs(self.path):
-                kind = ModelItem if isinstance(found, FoundModel) else ProofItem
+                kind = ModelTestItem if isinstance(found, FoundModel) else ProofTestItem
                 protocol = found.module.partition("::")[2]  # if the file has several
-                words = ["prove" * (kind is ProofItem), protocol, found.identity.rpartition("/")[2]]
+                words = [
+                    "prove" * (kind is ProofTestItem),
+                    protocol,
+                    found.identity.rpartition("/")[2],
+                ]
                 name = "/".join(filter(None, words)) or "model"
                 taken[name] += 1
                 name += f"[{taken[name]}]" * (taken[name] > 1)
@@ -118,18 +122,18 @@ class SpecificationFile(pytest.File):
             raise self.CollectError(str(error)) from None
 
 
-class TlaModuleFile(pytest.File):
+class TlaModuleCollector(pytest.File):
     """A TLA+ module, which its configuration makes one model."""
 
     def collect(self) -> Iterator[pytest.Item]:
-        yield TlaItem.from_parent(self, name=self.path.stem)
+        yield TlaModelTestItem.from_parent(self, name=self.path.stem)
 
 
 class CheckFailed(Exception):
     """A model or proof failed; the message is the checker's report."""
 
 
-class _SpecificationItem(pytest.Item):
+class _SpecificationTestItem(pytest.Item):
     """A test that shows the checker's report instead of a traceback when it fails."""
 
     slow: bool
@@ -152,7 +156,7 @@ class _SpecificationItem(pytest.Item):
         return self.path, definition_line_of(self.found, self.path) - 1, self.name
 
 
-class ModelItem(_SpecificationItem):
+class ModelTestItem(_SpecificationTestItem):
     def __init__(self, *, found: FoundModel, **rest: Any) -> None:
         super().__init__(**rest)
         self.found = found
@@ -172,7 +176,7 @@ class ModelItem(_SpecificationItem):
             result.warn()
 
 
-class TlaItem(_SpecificationItem):
+class TlaModelTestItem(_SpecificationTestItem):
     slow = False
 
     def runtest(self) -> None:
@@ -190,7 +194,7 @@ class TlaItem(_SpecificationItem):
         return self.path, 0, self.name
 
 
-class ProofItem(_SpecificationItem):
+class ProofTestItem(_SpecificationTestItem):
     def __init__(self, *, found: FoundProof, **rest: Any) -> None:
         super().__init__(**rest)
         self.found = found

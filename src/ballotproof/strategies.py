@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from .model_check.answers.counterexample import Behaviour, Step, behaviour_from_path
 from .model_check.explore.search import Path
 from .model_check.explore.system import Transition
-from .model_check.system_loading import Engine, system_of, universe_of
+from .model_check.system_loading import Engine, build_transition_system, universe_of
 from .spec.lang.errors import UsageError
 from .spec.lang.model import Model, evaluate_assumptions
 
@@ -38,7 +38,7 @@ def behaviours(
     for law, true in evaluate_assumptions(model.protocol, universe_of(model)).items():
         if model.assume and not true:
             raise UsageError(f"the assumption {law} is false of {model.name}")
-    system = system_of(model, Engine.INTERPRET)
+    system = build_transition_system(model, Engine.INTERPRET)
     initial = [state for state in system.initial() if system.within(state)]
     if not initial:
         raise UsageError(f"{model.name} has no initial state")

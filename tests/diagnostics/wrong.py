@@ -20,8 +20,8 @@ from ballotproof.model_check.explore.system import System
 from ballotproof.model_check.frontend.discover import find_models, find_proofs
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
-from ballotproof.model_check.induction.ranking import with_rankings
-from ballotproof.model_check.induction.refinement import with_refinements
+from ballotproof.model_check.induction.ranking import add_ranking_obligations
+from ballotproof.model_check.induction.refinement import add_refinement_obligations
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
 
@@ -50,7 +50,7 @@ def mistakes_in(case: Path) -> Iterator[SpecError]:
     if code_of(case).startswith("BP8"):
         yield raised_by(
             lambda: [
-                with_rankings(with_refinements(generate_obligations(f.proof)))
+                add_ranking_obligations(add_refinement_obligations(generate_obligations(f.proof)))
                 for f in find_proofs(str(case))
             ]
         )

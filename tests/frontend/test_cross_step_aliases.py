@@ -9,7 +9,7 @@ import pytest
 from ballotproof import Proof, check
 from ballotproof.model_check.frontend.read import find_cross_step_aliases, read
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
-from ballotproof.model_check.induction.proof_scope import scope_of
+from ballotproof.model_check.induction.proof_scope import compute_proof_scope
 
 from ..agree.two_engines import loaded
 from .idioms import NODE_OBJECT, Idiom
@@ -76,6 +76,6 @@ def test_a_check_warns_and_a_proof_states_the_assumption() -> None:
     with loaded(text) as (model,):
         warnings = [x for x in check(model).verdict.evidence.warnings if "share" in x.message]
         proof = Proof(name="p", protocol=model.protocol, of=model.protocol)
-        (restriction,) = scope_of(generate_obligations(proof)).restrictions
+        (restriction,) = compute_proof_scope(generate_obligations(proof)).restrictions
     assert [x.advice for x in warnings] == ["copy it here, as in `list(x)`"]
     assert "is copied, not shared" in restriction

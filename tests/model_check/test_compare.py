@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from ballotproof.examples.my_paxos import MODELS
-from ballotproof.model_check.compare import ProtocolPair, with_protocol
+from ballotproof.model_check.compare import ProtocolComparison, same_instance_for_protocol
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.trace_inclusion import InclusionResult
 from ballotproof.spec.lang import Const, Map, Model, Protocol, Set, Sort, action, fill, require
@@ -112,22 +112,24 @@ def calls(found: InclusionResult) -> list[str] | None:
     ],
 )
 def test_shortest_runs_both_ways(mine, gained, lost, worth) -> None:
-    found = ProtocolPair(two(Count), two(mine)).find_differences(worth=worth)
+    found = ProtocolComparison(two(Count), two(mine)).check_inclusion_both_ways(worth=worth)
     assert (calls(found.gained), calls(found.lost), found.identical) == (gained, lost, False)
 
 
 def test_a_protocol_is_identical_with_itself() -> None:
-    assert ProtocolPair(two(Count), two(Count)).find_differences().identical
+    assert ProtocolComparison(two(Count), two(Count)).check_inclusion_both_ways().identical
 
 
 def test_initial_states_are_compared() -> None:
     mine = replace(two(Ahead), constants={"start": 1})
-    found = ProtocolPair(with_protocol(mine, Count), mine).find_differences()
+    found = ProtocolComparison(
+        same_instance_for_protocol(mine, Count), mine
+    ).check_inclusion_both_ways()
     assert (calls(found.gained), calls(found.lost)) == ([], [])
 
 
 def test_what_the_time_cuts_off_stays_open() -> None:
-    found = ProtocolPair(two(Count), two(Stops)).find_differences(-1)
+    found = ProtocolComparison(two(Count), two(Stops)).check_inclusion_both_ways(-1)
     assert (found.gained, found.lost, found.identical) == (
         InclusionResult(),
         InclusionResult(),
@@ -137,7 +139,9 @@ def test_what_the_time_cuts_off_stays_open() -> None:
 
 def test_a_broken_promise_of_paxos() -> None:
     (mine,) = MODELS
-    found = ProtocolPair(with_protocol(mine, SingleDecree), mine).find_differences()
+    found = ProtocolComparison(
+        same_instance_for_protocol(mine, SingleDecree), mine
+    ).check_inclusion_both_ways()
     assert calls(found.gained)[6:] == ["accept"]
     assert calls(found.lost) is None
 
@@ -158,10 +162,13 @@ def test_a_broken_promise_of_paxos() -> None:
 )
 def test_shortcuts_and_machine_code_agree_with_the_plain_search(name: str) -> None:
     mine = find_models(f"broken.{name}")[0].model
-    base = with_protocol(mine, mine.protocol.__bases__[0])
-    pair, plain = ProtocolPair(base, mine), ProtocolPair(base, mine)
+    base = same_instance_for_protocol(mine, mine.protocol.__bases__[0])
+    pair, plain = ProtocolComparison(base, mine), ProtocolComparison(base, mine)
     plain.symmetric, plain.shared, plain.changed = False, set(), plain.base
-    slow, quick = plain.find_differences(worth=float("inf")), pair.find_differences()
+    slow, quick = (
+        plain.check_inclusion_both_ways(worth=float("inf")),
+        pair.check_inclusion_both_ways(),
+    )
     compiled = pair.compare_natively(InclusionResult(), InclusionResult(), None)
     lengths = [
         [calls(x) and len(calls(x)) for x in both]
@@ -172,4 +179,4 @@ def test_shortcuts_and_machine_code_agree_with_the_plain_search(name: str) -> No
 
 def test_protocols_without_common_fields_are_not_compared() -> None:
     with pytest.raises(UsageError, match="has no field"):
-        ProtocolPair(MODELS[0], two(Count))
+        ProtocolComparison(MODELS[0], two(Count))

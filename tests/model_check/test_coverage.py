@@ -18,8 +18,8 @@ from ballotproof.model_check.bound import check_bounded
 from ballotproof.model_check.check import check
 from ballotproof.model_check.coverage import (
     format_coverage_table,
-    measure_coverage,
-    measure_full_coverage,
+    measure_exhaustive_line_coverage,
+    measure_sampled_line_coverage,
 )
 from ballotproof.model_check.languages import python
 from ballotproof.model_check.system_loading import Engine
@@ -139,7 +139,7 @@ def run_lines(model: Model) -> set[int]:
 @pytest.mark.parametrize("limit", [0, 1, 3, 5])
 def test_the_lines_are_those_that_python_runs(limit: int) -> None:
     model = replace(TWO, constants={"limit": limit})
-    found = measure_full_coverage(model)
+    found = measure_exhaustive_line_coverage(model)
     assert found.whole
     assert {p.span.line for p in found.places if p.count} == run_lines(model)
 
@@ -184,13 +184,13 @@ def test_never_is_not_said_of_a_part(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_a_few_states_reach_every_line_of_paxos() -> None:
     model = replace(MODELS[0], sizes={**MODELS[0].sizes, Ballot: 2}, expect=None)
-    found = measure_coverage(model)
+    found = measure_sampled_line_coverage(model)
     assert (found.whole, found.uncovered) == (True, [])
     assert 0 < found.states < 1_000
 
 
 def test_the_table_has_each_line_once() -> None:
-    lines = format_coverage_table(measure_full_coverage(TWO))
+    lines = format_coverage_table(measure_exhaustive_line_coverage(TWO))
     assert lines[0].startswith("times that each line was reached, from ")
     (opened,) = [x for x in lines if x.endswith("            self.open = True")]
     assert opened.split()[0] == "never"
@@ -255,7 +255,7 @@ class Dial(Protocol):
 
 def test_the_parts_of_an_expression_that_are_never_evaluated() -> None:
     model = Model(name="dial", protocol=Dial, constants={"limit": 3})
-    coverage = measure_full_coverage(model)
+    coverage = measure_exhaustive_line_coverage(model)
     told = machine.unreached_line_warnings(model, coverage, seconds=60)
     assert [(text_of(x.place), x.advice) for x in told] == [
         ("self.at == 10", ""),
@@ -296,5 +296,7 @@ class Drain(Protocol):
 
 
 def test_a_line_that_is_lowered_to_several_statements_counts_once() -> None:
-    table = format_coverage_table(measure_full_coverage(Model(name="drain", protocol=Drain)))
+    table = format_coverage_table(
+        measure_exhaustive_line_coverage(Model(name="drain", protocol=Drain))
+    )
     assert [row.split()[0] for row in table[-3:]] == ["3", "2", "2"]

@@ -20,13 +20,13 @@ import ballotproof
 from ballotproof.model_check import infer
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.model_check.induction.finite_instance import fastest_solver
+from ballotproof.model_check.induction.finite_instance import fastest_installed_sat_solver
 from ballotproof.model_check.induction.inference import search as search_module
 from ballotproof.model_check.induction.inference.instance_sizes import initial_instance_sizes
 from ballotproof.model_check.induction.inference.search import LemmaSearch
-from ballotproof.model_check.induction.inference.starting_proof import starting_proof
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.prover import ProverSettings
-from ballotproof.model_check.infer import QUERY_RESOURCES, prove_automatically
+from ballotproof.model_check.infer import QUERY_RESOURCES, infer_lemmas_and_prove
 from ballotproof.spec.lang import (
     Map,
     Protocol,
@@ -198,7 +198,7 @@ except KeyboardInterrupt:
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="sends a POSIX signal")
-@pytest.mark.parametrize("solver", sorted({"z3", fastest_solver().value}))
+@pytest.mark.parametrize("solver", sorted({"z3", fastest_installed_sat_solver().value}))
 def test_ctrl_c_inside_a_solver_is_an_interruption(solver: str) -> None:
     command = [sys.executable, "-c", PIGEONS, solver]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as child:
@@ -459,11 +459,11 @@ def test_false_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def prove_bug(target: str, *, with_models: bool) -> int:
     found = [f.model for f in find_models(target)]
-    start = starting_proof(found[0].protocol, found, network=SetNetwork())
+    start = build_starting_proof(found[0].protocol, found, network=SetNetwork())
     if not with_models:
         start = type(start)(start.proof, start.bases, start.inherited)
     settings = ProverSettings(resources=QUERY_RESOURCES)
-    return prove_automatically(start, settings, seconds=20, cache=False).code
+    return infer_lemmas_and_prove(start, settings, seconds=20, cache=False).code
 
 
 def test_a_deep_bug_of_a_variant_is_found_before_any_proof(monkeypatch: pytest.MonkeyPatch) -> None:

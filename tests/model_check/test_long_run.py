@@ -17,7 +17,7 @@ from ballotproof.model_check.answers.verdict import (
     Violated,
     exit_code_of_verdict,
 )
-from ballotproof.model_check.check import Order, check
+from ballotproof.model_check.check import SearchOrder, check
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.explore.search import StopReason
 from ballotproof.model_check.frontend.read import read
@@ -25,7 +25,7 @@ from ballotproof.model_check.ir.show import show
 from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
-from ballotproof.model_check.system_loading import Engine, system_of
+from ballotproof.model_check.system_loading import Engine, build_transition_system
 from ballotproof.spec.lang import Model, constraint
 
 from .fair_lock import MODELS, STRONG, WEAK, Client, FairLock
@@ -66,7 +66,7 @@ def test_the_ir_has_the_parameters() -> None:
 
 
 def test_the_interpreter_judges_every_state_as_python_does() -> None:
-    fast, plain = (system_of(NOTHING, e) for e in (Engine.INTERPRET, Engine.PYTHON))
+    fast, plain = (build_transition_system(NOTHING, e) for e in (Engine.INTERPRET, Engine.PYTHON))
     assert fast.liveness == plain.liveness == ("asked", "served", "comes_free", "quiet")
     states = list(plain.initial())
     for state in states:  # grows while it is read
@@ -106,11 +106,11 @@ def test_the_engines_agree(
 
 def test_depth_first_finds_as_short_a_behaviour() -> None:
     """The graph is the same, whoever has found its states."""
-    verdict = check(with_claims(WEAKLY, "served"), order=Order.DEPTH_FIRST)
+    verdict = check(with_claims(WEAKLY, "served"), order=SearchOrder.DEPTH_FIRST)
     assert isinstance(verdict, Violated)
     found = verdict.violations[0].counterexample
     assert (found.steps, found.cycle) == (1, 3)
-    assert isinstance(check(STRONGLY, order=Order.DEPTH_FIRST), Holds)
+    assert isinstance(check(STRONGLY, order=SearchOrder.DEPTH_FIRST), Holds)
 
 
 def test_a_claim_is_made_for_each_choice_of_its_parameters() -> None:

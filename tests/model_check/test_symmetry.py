@@ -8,7 +8,7 @@ import pytest
 
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode, Holds, Violated
-from ballotproof.model_check.check import Order, check, with_options
+from ballotproof.model_check.check import SearchOrder, check, with_check_options
 from ballotproof.model_check.languages.python_search import uses_symmetry
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.broken.paxos_own_value import MODELS as BROKEN
@@ -24,22 +24,22 @@ STATES = ExpectHolds(states=599, depth=11)
 @pytest.mark.parametrize(
     ("said", "expect", "engine", "order", "reduced"),
     [
-        (None, None, Engine.NATIVE, Order.BREADTH_FIRST, True),
-        (None, ExpectHolds(depth=11), Engine.NATIVE, Order.BREADTH_FIRST, True),
-        (None, ExpectViolated("agreement"), Engine.NATIVE, Order.BREADTH_FIRST, True),
-        (None, STATES, Engine.NATIVE, Order.BREADTH_FIRST, False),
-        (None, replace(STATES, orbits=77), Engine.NATIVE, Order.BREADTH_FIRST, True),
-        (None, None, Engine.INTERPRET, Order.BREADTH_FIRST, False),
-        (None, None, Engine.NATIVE, Order.DEPTH_FIRST, False),
-        (False, None, Engine.NATIVE, Order.BREADTH_FIRST, False),
-        (True, STATES, Engine.INTERPRET, Order.BREADTH_FIRST, True),
+        (None, None, Engine.NATIVE, SearchOrder.BREADTH_FIRST, True),
+        (None, ExpectHolds(depth=11), Engine.NATIVE, SearchOrder.BREADTH_FIRST, True),
+        (None, ExpectViolated("agreement"), Engine.NATIVE, SearchOrder.BREADTH_FIRST, True),
+        (None, STATES, Engine.NATIVE, SearchOrder.BREADTH_FIRST, False),
+        (None, replace(STATES, orbits=77), Engine.NATIVE, SearchOrder.BREADTH_FIRST, True),
+        (None, None, Engine.INTERPRET, SearchOrder.BREADTH_FIRST, False),
+        (None, None, Engine.NATIVE, SearchOrder.DEPTH_FIRST, False),
+        (False, None, Engine.NATIVE, SearchOrder.BREADTH_FIRST, False),
+        (True, STATES, Engine.INTERPRET, SearchOrder.BREADTH_FIRST, True),
     ],
 )
 def test_orbits_are_explored_where_counts_can_be_compared(
     said: bool | None,
     expect: ExpectHolds | ExpectViolated | None,
     engine: Engine,
-    order: Order,
+    order: SearchOrder,
     reduced: bool,
 ) -> None:
     model = replace(VOTING, symmetry=said, expect=expect)
@@ -64,7 +64,7 @@ def test_states_and_orbits_are_compared_with_what_is_expected_of_each(engine: En
 
 def test_the_option_forgets_a_count_of_the_other_kind() -> None:
     def expected(model: Model, symmetry: bool | None) -> ExpectHolds:
-        found = with_options(model, symmetry=symmetry).expect
+        found = with_check_options(model, symmetry=symmetry).expect
         assert isinstance(found, ExpectHolds)
         return found
 

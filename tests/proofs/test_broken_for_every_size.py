@@ -72,13 +72,13 @@ def test_quorums_that_need_not_meet_leave_two_leaders_possible() -> None:
     conditions = generate_obligations(PROOFS[0])
     (loose,) = [m for m in generate_mutants(conditions) if m.kind is MutationKind.LAW]
     one = [
-        conditions.implication_obligation(p)
+        conditions.implied_invariant_obligation(p)
         for p in conditions.invariants
         if p.name == "winners_first"
     ]
-    other = [loose.conditions.implication_obligation(p) for p in loose.conditions.invariants]
+    other = [loose.conditions.implied_invariant_obligation(p) for p in loose.conditions.invariants]
     (mine,) = one
     (theirs,) = [c for c in other if c.property_name == "winners_first"]
-    reasons = list(conditions.cited_lemmas("winners_first"))
+    reasons = list(conditions.lemmas_cited_in_docstring("winners_first"))
     assert Prover(conditions, QUICK).prove_obligation(mine, reasons).status.holds
     assert not Prover(loose.conditions, QUICK).prove_obligation(theirs, reasons).status.holds

@@ -14,9 +14,9 @@ from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.check import check
 from ballotproof.model_check.frontend.discover import find_models, find_protocol, shipped_modules
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
-from ballotproof.model_check.induction.proof_scope import scope_of
+from ballotproof.model_check.induction.proof_scope import compute_proof_scope
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
-from ballotproof.model_check.induction.refinement import with_refinements
+from ballotproof.model_check.induction.refinement import add_refinement_obligations
 from ballotproof.model_check.prove import prove
 from ballotproof.proofs.raft import abstract, deployed, membership_single, replication
 from ballotproof.spec.broken import deployed as broken
@@ -104,8 +104,8 @@ def test_every_bug_of_raft_has_a_variant_or_a_reason() -> None:
 @pytest.mark.slow
 def test_an_invariant_of_the_bug_itself_is_no_part_of_the_proof() -> None:
     conditions = zoo_deployed.conditions_with_bug(broken.stale_configuration.NotRolledBack)
-    assert list(conditions.proof_order) == list(
-        generate_obligations(deployed.PROOFS[0]).proof_order
+    assert list(conditions.invariant_order_indices) == list(
+        generate_obligations(deployed.PROOFS[0]).invariant_order_indices
     )
 
 
@@ -127,7 +127,7 @@ def test_the_guide_alone_breaks_nothing() -> None:
 def test_a_removed_rule_breaks_the_refinement() -> None:
     name = "client_request/abstract_raft_step"
     for variant, holds in ((Staged, True), (broken.membership.TwoAtOnce, False)):
-        conditions = with_refinements(zoo_deployed.conditions_with_bug(variant))
+        conditions = add_refinement_obligations(zoo_deployed.conditions_with_bug(variant))
         assert zoo_deployed.prove_obligation(conditions, name).holds is holds
 
 
@@ -189,11 +189,13 @@ def test_quorum_intersection_is_not_assumed() -> None:
     (proof,) = replication.PROOFS
     for assumed in (True, False):
         conditions = generate_obligations(replace(proof, quorums_intersect=assumed))
-        obligation = conditions.implication_obligation(
+        obligation = conditions.implied_invariant_obligation(
             conditions.invariants_by_name["winners_first"]
         )
         prover = Prover(conditions, ProverSettings(thorough=False))
-        result = prover.prove_obligation(obligation, conditions.cited_lemmas("winners_first"))
+        result = prover.prove_obligation(
+            obligation, conditions.lemmas_cited_in_docstring("winners_first")
+        )
         assert result.status.holds == assumed
 
 
@@ -201,8 +203,11 @@ def test_a_property_that_is_left_out_is_neither_assumed_nor_claimed() -> None:
     (proof,) = membership_single.PROOFS
     conditions = generate_obligations(proof)
     assert "committed_at_quorum" not in conditions.invariants_by_name
-    assert scope_of(conditions).left_out["committed_at_quorum"] == "invariant"
-    assert conditions.proof_order["commit_agrees"] > conditions.proof_order["leaders_complete"]
+    assert compute_proof_scope(conditions).left_out["committed_at_quorum"] == "invariant"
+    assert (
+        conditions.invariant_order_indices["commit_agrees"]
+        > conditions.invariant_order_indices["leaders_complete"]
+    )
     with pytest.raises(SpecError, match="BP811"):
         generate_obligations(replace(proof, goals=None))
     with pytest.raises(SpecError, match="BP810"):

@@ -63,7 +63,9 @@ def failing(protocol: type[Protocol], model: Model) -> set[str]:
     """The cells that fail, of a variant taken as it is."""
     model = replace(model, protocol=protocol)
     proof = Proof(name="broken", protocol=protocol, of=protocol, instances=[model])
-    return {cell.name for cell in cells_of(proof, model).with_status(ObligationStatus.FAILS)}
+    return {
+        cell.name for cell in cells_of(proof, model).obligations_with_status(ObligationStatus.FAILS)
+    }
 
 
 @cache
@@ -100,9 +102,9 @@ def failing_where_changed(
     changed = {a.name for a in conditions.spec.actions if (a.parameters, a.body) != bodies[a.name]}
     asked = [c for c in conditions.obligations if c.action_label in changed]
     made: dict[str, set[str]] = {name: set() for name in changed}
-    for cell in check_obligations(finite.for_modified_proof(conditions), asked).with_status(
-        ObligationStatus.FAILS
-    ):
+    for cell in check_obligations(
+        finite.reuse_encoding_for_modified_proof(conditions), asked
+    ).obligations_with_status(ObligationStatus.FAILS):
         made[cell.action_label].add(cell.property_label)
     return made
 
@@ -269,7 +271,8 @@ def test_raft_where_quorums_do_not_meet() -> None:
         if c.action_label in counting or c.name in RAFT_MEETING
     ]
     assert {
-        c.name for c in check_obligations(finite, asked).with_status(ObligationStatus.FAILS)
+        c.name
+        for c in check_obligations(finite, asked).obligations_with_status(ObligationStatus.FAILS)
     } == RAFT_MEETING
 
 

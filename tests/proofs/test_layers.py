@@ -10,7 +10,7 @@ from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.frontend.read import refinement_targets
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import Prover, ProverSettings
-from ballotproof.model_check.induction.refinement import with_refinements
+from ballotproof.model_check.induction.refinement import add_refinement_obligations
 from ballotproof.model_check.prove import prove
 from ballotproof.proofs.raft import deployed, layers
 from ballotproof.spec.raft.abstract import AbstractRaft
@@ -42,7 +42,7 @@ class AnyLogWinsProof(AnyLogWins, layers.PreVoteLayerProof):
 def test_a_layer_without_one_rule_does_not_refine_the_one_before() -> None:
     wrong = replace(layers.PRE_VOTE, protocol=AnyLogWinsProof, of=AnyLogWins, instances=())
     for proof, holds in ((layers.PRE_VOTE, True), (wrong, False)):
-        conditions = with_refinements(generate_obligations(proof))
+        conditions = add_refinement_obligations(generate_obligations(proof))
         (cell,) = conditions.select_obligations(["handle_request_vote/log_layer_step"])
         prover = Prover(conditions, ProverSettings(thorough=False))
         assert prover.prove_obligation(cell).status.holds is holds

@@ -9,16 +9,18 @@ from __future__ import annotations
 import pytest
 
 from ballotproof.model_check.frontend.discover import FoundProof, shipped_proofs
-from ballotproof.model_check.induction.lemma_graph import LemmaGraph, decode_graphs
+from ballotproof.model_check.induction.lemma_graph import LemmaGraph, decode_graphs_from_json
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProverSettings
-from ballotproof.model_check.induction.ranking import with_rankings
-from ballotproof.model_check.induction.refinement import with_refinements
+from ballotproof.model_check.induction.ranking import add_ranking_obligations
+from ballotproof.model_check.induction.refinement import add_refinement_obligations
 from ballotproof.model_check.prove import prove
 
 from ..docs.pages import DOCS
 
-RECORDED = {s.proof: s for s in decode_graphs((DOCS / "reference" / "support.json").read_bytes())}
+RECORDED = {
+    s.proof: s for s in decode_graphs_from_json((DOCS / "reference" / "support.json").read_bytes())
+}
 
 PROOFS = [pytest.param(f, id=f.module) for f in shipped_proofs()]
 
@@ -29,7 +31,9 @@ def test_every_proof_is_there() -> None:
 
 @pytest.mark.parametrize("found", PROOFS)
 def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
-    conditions = with_rankings(with_refinements(generate_obligations(found.proof)))
+    conditions = add_ranking_obligations(
+        add_refinement_obligations(generate_obligations(found.proof))
+    )
     recorded = RECORDED[found.identity]
     assert recorded.goals == conditions.goals
     claims = [*conditions.invariants_by_name, *(p.name for p in conditions.steps)]

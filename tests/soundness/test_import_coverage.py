@@ -24,7 +24,7 @@ from ballotproof.model_check.convert.from_tla.context import TranslationContext
 from ballotproof.model_check.convert.from_tla.expressions import ExpressionTranslator
 from ballotproof.model_check.convert.from_tla.types import TypeInference
 from ballotproof.model_check.convert.from_tla.values import ValueBuilder
-from ballotproof.model_check.tla_model import FoundModule, TlaModel
+from ballotproof.model_check.tla_model import DiscoveredTlaModel, TlaModel
 
 from ..model_check.tla.test_command import run
 from ..model_check.tla.test_import_rare_constants import (
@@ -117,7 +117,7 @@ def mutated(name, folder):
 
 def uncovered(path):
     return tla_import.import_module_as_inductive_proof(
-        FoundModule("It", TlaModel(Path(path)))
+        DiscoveredTlaModel("It", TlaModel(Path(path)))
     ).import_not_cross_checked
 
 

@@ -80,7 +80,9 @@ def closes(proof):
 
 
 def unvalidated():
-    return patch.object(proving, "validate_encodings", return_value=proving.NOT_VALIDATED)
+    return patch.object(
+        proving, "cross_check_encodings_with_python", return_value=proving.NOT_VALIDATED
+    )
 
 
 def test_proofs_are_stopped():

@@ -255,9 +255,11 @@ class TraceChecker:
         answers = m.type.endswith("Resp")
         entries: tuple[int, ...] = ()
         if answers and m.to != e.nid:
-            require(n.owed[m.compared_fields] > 0, "nothing that it received is answered so")
-            n.owed[m.compared_fields] -= 1
-            n.unsent.append((m.compared_fields, ()))
+            require(
+                n.owed[m.fields_compared_by_spec] > 0, "nothing that it received is answered so"
+            )
+            n.owed[m.fields_compared_by_spec] -= 1
+            n.unsent.append((m.fields_compared_by_spec, ()))
             return
         self.check_state_matches(n, e)
         require(m.term == n.term, f"its term is {n.term}, and the message says {m.term}")
@@ -282,7 +284,7 @@ class TraceChecker:
             case _:
                 raise RuleViolation(f"{m.type} is not sent to oneself")
         require(not (answers and m.reject), "it refuses itself")
-        n.unsent.append((m.compared_fields, entries))
+        n.unsent.append((m.fields_compared_by_spec, entries))
 
     def check_append_request(self, n: ServerState, m: Msg) -> tuple[int, ...]:
         matched, last = n.match.get(m.to, 0), m.index + m.entries
@@ -298,11 +300,11 @@ class TraceChecker:
     def handle_receive(self, n: ServerState, e: Event, m: Msg) -> None:
         require(m.type not in UNJUDGED, "not supported: snapshots")
         require(
-            self.network[m.compared_fields] > 0,
+            self.network[m.fields_compared_by_spec] > 0,
             "no such message is under way: each one needs a send, and a Ready of the sender after",
         )
-        self.network[m.compared_fields] -= 1
-        entries = self.sent[m.compared_fields].pop(0)
+        self.network[m.fields_compared_by_spec] -= 1
+        entries = self.sent[m.fields_compared_by_spec].pop(0)
         if m.term > n.term:
             n.term, n.role, n.vote = m.term, FOLLOWER, "0"
         stale = m.term < n.term
@@ -353,7 +355,7 @@ class TraceChecker:
         self, n: ServerState, e: Event, m: Msg, kind: str, reject: bool, index: int = 0
     ) -> None:
         answer = Msg(kind, n.term, e.nid, m.sender, 0, 0, index, 0, reject)
-        n.owed[answer.compared_fields] += 1
+        n.owed[answer.fields_compared_by_spec] += 1
 
 
 WHAT = {

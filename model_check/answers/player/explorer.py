@@ -18,7 +18,7 @@ from ...explore.property_checks import PropertyKind, ViolatedProperty
 from ...explore.reachable import filter_by_step_constraint
 from ...explore.search import Path
 from ...explore.system import State
-from ...system_loading import load_with_properties
+from ...system_loading import load_system_and_properties
 from ...tla_model import AnyModel
 from ..counterexample import Behaviour, behaviour_from_path, notation_of
 from ..sequence_chart import FAULTS, Event, SequenceChart
@@ -81,7 +81,7 @@ class Explorer:
     def __init__(self, title: str, model: AnyModel) -> None:
         self.title = title
         self.model = model
-        self.system, self.claims = load_with_properties(model)
+        self.system, self.claims = load_system_and_properties(model)
         self.protocol = model.protocol if isinstance(model, Model) else None
         self.docs = {
             name: (method.__doc__ or "").strip().partition("\n")[0]

@@ -35,7 +35,7 @@ class CongruenceClosure:
         self._edges: dict[int, tuple[int, int]] = {}  # the proof forest: neighbour and reason
         self._undo: list[tuple[int, int, int, int, list[tuple[Any, ...]]]] = []
 
-    def register(self, term: int) -> None:
+    def register_term(self, term: int) -> None:
         """Add a term and its subterms. Applications must be added before anything is merged."""
         if term in self.root:
             return
@@ -47,14 +47,14 @@ class CongruenceClosure:
             self._values.add(term)
         if operator in FUNCTIONS or operator == "=":
             for a in dict.fromkeys(arguments):
-                self.register(a)
+                self.register_term(a)
                 self._uses[a].append(term)
             if operator != "=":
                 self._signatures[operator, label, *arguments] = term
             elif self.root[arguments[0]] == self.root[arguments[1]]:
                 self.implied.append((term, arguments[0], arguments[1]))
 
-    def backtrack_mark(self) -> int:
+    def undo_log_position(self) -> int:
         return len(self._undo)
 
     def undo(self, mark: int) -> None:

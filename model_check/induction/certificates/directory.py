@@ -48,11 +48,11 @@ class CertificateDirectory:
         with self._reporting_write_errors():
             self._write_manifest()
 
-    def reference_to(self, name: str) -> dict[str, str]:
+    def proof_name_and_hash(self, name: str) -> dict[str, str]:
         """Identify a certified proof by its name and the SHA-256 of its system."""
         return {"proof": name, "system": self._entries[name]["system"]}
 
-    def add_certificate(self, name: str, certificate: Certificate) -> None:
+    def write_and_check_certificate(self, name: str, certificate: Certificate) -> None:
         """Write the files of a proof and, if no obligation is missing, run the checker on them.
 
         **Errors** InternalError when the checker rejects them.

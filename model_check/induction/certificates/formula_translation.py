@@ -48,7 +48,7 @@ class SymbolTable:
         if sort not in (BOOL, INT) and sort not in self.terms.members:
             self.terms.members[sort] = [self.declare(Function(m, (), sort)) for m in members]
 
-    def free_variable_term(self, x: Term) -> int:
+    def term_for_free_variable(self, x: Term) -> int:
         """The term for a variable as long as it is free."""
         if x not in self._variables:
             self._variables[x] = self.terms.make("variable", (len(self._variables), x.sort))
@@ -127,21 +127,23 @@ class FormulaTranslator:
             found = self._done[term] = self._translate_uncached(term)
         return found
 
-    def translate_with_values(self, term: Term, values: Mapping[Term, int]) -> int:
+    def translate_with_substitution(self, term: Term, values: Mapping[Term, int]) -> int:
         """Translate a term, substituting values for its free variables."""
-        variable = self.vocabulary.free_variable_term
+        variable = self.vocabulary.term_for_free_variable
         replaced = {variable(x): values[x] for x in term.free}
         return self.vocabulary.terms.substitute(self(term), replaced)
 
     def translate_application(self, f: Function, arguments: Sequence[int]) -> int:
         """Translate the application of a function of this style."""
-        if _is_solver_hint(f):
+        if _is_always_true_hint_predicate(f):
             return TRUE
         definitions = self.lowering.definitions
         meaning = self.meanings.get(f) or (definitions.meanings.get(f) if definitions else None)
         if meaning is not None:
             variables, formula = meaning
-            return self.translate_with_values(formula, dict(zip(variables, arguments, strict=True)))
+            return self.translate_with_substitution(
+                formula, dict(zip(variables, arguments, strict=True))
+            )
         for sort in (*f.domain, f.range):
             self._declare_sort(sort)
         name = self.vocabulary.declare(self._parameters.get(f, f))
@@ -160,7 +162,7 @@ class FormulaTranslator:
                 return TRUE if term is t.TRUE else -TRUE
             case "var":
                 self._declare_sort(term.sort)
-                return vocabulary.free_variable_term(term)
+                return vocabulary.term_for_free_variable(term)
             case "member":
                 return self.translate_application(Function(term.name, (), term.sort), ())
             case "number":
@@ -185,7 +187,7 @@ class FormulaTranslator:
                 return make(term.op, None, *parts)
 
 
-def _is_solver_hint(f: Function) -> bool:
+def _is_always_true_hint_predicate(f: Function) -> bool:
     """Whether a predicate is true of everything. The tag of an order that is embedded in the
     integers is not: it says which integers belong to the order."""
     if f.name.startswith("tag.%"):

@@ -91,7 +91,7 @@ class _CdclSearch:
             operator, _, arguments = self.terms.rows[term]
             work += arguments
             if operator in FUNCTIONS or (operator == "=" and self.terms.sort[arguments[0]] != BOOL):
-                self.equalities.register(term)
+                self.equalities.register_term(term)
             if not self.is_integer_equation(term):  # those are split on demand
                 for i, clause in enumerate(self.terms.defining_clauses(term)):
                     found.append((clause, ("meaning", term, i)))
@@ -105,14 +105,14 @@ class _CdclSearch:
         operator, _, arguments = self.terms.rows[term]
         return operator == "=" and self.terms.sort[arguments[0]] == INT
 
-    def record_clause(self, clause: Iterable[int], step: Step) -> int:
+    def record_clause_with_proof_step(self, clause: Iterable[int], step: Step) -> int:
         self.clauses.append(list(dict.fromkeys(clause)))
         self.steps.append(step)
         return len(self.steps) - 1
 
     def add_clause(self, literals: Iterable[int], step: Step) -> int | None:
         """Record a clause and watch it. Returns its number if it is false."""
-        number = self.record_clause(literals, step)
+        number = self.record_clause_with_proof_step(literals, step)
         clause, true = self.clauses[number], self.true
         if any(-x in true for x in clause):
             clause.sort(key=lambda x: -self.level[-x] if -x in true else -len(self.marks) - 1)
@@ -125,12 +125,14 @@ class _CdclSearch:
             self.assign(clause[0], number)
         return None
 
-    def equality_lemma(self, facts: Iterable[int]) -> int:
+    def record_equality_lemma(self, facts: Iterable[int]) -> int:
         clause = [-x for x in facts]
-        return self.record_clause(clause, ("equality", *clause))
+        return self.record_clause_with_proof_step(clause, ("equality", *clause))
 
-    def linear_lemma(self, facts: Farkas) -> int:
-        return self.record_clause([-x for _, x in facts], ("linear", *[(c, -x) for c, x in facts]))
+    def record_arithmetic_lemma(self, facts: Farkas) -> int:
+        return self.record_clause_with_proof_step(
+            [-x for _, x in facts], ("linear", *[(c, -x) for c, x in facts])
+        )
 
     # ------------------------------------------------------------------------------ propagation
     def assign(self, literal: int, reason: int | tuple[int, int] | None) -> None:
@@ -145,7 +147,7 @@ class _CdclSearch:
             if implied:
                 literal, a, b = implied.pop()
                 if -literal in self.true:
-                    return self.equality_lemma([-literal, *self.equalities.explain(a, b)])
+                    return self.record_equality_lemma([-literal, *self.equalities.explain(a, b)])
                 if literal not in self.true:
                     self.assign(literal, (a, b))
                 continue
@@ -157,10 +159,10 @@ class _CdclSearch:
             if conflict is not None:
                 return conflict
             if literal not in self.demands:
-                self.demands[literal] = self.required_decisions(literal)
+                self.demands[literal] = self.disjunctions_to_satisfy(literal)
             self.agenda += self.demands[literal]
         farkas = self.arithmetic.check()
-        return None if farkas is None else self.linear_lemma(farkas)
+        return None if farkas is None else self.record_arithmetic_lemma(farkas)
 
     def propagate_watches(self, false: int) -> int | None:
         """Unit propagation, with two watched literals in each clause."""
@@ -188,15 +190,15 @@ class _CdclSearch:
 
     def assert_to_theories(self, literal: int) -> int | None:
         if (facts := self.equalities.assume(literal)) is not None:
-            return self.equality_lemma(facts)
+            return self.record_equality_lemma(facts)
         farkas = None
         if self.terms.rows[abs(literal)][0] == "<=":
             farkas = self.arithmetic.assume(1, literal)
         elif literal > 0 and self.is_integer_equation(literal):
             farkas = self.arithmetic.assume(1, literal) or self.arithmetic.assume(-1, literal)
-        return None if farkas is None else self.linear_lemma(farkas)
+        return None if farkas is None else self.record_arithmetic_lemma(farkas)
 
-    def required_decisions(self, literal: int) -> list[Clause]:
+    def disjunctions_to_satisfy(self, literal: int) -> list[Clause]:
         """The choices that have to be made before a literal is justified."""
         terms = self.terms
         operator, _, arguments = terms.rows[abs(literal)]
@@ -219,7 +221,7 @@ class _CdclSearch:
         reason = self.reason[literal]
         assert reason is not None
         if isinstance(reason, tuple):
-            reason = self.equality_lemma([-literal, *self.equalities.explain(*reason)])
+            reason = self.record_equality_lemma([-literal, *self.equalities.explain(*reason)])
             self.reason[literal] = reason
         return reason
 
@@ -235,7 +237,9 @@ class _CdclSearch:
             elif work.pop() not in self.units:
                 hints = [*(self.units[y] for y in others), cause]
                 self.units[x] = (
-                    self.record_clause([x], ("resolve", [x], hints)) if others else cause
+                    self.record_clause_with_proof_step([x], ("resolve", [x], hints))
+                    if others
+                    else cause
                 )
         return self.units[literal]
 
@@ -286,12 +290,12 @@ class _CdclSearch:
             if conflict is not None:
                 learned, hints = self.analyse_conflict(conflict)
                 if not learned:
-                    return self.record_clause([], ("resolve", [], hints))
+                    return self.record_clause_with_proof_step([], ("resolve", [], hints))
                 self.increment = min(self.increment * 1.05, 1e200)
                 self.backtrack(max((self.level[-x] for x in learned[1:]), default=0))
                 conflict = self.add_clause(learned, ("resolve", learned, hints))
-            elif (literal := self.choose_decision()) is not None:
-                marks = self.equalities.backtrack_mark(), self.arithmetic.backtrack_mark()
+            elif (literal := self.choose_decision_literal()) is not None:
+                marks = self.equalities.undo_log_position(), self.arithmetic.undo_log_position()
                 self.marks.append((len(self.trail), *marks, list(self.agenda)))
                 self.assign(literal, None)
             elif choices := self.theory_case_splits():
@@ -303,7 +307,7 @@ class _CdclSearch:
                 return None
         return None
 
-    def choose_decision(self) -> int | None:
+    def choose_decision_literal(self) -> int | None:
         """The most active literal that would satisfy an open disjunction of the agenda."""
         true, activity = self.true, self.activity
         self.agenda = [clause for clause in self.agenda if true.isdisjoint(clause)]
@@ -347,7 +351,7 @@ class _CdclSearch:
         if not self.is_integer_equation(equation) or equation in self.split:
             return None
         self.split.add(equation)
-        self.equalities.register(equation)
+        self.equalities.register_term(equation)
         return self.add_clause(choice, ("meaning", equation, 0))
 
     def trim_proof(self, last: int) -> list[Step]:

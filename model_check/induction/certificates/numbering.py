@@ -8,13 +8,13 @@ from typing import Any
 from .checker import TermTable
 from .ground_prover import Step
 
-__all__ = ["TermNumbering"]
+__all__ = ["CertificateTermNumbering"]
 
 
-class TermNumbering:
+class CertificateTermNumbering:
     """The rows of a file: terms in the order in which they are first needed."""
 
-    def __init__(self, terms: TermTable, base: TermNumbering | None = None) -> None:
+    def __init__(self, terms: TermTable, base: CertificateTermNumbering | None = None) -> None:
         self.terms = terms
         self.numbers: dict[int, int] = {} if base is None else dict(base.numbers)
         self.rows: list[list[Any]] = []
@@ -34,7 +34,7 @@ class TermNumbering:
 
     def encode_refutation(self, steps: Iterable[Step]) -> dict[str, Any]:
         """Encode proof steps for a certificate, with the terms that they need beyond these rows."""
-        number = TermNumbering(self.terms, self)
+        number = CertificateTermNumbering(self.terms, self)
         rows: list[list[Any]] = []
         for rule, *given in steps:
             match rule:

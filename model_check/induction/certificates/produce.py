@@ -15,7 +15,7 @@ from typing import Any
 from ....spec.lang.classes import dataclass
 from ...backends.fol.signature import EncodingOptions
 from ..proof_obligations import ObligationKind, ProofObligation, VerificationConditions
-from ..proof_scope import ProofScope, relies_on_stuttering
+from ..proof_scope import ProofScope, needs_stuttering_invariance
 from ..prover import ObligationResult, ProofStatus, ProverSettings
 from ..queries import QueryEncoder
 from ..strategies import FIRST_TRY_RESOURCES, fallback_encodings, first_attempt_encoding
@@ -24,7 +24,7 @@ from .checker import TRUE, Obligation, Premises, System, obligation_title
 from .formula_translation import FormulaTranslator
 from .ground_prover import Instance, Step, refute
 from .quantifier_instances import QuantifierInstantiator
-from .transition_system import CertifiedSystem
+from .transition_system import CertificateTransitionSystem
 
 __all__ = ["Certificate", "produce_certificate"]
 
@@ -61,8 +61,8 @@ def produce_certificate(
     style = first_attempt_encoding(conditions)
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
-    stuttering = conditions.safety_goals if relies_on_stuttering(conditions, scope) else ()
-    statement = CertifiedSystem(name, str(scope), conditions, style, stuttering)
+    stuttering = conditions.safety_goals if needs_stuttering_invariance(conditions, scope) else ()
+    statement = CertificateTransitionSystem(name, str(scope), conditions, style, stuttering)
     if parent is not None:
         statement.data["inherits"] = {**parent, "invariants": list(conditions.inherited)}
     producer = _RefutationProducer(statement, style, settings.resources)
@@ -97,7 +97,9 @@ MAX_SEQUENTIAL_OBLIGATIONS = 200
 
 
 class _RefutationProducer:
-    def __init__(self, statement: CertifiedSystem, style: EncodingOptions, resources: int) -> None:
+    def __init__(
+        self, statement: CertificateTransitionSystem, style: EncodingOptions, resources: int
+    ) -> None:
         self.statement, self.style, self.resources = statement, style, resources
         self.terms = statement.vocabulary.terms
         self._term_of = {number: term for term, number in statement.numbering.numbers.items()}
@@ -141,13 +143,13 @@ class _RefutationProducer:
         if -premises["negated goal"] in (TRUE, *premises.values()):
             return refute(self.terms, premises)
         asked = set()
-        for style, resources, seed, models in self.solver_configurations(result):
-            instantiator = self.instantiator(style)
+        for style, resources, seed, models in self.solver_configurations_to_try(result):
+            instantiator = self.quantifier_instantiator_for(style)
             questions = instantiator.translate.queries(cell, lemmas)
             question = next((q for q in questions if q.case == case), None)
             instances: list[Instance] | None = []
             if question is not None:
-                instances = instantiator.find_instances(
+                instances = instantiator.find_refuting_instantiations(
                     question, style, resources=resources, seed=seed, models=models
                 )
             if instances is not None and frozenset(instances) not in asked:
@@ -156,7 +158,7 @@ class _RefutationProducer:
                     return steps
         return None
 
-    def solver_configurations(
+    def solver_configurations_to_try(
         self, result: ObligationResult | None
     ) -> Iterator[tuple[EncodingOptions, int, int, bool]]:
         """Styles, limits, seeds and whether Z3 builds models: first what proved the obligation."""
@@ -179,7 +181,7 @@ class _RefutationProducer:
                     yield style, limit, 0, False
             yield own, limit, 0, True
 
-    def instantiator(self, style: EncodingOptions) -> QuantifierInstantiator:
+    def quantifier_instantiator_for(self, style: EncodingOptions) -> QuantifierInstantiator:
         style = replace(style, closed="")
         if style not in self._instantiators:
             lowering = QueryEncoder(self.statement.conditions, style)

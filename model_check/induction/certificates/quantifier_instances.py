@@ -43,7 +43,7 @@ Polarity = bool | None
 
 
 @dataclass(frozen=True, slots=True)
-class _QuantifierRule:
+class _InstantiationRule:
     """What follows from a quantifier's atom: every instance, or else one for Skolem functions."""
 
     quantifier: Term
@@ -61,20 +61,23 @@ class QuantifierInstantiator:
         self.terms = translate.vocabulary.terms
         self._atoms: dict[Term, Term] = {}
         self._flat: dict[tuple[Term, Polarity], Term] = {}
-        self._rules: dict[tuple[Term, bool], _QuantifierRule] = {}
+        self._rules: dict[tuple[Term, bool], _InstantiationRule] = {}
         self._quantifiers: dict[str, Term] = {}  # by the name of the atom
         self._skolems: dict[str, tuple[Term, Term]] = {}
         self._origins: dict[tuple[Term, bool], Term] = {}  # of quantifiers that were merged
 
-    def find_instances(
+    def find_refuting_instantiations(
         self, question: Query, style: EncodingOptions, *, resources: int, seed: int, models: bool
     ) -> list[Instance] | None:
         """Return the instances in Z3's refutation of a query; None if it finds no refutation."""
         formulas = self._solver_formulas(question, style)
-        rules: dict[str, _QuantifierRule] = {}
+        rules: dict[str, _InstantiationRule] = {}
         work = [x for f in formulas for x in _quantifier_occurrences(f, True)]
         for q, positive, skolemised in work:
-            if not skolemised and (rule := self._quantifier_rule(q, positive)).name not in rules:
+            if (
+                not skolemised
+                and (rule := self._instantiation_rule_for(q, positive)).name not in rules
+            ):
                 rules[rule.name] = rule
                 work += _quantifier_occurrences(q.args[0], positive)
         flat = [self._replace_quantifiers_by_atoms(f, True) for f in formulas]
@@ -87,16 +90,25 @@ class QuantifierInstantiator:
             return None
         functions = {f.name: f for x in mentioned for f in t.functions_in(x)}
         read = _Z3TermReader(self, functions)
-        found = [x for f in formulas for x in self._witnesses_in(f, True, {})]
-        ground = [r.name for r in rules.values() if not _rule_variables(r.quantifier, r.positive)]
+        found = [x for f in formulas for x in self._skolem_witnesses_in_formula(f, True, {})]
+        ground = [
+            r.name
+            for r in rules.values()
+            if not _instantiation_rule_variables(r.quantifier, r.positive)
+        ]
         used: list[tuple[str, dict[str, Any]]] = [(name, {}) for name in ground]
         for name, bindings in (*used, *_instantiations_in_proof(proof)):
             q, positive = rules[name].quantifier, rules[name].positive
-            values = {x: read.term_bound_to(x, bindings) for x in _rule_variables(q, positive)}
+            values = {
+                x: read.term_bound_to_variable(x, bindings)
+                for x in _instantiation_rule_variables(q, positive)
+            }
             found += (
-                self._to_checker_instances if _is_universal(q, positive) else self._skolem_witnesses
+                self._to_checker_instantiations
+                if _is_universal(q, positive)
+                else self._skolem_witnesses_of_quantifier
             )(q, values)
-            found += self._witnesses_in(q.args[0], positive, values)
+            found += self._skolem_witnesses_in_formula(q.args[0], positive, values)
         return list(dict.fromkeys(found))
 
     # ------------------------------------------------------------------------------ the flat form
@@ -156,10 +168,10 @@ class QuantifierInstantiator:
             skolems[x] = t.apply_function(function, atom.args)
         return t.substitute(self._replace_quantifiers_by_atoms(q.args[0], positive), skolems)
 
-    def _quantifier_rule(self, q: Term, positive: bool) -> _QuantifierRule:
+    def _instantiation_rule_for(self, q: Term, positive: bool) -> _InstantiationRule:
         """The rule for a quantifier where it is taken as true, or as false."""
         if (q, positive) not in self._rules:
-            atom, variables = self._quantifier_atom(q), _rule_variables(q, positive)
+            atom, variables = self._quantifier_atom(q), _instantiation_rule_variables(q, positive)
             name = f"{atom.name}.{str(positive).lower()}"
             if _is_universal(q, positive):
                 body = self._replace_quantifiers_by_atoms(q.args[0], positive)
@@ -177,7 +189,7 @@ class QuantifierInstantiator:
                 )
                 text = f"(=> {format_term(premise)} {rest})"
             mentioned = (atom, body, *variables, *(x for p in patterns for x in p))
-            self._rules[q, positive] = _QuantifierRule(
+            self._rules[q, positive] = _InstantiationRule(
                 q, positive, name, f"(assert {text})", mentioned
             )
         return self._rules[q, positive]
@@ -188,11 +200,11 @@ class QuantifierInstantiator:
         if f.name in self._quantifiers:
             q = self._quantifiers[f.name]
             values = dict(zip(_free_variables(q), arguments, strict=True))
-            return self.translate.translate_with_values(q, values)
+            return self.translate.translate_with_substitution(q, values)
         if f.name in self._skolems:
             q, x = self._skolems[f.name]
             values = dict(zip(_free_variables(q), arguments, strict=True))
-            self._skolem_witnesses(q, values)
+            self._skolem_witnesses_of_quantifier(q, values)
             return values.get(x) or self.arbitrary_term(x.sort)
         return self.translate.translate_application(f, arguments)
 
@@ -205,34 +217,39 @@ class QuantifierInstantiator:
         free = self.terms.free[self.translate(q.args[0])]
         return [x for x in q.binders if self.translate(x) in free]
 
-    def _to_checker_instances(self, q: Term, values: Values) -> list[Instance]:
+    def _to_checker_instantiations(self, q: Term, values: Values) -> list[Instance]:
         """An instance of a quantifier, or of the nested ones that it was merged from."""
         origin = self._origins.get((q, True))
-        chain, equations = ((), ()) if origin is None else _merged_quantifiers(origin)
+        chain, equations = ((), ()) if origin is None else _mergeable_nested_quantifiers(origin)
         for x, value in equations * 2:  # variables that the merged quantifier has solved for
             if x not in values and value.free <= values.keys():
-                values[x] = self.translate.translate_with_values(value, values)
+                values[x] = self.translate.translate_with_substitution(value, values)
         return [
-            (abs(self.translate.translate_with_values(x, values)), tuple(values[y] for y in bound))
+            (
+                abs(self.translate.translate_with_substitution(x, values)),
+                tuple(values[y] for y in bound),
+            )
             for x in dict.fromkeys((*chain, q))
             if (bound := self._bound_variables(x)) and x.free.union(bound) <= values.keys()
         ]
 
-    def _witnesses_in(self, f: Term, positive: bool, values: Values) -> list[Instance]:
+    def _skolem_witnesses_in_formula(
+        self, f: Term, positive: bool, values: Values
+    ) -> list[Instance]:
         """The witnesses of the quantifiers that were skolemised in a formula."""
         inside = [q for q, _, skolemised in _quantifier_occurrences(f, positive) if skolemised]
-        return [x for q in inside for x in self._skolem_witnesses(q, values)]
+        return [x for q in inside for x in self._skolem_witnesses_of_quantifier(q, values)]
 
-    def _skolem_witnesses(self, q: Term, values: Values) -> list[Instance]:
+    def _skolem_witnesses_of_quantifier(self, q: Term, values: Values) -> list[Instance]:
         """Return the witness instances of a skolemised quantifier, adding their terms to
         ``values``."""
         origin = self._origins.get((q, False))
         found: list[Instance] = []
-        for x in (() if origin is None else _merged_quantifiers(origin)[0]) or (q,):
+        for x in (() if origin is None else _mergeable_nested_quantifiers(origin)[0]) or (q,):
             if x.free <= values.keys():
                 values.update({y: self.arbitrary_term(y.sort) for y in x.binders})
                 if bound := self._bound_variables(x):
-                    atom = abs(self.translate.translate_with_values(x, values))
+                    atom = abs(self.translate.translate_with_substitution(x, values))
                     _, body, arguments = self.terms.rows[atom]
                     for y, v in zip(bound, self.terms.variables(body), strict=True):
                         values[y] = self.terms.make("witness", (body, v), *arguments)
@@ -247,7 +264,7 @@ class _Z3TermReader:
         self.owner, self.functions = owner, functions
         self._done: dict[int, int] = {}
 
-    def term_bound_to(self, x: Term, bindings: Mapping[str, Any]) -> int:
+    def term_bound_to_variable(self, x: Term, bindings: Mapping[str, Any]) -> int:
         return (
             self.read_term(bindings[x.name])
             if x.name in bindings
@@ -318,7 +335,7 @@ def _is_universal(q: Term, positive: bool) -> bool:
     return (q.op == "forall") == positive
 
 
-def _rule_variables(q: Term, positive: bool) -> tuple[Term, ...]:
+def _instantiation_rule_variables(q: Term, positive: bool) -> tuple[Term, ...]:
     """The variables of a quantifier's rule."""
     return (*_free_variables(q), *q.binders) if _is_universal(q, positive) else _free_variables(q)
 
@@ -356,7 +373,9 @@ def _quantifier_occurrences(f: Term, polarity: Polarity) -> tuple[tuple[Term, bo
 
 
 @cache
-def _merged_quantifiers(f: Term) -> tuple[tuple[Term, ...], tuple[tuple[Term, Term], ...]]:
+def _mergeable_nested_quantifiers(
+    f: Term,
+) -> tuple[tuple[Term, ...], tuple[tuple[Term, Term], ...]]:
     """The nested quantifiers that the prover may merge into one, outermost first; and the equations
     by which it may then eliminate variables."""
     binders, guards, body = split_quantifier_prefix(
@@ -377,7 +396,7 @@ def _format_forall(
 
 
 @contextmanager
-def _global_z3_options(options: Mapping[str, object]) -> Iterator[None]:
+def _setting_global_z3_options(options: Mapping[str, object]) -> Iterator[None]:
     """Set options that Z3 takes only globally."""
     before = {name: z3.get_param(name) for name in options}
     try:
@@ -394,7 +413,9 @@ def _ask_z3_for_proof(text: str, resources: int, seed: int, *, models: bool) -> 
     disable_malloc_trimming()
     arithmetic, eager = TUNINGS[seed % len(TUNINGS)]
     # With DER, Z3 would eliminate a variable that equals a term, and not report that instance.
-    with _global_z3_options({"rewriter.enable_der": False, "smt.qi.eager_threshold": eager}):
+    with _setting_global_z3_options(
+        {"rewriter.enable_der": False, "smt.qi.eager_threshold": eager}
+    ):
         solver = z3.SimpleSolver(ctx=z3.Context(proof=True))
         solver.set(mbqi=models, random_seed=seed, rlimit=resources)
         solver.set(**{"arith.solver": arithmetic}, **({} if models else BY_RELEVANCE))

@@ -39,7 +39,7 @@ class Simplex:
         self._constraints: dict[tuple[int, int], tuple[int, int, int]] = {}
         self._feasible = True
 
-    def backtrack_mark(self) -> int:
+    def undo_log_position(self) -> int:
         return len(self._undo)
 
     def undo(self, mark: int) -> None:
@@ -130,9 +130,13 @@ class Simplex:
         if not parts:
             return CONSTANT, UPPER, limit
         side = UPPER if parts[0][1] > 0 else LOWER
-        return self._variable_for(tuple((x, side * c) for x, c in parts)), side, side * limit
+        return (
+            self._variable_for_linear_combination(tuple((x, side * c) for x, c in parts)),
+            side,
+            side * limit,
+        )
 
-    def _variable_for(self, parts: tuple[tuple[int, int], ...]) -> int:
+    def _variable_for_linear_combination(self, parts: tuple[tuple[int, int], ...]) -> int:
         for x, _ in parts:
             self.values.setdefault(x, 0)
         if len(parts) == 1 and parts[0][1] == 1:

@@ -25,12 +25,12 @@ from ..proof_obligations import (
 from ..queries import QueryEncoder
 from .checker import TRUE, Obligation
 from .formula_translation import FormulaTranslator, SymbolTable
-from .numbering import TermNumbering
+from .numbering import CertificateTermNumbering
 
-__all__ = ["CertifiedSystem"]
+__all__ = ["CertificateTransitionSystem"]
 
 
-class CertifiedSystem:
+class CertificateTransitionSystem:
     """The transition system of one proof. ``data`` is the content of its file, and ``cells`` maps
     each of the checker's obligations to the prover's.
 
@@ -49,13 +49,13 @@ class CertifiedSystem:
         self.conditions = conditions
         self.style = EncodingOptions(order=style.order, sealed=style.sealed)
         self.vocabulary = SymbolTable()
-        self.numbering = TermNumbering(self.vocabulary.terms)
+        self.numbering = CertificateTermNumbering(self.vocabulary.terms)
         self.numbering(TRUE)
         self.cells = {
-            _checker_obligation(conditions, cell): cell for cell in conditions.obligations
+            _obligation_key_for_checker(conditions, cell): cell for cell in conditions.obligations
         }
         for p in conditions.invariants:
-            self.cells["implication", "", p.name] = conditions.implication_obligation(p)
+            self.cells["implication", "", p.name] = conditions.implied_invariant_obligation(p)
         still = replace(conditions.spec.init, parameters=(), body=())
         resting = [
             ProofObligation(ObligationKind.STEP, still, p)
@@ -68,7 +68,7 @@ class CertifiedSystem:
         stated = {
             "invariants": {
                 x: {
-                    "holds": self._term_number(lowering.invariant_before(x)),
+                    "holds": self._term_number(lowering.encode_pre_state_invariant(x)),
                     "defined": self._definedness_term(
                         ProofObligation(
                             ObligationKind.DEFINED, None, p, conditions.definedness_label
@@ -96,7 +96,7 @@ class CertifiedSystem:
             },
         }
         if conditions.premises:
-            stated |= self._encode_premises()
+            stated |= self._encode_ranking_and_refinement_premises()
         axioms = self._encode_axioms()
         self.data: dict[str, Any] = {
             "proof": name,
@@ -123,13 +123,15 @@ class CertifiedSystem:
             )
         )
 
-    def _encode_premises(self) -> dict[str, Any]:
+    def _encode_ranking_and_refinement_premises(self) -> dict[str, Any]:
         """List the premises of each ranking and refinement, and encode those about a state."""
         conditions, lowering = self.conditions, self.lowering
         (case,) = lowering.action_cases(ANY_STATE)
         refined = {r.name: list(refinement_premise_names(r.name)) for r in conditions.refinements}
         return {
-            "liveness": {r.goal.name: list(conditions.premises_of(r)) for r in conditions.rankings},
+            "liveness": {
+                r.goal.name: list(conditions.premises_of_ranking(r)) for r in conditions.rankings
+            },
             **({"refinement": refined} if refined else {}),
             "ranking": {
                 cell.property_name: self._term_number(lowering.goal_formula(cell, case))
@@ -148,7 +150,8 @@ class CertifiedSystem:
         cases = []
         for case in self._translate.action_cases(definedness):
             after = {
-                x: lowering.invariant_after(x, case) for x in self.conditions.invariants_by_name
+                x: lowering.encode_post_state_invariant(x, case)
+                for x in self.conditions.invariants_by_name
             }
             after |= {x.property_name: lowering.goal_formula(x, case) for x in steps.values()}
             cases.append(
@@ -184,7 +187,9 @@ def _is_state_or_action_premise(conditions: VerificationConditions, name: str) -
     return name in conditions.premises and conditions.premises[name].action is not None
 
 
-def _checker_obligation(conditions: VerificationConditions, cell: ProofObligation) -> Obligation:
+def _obligation_key_for_checker(
+    conditions: VerificationConditions, cell: ProofObligation
+) -> Obligation:
     if _is_state_or_action_premise(conditions, cell.property_name):
         return "ranking", "" if cell.action is ANY_STATE else cell.action_name, cell.property_name
     if not conditions.is_initiation(cell):

@@ -12,17 +12,17 @@ from ....spec.lang.model import sorts_of
 from ....spec.lang.protocol import Protocol
 from ...backends.codec import referenced_classes
 
-__all__ = ["classes_by_name", "compile_module"]
+__all__ = ["load_source_as_module", "protocol_types_by_name"]
 
 _numbers = itertools.count()
 
 
-def classes_by_name(protocol: type[Protocol]) -> dict[str, type]:
+def protocol_types_by_name(protocol: type[Protocol]) -> dict[str, type]:
     """Return the sorts, records and enumerations that a protocol uses."""
     return {c.__name__: c for c in (*sorts_of(protocol), *referenced_classes(protocol))}
 
 
-def compile_module(text: str, names: Mapping[str, object]) -> ModuleType:
+def load_source_as_module(text: str, names: Mapping[str, object]) -> ModuleType:
     """Run generated source as a module that exists only in memory, with ``names`` defined."""
     name = f"inferred_{next(_numbers)}"
     file = f"<{name}>"

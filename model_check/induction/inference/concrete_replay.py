@@ -22,12 +22,18 @@ from ...ir import sorts as s
 from ...ir.walk import may_raise_error, subexpressions
 from ..finite_instance import adapt_model_to_proof
 from ..vacuity_witnesses import InvariantViolation
-from .instance_encoding import DEFINED, Counterexample, EncodedInstance, Step, quorum_members_field
-from .search import SampledViolationError
-from .simulation import Walks, set_bit_positions
+from .instance_encoding import (
+    DEFINED,
+    Counterexample,
+    EncodedInstance,
+    EncodedStep,
+    quorum_members_field,
+)
+from .search import RandomWalkViolationError
+from .simulation import RandomWalkBatch, iterate_set_bit_positions
 
 __all__ = [
-    "build_concrete_model",
+    "build_model_with_concrete_constants",
     "explain_failed_replay",
     "models_covering_actions",
     "replay_counterexample",
@@ -44,7 +50,9 @@ def _decode_field(instance: EncodedInstance, field: n.FieldDecl, state: Mapping[
     return decode_value(field.sort, instance.before[field.name], is_true)
 
 
-def build_concrete_model(instance: EncodedInstance, state: Mapping[int, int]) -> Model:
+def build_model_with_concrete_constants(
+    instance: EncodedInstance, state: Mapping[int, int]
+) -> Model:
     """Return the model that has the sizes of an instance, and the parameters of one state."""
     proof = instance.conditions.proof
     classes = {x.__name__: x for x in sorts_of(proof.protocol)}
@@ -97,7 +105,7 @@ def build_concrete_model(instance: EncodedInstance, state: Mapping[int, int]) ->
     return adapt_model_to_proof(proof, model)
 
 
-def models_covering_actions(instance: EncodedInstance, walks: Walks) -> list[Model]:
+def models_covering_actions(instance: EncodedInstance, walks: RandomWalkBatch) -> list[Model]:
     """Return the models of a few walks that together take every action that any walk takes."""
     takers: dict[str, int] = {}
     for step, who in (move for moves in walks.taken for move in moves):
@@ -107,20 +115,24 @@ def models_covering_actions(instance: EncodedInstance, walks: Walks) -> list[Mod
         chosen = left[0]
         for who in left:
             chosen = chosen & who or chosen
-        walk = next(set_bit_positions(chosen))
-        made.append(build_concrete_model(instance, walks.samples.state_at(walk)))
+        walk = next(iterate_set_bit_positions(chosen))
+        made.append(build_model_with_concrete_constants(instance, walks.samples.state_at(walk)))
         left = [who for who in left if not who >> walk & 1]
     return made
 
 
-def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
+def replay_violation(found: RandomWalkViolationError) -> InvariantViolation | None:
     """Replay a walk with the interpreter and shorten it; None if it violates nothing there.
 
     **Errors** SpecError if the walk ends in a run-time error.
     """
-    for position, _ in zip(set_bit_positions(found.states), range(MAX_REPLAYS), strict=False):
-        steps = found.walks.steps_to(position)
-        model = build_concrete_model(found.instance, found.walks.samples.state_at(position))
+    for position, _ in zip(
+        iterate_set_bit_positions(found.states), range(MAX_REPLAYS), strict=False
+    ):
+        steps = found.walks.steps_leading_to_state(position)
+        model = build_model_with_concrete_constants(
+            found.instance, found.walks.samples.state_at(position)
+        )
         if model.restarts:
             model = replace(model, restarts=max(1, sum(bool(x.action.added) for x in steps)))
         system = Interpreter(read(model.protocol, model), model)
@@ -132,7 +144,7 @@ def replay_violation(found: SampledViolationError) -> InvariantViolation | None:
     return None
 
 
-def explain_failed_replay(found: SampledViolationError) -> str:
+def explain_failed_replay(found: RandomWalkViolationError) -> str:
     """Say why a walk violates a claim in the circuit, but not in a model.
 
     The circuit is as general as a proof: two quorums may have the same members, and the condition
@@ -140,7 +152,7 @@ def explain_failed_replay(found: SampledViolationError) -> str:
     """
     instance, claim = found.instance, found.claim
     subject = "an action" if claim == DEFINED else claim
-    state = found.walks.samples.state_at(next(set_bit_positions(found.states)))
+    state = found.walks.samples.state_at(next(iterate_set_bit_positions(found.states)))
     if not instance.has_distinct_quorums(state):
         sorts = " or ".join(sort.name for sort in instance.subsets)
         return f"{subject} fails if two elements of {sorts} have the same members"
@@ -156,7 +168,7 @@ def explain_failed_replay(found: SampledViolationError) -> str:
 
 
 def _replay_steps(
-    system: Interpreter, path: Path, steps: Sequence[Step], claim: str
+    system: Interpreter, path: Path, steps: Sequence[EncodedStep], claim: str
 ) -> Finding | None:
     for step in steps:
         longer = path.extended_by_action(system, step.action.name, step.outcome.arguments)
@@ -175,7 +187,7 @@ def _replay_steps(
 def replay_counterexample(cti: Counterexample) -> tuple[Model, Behaviour]:
     """Return a counterexample to induction as a behaviour of one step, or of one state."""
     instance = cti.instance
-    model = replace(build_concrete_model(instance, cti.before), assume=False)
+    model = replace(build_model_with_concrete_constants(instance, cti.before), assume=False)
     system = Interpreter(instance.conditions.spec, replace(model, restarts=0))
     state = cti.after if cti.is_initial else cti.before
     fields = tuple(_decode_field(instance, f, state) for f in instance.conditions.spec.fields)

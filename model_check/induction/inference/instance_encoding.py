@@ -28,20 +28,20 @@ from ...backends.z3.unconstrained_states import UnconstrainedStateFactory, Value
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
-from ..finite_instance import fastest_solver
+from ..finite_instance import fastest_installed_sat_solver
 from ..proof_obligations import VerificationConditions
 from .bit_parallel import ConeOfInfluence
 from .lemma import RELATIONS, Claim, Lemma
 from .predicates import Predicate
-from .substitution import Substitution, SupportFinder
+from .substitution import InputDependencyFinder, Substitution
 from .vocabulary import PredicateVocabulary
 
 __all__ = [
     "DEFINED",
     "Counterexample",
     "EncodedInstance",
+    "EncodedStep",
     "InstanceSizes",
-    "Step",
     "quorum_members_field",
 ]
 
@@ -61,7 +61,7 @@ class InstanceSizes(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class EncodedStep:
     """An action with its arguments. ``changes`` has the new value of each input that it writes."""
 
     action: n.Action
@@ -77,7 +77,7 @@ class Counterexample:
 
     instance: EncodedInstance
     claim: Claim
-    step: Step | None
+    step: EncodedStep | None
     before: Mapping[int, int]
     after: Mapping[int, int]
 
@@ -88,15 +88,15 @@ class Counterexample:
 
 
 @dataclass(slots=True)
-class _ActionQuery:
+class _ActionConsecutionQuery:
     """Whether the steps of one action can violate a claim. ``core`` has hypotheses under which
     they cannot (an unsat core), once those are known."""
 
-    violations: Sequence[tuple[Step | None, Literal]]
+    violations: Sequence[tuple[EncodedStep | None, Literal]]
     core: frozenset[Claim] | None = None
 
 
-def _is_canonical(elements: Sequence[tuple[s.Sort, int]]) -> bool:
+def _is_canonical_under_symmetry(elements: Sequence[tuple[s.Sort, int]]) -> bool:
     """Return whether the elements of each sort without an order first occur as 0, 1, 2, ..."""
     seen: Counter[s.Sort] = Counter()
     for sort, x in elements:
@@ -111,8 +111,8 @@ def quorum_members_field(sort: s.SubsetSort) -> n.FieldDecl:
     return n.FieldDecl(f"{sort.name}/members", s.MapSort(sort, s.SetSort(sort.of)))
 
 
-def _read_parameters_from_fields(e: n.Expr) -> n.Expr:
-    e = walk.map_children(_read_parameters_from_fields, e)
+def _replace_constants_with_fields(e: n.Expr) -> n.Expr:
+    e = walk.map_children(_replace_constants_with_fields, e)
     if isinstance(e, n.Constant):
         return n.Field(e.name, e.sort)
     if isinstance(e, n.SubsetMembers) and isinstance(e.of.sort, s.SubsetSort):
@@ -144,14 +144,14 @@ class EncodedInstance:
         )
         claims = (*conditions.invariants, *conditions.steps, *conditions.assumptions)
         spec = replace(spec, fields=(*spec.fields, *self.parameters), properties=claims)
-        self.spec = walk.map_spec_expressions(_read_parameters_from_fields, spec)
+        self.spec = walk.map_spec_expressions(_replace_constants_with_fields, spec)
         self._properties = {p.name: p for p in self.spec.properties}
         protocol = conditions.proof.protocol
         model = Model(name="", protocol=protocol, integers=bounds.integers, lengths=bounds.lengths)
         elements = {x: tuple(range(bounds.sizes.get(x.__name__, 1))) for x in sorts_of(protocol)}
         self.codec = Codec(self.spec, model, universe=Universe(elements))
         self.values = ValueEnumerator(self.codec, model)
-        if sum(self._count_bits(f.sort) for f in spec.fields) > MAX_STATE_BITS:
+        if sum(self._count_encoding_bits(f.sort) for f in spec.fields) > MAX_STATE_BITS:
             raise Unsupported("a state of the smallest useful instance is too large to encode")
         self.encoder = ActionEncoder(self.spec, self.codec, circuit)
         self._free = UnconstrainedStateFactory(self.spec, self.codec, circuit, self.values)
@@ -164,12 +164,12 @@ class EncodedInstance:
         self._formulas: dict[Predicate, n.Expr] = {}
         self._atoms: dict[tuple[Predicate, tuple[int, ...]], Literal] = {}
         self._holds: dict[Claim, Literal] = {}
-        self._queries: dict[Claim, list[_ActionQuery]] = {}
-        self._supports = SupportFinder(circuit)
+        self._queries: dict[Claim, list[_ActionConsecutionQuery]] = {}
+        self._supports = InputDependencyFinder(circuit)
 
-    def _count_bits(self, sort: s.Sort) -> int:
+    def _count_encoding_bits(self, sort: s.Sort) -> int:
         if isinstance(sort, s.MapSort):
-            return self.codec.sort_size(sort.key) * self._count_bits(sort.value)
+            return self.codec.sort_size(sort.key) * self._count_encoding_bits(sort.value)
         return self.values.count_values(
             sort.of if isinstance(sort, s.SetSort | s.BagSort) else sort
         )
@@ -189,7 +189,7 @@ class EncodedInstance:
         return self.circuit.and_(value, self.encoder.take_error_literal() ^ 1)
 
     # ------------------------------------------------------------------------------------ steps
-    def _encode_steps(self, action: n.Action) -> list[Step]:
+    def _encode_steps(self, action: n.Action) -> list[EncodedStep]:
         """Encode each choice of arguments. A step that leaves the bounds is not enabled."""
         made = []
         for outcome in self.encoder.action_outcomes(action, self.before):
@@ -201,7 +201,7 @@ class EncodedInstance:
                 elif old != TRUE:
                     changes[old >> 1] = new ^ (old & 1)
             if enabled != FALSE:
-                made.append(Step(action, outcome, enabled, changes))
+                made.append(EncodedStep(action, outcome, enabled, changes))
             if len(made) > MAX_STEPS:
                 raise Unsupported(f"the action {action.name} has too many choices of arguments")
         return made
@@ -224,16 +224,16 @@ class EncodedInstance:
                 yield FALSE, y if isinstance(y, int) else y.get(0, FALSE) ^ 1
 
     @cached_property
-    def _steps_up_to_symmetry(self) -> list[tuple[Step, Substitution]]:
+    def _steps_up_to_symmetry(self) -> list[tuple[EncodedStep, Substitution]]:
         """One of the steps that differ only by a permutation of elements. Claims and assumptions
         are symmetric, so the others have the same counterexamples."""
         return [
             (x, Substitution(self._supports, x.changes))
             for x in (*self.initial_steps, *self.steps)
-            if _is_canonical(self.argument_elements(x))
+            if _is_canonical_under_symmetry(self.sort_elements_in_arguments(x))
         ]
 
-    def argument_elements(self, step: Step) -> list[tuple[s.Sort, int]]:
+    def sort_elements_in_arguments(self, step: EncodedStep) -> list[tuple[s.Sort, int]]:
         """Return the elements in the arguments of a step, apart from those within collections."""
         sorts = [p.sort for p in step.action.parameters]
         work = list(zip(sorts, step.outcome.arguments, strict=True))[::-1]
@@ -251,9 +251,9 @@ class EncodedInstance:
                 work += reversed(list(zip(parts, x[1:], strict=True)))
         return found
 
-    def new_state_solver(self, *, sparse: bool = False) -> SatSolver:
+    def make_solver_with_assumptions(self, *, sparse: bool = False) -> SatSolver:
         """Return a new solver whose models are the states in which the assumptions hold."""
-        solver = create_solver(self.circuit, fastest_solver())
+        solver = create_solver(self.circuit, fastest_installed_sat_solver())
         if sparse:
             solver.prefer_false_phase()
         solver.add_clauses([*self._free.clauses, [self.admissible]])
@@ -261,13 +261,15 @@ class EncodedInstance:
 
     @cached_property
     def _solver(self) -> SatSolver:
-        return self.new_state_solver()
+        return self.make_solver_with_assumptions()
 
-    def restrict_to_expressible_models(self, deadline_s: float) -> None:
+    def restrict_to_distinct_quorums(self, deadline_s: float) -> None:
         """Continue with a new solver and a new deadline, and find only counterexamples that a model
         can express."""
         self.circuit.deadline_s = deadline_s
-        self._solver = self.new_state_solver(sparse=True)  # small sets are easier to read
+        self._solver = self.make_solver_with_assumptions(
+            sparse=True
+        )  # small sets are easier to read
         self._solver.add_clauses([[self.encode_distinct_quorums()]])
 
     def has_distinct_quorums(self, state: Mapping[int, int]) -> bool:
@@ -277,16 +279,16 @@ class EncodedInstance:
         )
 
     @cached_property
-    def state_inputs(self) -> list[int]:
+    def state_circuit_inputs(self) -> list[int]:
         """The inputs of the circuit that make up a state."""
-        return self.inputs_of(self.spec.fields)
+        return self.circuit_inputs_of_fields(self.spec.fields)
 
-    def inputs_of(self, fields: Sequence[n.FieldDecl]) -> list[int]:
+    def circuit_inputs_of_fields(self, fields: Sequence[n.FieldDecl]) -> list[int]:
         """Return the inputs of the circuit that make up these fields."""
         return _collect_circuit_inputs([self.before[f.name] for f in fields])
 
     @cached_property
-    def step_invariants(self) -> tuple[ConeOfInfluence, list[int]]:
+    def step_invariant_circuit(self) -> tuple[ConeOfInfluence, list[int]]:
         """The step invariants over the state and a second one, and the inputs of the second."""
         free = UnconstrainedStateFactory(self.spec, self.codec, self.circuit, self.values)
         second = free.new_state() if self.conditions.steps else {}
@@ -303,7 +305,7 @@ class EncodedInstance:
         if (p, arguments) not in self._atoms:
             formula = self.vocabulary.formulas[p]
             if p not in self._formulas:
-                self._formulas[p] = _read_parameters_from_fields(formula.body)
+                self._formulas[p] = _replace_constants_with_fields(formula.body)
             names = {
                 name: self.encoder.values.constant(sort, self.values.all_values(sort)[i])
                 for name, sort, i in zip(formula.names, p.sorts, arguments, strict=True)
@@ -313,7 +315,7 @@ class EncodedInstance:
             self.encoder.mistakes.clear()
         return self._atoms[p, arguments]
 
-    def lemma_bindings(self, lemma: Lemma) -> Iterator[tuple[int, ...]]:
+    def lemma_variable_assignments(self, lemma: Lemma) -> Iterator[tuple[int, ...]]:
         """Yield the values of a lemma's variables that satisfy its constraints."""
         ranges = [range(self.sort_size(sort)) for sort in lemma.sorts]
         tests = [(i, RELATIONS[relation], j) for i, relation, j in lemma.constraints]
@@ -327,11 +329,11 @@ class EncodedInstance:
                     for p, variables, value in lemma.literals
                 ]
             )
-            for binding in self.lemma_bindings(lemma)
+            for binding in self.lemma_variable_assignments(lemma)
         ]
         return self.circuit.or_all(cubes) ^ 1
 
-    def encode_holds(self, claim: Claim) -> Literal:
+    def encode_invariant_holds(self, claim: Claim) -> Literal:
         """Encode that an invariant holds in the state; true of other claims."""
         if claim not in self._holds:
             if isinstance(claim, Lemma):
@@ -352,16 +354,16 @@ class EncodedInstance:
                 found.append(x)
         return found
 
-    def _violation_literals(self, claim: Claim) -> Iterator[tuple[Step | None, Literal]]:
+    def _violation_literals(self, claim: Claim) -> Iterator[tuple[EncodedStep | None, Literal]]:
         """Yield each step with the literal that it violates a claim, which holds before it."""
         c, steps = self.circuit, [p.name for p in self.conditions.steps]
         if claim == DEFINED:
             yield None, self.error
         elif claim in steps:
-            cone, second = self.step_invariants
+            cone, second = self.step_invariant_circuit
             held, pairs = (
                 cone.outputs[steps.index(str(claim))],
-                list(zip(second, self.state_inputs, strict=True)),
+                list(zip(second, self.state_circuit_inputs, strict=True)),
             )
             for step, _ in self._steps_up_to_symmetry:
                 if step.action is not self.spec.init:
@@ -369,12 +371,12 @@ class EncodedInstance:
                     after = Substitution(self._supports, values).apply(held)
                     yield step, c.and_(step.enabled, after ^ 1)
         else:
-            whole = self.encode_holds(claim)
-            parts = [(x, self._supports.support_of(x)) for x in self._conjuncts(whole)]
+            whole = self.encode_invariant_holds(claim)
+            parts = [(x, self._supports.input_dependencies_of(x)) for x in self._conjuncts(whole)]
             for step, change in self._steps_up_to_symmetry:
                 if step.action is self.spec.init:
                     yield step, c.and_(step.enabled, change.apply(whole) ^ 1)
-                elif self._supports.support_of(whole) & change.support:
+                elif self._supports.input_dependencies_of(whole) & change.support:
                     touched = [change.apply(x) for x, support in parts if support & change.support]
                     yield step, c.and_(step.enabled, c.and_all(touched) ^ 1)
 
@@ -382,11 +384,11 @@ class EncodedInstance:
         """Return a counterexample to the initiation or the consecution of a claim, if there is any.
         An action is not checked again while the hypotheses that sufficed for it remain."""
         if claim not in self._queries:
-            grouped: dict[int, list[tuple[Step | None, Literal]]] = {}
+            grouped: dict[int, list[tuple[EncodedStep | None, Literal]]] = {}
             for step, bad in self._violation_literals(claim):
                 if bad != FALSE:
                     grouped.setdefault(id(step and step.action), []).append((step, bad))
-            self._queries[claim] = [_ActionQuery(x) for x in grouped.values()]
+            self._queries[claim] = [_ActionConsecutionQuery(x) for x in grouped.values()]
         available = set(hypotheses)
         for query in self._queries[claim]:
             if query.core is not None and query.core <= available:
@@ -394,7 +396,11 @@ class EncodedInstance:
             step = query.violations[0][0]
             is_initial = step is not None and step.action is self.spec.init
             own = [x for x in hypotheses if x == claim]
-            given = {} if is_initial else {self.encode_holds(x): x for x in (*hypotheses, *own)}
+            given = (
+                {}
+                if is_initial
+                else {self.encode_invariant_holds(x): x for x in (*hypotheses, *own)}
+            )
             bad = self.circuit.or_all([x for _, x in query.violations])
             if self._solver.solve(bad, *given) is not SatAnswer.UNSATISFIABLE:
                 return self._read_counterexample(claim, query)
@@ -402,13 +408,13 @@ class EncodedInstance:
             query.core = frozenset(x for literal, x in given.items() if literal in used)
         return None
 
-    def support_of(self, claim: Claim) -> set[Claim]:
+    def hypotheses_used_for(self, claim: Claim) -> set[Claim]:
         """Return the hypotheses that the last successful check of a claim has used."""
         return {x for query in self._queries.get(claim, ()) for x in query.core or ()}
 
-    def _read_counterexample(self, claim: Claim, query: _ActionQuery) -> Counterexample:
+    def _read_counterexample(self, claim: Claim, query: _ActionConsecutionQuery) -> Counterexample:
         is_true = self._solver.is_true
-        before = {x: 1 for x in self.state_inputs if is_true(2 * x)}
+        before = {x: 1 for x in self.state_circuit_inputs if is_true(2 * x)}
         step = next(step for step, bad in query.violations if is_true(bad))
         after = dict(before)
         if step is not None:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from ...ir.sorts import Sort
 from .predicates import Predicate
 
-__all__ = ["RELATIONS", "Claim", "Constraint", "Lemma", "Literal"]
+__all__ = ["RELATIONS", "Claim", "Lemma", "Literal", "VariableComparison"]
 
 RELATIONS: Mapping[str, Callable[[int, int], bool]] = {
     "<": operator.lt,
@@ -26,7 +26,7 @@ class Literal(NamedTuple):
     value: bool
 
 
-class Constraint(NamedTuple):
+class VariableComparison(NamedTuple):
     """Compares two variables by one of :data:`RELATIONS`."""
 
     left: int
@@ -39,7 +39,7 @@ class Lemma(NamedTuple):
 
     sorts: tuple[Sort, ...]
     literals: tuple[Literal, ...]
-    constraints: tuple[Constraint, ...]
+    constraints: tuple[VariableComparison, ...]
 
     @property
     def complexity(self) -> int:

@@ -17,9 +17,9 @@ from itertools import count
 from ....spec.lang.classes import dataclass
 from ...ir.sorts import INT
 from .lemma import Lemma, Literal
-from .predicates import HelperMethod, Membership, Predicate, fill_placeholders
+from .predicates import HelperMethod, MembershipDefinition, Predicate, fill_placeholders
 
-__all__ = ["LemmaSource", "LemmaWriter", "helper_lines", "is_expressible_in_python"]
+__all__ = ["LemmaSource", "LemmaWriter", "format_helper_method", "is_expressible_in_python"]
 
 WIDTH = 100
 MAX_INLINE = 48
@@ -50,7 +50,7 @@ class LemmaSource:
         return [*lines, *_format_return_statement(self.expression)]
 
 
-def helper_lines(helper: HelperMethod) -> list[str]:
+def format_helper_method(helper: HelperMethod) -> list[str]:
     """Format a helper, indented for the body of a class."""
     parameters = ", ".join(filter(None, ["self", helper.parameters]))
     return [f"    def {helper.name}({parameters}) -> bool:", *_format_return_statement(helper.body)]
@@ -145,13 +145,15 @@ class _QuantifierLoopBuilder:
         kept = positive[-1:] if spare and not self._negative and not lemma.constraints else []
         left = positive[: len(positive) - len(kept)]
         order = sorted(left, key=lambda x: x.predicate.membership is None)
-        while binder := next((x for x in order if x in left and self._can_bind(x)), None):
+        while binder := next(
+            (x for x in order if x in left and self._can_literal_bind_variables(x)), None
+        ):
             left.remove(binder)
             self._bind_variables(binder)
-        self._bind_by_loops(range(len(lemma.sorts)))
+        self._bind_by_iterating_sorts(range(len(lemma.sorts)))
         self.conditions += [self._format_literal(x) for x in (*left, *kept)]
 
-    def _can_bind(self, literal: Literal) -> bool:
+    def _can_literal_bind_variables(self, literal: Literal) -> bool:
         p, variables, _ = literal
         given = [i for i, _ in p.membership.parts] if p.membership else []
         given += [len(variables) - 1] if p.term else []
@@ -162,26 +164,30 @@ class _QuantifierLoopBuilder:
     def _bind_variables(self, literal: Literal) -> None:
         p, variables, _ = literal
         if p.membership is not None:
-            self._bind_by_membership(p.membership, p, variables)
+            self._bind_by_iterating_collection(p.membership, p, variables)
         elif p.term is not None:
-            self._bind_by_loops(variables[:-1])
-            self.terms[variables[-1]] = f"({fill_placeholders(p.term, self._arguments(variables))})"
+            self._bind_by_iterating_sorts(variables[:-1])
+            self.terms[variables[-1]] = (
+                f"({fill_placeholders(p.term, self._source_of_variables(variables))})"
+            )
 
-    def _bind_by_membership(self, how: Membership, p: Predicate, variables: Sequence[int]) -> None:
+    def _bind_by_iterating_collection(
+        self, how: MembershipDefinition, p: Predicate, variables: Sequence[int]
+    ) -> None:
         given = dict(how.parts)
-        self._bind_by_loops([x for i, x in enumerate(variables) if i not in given])
+        self._bind_by_iterating_sorts([x for i, x in enumerate(variables) if i not in given])
         is_element = list(given.values()) == [""]
         name = _fresh_variable(str(p.sorts[how.parts[0][0]]) if is_element else "m", self._used)
         self.loops.append(
-            f"for {name} in {fill_placeholders(how.domain, self._arguments(variables))}"
+            f"for {name} in {fill_placeholders(how.domain, self._source_of_variables(variables))}"
         )
         for i, path in how.parts:
             if self.terms.setdefault(variables[i], name + path) != name + path:
                 self.conditions.append(f"{name}{path} == {self.terms[variables[i]]}")
-        arguments = self._arguments(variables)
+        arguments = self._source_of_variables(variables)
         self.conditions += [fill_placeholders(x, arguments).replace("@", name) for x in how.tests]
 
-    def _bind_by_loops(self, variables: Sequence[int]) -> None:
+    def _bind_by_iterating_sorts(self, variables: Sequence[int]) -> None:
         for x in variables:
             if x not in self.terms:
                 sort = self.lemma.sorts[x]
@@ -189,11 +195,11 @@ class _QuantifierLoopBuilder:
                 self.terms[x] = _fresh_variable(str(sort), self._used)
                 self.loops.append(f"for {self.terms[x]} in {sort}")
 
-    def _arguments(self, variables: Sequence[int]) -> list[str]:
+    def _source_of_variables(self, variables: Sequence[int]) -> list[str]:
         return [self.terms.get(x, "") for x in variables]
 
     def _format_literal(self, literal: Literal) -> str:
-        return f"({literal.predicate.apply(self._arguments(literal.variables))})"
+        return f"({literal.predicate.apply(self._source_of_variables(literal.variables))})"
 
     def text(self) -> str:
         """Return the lemma as one expression."""

@@ -71,9 +71,9 @@ def mine_predicates(
         definitions = {x.name: x.value for x in assigned if times[x.name] == 1}
         whole = walk.expressions_of(body[-1]) if body in statements else ()
         for part in walk.subexpressions(body):
-            e = _inline_count_definitions(part, definitions)
+            e = _inline_cardinality_definitions(part, definitions)
             if e.sort == s.BOOL and part not in whole and _is_quantified(e):
-                made += _formula_predicates(e, definitions, progress, variables, long_helpers)
+                made += _predicates_from_formula(e, definitions, progress, variables, long_helpers)
     return [p for p in made if len(p.sorts) <= MAX_ARITY and "self." in p.text]
 
 
@@ -99,7 +99,7 @@ def _is_quantified(e: n.Expr) -> bool:
     """Return whether a formula is a quantifier, an inclusion, or a comparison of a count."""
     is_comparison = isinstance(e, n.Lt | n.Le | n.Eq)
     return isinstance(e, n.Fold | n.IsSubset) or (
-        is_comparison and bool(_counting_subexpressions(e))
+        is_comparison and bool(_cardinality_subexpressions(e))
     )
 
 
@@ -107,21 +107,21 @@ def _tests_emptiness(e: n.Lt | n.Le) -> bool:
     return any(isinstance(x, n.Literal) and x.value in (0, 1) for x in (e.left, e.right))
 
 
-def _inline_count_definitions(e: n.Expr, definitions: Mapping[str, n.Expr]) -> n.Expr:
+def _inline_cardinality_definitions(e: n.Expr, definitions: Mapping[str, n.Expr]) -> n.Expr:
     """Replace the locals of an arithmetic formula by their definitions, if those count."""
     if isinstance(e, n.Binary) and e.left.sort == s.INT:
-        return walk.map_children(lambda x: _inline_count_definitions(x, definitions), e)
+        return walk.map_children(lambda x: _inline_cardinality_definitions(x, definitions), e)
     if isinstance(e, n.Var) and e.sort == s.INT and e.name in definitions:
         rest = {name: x for name, x in definitions.items() if name != e.name}
-        value = _inline_count_definitions(definitions[e.name], rest)
-        if _counting_subexpressions(value) or any(
+        value = _inline_cardinality_definitions(definitions[e.name], rest)
+        if _cardinality_subexpressions(value) or any(
             isinstance(x, n.WholeSort) for x in walk.subexpressions(value)
         ):
             return value
     return e
 
 
-def _counting_subexpressions(e: n.Expr) -> list[n.Expr]:
+def _cardinality_subexpressions(e: n.Expr) -> list[n.Expr]:
     """Return what may be counts in an arithmetic formula: sums, calls of helpers with arguments,
     and the sizes of sets other than whole sorts."""
     if isinstance(e, n.Call):
@@ -129,11 +129,11 @@ def _counting_subexpressions(e: n.Expr) -> list[n.Expr]:
     if isinstance(e, n.Size):
         return [e] if isinstance(e.of.sort, s.SetSort) and not isinstance(e.of, n.WholeSort) else []
     if isinstance(e, n.Binary):
-        return [*_counting_subexpressions(e.left), *_counting_subexpressions(e.right)]
+        return [*_cardinality_subexpressions(e.left), *_cardinality_subexpressions(e.right)]
     return [e] if isinstance(e, n.Fold) and e.op is n.FoldOp.SUM else []
 
 
-def _formula_predicates(
+def _predicates_from_formula(
     e: n.Expr,
     definitions: Mapping[str, n.Expr],
     progress: Sequence[Predicate],
@@ -143,7 +143,7 @@ def _formula_predicates(
     printer = _PredicatePrinter(definitions)
     try:
         text = printer.format(e, frozenset())
-        test = printer.format_quorum_test(e)
+        test = printer.decompose_quorum_test(e)
     except _NotPrintableError:
         return
     sorts = tuple(x.sort for x in printer.arguments)
@@ -191,7 +191,7 @@ class _PredicatePrinter:
         self.definitions = definitions
         self.arguments: list[n.Expr] = []
 
-    def format_quorum_test(self, e: n.Expr) -> tuple[str, str, s.Sort, str] | None:
+    def decompose_quorum_test(self, e: n.Expr) -> tuple[str, str, s.Sort, str] | None:
         """Take apart a test of a quorum or a count: return its text with ``@`` for the condition on
         a member, the member's name and sort, and the condition."""
         match e:
@@ -204,7 +204,7 @@ class _PredicatePrinter:
                 frame = f"all(@ for {name} in {self.format(quorum, frozenset())})"
                 return frame, name, sort, self.format(body, frozenset({name}))
             case n.Lt() | n.Le() if len(
-                counts := _counting_subexpressions(e)
+                counts := _cardinality_subexpressions(e)
             ) == 1 and not _tests_emptiness(e):
                 match counts[0].of if isinstance(counts[0], n.Size) else counts[0]:
                     case n.Fold(
@@ -300,9 +300,9 @@ def _format_node(e: n.Expr, parts: Sequence[str]) -> str:
             return f"range({listed})"
         case n.IsSubset(left=n.SubsetMembers()):
             return f"all(n_ in {parts[1]} for n_ in {parts[0]})"
-        case n.Lt() | n.Le() if _counting_subexpressions(e.right) and not _counting_subexpressions(
-            e.left
-        ):  # the count reads first
+        case n.Lt() | n.Le() if _cardinality_subexpressions(
+            e.right
+        ) and not _cardinality_subexpressions(e.left):  # the count reads first
             return f"({parts[1]} {'>' if isinstance(e, n.Lt) else '>='} {parts[0]})"
         case _ if type(e) in OPERATORS:
             return f"({parts[0]} {OPERATORS[type(e)]} {parts[1]})"

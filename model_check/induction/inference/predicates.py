@@ -20,7 +20,7 @@ from ...ir.sorts import Sort
 
 __all__ = [
     "HelperMethod",
-    "Membership",
+    "MembershipDefinition",
     "Predicate",
     "existential_projections",
     "field_predicates",
@@ -46,7 +46,7 @@ class HelperMethod:
 
 
 @dataclass(frozen=True, slots=True)
-class Membership:
+class MembershipDefinition:
     """Says that a predicate is true exactly if some element of ``domain`` has its arguments.
 
     ``parts`` gives the path from the element to each argument that it holds, as ``(1, ".ballot")``.
@@ -72,7 +72,7 @@ class Predicate:
     word: str
     cost: int = 2
     helpers: tuple[HelperMethod, ...] = ()
-    membership: Membership | None = None
+    membership: MembershipDefinition | None = None
     term: str | None = None
     is_constant: bool = False
     is_progress: bool = False
@@ -102,7 +102,7 @@ def snake_case(name: str) -> str:
 
 # ---------------------------------------------------------------------------------------- shapes
 @dataclass(frozen=True, slots=True)
-class _ValuePattern:
+class _ValueTemplate:
     """The values that differ only in their elements. ``text`` builds one, with ``?`` for each
     element; ``paths`` and ``tests`` take one apart, and ``paths`` is None if that needs a cast."""
 
@@ -112,46 +112,56 @@ class _ValuePattern:
     tests: tuple[str, ...] = ()
     word: str = ""
 
-    def numbered(self, first: int) -> str:
+    def with_numbered_placeholders(self, first: int) -> str:
         numbers = iter(range(first, first + len(self.sorts)))
         return re.sub(r"\?", lambda _: f"${next(numbers)}", self.text)
 
 
-def _value_patterns(sort: Sort) -> list[_ValuePattern]:
+def _value_templates_of_sort(sort: Sort) -> list[_ValueTemplate]:
     """Return the shapes of a sort; none if its values hold collections."""
     match sort:
         case s.ElementSort() | s.SubsetSort() | s.IntSort():
-            return [_ValuePattern("?", (sort,), ("",))]
+            return [_ValueTemplate("?", (sort,), ("",))]
         case s.BoolSort():
-            return [_ValuePattern("True", tests=("@",)), _ValuePattern("False", tests=("not @",))]
+            return [_ValueTemplate("True", tests=("@",)), _ValueTemplate("False", tests=("not @",))]
         case s.EnumSort():
             members = {f"{sort.name}.{x}": snake_case(x) for x in sort.members}
             return [
-                _ValuePattern(x, tests=(f"@ == {x}",), word=word) for x, word in members.items()
+                _ValueTemplate(x, tests=(f"@ == {x}",), word=word) for x, word in members.items()
             ]
         case s.OptionSort():
-            present = [replace(x, paths=None) for x in _value_patterns(sort.of)]
-            return [_ValuePattern("None", tests=("@ is None",)), *present]
+            present = [replace(x, paths=None) for x in _value_templates_of_sort(sort.of)]
+            return [_ValueTemplate("None", tests=("@ is None",)), *present]
         case s.UnionSort():
             return [
-                replace(x, paths=None) for record in sort.records for x in _value_patterns(record)
+                replace(x, paths=None)
+                for record in sort.records
+                for x in _value_templates_of_sort(record)
             ]
         case s.RecordSort():
-            return _product_patterns(sort.name, [(f".{x}", part) for x, part in sort.fields])
+            return _record_or_tuple_templates(
+                sort.name, [(f".{x}", part) for x, part in sort.fields]
+            )
         case s.TupleSort():
-            return _product_patterns("", [(f"[{i}]", part) for i, part in enumerate(sort.items)])
+            return _record_or_tuple_templates(
+                "", [(f"[{i}]", part) for i, part in enumerate(sort.items)]
+            )
         case _:
             return []
 
 
-def _product_patterns(name: str, parts: Sequence[tuple[str, Sort]]) -> list[_ValuePattern]:
+def _record_or_tuple_templates(
+    name: str, parts: Sequence[tuple[str, Sort]]
+) -> list[_ValueTemplate]:
     made = []
-    for chosen in islice(product(*(_value_patterns(sort) for _, sort in parts)), MAX_SHAPES):
+    for chosen in islice(
+        product(*(_value_templates_of_sort(sort) for _, sort in parts)), MAX_SHAPES
+    ):
         pairs = [(path, x) for (path, _), x in zip(parts, chosen, strict=True)]
         paths = tuple(path + rest for path, x in pairs for rest in x.paths or ())
         comma = "," * (not name and len(chosen) == 1)
         made.append(
-            _ValuePattern(
+            _ValueTemplate(
                 f"{name}({', '.join(x.text for x in chosen)}{comma})",
                 tuple(sort for x in chosen for sort in x.sorts),
                 None if any(x.paths is None for x in chosen) else paths,
@@ -174,7 +184,7 @@ def field_predicates(spec: n.Spec) -> list[Predicate]:
     ordered = {p.sorts for p in made if p.is_progress}
     made = [
         replace(p, is_progress=True)
-        if _relates_unordered_to_ordered(p) and p.sorts not in ordered
+        if _has_unordered_then_ordered_argument(p) and p.sorts not in ordered
         else p
         for p in made
     ]
@@ -186,7 +196,7 @@ def field_predicates(spec: n.Spec) -> list[Predicate]:
     return [p for p in made if len(p.sorts) <= MAX_ARITY]
 
 
-def _relates_unordered_to_ordered(p: Predicate) -> bool:
+def _has_unordered_then_ordered_argument(p: Predicate) -> bool:
     return [s.is_ordered(x) for x in p.sorts] == [False, True] and p.term is None
 
 
@@ -203,8 +213,10 @@ def _predicates_of_value(
             if s.is_ordered(sort):
                 yield Predicate((*known, sort), f"{place} > {new}", word, 3, is_progress=True)
         case s.MapSort():
-            for key in _value_patterns(sort.key):
-                index = key.numbered(len(known)).removeprefix("(").removesuffix(")")
+            for key in _value_templates_of_sort(sort.key):
+                index = (
+                    key.with_numbered_placeholders(len(known)).removeprefix("(").removesuffix(")")
+                )
                 yield from _predicates_of_value(
                     f"{place}[{index}]", sort.value, (*known, *key.sorts), word
                 )
@@ -215,19 +227,21 @@ def _predicates_of_value(
             for i, part in enumerate(sort.items):
                 yield from _predicates_of_value(f"{place}[{i}]", part, known, word)
         case s.SetSort() | s.BagSort():
-            yield from _predicates_of_members(place, sort.of, known, word)
+            yield from _predicates_of_collection_members(place, sort.of, known, word)
         case s.SeqSort():
             yield from _predicates_of_sequence(place, sort, known, word)
         case s.EnumSort() | s.UnionSort() | s.OptionSort():
-            for x in _value_patterns(sort):
-                text = f"{place} == {x.numbered(len(known))}".replace("== None", "is None")
+            for x in _value_templates_of_sort(sort):
+                text = f"{place} == {x.with_numbered_placeholders(len(known))}".replace(
+                    "== None", "is None"
+                )
                 name = f"no_{word}" if x.text == "None" else x.word or word
                 yield Predicate((*known, *x.sorts), text, name)
             if isinstance(sort, s.OptionSort):
-                yield from _predicates_of_optional_order(place, sort.of, known, word)
+                yield from _predicates_comparing_optional_value(place, sort.of, known, word)
 
 
-def _predicates_of_optional_order(
+def _predicates_comparing_optional_value(
     place: str, of: Sort, known: tuple[Sort, ...], word: str
 ) -> Iterator[Predicate]:
     """Compare an optional value by a helper, in which a type checker sees that it is not None."""
@@ -242,20 +256,22 @@ def _predicates_of_optional_order(
             yield Predicate((*known, sort), text, word, 3, (helper,), is_progress=not field)
 
 
-def _predicates_of_members(
+def _predicates_of_collection_members(
     place: str, of: Sort, known: tuple[Sort, ...], word: str
 ) -> Iterator[Predicate]:
     is_union = isinstance(of, s.UnionSort)
     for kind in s.records_of(of) or [of]:
         domain = f"{place}.of({kind})" if is_union else place
-        shapes = _value_patterns(kind)
+        shapes = _value_templates_of_sort(kind)
         for x in shapes:
             parts = tuple(enumerate(x.paths or (), len(known)))
             yield Predicate(
                 (*known, *x.sorts),
-                f"{x.numbered(len(known))} in {place}",
+                f"{x.with_numbered_placeholders(len(known))} in {place}",
                 x.word if is_union else word,
-                membership=None if x.paths is None else Membership(domain, parts, x.tests),
+                membership=None
+                if x.paths is None
+                else MembershipDefinition(domain, parts, x.tests),
             )
         if not shapes and isinstance(kind, s.RecordSort):
             yield from _predicates_of_nested_records(domain, kind, known)
@@ -271,7 +287,7 @@ def _predicates_of_nested_records(
     name, word = f"r{len(known)}", snake_case(record.name)
     equal = [f"{name}{path} == ${i}" for i, path in parts]
     text = f"any({' and '.join(equal) or True} for {name} in {domain})"
-    yield Predicate(sorts, text, word, membership=Membership(domain, parts))
+    yield Predicate(sorts, text, word, membership=MembershipDefinition(domain, parts))
     for field, sort in record.fields:
         if not isinstance(sort, VARIABLE_SORTS):
             for p in _predicates_of_value(f"{name}.{field}", sort, sorts, f"{word}_{field}"):
@@ -283,7 +299,7 @@ def _predicates_of_sequence(
     place: str, sort: s.SeqSort, known: tuple[Sort, ...], word: str
 ) -> Iterator[Predicate]:
     index = f"${len(known)}"
-    indices = Membership(f"range(len({place}))", ((len(known), ""),))
+    indices = MembershipDefinition(f"range(len({place}))", ((len(known), ""),))
     inside = f"0 <= {index} < len({place})"
     yield Predicate((*known, s.INT), inside, f"{word}_index", membership=indices)
     yield from _predicates_of_value(f"len({place})", s.INT, known, f"{word}_length")

@@ -25,8 +25,8 @@ from ....spec.lang.restriction import (
 )
 from ....spec.lang.values import Sort
 from ..finite_instance import adapt_model_to_proof
-from .compile_subclasses import classes_by_name, compile_module
-from .lemma_source import WIDTH, LemmaSource, helper_lines
+from .compile_subclasses import load_source_as_module, protocol_types_by_name
+from .lemma_source import WIDTH, LemmaSource, format_helper_method
 from .starting_proof import StartingProof
 
 __all__ = ["ProofSource", "import_lines"]
@@ -62,7 +62,9 @@ class ProofSource:
         for lemma in self.lemmas:
             users = ", ".join(self.properties_depending_on(lemma.name))
             methods.append(lemma.method_lines(f"Needed to preserve {users}." if users else ""))
-        methods += map(helper_lines, {h.name: h for x in self.lemmas for h in x.helpers}.values())
+        methods += map(
+            format_helper_method, {h.name: h for x in self.lemmas for h in x.helpers}.values()
+        )
         return [line for method in methods for line in ("", *method)][1:]
 
     def class_lines(self) -> list[str]:
@@ -77,14 +79,17 @@ class ProofSource:
         proof = self.start.proof
         given = (*self.start.bases, proof.of)
         sized = [x for m in proof.instances for x in (*m.sizes, *m.quorums)]
-        return {**classes_by_name(proof.protocol), **{x.__name__: x for x in (*sized, *given)}}
+        return {
+            **protocol_types_by_name(proof.protocol),
+            **{x.__name__: x for x in (*sized, *given)},
+        }
 
     @cached_property
     def proof(self) -> Proof:
         """The proof that :meth:`file_text` defines."""
         start = self.start.proof
         text = "\n".join(self.class_lines()) + "\n"
-        module = compile_module(text, {**self._classes_in_scope, "invariant": invariant})
+        module = load_source_as_module(text, {**self._classes_in_scope, "invariant": invariant})
         hints = {
             cell: tuple(x for x in used if x.removesuffix("'") not in self.dropped)
             for cell, used in start.lemmas.items()
@@ -111,7 +116,7 @@ class ProofSource:
         home = getattr(sys.modules[of.__module__], "__file__", "")
         if home in SOURCE_MAPS:
             text = Path(home).read_text(encoding="utf-8")
-            body = [*_format_import_restrictions(of, folder or Path()), *body]
+            body = [*_format_tla_import_limitations(of, folder or Path()), *body]
             imports = import_lines(body, self._classes_in_scope, vars(sys.modules[of.__module__]))
             future = "from __future__ import annotations\n\n"
             added = "".join(f"{line}\n" for line in imports)
@@ -133,20 +138,22 @@ class ProofSource:
         options = ("network", "restarts", "goals", "order", "candidates")
         for name in (*options, "last", "quorums_intersect"):
             if (value := getattr(proof, name)) != getattr(defaults, name):
-                yield from _format_entry(f"{name}=", value, 8)
+                yield from _format_wrapped_argument(f"{name}=", value, 8)
         if proof.lemmas:
-            yield from _format_entry("lemmas=", proof.lemmas, 8)
+            yield from _format_wrapped_argument("lemmas=", proof.lemmas, 8)
         yield "        instances=["
         for model in proof.instances:
             yield from ("            Model(", *self._model_lines(model), "            ),")
         yield from ("        ],", "    ),", "]")
 
     def _model_lines(self, model: Model) -> Iterator[str]:
-        yield from _format_entry("name=", model.name, 16)
+        yield from _format_wrapped_argument("name=", model.name, 16)
         yield f"{' ' * 16}protocol={self.class_name},"
         pools = model.universe().elements
         quorums = {
-            sort: _CallSource("explicit", [{x.index + 1 for x in q} or () for q in pools[sort]])
+            sort: _FunctionCallText(
+                "explicit", [{x.index + 1 for x in q} or () for q in pools[sort]]
+            )
             for sort in sorts_of(model.protocol)
             if sort in model.quorums
         }
@@ -155,10 +162,10 @@ class ProofSource:
         rest = {"restarts": model.restarts, "lengths": model.lengths, "integers": model.integers}
         for name, value in {**given, "network": network, **rest}.items():
             if value:
-                yield from _format_entry(f"{name}=", value, 16)
+                yield from _format_wrapped_argument(f"{name}=", value, 16)
 
 
-def _format_import_restrictions(protocol: type, folder: Path) -> list[str]:
+def _format_tla_import_limitations(protocol: type, folder: Path) -> list[str]:
     """Declare what an import has read and left out, so that the file claims no more than it."""
     name, lines = protocol.__name__, []
     originals = {
@@ -166,7 +173,12 @@ def _format_import_restrictions(protocol: type, folder: Path) -> list[str]:
         for x in IMPORTED_FROM.get(protocol, ())
     }
     if originals:
-        lines += ["require_unchanged(", "    __file__,", *_format_entry("", originals, 4), ")"]
+        lines += [
+            "require_unchanged(",
+            "    __file__,",
+            *_format_wrapped_argument("", originals, 4),
+            ")",
+        ]
     if conditions := restrictions_of(protocol)[1]:
         lines += [f"restrict({name}, conditions={_format_value(conditions)})"]
     if dropped := dropped_properties(protocol):
@@ -175,7 +187,7 @@ def _format_import_restrictions(protocol: type, folder: Path) -> list[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class _CallSource:
+class _FunctionCallText:
     function: str
     arguments: Sequence[object]
 
@@ -183,7 +195,7 @@ class _CallSource:
 def _format_value(value: object) -> str:
     """Format an argument of a model or a proof as Python."""
     match value:
-        case _CallSource():
+        case _FunctionCallText():
             return f"{value.function}({', '.join(map(_format_value, value.arguments))})"
         case str() if '"' not in value and "'" not in value:
             return f'"{repr(value)[1:-1]}"'
@@ -207,7 +219,7 @@ def _format_value(value: object) -> str:
             return repr(value)
 
 
-def _format_entry(front: str, value: object, indent: int) -> Iterator[str]:
+def _format_wrapped_argument(front: str, value: object, indent: int) -> Iterator[str]:
     """Format an argument or an entry, with one line for each part if it is too long."""
     margin = " " * indent
     line = f"{margin}{front}{_format_value(value)},"
@@ -217,11 +229,11 @@ def _format_entry(front: str, value: object, indent: int) -> Iterator[str]:
         parts = (
             x
             for k, v in value.items()
-            for x in _format_entry(f"{_format_value(k)}: ", v, indent + 4)
+            for x in _format_wrapped_argument(f"{_format_value(k)}: ", v, indent + 4)
         )
         yield from (f"{margin}{front}{{", *parts, f"{margin}}},")
     else:
-        parts = (x for v in value for x in _format_entry("", v, indent + 4))
+        parts = (x for v in value for x in _format_wrapped_argument("", v, indent + 4))
         yield from (f"{margin}{front}(", *parts, f"{margin}),")
 
 

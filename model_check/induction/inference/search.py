@@ -32,11 +32,11 @@ from .instance_encoding import DEFINED, Counterexample, EncodedInstance, Instanc
 from .lemma import Claim, Lemma
 from .lemma_source import is_expressible_in_python
 from .predicates import Predicate
-from .separation import LemmaSeparator, load_native_kernel
-from .simulation import SampledStates, Simulator, Walks
+from .separation import SeparatingLemmaFinder, load_native_separation_code
+from .simulation import BitParallelWalker, RandomWalkBatch, SampledStates
 from .vocabulary import PredicateVocabulary
 
-__all__ = ["LemmaSearch", "SampledViolationError", "SearchLimits"]
+__all__ = ["LemmaSearch", "RandomWalkViolationError", "SearchLimits"]
 
 GRACE_S = 1.0
 """The time for finding a counterexample to show, after the search has stopped."""
@@ -71,7 +71,7 @@ LANGUAGES = (
 )
 
 UNIVERSAL_LANGUAGES = tuple(
-    LemmaLanguage(PredicateVocabulary.relations, k, k + 2) for k in (4, 5, 6)
+    LemmaLanguage(PredicateVocabulary.state_field_predicates, k, k + 2) for k in (4, 5, 6)
 )
 """Lemmas without inner quantifiers, for which a failed proof has a finite counterexample."""
 
@@ -86,10 +86,12 @@ class SearchLimits:
     seed: int = 0
 
 
-class SampledViolationError(Exception):
+class RandomWalkViolationError(Exception):
     """A random walk has reached a state that violates ``claim``, a goal of the proof."""
 
-    def __init__(self, instance: EncodedInstance, claim: str, walks: Walks, states: int) -> None:
+    def __init__(
+        self, instance: EncodedInstance, claim: str, walks: RandomWalkBatch, states: int
+    ) -> None:
         super().__init__(claim)
         self.instance, self.claim, self.walks, self.states = instance, claim, walks, states
 
@@ -113,12 +115,12 @@ class LemmaSearch:
         names = [p.name for p in (*conditions.invariants, *conditions.steps)]
         self.goals: list[Claim] = [*(x for x in names if x not in optional), DEFINED]
         self.obstacle: Counterexample | None = None
-        self.walks: dict[EncodedInstance, Walks] = {}
+        self.walks: dict[EncodedInstance, RandomWalkBatch] = {}
         self.counterexamples = self.proposed = 0
-        self._simulators: dict[EncodedInstance, Simulator] = {}
+        self._simulators: dict[EncodedInstance, BitParallelWalker] = {}
         self._languages = iter(LANGUAGES)
         self._language = next(self._languages)
-        self._separator: LemmaSeparator | None = None
+        self._separator: SeparatingLemmaFinder | None = None
 
     @property
     def instances(self) -> list[EncodedInstance]:
@@ -138,25 +140,25 @@ class LemmaSearch:
     def add_instance(self, bounds: InstanceSizes) -> None:
         """Learn from one more instance. One whose assumptions cannot hold is ignored.
 
-        **Errors** SampledViolationError; Unsupported when the instance is too large.
+        **Errors** RandomWalkViolationError; Unsupported when the instance is too large.
         """
         sizes = ", ".join(f"{name}={size}" for name, size in bounds.sizes.items())
         self.report(f"sampling states of {sizes or 'the protocol'}")
         circuit = Circuit()
         circuit.deadline_s = self.limits.deadline_s
         instance = EncodedInstance(self.conditions, self.vocabulary, bounds, circuit)
-        simulator = Simulator(instance, self.limits.seed)
+        simulator = BitParallelWalker(instance, self.limits.seed)
         width = 64 * max(1, round(self.limits.states / WALK_LENGTH / 64))
-        walks = simulator.walk_from_start(width, WALK_LENGTH)
+        walks = simulator.walk_from_initial_states(width, WALK_LENGTH)
         if not walks.samples.present:
             return
-        for claim, states in simulator.violations(walks).items():
+        for claim, states in simulator.violating_states_by_property(walks).items():
             if claim in self.goals:
-                raise SampledViolationError(instance, claim, walks, states)
+                raise RandomWalkViolationError(instance, claim, walks, states)
         self.walks[instance], self._simulators[instance] = walks, simulator
         if self._separator is not None:
             self._separator.add_samples(instance, walks.samples)
-        self._drop_claims_violated_in(instance, walks.samples)
+        self._drop_lemmas_false_in_samples(instance, walks.samples)
 
     def run(self) -> bool:
         """Extend the claims until they are inductive on all instances, and return whether that
@@ -170,7 +172,7 @@ class LemmaSearch:
             self.report(f"{len(self.lemmas)} lemmas after {self.counterexamples} counterexamples")
             if cti.claim in self.goals:
                 self.obstacle = cti
-            if not self._block_cti(cti) and not self._widen_language():
+            if not self._block_cti(cti) and not self._widen_lemma_language():
                 return False
         self.obstacle = None
         self._minimise()
@@ -181,44 +183,50 @@ class LemmaSearch:
 
         Such lemmas may be inductive in every finite instance without a first-order proof of it.
         """
-        plain = set(self.vocabulary.relations())
+        plain = set(self.vocabulary.state_field_predicates())
         nested = [x for x in self.lemmas if any(y.predicate not in plain for y in x.literals)]
         if nested:
             self.claims = [x for x in self.claims if x not in nested]
             self._languages = iter(UNIVERSAL_LANGUAGES)
-            self._widen_language()
+            self._widen_lemma_language()
         return bool(nested)
 
     # -------------------------------------------------------------------------- counterexamples
-    def support_of(self, claim: Claim, instances: Sequence[EncodedInstance] = ()) -> list[Claim]:
+    def hypotheses_used_for(
+        self, claim: Claim, instances: Sequence[EncodedInstance] = ()
+    ) -> list[Claim]:
         """Return the claims that the solver has used to preserve one."""
-        used = {x for instance in instances or self.instances for x in instance.support_of(claim)}
+        used = {
+            x
+            for instance in instances or self.instances
+            for x in instance.hypotheses_used_for(claim)
+        }
         return [x for x in self.claims if x in used]
 
-    def _needed_claims(self, instances: Sequence[EncodedInstance]) -> Iterator[Claim]:
+    def _invariants_supporting_goals(self, instances: Sequence[EncodedInstance]) -> Iterator[Claim]:
         """Yield the goals, and what they rest on once the caller has checked them."""
         needed = list(self.goals)
         for claim in needed:
             yield claim
-            needed += [x for x in self.support_of(claim, instances) if x not in needed]
+            needed += [x for x in self.hypotheses_used_for(claim, instances) if x not in needed]
 
     def find_counterexample(self) -> Counterexample | None:
         """Return a CTI of a claim that the goals rest on, from the first instances if possible."""
         for number in range(1, len(self.walks) + 1):
             instances = self.instances[:number]
-            for claim in self._needed_claims(instances):
+            for claim in self._invariants_supporting_goals(instances):
                 for instance in instances:
                     if cti := instance.check_inductive(claim, self.claims):
                         return cti
         return None
 
-    def find_last_counterexample(self) -> Counterexample | None:
+    def find_final_cti_to_report(self) -> Counterexample | None:
         """End the search, and return a CTI that the lemmas do not exclude and a model can express.
         If none is found quickly, return the last one of a goal."""
         deadline_s = time.monotonic() + GRACE_S
         with suppress(TimeoutError, KeyboardInterrupt):
             for instance in self.instances:
-                instance.restrict_to_expressible_models(deadline_s)
+                instance.restrict_to_distinct_quorums(deadline_s)
             if cti := self.find_counterexample():
                 return cti
         cti = self.obstacle
@@ -234,10 +242,12 @@ class LemmaSearch:
         instance, simulator = cti.instance, self._simulators[cti.instance]
         if instance.spec.constants and cti.claim not in self.goals and self.proposed > FEW_LEMMAS:
             # The claim may be false just for these constants, which the samples lack.
-            constants = [x for x in instance.inputs_of(instance.parameters) if x in cti.before]
-            samples = simulator.walk_with_parameters([constants], 128, WALK_LENGTH).samples
+            constants = [
+                x for x in instance.circuit_inputs_of_fields(instance.parameters) if x in cti.before
+            ]
+            samples = simulator.walk_with_given_constants([constants], 128, WALK_LENGTH).samples
             before = len(self.claims)
-            self._drop_claims_violated_in(instance, samples)
+            self._drop_lemmas_false_in_samples(instance, samples)
             if len(self.claims) < before:
                 self._separator.add_samples(instance, samples, assumed=True)
                 return True
@@ -251,16 +261,20 @@ class LemmaSearch:
                 return True
         if cti.claim in self.goals:
             return False
-        walks = simulator.walk_from(cti.after, 64, WALK_LENGTH // 4)
-        if not cti.is_initial and not simulator.violations(walks).keys().isdisjoint(self.goals):
+        walks = simulator.walk_from_state(cti.after, 64, WALK_LENGTH // 4)
+        if not cti.is_initial and not simulator.violating_states_by_property(
+            walks
+        ).keys().isdisjoint(self.goals):
             return False
         self._separator.add_samples(instance, walks.samples, assumed=True)
-        self._drop_claims_violated_in(instance, walks.samples)
+        self._drop_lemmas_false_in_samples(instance, walks.samples)
         self.claims = [x for x in self.claims if x != cti.claim]
         return True
 
-    def _drop_claims_violated_in(self, instance: EncodedInstance, samples: SampledStates) -> None:
-        cone = ConeOfInfluence(instance.circuit, map(instance.encode_holds, self.claims))
+    def _drop_lemmas_false_in_samples(
+        self, instance: EncodedInstance, samples: SampledStates
+    ) -> None:
+        cone = ConeOfInfluence(instance.circuit, map(instance.encode_invariant_holds, self.claims))
         held = cone.evaluate(samples.columns, samples.present)
         self.claims = [
             claim
@@ -268,16 +282,19 @@ class LemmaSearch:
             if claim in self.goals or column == samples.present
         ]
 
-    def _make_separator(self) -> LemmaSeparator:
+    def _make_separator(self) -> SeparatingLemmaFinder:
         predicates = self._language.predicates(self.vocabulary)
-        separator = LemmaSeparator(
-            predicates, self.vocabulary.sorts, is_expressible_in_python, load_native_kernel()
+        separator = SeparatingLemmaFinder(
+            predicates,
+            self.vocabulary.sorts,
+            is_expressible_in_python,
+            load_native_separation_code(),
         )
         for instance, walks in self.walks.items():
             separator.add_samples(instance, walks.samples)
         return separator
 
-    def _widen_language(self) -> bool:
+    def _widen_lemma_language(self) -> bool:
         language = next(self._languages, None)
         if language is None:
             return False
@@ -288,18 +305,18 @@ class LemmaSearch:
     def _minimise(self) -> None:
         """Drop the inferred lemmas that are not needed, the most complex first."""
         self.report(f"minimising {len(self.lemmas)} lemmas")
-        self._keep_needed_claims()
+        self._drop_unneeded_invariants()
         for lemma in sorted(self.lemmas, key=lambda x: -x.complexity):
-            if lemma in self.claims and (rest := self._inductive_subset(lemma)) is not None:
+            if lemma in self.claims and (rest := self._largest_inductive_subset(lemma)) is not None:
                 self.claims = rest
         for instance, claim in product(self.instances, [*self.goals, *self.claims]):
             instance.check_inductive(claim, self.claims)
 
-    def _keep_needed_claims(self) -> None:
-        needed = list(self._needed_claims(self.instances))
+    def _drop_unneeded_invariants(self) -> None:
+        needed = list(self._invariants_supporting_goals(self.instances))
         self.claims = [x for x in self.claims if x in needed]
 
-    def _inductive_subset(self, without: Claim) -> list[Claim] | None:
+    def _largest_inductive_subset(self, without: Claim) -> list[Claim] | None:
         """Return the largest inductive subset of the others (Houdini), if it has the goals."""
         rest = [x for x in self.claims if x != without]
         while True:

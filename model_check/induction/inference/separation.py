@@ -26,11 +26,11 @@ from ...native.kernels import join_kernel_sources
 from ...native.machine.runtime import Code, CompiledProgram
 from .bit_parallel import ConeOfInfluence
 from .instance_encoding import EncodedInstance
-from .lemma import Constraint, Lemma, Literal
+from .lemma import Lemma, Literal, VariableComparison
 from .predicates import Predicate
 from .simulation import SampledStates
 
-__all__ = ["LemmaSeparator", "load_native_kernel"]
+__all__ = ["SeparatingLemmaFinder", "load_native_separation_code"]
 
 MAX_ATOMS = 2_048
 MAX_VARIABLES = 8
@@ -42,7 +42,7 @@ Memory = Any
 
 
 @cache
-def load_native_kernel() -> Code:
+def load_native_separation_code() -> Code:
     """Compile the kernel, or load it from the cache."""
     return CompiledProgram(join_kernel_sources("hitting_set"), exported=FUNCTIONS, quick=False)
 
@@ -58,7 +58,7 @@ class _SampleBlock:
 
 
 @dataclass(slots=True)
-class _Grounding:
+class _GroundAtomsAndSamples:
     """The ground atoms of an instance, and its samples: reachable states, and assumed ones."""
 
     instance: EncodedInstance
@@ -69,7 +69,7 @@ class _Grounding:
 
 
 @dataclass(slots=True)
-class _TemplateTable:
+class _TemplateTruthTable:
     """A template with its atoms and the rows found so far. ``tried`` has, for rows of given states,
     the largest number of literals with which there is no cube."""
 
@@ -86,7 +86,7 @@ class _TemplateTable:
         return (len(self.atoms) + 63) // 64
 
 
-class LemmaSeparator:
+class SeparatingLemmaFinder:
     """Finds lemmas over some predicates. ``accepts`` says whether a lemma can be written down."""
 
     def __init__(
@@ -98,9 +98,9 @@ class LemmaSeparator:
     ) -> None:
         self.predicates, self.sorts, self.accepts, self.code = predicates, sorts, accepts, code
         self._project, self._refute, self._find = map(code.function, FUNCTIONS)
-        self._groundings: dict[EncodedInstance, _Grounding] = {}
-        self._tables: dict[tuple[Sort, ...], _TemplateTable | None] = {}
-        self._templates: dict[tuple[EncodedInstance, int], list[_TemplateTable]] = {}
+        self._groundings: dict[EncodedInstance, _GroundAtomsAndSamples] = {}
+        self._tables: dict[tuple[Sort, ...], _TemplateTruthTable | None] = {}
+        self._templates: dict[tuple[EncodedInstance, int], list[_TemplateTruthTable]] = {}
         self._cube = code.allocate(4 + 3 * MAX_LITERALS)
         self._target = code.allocate(MAX_ATOMS // 64)
         self._masks = code.allocate(66 + (MAX_LITERALS + 1) * MAX_ATOMS // 64)
@@ -118,24 +118,28 @@ class LemmaSeparator:
             samples = grounding.blocks[assumed].samples.concatenate(samples)
         full, words = (1 << samples.size) - 1, (samples.size + 63) // 64
         columns = [samples.present, *grounding.cone.evaluate(samples.columns, full)]
-        memory = self._copy_to_kernel(b"".join([x.to_bytes(8 * words, "little") for x in columns]))
+        memory = self._copy_to_native_memory(
+            b"".join([x.to_bytes(8 * words, "little") for x in columns])
+        )
         grounding.blocks[assumed] = _SampleBlock(samples, columns, memory, words)
 
-    def _ground_predicates(self, instance: EncodedInstance) -> _Grounding:
+    def _ground_predicates(self, instance: EncodedInstance) -> _GroundAtomsAndSamples:
         literals: list[int] = []
         strides = {}
         for p in self.predicates:
             sizes = [instance.sort_size(sort) for sort in p.sorts]
             strides[p] = [len(literals) + 1, *(prod(sizes[i + 1 :]) for i in range(len(sizes)))]
             literals += [instance.encode_atom(p, x) for x in product(*map(range, sizes))]
-        layout = self._copy_records_to_kernel(strides.values(), 10)
-        return _Grounding(instance, ConeOfInfluence(instance.circuit, literals), strides, layout)
+        layout = self._copy_records_to_native_memory(strides.values(), 10)
+        return _GroundAtomsAndSamples(
+            instance, ConeOfInfluence(instance.circuit, literals), strides, layout
+        )
 
     def holds_in_samples(self, lemma: Lemma) -> bool:
         """Return whether a lemma holds in every sample."""
         for grounding in self._groundings.values():
             parts = [(grounding.strides[p], xs, value) for p, xs, value in lemma.literals]
-            for binding in grounding.instance.lemma_bindings(lemma):
+            for binding in grounding.instance.lemma_variable_assignments(lemma):
                 places = [
                     (first + sum([binding[x] * k for x, k in zip(xs, steps, strict=True)]), value)
                     for (first, *steps), xs, value in parts
@@ -156,19 +160,19 @@ class LemmaSeparator:
         """Return the cheapest lemma that excludes a state, at the first level that has one. A level
         is the largest number of literals, and the number of variables."""
         grounding = self._groundings[instance]
-        columns = self._copy_to_kernel(
+        columns = self._copy_to_native_memory(
             array("q", [1, *grounding.cone.evaluate(state, 1)]).tobytes()
         )
         rows: dict[tuple[Sort, ...], list[bytes]] = {}
         for literals, variables in levels:
             best, bound = None, NO_BOUND
-            for table in self._tables_of(instance, variables):
+            for table in self._template_tables_for_instance(instance, variables):
                 instance.circuit.check_deadline()
                 if table.sorts not in rows:
-                    rows[table.sorts] = self._project_state(table, grounding, columns)
+                    rows[table.sorts] = self._state_to_truth_table_rows(table, grounding, columns)
                 for row in rows[table.sorts]:
                     while table.tried.get(row, 0) < literals:
-                        lemma = self._find_lemma(table, row, literals, bound)
+                        lemma = self._find_lemma_excluding_row(table, row, literals, bound)
                         if lemma is None:
                             if bound == NO_BOUND:
                                 table.tried[row] = literals
@@ -189,8 +193,8 @@ class LemmaSeparator:
                     break
         return lemma
 
-    def _find_lemma(
-        self, table: _TemplateTable, row: bytes, literals: int, bound: int
+    def _find_lemma_excluding_row(
+        self, table: _TemplateTruthTable, row: bytes, literals: int, bound: int
     ) -> Lemma | None:
         cube, atoms = self._cube, len(table.atoms)
         self.code.view(self._target, 0, len(row))[:] = row
@@ -202,12 +206,12 @@ class LemmaSeparator:
             scratch = self._diffs, self._lists, self._masks
             if not self._find(table.memory, atoms, table.rows, count, self._target, cube, *scratch):
                 return None
-            if not self._add_refuting_rows(table):
+            if not self._add_samples_refuting_candidate(table):
                 break
         bits = int.from_bytes(row, "little")
         chosen = sorted(cube[4 + i] for i in range(cube[0]))
         constraints = tuple(
-            Constraint(i, "<" if is_ordered(table.sorts[i]) else "!=", j)
+            VariableComparison(i, "<" if is_ordered(table.sorts[i]) else "!=", j)
             for i, j in combinations(range(len(table.sorts)), 2)
             if table.sorts[i] == table.sorts[j]
         )
@@ -219,13 +223,15 @@ class LemmaSeparator:
         used = {x for literal in found for x in literal.variables}
         return lemma if found and len(used) == len(table.sorts) and self.accepts(lemma) else None
 
-    def _add_refuting_rows(self, table: _TemplateTable) -> bool:
+    def _add_samples_refuting_candidate(self, table: _TemplateTruthTable) -> bool:
         """Add rows of samples in which the proposed cube is true; return whether there are any."""
         before = table.count
         table.rows = self._ensure_capacity(table.rows, (before + 4) * table.words_per_row)
         for grounding in self._groundings.values():
             grounding.instance.circuit.check_deadline()
-            bindings, many = self._bindings(table, grounding.instance, canonical=False)
+            bindings, many = self._template_variable_assignments(
+                table, grounding.instance, canonical=False
+            )
             for block in grounding.blocks.values():
                 table.count = self._refute(
                     block.memory, block.words, grounding.layout, table.memory, len(table.atoms),
@@ -236,7 +242,9 @@ class LemmaSeparator:
         return False
 
     # -------------------------------------------------------------------------------- templates
-    def _tables_of(self, instance: EncodedInstance, variables: int) -> list[_TemplateTable]:
+    def _template_tables_for_instance(
+        self, instance: EncodedInstance, variables: int
+    ) -> list[_TemplateTruthTable]:
         """Return the tables of the templates that have this many variables and fit an instance."""
         if (instance, variables) not in self._templates:
             most = 4 if len(self.sorts) <= 2 else 3
@@ -248,12 +256,12 @@ class LemmaSeparator:
             ]
             for sorts in templates:
                 if sorts not in self._tables:
-                    self._tables[sorts] = self._make_table(sorts)
+                    self._tables[sorts] = self._make_template_table(sorts)
             tables = [self._tables[sorts] for sorts in templates]
             self._templates[instance, variables] = [x for x in tables if x is not None]
         return self._templates[instance, variables]
 
-    def _make_table(self, sorts: tuple[Sort, ...]) -> _TemplateTable | None:
+    def _make_template_table(self, sorts: tuple[Sort, ...]) -> _TemplateTruthTable | None:
         places = {x: [i for i, y in enumerate(sorts) if x == y] for x in self.sorts}
         numbered = [
             (i, p, variables)
@@ -262,15 +270,15 @@ class LemmaSeparator:
         ][:MAX_ATOMS]
         if not numbered:
             return None
-        memory = self._copy_records_to_kernel(
+        memory = self._copy_records_to_native_memory(
             ((i, p.cost, len(xs), *xs) for i, p, xs in numbered), 10
         )
-        return _TemplateTable(
+        return _TemplateTruthTable(
             sorts, [(p, xs) for _, p, xs in numbered], memory, self.code.allocate(512)
         )
 
-    def _bindings(
-        self, table: _TemplateTable, instance: EncodedInstance, *, canonical: bool
+    def _template_variable_assignments(
+        self, table: _TemplateTruthTable, instance: EncodedInstance, *, canonical: bool
     ) -> tuple[Memory, int]:
         """Return the bindings of a template; with ``canonical``, one for each set of elements."""
         key = instance, canonical
@@ -283,15 +291,17 @@ class LemmaSeparator:
             ]
             bindings = [sum(parts, ()) for parts in product(*choices)]
             table.bindings[key] = (
-                self._copy_records_to_kernel(bindings, MAX_VARIABLES),
+                self._copy_records_to_native_memory(bindings, MAX_VARIABLES),
                 len(bindings),
             )
         return table.bindings[key]
 
-    def _project_state(
-        self, table: _TemplateTable, grounding: _Grounding, columns: Memory
+    def _state_to_truth_table_rows(
+        self, table: _TemplateTruthTable, grounding: _GroundAtomsAndSamples, columns: Memory
     ) -> list[bytes]:
-        bindings, many = self._bindings(table, grounding.instance, canonical=True)
+        bindings, many = self._template_variable_assignments(
+            table, grounding.instance, canonical=True
+        )
         self._targets = self._ensure_capacity(self._targets, many * table.words_per_row)
         atoms, size = len(table.atoms), 8 * table.words_per_row
         self._project(columns, grounding.layout, table.memory, atoms, bindings, many, self._targets)
@@ -299,15 +309,17 @@ class LemmaSeparator:
         return list(dict.fromkeys(data[i : i + size] for i in range(0, len(data), size)))
 
     # ----------------------------------------------------------------------------------- memory
-    def _copy_to_kernel(self, data: bytes) -> Memory:
+    def _copy_to_native_memory(self, data: bytes) -> Memory:
         memory = self.code.allocate(len(data) // 8 + 1)
         self.code.view(memory, 0, len(data))[:] = data
         return memory
 
-    def _copy_records_to_kernel(self, records: Iterable[Sequence[int]], words: int) -> Memory:
+    def _copy_records_to_native_memory(
+        self, records: Iterable[Sequence[int]], words: int
+    ) -> Memory:
         padding = (0,) * words
         flat = [x for record in records for x in (*record, *padding[len(record) :])]
-        return self._copy_to_kernel(array("q", flat).tobytes())
+        return self._copy_to_native_memory(array("q", flat).tobytes())
 
     def _ensure_capacity(self, memory: Memory, words: int) -> Memory:
         return memory if len(memory) >= words else self.code.grow(memory, 2 * words)

@@ -20,9 +20,9 @@ from ....spec.lang.classes import dataclass
 from ...backends.z3.solver import SatAnswer
 from ...ir import sorts as s
 from .bit_parallel import Columns, ConeOfInfluence
-from .instance_encoding import DEFINED, EncodedInstance, Step
+from .instance_encoding import DEFINED, EncodedInstance, EncodedStep
 
-__all__ = ["SampledStates", "Simulator", "Walks", "set_bit_positions"]
+__all__ = ["BitParallelWalker", "RandomWalkBatch", "SampledStates", "iterate_set_bit_positions"]
 
 Option = TypeVar("Option")
 
@@ -53,35 +53,36 @@ class SampledStates:
 
 
 @dataclass(frozen=True, slots=True)
-class Walks:
+class RandomWalkBatch:
     """The states of ``width`` walks, time after time, and the walks that took each step."""
 
     samples: SampledStates
     width: int
-    taken: Sequence[Sequence[tuple[Step, int]]]
+    taken: Sequence[Sequence[tuple[EncodedStep, int]]]
 
-    def steps_to(self, position: int) -> list[Step]:
+    def steps_leading_to_state(self, position: int) -> list[EncodedStep]:
         """Return the steps that lead to a state from the first one of its walk."""
         time, walk = divmod(position, self.width)
         return [step for moves in self.taken[:time] for step, who in moves if who >> walk & 1]
 
 
-class _StepTable:
+class _StepCircuits:
     """Some steps, with the part of the circuit that says which are enabled and what they write."""
 
-    def __init__(self, instance: EncodedInstance, steps: Sequence[Step]) -> None:
+    def __init__(self, instance: EncodedInstance, steps: Sequence[EncodedStep]) -> None:
         self.steps = steps
         outputs = list(dict.fromkeys(y for x in steps for y in (x.enabled, *x.changes.values())))
         self.cone = ConeOfInfluence(instance.circuit, outputs)
         self.levels = [
             max(
-                (x for sort, x in instance.argument_elements(step) if s.is_ordered(sort)), default=0
+                (x for sort, x in instance.sort_elements_in_arguments(step) if s.is_ordered(sort)),
+                default=0,
             )
             for step in steps
         ]
 
 
-class Simulator:
+class BitParallelWalker:
     """Takes random walks in one instance. The same seed gives the same walks."""
 
     def __init__(self, instance: EncodedInstance, seed: int) -> None:
@@ -89,27 +90,27 @@ class Simulator:
         self.random = Random(seed)
 
     @cached_property
-    def _step_table(self) -> _StepTable:
-        return _StepTable(self.instance, self.instance.steps)
+    def _step_circuits(self) -> _StepCircuits:
+        return _StepCircuits(self.instance, self.instance.steps)
 
-    def walk_from_start(self, width: int, length: int) -> Walks:
+    def walk_from_initial_states(self, width: int, length: int) -> RandomWalkBatch:
         """Take ``width`` walks of at most ``length`` steps from initial states."""
         if not self.instance.spec.constants:
-            return self.walk_with_parameters(
-                self._choose_parameters(PARAMETER_CHOICES), width, length
+            return self.walk_with_given_constants(
+                self._choose_constants_and_quorums(PARAMETER_CHOICES), width, length
             )
         # Most random constants let little happen, so short walks select those that do.
-        choices = self._choose_parameters(4 * PARAMETER_CHOICES)
+        choices = self._choose_constants_and_quorums(4 * PARAMETER_CHOICES)
         scores = self._score_walks_by_rarity(
-            self.walk_with_parameters(choices, 8 * PARAMETER_CHOICES, length // 2)
+            self.walk_with_given_constants(choices, 8 * PARAMETER_CHOICES, length // 2)
         )
         best = sorted(range(len(choices)), key=lambda i: -sum(scores[i :: len(choices)]))
         chosen = [choices[i] for i in best[: PARAMETER_CHOICES // 2]]
-        return self.walk_with_parameters(
+        return self.walk_with_given_constants(
             [*chosen, *choices[: PARAMETER_CHOICES // 2]], width, length
         )
 
-    def _score_walks_by_rarity(self, walks: Walks) -> list[float]:
+    def _score_walks_by_rarity(self, walks: RandomWalkBatch) -> list[float]:
         """Score each walk by its steps; those of an action that is seldom taken count more."""
         moves = [(step.action.name, who) for taken in walks.taken for step, who in taken]
         totals: Counter[str] = Counter()
@@ -117,34 +118,34 @@ class Simulator:
             totals[name] += who.bit_count()
         scores = [0.0] * walks.width
         for name, who in moves:
-            for walk in set_bit_positions(who):
+            for walk in iterate_set_bit_positions(who):
                 scores[walk] += 1 / totals[name]
         return scores
 
-    def walk_with_parameters(
+    def walk_with_given_constants(
         self, choices: Sequence[Iterable[int]], width: int, length: int
-    ) -> Walks:
+    ) -> RandomWalkBatch:
         """Take walks from initial states with these constants and quorums, given as true inputs."""
         columns: dict[int, int] = {}
         every = sum(1 << i for i in range(0, width, len(choices) or 1))
         for i, inputs in enumerate(choices):
             for x in inputs:
                 columns[x] = columns.get(x, 0) | every << i & (1 << width) - 1
-        table = _StepTable(self.instance, self.instance.initial_steps)
+        table = _StepCircuits(self.instance, self.instance.initial_steps)
         present = (1 << width) - 1 if choices else 0
         moves = self._step_all_walks(table, columns, present, width, {}, [], stutter=True)
         present = reduce(or_, (who for _, who in moves), 0)
         return self._walk(columns, present, width, length)
 
-    def walk_from(self, state: Mapping[int, int], width: int, length: int) -> Walks:
+    def walk_from_state(self, state: Mapping[int, int], width: int, length: int) -> RandomWalkBatch:
         """Take walks from one state."""
         full = (1 << width) - 1
         return self._walk({x: full for x, bit in state.items() if bit}, full, width, length)
 
-    def _choose_parameters(self, many: int) -> list[list[int]]:
+    def _choose_constants_and_quorums(self, many: int) -> list[list[int]]:
         """Choose random constants and quorums that satisfy the assumptions, as true inputs."""
-        instance, solver = self.instance, self.instance.new_state_solver()
-        inputs = instance.inputs_of(instance.parameters)
+        instance, solver = self.instance, self.instance.make_solver_with_assumptions()
+        inputs = instance.circuit_inputs_of_fields(instance.parameters)
         required = [instance.encode_distinct_quorums()]
         if solver.solve(*required) is not SatAnswer.SATISFIABLE:
             required = []
@@ -161,17 +162,21 @@ class Simulator:
             made.append([x for x in inputs if solver.is_true(2 * x)])
         return made
 
-    def _walk(self, columns: dict[int, int], present: int, width: int, length: int) -> Walks:
+    def _walk(
+        self, columns: dict[int, int], present: int, width: int, length: int
+    ) -> RandomWalkBatch:
         bits = self.random.getrandbits
         names = dict.fromkeys(x.action.name for x in self.instance.steps)
         rare = {name: bits(width) & bits(width) for name in names}
-        top = max(self._step_table.levels, default=0)
+        top = max(self._step_circuits.levels, default=0)
         free = bits(width) & bits(width)
         allowed = [present, *[free] * top]  # the walks that may use each element of an order
         states, moved, taken = [dict(columns)], [present], []
         for _ in range(length):
             self.instance.circuit.check_deadline()
-            moves = self._step_all_walks(self._step_table, columns, present, width, rare, allowed)
+            moves = self._step_all_walks(
+                self._step_circuits, columns, present, width, rare, allowed
+            )
             who = reduce(or_, (who for _, who in moves), 0)
             if not who and allowed[top] & present == present:
                 break
@@ -184,7 +189,7 @@ class Simulator:
         joined = {
             x: _concatenate_columns([state.get(x, 0) for state in states], width) for x in columns
         }
-        return Walks(
+        return RandomWalkBatch(
             SampledStates(joined, _concatenate_columns(moved, width), width * len(states)),
             width,
             taken,
@@ -192,7 +197,7 @@ class Simulator:
 
     def _step_all_walks(
         self,
-        table: _StepTable,
+        table: _StepCircuits,
         columns: dict[int, int],
         present: int,
         width: int,
@@ -200,11 +205,11 @@ class Simulator:
         allowed: Sequence[int],
         *,
         stutter: bool = False,
-    ) -> list[tuple[Step, int]]:
+    ) -> list[tuple[EncodedStep, int]]:
         """Let each walk take a step, and return who took which. It chooses an action first, seldom
         one that is ``rare`` for it, and then the arguments."""
         values = dict(zip(table.cone.outputs, table.cone.evaluate(columns, present), strict=True))
-        options: dict[str, list[tuple[Step, int]]] = {}
+        options: dict[str, list[tuple[EncodedStep, int]]] = {}
         for step, level in zip(table.steps, table.levels, strict=True):
             if who := values[step.enabled] & (allowed[level] if allowed else present):
                 changed = present if stutter else 0
@@ -243,18 +248,18 @@ class Simulator:
                     walks ^= who
         return [(x, who) for (x, _), who in zip(options, chosen, strict=True) if who]
 
-    def violations(self, walks: Walks) -> dict[str, int]:
+    def violating_states_by_property(self, walks: RandomWalkBatch) -> dict[str, int]:
         """Return the states that violate each property of the proof, if there are any. A step
         invariant is violated in the state after the step."""
         instance, samples = self.instance, walks.samples
         names = list(instance.conditions.invariants_by_name)
-        bad = [*(instance.encode_holds(x) ^ 1 for x in names), instance.error]
+        bad = [*(instance.encode_invariant_holds(x) ^ 1 for x in names), instance.error]
         columns = ConeOfInfluence(instance.circuit, bad).evaluate(samples.columns, samples.present)
         found = dict(zip([*names, DEFINED], columns, strict=True))
-        cone, second = instance.step_invariants
+        cone, second = instance.step_invariant_circuit
         if second:
             inputs = {x: column << walks.width for x, column in samples.columns.items()}
-            pairs = zip(second, instance.state_inputs, strict=True)
+            pairs = zip(second, instance.state_circuit_inputs, strict=True)
             inputs |= {y: samples.columns.get(x, 0) for y, x in pairs}
             arrived = samples.present >> walks.width << walks.width
             held = cone.evaluate(inputs, (1 << samples.size + walks.width) - 1)
@@ -263,7 +268,7 @@ class Simulator:
         return {name: column for name, column in found.items() if column}
 
 
-def set_bit_positions(column: int) -> Iterator[int]:
+def iterate_set_bit_positions(column: int) -> Iterator[int]:
     """Yield the positions of the bits that are set, the lowest first."""
     while column:
         yield (column & -column).bit_length() - 1

@@ -12,9 +12,9 @@ from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
 from ..finite_instance import adapt_model_to_proof
-from ..proof_reuse import combine_proof_with_variant, find_proof, inherit_solver_hints
+from ..proof_reuse import combine_proof_with_variant, find_existing_proof, inherit_solver_hints
 
-__all__ = ["StartingProof", "starting_proof"]
+__all__ = ["StartingProof", "build_starting_proof"]
 
 MAX_INSTANCES = 3
 
@@ -41,7 +41,7 @@ class StartingProof:
         return cls(proof, (proof.protocol,))
 
 
-def starting_proof(
+def build_starting_proof(
     protocol: type[Protocol],
     models: Sequence[Model],
     *,
@@ -95,7 +95,11 @@ def _inherit_base_lemmas(proof: Proof) -> StartingProof:
     """Add the lemmas and the ghost state of the nearest base whose proof fits."""
     mine, note = proof.of, ""
     for base in mine.__mro__[1:]:
-        if base is Protocol or not issubclass(base, Protocol) or not (known := find_proof(base)):
+        if (
+            base is Protocol
+            or not issubclass(base, Protocol)
+            or not (known := find_existing_proof(base))
+        ):
             continue
         try:
             combined = combine_proof_with_variant(known.protocol, base, mine)

@@ -11,10 +11,10 @@ from operator import or_
 
 from ...backends.z3.circuit import Circuit, Literal
 
-__all__ = ["Substitution", "SupportFinder"]
+__all__ = ["InputDependencyFinder", "Substitution"]
 
 
-class SupportFinder:
+class InputDependencyFinder:
     """Finds the inputs on which each literal of a circuit depends, as a set of bits."""
 
     def __init__(self, circuit: Circuit) -> None:
@@ -22,7 +22,7 @@ class SupportFinder:
         self._known = {0: 0}
         self._inputs = 0
 
-    def support_of(self, literal: Literal) -> int:
+    def input_dependencies_of(self, literal: Literal) -> int:
         """Return the support of a literal."""
         found = self._known.get(literal >> 1)
         if found is None:
@@ -30,7 +30,7 @@ class SupportFinder:
             if parts is None:
                 found, self._inputs = 1 << self._inputs, self._inputs + 1
             else:
-                found = reduce(or_, map(self.support_of, parts))
+                found = reduce(or_, map(self.input_dependencies_of, parts))
             self._known[literal >> 1] = found
         return found
 
@@ -38,16 +38,16 @@ class SupportFinder:
 class Substitution:
     """Replaces inputs, given by their numbers, by literals. ``support`` has those inputs."""
 
-    def __init__(self, supports: SupportFinder, values: Mapping[int, Literal]) -> None:
+    def __init__(self, supports: InputDependencyFinder, values: Mapping[int, Literal]) -> None:
         self._supports = supports
         self._done = dict(values)
-        self.support = reduce(or_, (supports.support_of(2 * x) for x in values), 0)
+        self.support = reduce(or_, (supports.input_dependencies_of(2 * x) for x in values), 0)
 
     def apply(self, literal: Literal) -> Literal:
         """Return the literal with the inputs replaced."""
         found = self._done.get(literal >> 1)
         if found is None:
-            if not self._supports.support_of(literal) & self.support:
+            if not self._supports.input_dependencies_of(literal) & self.support:
                 return literal
             circuit = self._supports.circuit
             parts = circuit.gate_inputs(literal) or ()

@@ -23,7 +23,7 @@ from ...ir import walk
 from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
 from ..proof_obligations import VerificationConditions
-from .compile_subclasses import classes_by_name, compile_module
+from .compile_subclasses import load_source_as_module, protocol_types_by_name
 from .mining import SIMPLE, mine_predicates
 from .predicates import (
     Predicate,
@@ -71,7 +71,7 @@ class PredicateVocabulary:
         self._given = [*self._plain, *mined]
         self._translated: dict[str, Predicate | None] = {}
 
-    def relations(self) -> list[Predicate]:
+    def state_field_predicates(self) -> list[Predicate]:
         """Return the relations of the state."""
         return self._translate_predicates(self._plain)
 
@@ -97,7 +97,7 @@ class PredicateVocabulary:
         for p in sorted(predicates, key=lambda p: p.cost):
             if all(sort in self.sorts for sort in p.sorts):
                 with suppress(SyntaxError):  # a name that the front end has made up
-                    distinct.setdefault(_normal_form(p), p)
+                    distinct.setdefault(_alpha_normalised_text(p), p)
         new = {key: p for key, p in distinct.items() if key not in self._translated}
         self._translate_batch(list(new.values()))
         self._translated |= {key: p if p in self.formulas else None for key, p in new.items()}
@@ -118,10 +118,10 @@ class PredicateVocabulary:
             f"    def {h.name}(self, {h.parameters}) -> bool: return {h.body}" for h in helpers
         ]
         base = self.proof.protocol
-        scope = {**classes_by_name(base), "Base": base, "invariant": invariant}
+        scope = {**protocol_types_by_name(base), "Base": base, "invariant": invariant}
         try:
             spec = self._read_specification(
-                compile_module("\n".join([*lines, "    pass\n"]), scope).Atoms
+                load_source_as_module("\n".join([*lines, "    pass\n"]), scope).Atoms
             )
         except (SpecError, SyntaxError):
             if len(predicates) > 1:
@@ -162,7 +162,7 @@ def component_sorts(sort: s.Sort) -> Iterator[s.Sort]:
         yield from component_sorts(part)
 
 
-def _normal_form(p: Predicate) -> str:
+def _alpha_normalised_text(p: Predicate) -> str:
     """Return a text that is equal for predicates that differ only in bound names and brackets."""
     tree = ast.parse(p.apply([f"x{i}__" for i in range(len(p.sorts))]))
     names = [x for x in ast.walk(tree) if isinstance(x, ast.Name)]

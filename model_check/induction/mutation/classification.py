@@ -29,9 +29,9 @@ from .search import (
     MutantViolation,
     SearchLimits,
     SearchSummary,
-    allow_any_quorum,
+    allow_any_subset_as_quorum,
+    cap_sort_sizes,
     instances_to_search,
-    shrink_instance,
 )
 
 __all__ = ["MutantClassifier", "MutantOutcome", "MutantResult"]
@@ -86,13 +86,13 @@ class MutantClassifier:
         if not self.finite_models:
             raise Unsupported("mutation testing needs an instance of the proof that is not slow")
         self._happened: dict[str, SearchSummary | None] = {}
-        self._choose_instances(conditions)
-        tiny = [made for made in map(shrink_instance, self.finite_models) if made is not None]
+        self._choose_searchable_instances(conditions)
+        tiny = [made for made in map(cap_sort_sizes, self.finite_models) if made is not None]
         self.induction = InductivenessChecker(
             conditions, [*tiny, *self.finite_models], settings, memory, results or {}
         )
 
-    def _choose_instances(self, conditions: VerificationConditions) -> None:
+    def _choose_searchable_instances(self, conditions: VerificationConditions) -> None:
         """Choose the instances that the unmutated protocol can be searched exhaustively on.
 
         If there is none, use a smaller instance that is exhaustive and takes every action. Failing
@@ -109,7 +109,7 @@ class MutantClassifier:
             )
         complete = [(m, s) for m, s in pairs if s.complete]
         if not complete:
-            for model in filter(None, map(shrink_instance, every)):
+            for model in filter(None, map(cap_sort_sizes, every)):
                 (seen,) = self.search.search_small_instances(self.whole, [model])
                 if seen.complete and len(seen.fired) == len(self.whole.spec.actions):
                     complete = [(model, seen)]
@@ -129,7 +129,7 @@ class MutantClassifier:
         if not acts:
             return self.classify_by_induction(mutant, self.induction.check_mutant(mutant), ())
         seen = self.search.search_small_instances(
-            mutant.conditions, self.instances_without_assumption(mutant, self.models)
+            mutant.conditions, self.instances_violating_dropped_assumption(mutant, self.models)
         )
         broken = seen[-1].broken if seen else None
         if broken is not None and (not broken.claim or broken.claim in self.goals):
@@ -151,10 +151,12 @@ class MutantClassifier:
             else self.killed_result(mutant, broken)
         )
 
-    def instances_without_assumption(self, mutant: Mutant, models: Sequence[Model]) -> list[Model]:
+    def instances_violating_dropped_assumption(
+        self, mutant: Mutant, models: Sequence[Model]
+    ) -> list[Model]:
         """Return the instances, changed where possible to violate the mutant's dropped
         assumption."""
-        return [m for m in (allow_any_quorum(x, mutant) for x in models) if m is not None]
+        return [m for m in (allow_any_subset_as_quorum(x, mutant) for x in models) if m is not None]
 
     def search_larger_instances(self, mutant: Mutant) -> MutantViolation | None:
         """Search larger instances for a violation of a protocol property. A mutation of ghost state
@@ -163,7 +165,7 @@ class MutantClassifier:
         if without_ghosts(mutant.conditions, ghosts) == without_ghosts(self.whole, ghosts):
             return None
         return self.search.search_natively(
-            mutant.conditions, self.instances_without_assumption(mutant, self.larger)
+            mutant.conditions, self.instances_violating_dropped_assumption(mutant, self.larger)
         )
 
     def killed_result(self, mutant: Mutant, found: MutantViolation) -> MutantResult:
@@ -195,12 +197,12 @@ class MutantClassifier:
                     return MutantResult(MutantOutcome.DEAD, reason)
         fired = frozenset[str]().union(*(s.fired for s in seen))
         lost = [a.name for a in mutant.conditions.spec.actions if a.name not in fired]
-        if lost and self.induction.is_never_enabled(mutant, lost[0]):
+        if lost and self.induction.is_action_never_enabled(mutant, lost[0]):
             reason = f"no state with the invariant enables {lost[0]}"
             return MutantResult(MutantOutcome.DEAD, reason)
-        return self.check_action_natively(mutant, lost[0]) if lost else None
+        return self.search_natively_for_untaken_action(mutant, lost[0]) if lost else None
 
-    def check_action_natively(self, mutant: Mutant, name: str) -> MutantResult | None:
+    def search_natively_for_untaken_action(self, mutant: Mutant, name: str) -> MutantResult | None:
         """Use the larger native search on an action that was never taken. Return None if it is
         taken after all."""
         for model in self.models:
@@ -209,14 +211,14 @@ class MutantClassifier:
                 continue
             if name in now.fired:
                 return None
-            before = self.baseline_coverage(model)
+            before = self.unmutated_action_coverage(model)
             if before is not None and before.complete and now.complete and name in before.fired:
                 reason = f"{name} can no longer happen in `{now.instance}`"
                 return MutantResult(MutantOutcome.DEAD, reason)
         reason = f"{name} was not seen to happen in the states explored"
         return MutantResult(MutantOutcome.UNDECIDED, reason)
 
-    def baseline_coverage(self, model: Model) -> SearchSummary | None:
+    def unmutated_action_coverage(self, model: Model) -> SearchSummary | None:
         """Return which actions the unmutated protocol takes in an instance."""
         if model.name not in self._happened:
             self._happened[model.name] = self.search.action_coverage(self.whole, model)

@@ -16,12 +16,17 @@ from ....spec.lang.model import Model
 from ...backends.z3.solver import SatAnswer, SolverName
 from ..cache import CachedProofs
 from ..cores import OnDemand
-from ..finite_instance import FiniteInstance, ObligationStatus, fastest_solver, try_encode_instance
+from ..finite_instance import (
+    FiniteInstance,
+    ObligationStatus,
+    fastest_installed_sat_solver,
+    try_encode_instance,
+)
 from ..proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..prover import ObligationResult, ProofStatus, Prover, ProverSettings
-from ..strategies import FIRST_TRY_RESOURCES, Strategy, default_encoding
+from ..strategies import FIRST_TRY_RESOURCES, ProofStrategy, default_encoding
 from .mutant import Mutant, MutationKind
-from .search import allow_any_quorum
+from .search import allow_any_subset_as_quorum
 
 __all__ = ["InductionResult", "InductivenessChecker"]
 
@@ -46,25 +51,25 @@ class InductionResult:
     follows: tuple[str, ...] = ()
 
 
-class _QuickProver(Prover):
+class _KnownHintsOnlyProver(Prover):
     """A prover that tries only cached lemma sets and those that the source names."""
 
     def strategies(
         self, cell: ProofObligation, among: Sequence[str] | None = None
-    ) -> Iterator[Strategy]:
+    ) -> Iterator[ProofStrategy]:
         main = default_encoding(self.conditions)
         most = min(self.settings.resources, 5 * FIRST_TRY_RESOURCES)
         for h in self.cached_hints(cell, among):
-            yield Strategy(h.name, h.lemmas, h.style or main, most, h.split)
-        for h in self.source_hints(cell, among)[:2]:
-            yield Strategy(h.name, h.lemmas, main, FIRST_TRY_RESOURCES)
+            yield ProofStrategy(h.name, h.lemmas, h.style or main, most, h.split)
+        for h in self.lemma_hints_from_source(cell, among)[:2]:
+            yield ProofStrategy(h.name, h.lemmas, main, FIRST_TRY_RESOURCES)
 
 
-class _UnprovedObligation(Exception):
+class _UnprovedObligationError(Exception):
     """Stops the prover at the first obligation that is not proved."""
 
 
-def _extend_integer_range(model: Model) -> Model | None:
+def _with_lower_minimum_integer(model: Model) -> Model | None:
     """Lower an instance's least integer by one; return None if its integers are unbounded."""
     if model.integers is None:
         return None
@@ -90,9 +95,9 @@ class InductivenessChecker:
         self.settings = settings
         self.memory = memory
         self.results = results
-        self.solver = fastest_solver()
+        self.solver = fastest_installed_sat_solver()
         self._finites: dict[str, FiniteInstance] = {}
-        self.last = [m for m in map(_extend_integer_range, models) if m is not None]
+        self.last = [m for m in map(_with_lower_minimum_integer, models) if m is not None]
         self.last += [m for m in conditions.proof.instances if m.slow]
 
     # ------------------------------------------------------------------------- finite instances
@@ -100,7 +105,7 @@ class InductivenessChecker:
         """Encode a mutant on an instance, sharing what it has in common with other mutants; return
         None if the instance is unbounded or too large."""
         if mutant.kind is MutationKind.LAW:
-            loose = allow_any_quorum(model, mutant)
+            loose = allow_any_subset_as_quorum(model, mutant)
             return (
                 None
                 if loose is None
@@ -117,9 +122,9 @@ class InductivenessChecker:
             if base is None:
                 return None
             self._finites[model.name] = base
-        return base.for_modified_proof(mutant.conditions)
+        return base.reuse_encoding_for_modified_proof(mutant.conditions)
 
-    def is_never_enabled(self, mutant: Mutant, name: str) -> bool:
+    def is_action_never_enabled(self, mutant: Mutant, name: str) -> bool:
         """Return whether no state that satisfies the invariant enables an action, in any
         instance."""
         for model in self.models:
@@ -127,7 +132,7 @@ class InductivenessChecker:
             if finite is None:
                 return False
             action = next(a for a in finite.spec.actions if a.name == name)
-            if finite.check_enabled(action) is not SatAnswer.UNSATISFIABLE:
+            if finite.check_action_can_be_enabled(action) is not SatAnswer.UNSATISFIABLE:
                 return False
         return True
 
@@ -135,7 +140,7 @@ class InductivenessChecker:
     def check_mutant(self, mutant: Mutant) -> InductionResult:
         """Prove a mutant, or find an obligation that fails or remains unproved."""
         memory = dict(self.memory)
-        follows = self.invariants_implying_dropped(mutant, memory)
+        follows = self.invariants_implying_dropped_one(mutant, memory)
         if follows:
             return InductionResult(follows=follows)
         suspects = self.obligations_to_recheck(mutant, memory)
@@ -162,7 +167,9 @@ class InductivenessChecker:
                     return InductionResult(left, finite.model.name)
         return InductionResult(left, None, unknown is not None, looked)
 
-    def invariants_implying_dropped(self, mutant: Mutant, memory: CachedProofs) -> tuple[str, ...]:
+    def invariants_implying_dropped_one(
+        self, mutant: Mutant, memory: CachedProofs
+    ) -> tuple[str, ...]:
         """Return the invariants that imply a dropped invariant or conjunct in every state.
 
         The conjunction of all invariants is then unchanged, and so still inductive. The result is
@@ -196,10 +203,10 @@ class InductivenessChecker:
     def obligations_to_recheck(self, mutant: Mutant, memory: CachedProofs) -> list[ProofObligation]:
         """Return the affected obligations that the earlier lemmas no longer prove. New proofs of
         the others are added to ``memory``."""
-        prover = _QuickProver(mutant.conditions, self.settings, memory)
-        self._reuse_implications(prover, mutant)
+        prover = _KnownHintsOnlyProver(mutant.conditions, self.settings, memory)
+        self._reuse_proved_implications(prover, mutant)
         found = []
-        for cell in self.dependent_obligations(mutant):
+        for cell in self.obligations_depending_on_mutation(mutant):
             result = prover.trivial_or_cached_result(cell)
             if result is None:
                 result = prover.prove_obligation(cell)
@@ -209,7 +216,7 @@ class InductivenessChecker:
                 memory[cell.name] = [result.known, *memory.get(cell.name, [])]
         return found
 
-    def dependent_obligations(self, mutant: Mutant) -> Sequence[ProofObligation]:
+    def obligations_depending_on_mutation(self, mutant: Mutant) -> Sequence[ProofObligation]:
         """Return the obligations that can differ from the original proof's: all of a mutated
         action, and those that have a mutated property as their goal or as a lemma."""
         cells = mutant.affected_obligations
@@ -245,14 +252,14 @@ class InductivenessChecker:
             and self.results[c.name].status is ProofStatus.IMPLIED
         }
 
-    def _reuse_implications(self, prover: Prover, mutant: Mutant) -> None:
+    def _reuse_proved_implications(self, prover: Prover, mutant: Mutant) -> None:
         """Carry over the implications whose premises and conclusion the mutation does not
         change."""
         if mutant.kind is MutationKind.LAW:
             return
         for claim, lemmas in self.implied_invariants.items():
             if not mutant.claims & {claim, *lemmas}:
-                prover.assume_implication(claim, lemmas)
+                prover.record_implied_invariant(claim, lemmas)
 
     def first_unproved_obligation(self, mutant: Mutant, memory: CachedProofs) -> str | None:
         """Return the name of the first obligation not proved for every size; None if all are."""
@@ -260,11 +267,11 @@ class InductivenessChecker:
 
         def stop_if_unproved(result: ObligationResult) -> None:
             if not result.status.holds:
-                raise _UnprovedObligation(result.name)
+                raise _UnprovedObligationError(result.name)
 
         prover = Prover(conditions, self.settings, memory, OnDemand(conditions, cache=False))
         try:
             prover.prove(mutant.affected_obligations, stop_if_unproved)
-        except _UnprovedObligation as first:
+        except _UnprovedObligationError as first:
             return str(first)
         return None

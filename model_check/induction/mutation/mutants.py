@@ -23,11 +23,11 @@ from .mutant import Mutant, MutationKind
 from .operators import (
     MutationSite,
     drop_each_conjunct,
-    mutate_all_copies,
+    mutate_all_inlined_copies,
     mutate_block,
     mutate_expression,
 )
-from .type_narrowing import retype_mutant
+from .type_narrowing import retype_or_reject_mutant
 
 __all__ = ["generate_mutants"]
 
@@ -61,7 +61,7 @@ def _action_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
     for action in written:
         seen: set[object] = {action.body}
         for a in every[action.name]:
-            bodies = {action.name: retype_mutant(a.made, action.body)}
+            bodies = {action.name: retype_or_reject_mutant(a.made, action.body)}
             claims: dict[str, n.Expr | None] = {}
             if a.spot is not None:
                 if a.spot in done:
@@ -69,14 +69,14 @@ def _action_mutants(conditions: VerificationConditions) -> Iterator[Mutant]:
                 done.add(a.spot)
                 for x in written:
                     if a.spot in within[x.name]:
-                        bodies[x.name] = retype_mutant(
-                            mutate_all_copies(mutate_block, x.body, a.spot), x.body
+                        bodies[x.name] = retype_or_reject_mutant(
+                            mutate_all_inlined_copies(mutate_block, x.body, a.spot), x.body
                         )
                 for p, spots in claimed:
                     if a.spot in spots:
                         before = p.value
-                        after = mutate_all_copies(mutate_expression, before, a.spot)
-                        claims[p.name] = retype_mutant(after, before)
+                        after = mutate_all_inlined_copies(mutate_expression, before, a.spot)
+                        claims[p.name] = retype_or_reject_mutant(after, before)
             made = _apply_mutation(conditions, bodies, claims)
             if made is None or bodies[action.name] in seen:
                 continue
@@ -126,7 +126,7 @@ def _invariant_mutants(conditions: VerificationConditions, p: n.Property) -> Ite
     value = p.value
     seen = {value}
     for a in drop_each_conjunct(value):
-        claim = retype_mutant(a.made, value)
+        claim = retype_or_reject_mutant(a.made, value)
         if claim is None or claim in seen:
             continue
         seen.add(claim)

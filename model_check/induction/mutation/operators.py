@@ -23,7 +23,7 @@ __all__ = [
     "MutatedNode",
     "MutationSite",
     "drop_each_conjunct",
-    "mutate_all_copies",
+    "mutate_all_inlined_copies",
     "mutate_block",
     "mutate_expression",
 ]
@@ -61,7 +61,7 @@ def mutate_block(body: tuple[n.Stmt, ...]) -> Iterator[MutatedNode[tuple[n.Stmt,
     """Yield every block that results from dropping or mutating one statement."""
     for i, s in enumerate(body):
         before, after = body[:i], body[i + 1 :]
-        kind = _deletion_kind(s)
+        kind = _mutation_kind_for_deletion(s)
         if kind is not None:
             spot = _mutation_site(kind, s.span, s)
             yield MutatedNode((*before, *after), kind, show_stmt(s), s.span, spot)
@@ -70,7 +70,7 @@ def mutate_block(body: tuple[n.Stmt, ...]) -> Iterator[MutatedNode[tuple[n.Stmt,
             yield MutatedNode((*before, a.made, *after), a.kind, a.what, span, a.spot)
 
 
-def _deletion_kind(s: n.Stmt) -> MutationKind | None:
+def _mutation_kind_for_deletion(s: n.Stmt) -> MutationKind | None:
     """Return the kind of mutation that dropping a statement is; None if it cannot be dropped."""
     match s:
         case n.Require():
@@ -118,14 +118,14 @@ def _mutate_statement(s: n.Stmt) -> Iterator[MutatedNode[n.Stmt]]:
 # ------------------------------------------------------------------------------- expressions
 def mutate_expression(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
     """Yield every expression that results from dropping a condition or altering a comparison."""
-    yield from _mutate_root(e)
+    yield from _mutate_outermost_operator(e)
     for number, part in enumerate(_children(e)):
         for a in mutate_expression(part):
             made = _replace_child(e, number, a.made)
             yield MutatedNode(made, a.kind, a.what, _span_or_enclosing(a.span, e.span), a.spot)
 
 
-def _mutate_root(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
+def _mutate_outermost_operator(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
     """Yield the mutations of the outermost operator."""
     match e:
         case n.And() | n.Or() if len(e.parts) > 1:
@@ -180,7 +180,7 @@ def _mutation_site(kind: MutationKind, part: Span, whole: n.Expr | n.Stmt) -> Mu
     return MutationSite(kind, part, whole.span, type(whole).__name__)
 
 
-def mutate_all_copies(
+def mutate_all_inlined_copies(
     alterations: Callable[[T], Iterator[MutatedNode[T]]], original: T, spot: MutationSite | None
 ) -> T:
     """Apply the mutation at one site to every inlined copy of that site."""
@@ -246,18 +246,22 @@ def drop_each_conjunct(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
                     inside = (*e.parts[:i], a.made, *e.parts[i + 1 :])
                     yield MutatedNode(replace(e, parts=inside), a.kind, a.what, a.span)
         case n.Fold(op=n.FoldOp.ALL):
-            yield from _drop_conjuncts_inside(e.body, lambda body: replace(e, body=body), e.span)
+            yield from _drop_conjuncts_in_subexpression(
+                e.body, lambda body: replace(e, body=body), e.span
+            )
         case n.Implies():
-            yield from _drop_conjuncts_inside(
+            yield from _drop_conjuncts_in_subexpression(
                 e.right, lambda right: replace(e, right=right), e.span
             )
         case n.LetIn():
-            yield from _drop_conjuncts_inside(e.body, lambda body: replace(e, body=body), e.span)
+            yield from _drop_conjuncts_in_subexpression(
+                e.body, lambda body: replace(e, body=body), e.span
+            )
         case _:
             pass
 
 
-def _drop_conjuncts_inside(
+def _drop_conjuncts_in_subexpression(
     part: n.Expr, put: Callable[[n.Expr], n.Expr], outer: Span
 ) -> Iterator[MutatedNode[n.Expr]]:
     for a in drop_each_conjunct(part):

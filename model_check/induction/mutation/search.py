@@ -34,7 +34,7 @@ from ...ir import nodes as n
 from ..cache import instance_cache_key
 from ..finite_instance import adapt_model_to_proof
 from ..ghosts import ghost_fields
-from ..proof_obligations import VerificationConditions, read_specification
+from ..proof_obligations import VerificationConditions, read_inlined_protocol_ir
 from .mutant import Mutant
 from .reductions import keep_last_message_only, replay_in_full_system, without_ghosts
 
@@ -43,9 +43,9 @@ __all__ = [
     "MutantViolation",
     "SearchLimits",
     "SearchSummary",
-    "allow_any_quorum",
+    "allow_any_subset_as_quorum",
+    "cap_sort_sizes",
     "instances_to_search",
-    "shrink_instance",
 ]
 
 
@@ -90,7 +90,7 @@ UNDEFINED_VALUE_ERRORS = (IndexError, KeyError, ValueError, TypeError, Attribute
 """The exceptions that generated code raises when it reads an undefined value."""
 
 
-class _MutantError(SpecError):
+class _MutantRuntimeError(SpecError):
     """A mutant reads an undefined value."""
 
 
@@ -101,7 +101,7 @@ class _MutantInterpreter(Interpreter):
     def _raise_explained_error(self, error: Exception, run: object) -> NoReturn:
         if isinstance(error, SpecError) or not isinstance(error, UNDEFINED_VALUE_ERRORS):
             raise error
-        raise _MutantError("BP000", str(error), "", None) from error
+        raise _MutantRuntimeError("BP000", str(error), "", None) from error
 
 
 # --------------------------------------------------------------------------------- instances
@@ -122,7 +122,7 @@ def instances_to_search(proof: Proof, *, slow: bool = False) -> list[Model]:
     return [m for m in every if all(proof.evaluate_assumptions(m).values())]
 
 
-def shrink_instance(model: Model, most: int = 2) -> Model | None:
+def cap_sort_sizes(model: Model, most: int = 2) -> Model | None:
     """Limit each sort to ``most`` elements; return None if the result is invalid, is unchanged or
     violates an assumption."""
     sizes = {sort: min(size, most) for sort, size in model.sizes.items()}
@@ -146,7 +146,7 @@ def _adapt_to_proof(proof: Proof, model: Model) -> Model:
     return replace(made, name=sizes)  # its own name refers to another network or to restarts
 
 
-def allow_any_quorum(model: Model, mutant: Mutant) -> Model | None:
+def allow_any_subset_as_quorum(model: Model, mutant: Mutant) -> Model | None:
     """Allow any subset as a quorum, so that the assumption that the mutant drops is false.
 
     Return the model unchanged if the mutant relaxes no subset sort, and None unless exactly the
@@ -175,7 +175,8 @@ class MutantSearch:
         """The fields that the proof adds."""
         proof = self.proof
         return ghost_fields(
-            read_specification(proof, proof.of), read_specification(proof, proof.protocol)
+            read_inlined_protocol_ir(proof, proof.of),
+            read_inlined_protocol_ir(proof, proof.protocol),
         )
 
     def search_small_instances(
@@ -192,7 +193,7 @@ class MutantSearch:
     def _search_small_instance(
         self, conditions: VerificationConditions, model: Model
     ) -> SearchSummary:
-        first = self._instance_search(
+        first = self._prepare_instance_search(
             without_ghosts(conditions, self.ghost_field_names), model
         ).search_interpreted()
         if first.broken is not None:
@@ -205,7 +206,9 @@ class MutantSearch:
             p for p in conditions.spec.properties if p.name in lemmas or _is_state_constraint(p)
         )
         spec = replace(conditions.spec, properties=kept, refinements=())
-        return replace(first, broken=self._instance_search(spec, model).search_interpreted().broken)
+        return replace(
+            first, broken=self._prepare_instance_search(spec, model).search_interpreted().broken
+        )
 
     def search_natively(
         self, conditions: VerificationConditions, models: Sequence[Model]
@@ -213,19 +216,19 @@ class MutantSearch:
         """Search for a violation of a protocol property with the native engine."""
         spec = without_ghosts(conditions, self.ghost_field_names)
         narrow = keep_last_message_only(spec)
-        looks = [self._instance_search(spec, m) for m in models]
+        looks = [self._prepare_instance_search(spec, m) for m in models]
         for look in looks:
             if narrow is not None:
-                made = self._instance_search(narrow, look.model).find_violation_natively()
+                made = self._prepare_instance_search(narrow, look.model).find_violation_natively()
                 found = look.replay_reduced_path(made.path) if isinstance(made, Finding) else None
                 if found is not None:
                     return found
         for look in looks:
             made = look.find_violation_natively()
             if isinstance(made, Finding):
-                return look.report_violation(made, shortest=True)
+                return look.build_property_violation(made, shortest=True)
             if made is not None:
-                return look.report_error(made)
+                return look.build_runtime_error_violation(made)
         return None
 
     def action_coverage(
@@ -233,11 +236,11 @@ class MutantSearch:
     ) -> SearchSummary | None:
         """Find the actions taken in an instance, ignoring properties; None if the native engine
         cannot run it."""
-        return self._instance_search(
+        return self._prepare_instance_search(
             without_ghosts(conditions, self.ghost_field_names), model
         ).action_coverage()
 
-    def _instance_search(self, spec: n.Spec, model: Model) -> _InstanceSearch:
+    def _prepare_instance_search(self, spec: n.Spec, model: Model) -> _InstanceSearch:
         """Prepare the search of a mutant, with or without its ghost state, in one instance."""
         fields = {f.name for f in spec.fields}
         protocol = self.proof.protocol if self.ghost_field_names & fields else self.proof.of
@@ -267,7 +270,7 @@ class _InstanceSearch:
         try:
             made = breadth_first(system, PropertyChecker(system), Limits(states=self.effort.states))
         except RuntimeErrorFound as mistake:
-            broken = self.report_error(mistake.path)
+            broken = self.build_runtime_error_violation(mistake.path)
             return SearchSummary(name, 0, False, frozenset(), frozenset(), broken)
         finding = next((f for f in made.findings if f.path is not None), None)
         return SearchSummary(
@@ -276,7 +279,7 @@ class _InstanceSearch:
             made.stopped is None and not made.halted,
             frozenset(name for name, c in made.actions.items() if c.transitions),
             frozenset(system.reachables) - set(made.unreached),
-            None if finding is None else self.report_violation(finding, shortest=True),
+            None if finding is None else self.build_property_violation(finding, shortest=True),
         )
 
     def find_violation_natively(self) -> Finding | Path | None:
@@ -336,12 +339,12 @@ class _InstanceSearch:
             if not wrong:
                 return None
             finding = Finding(wrong[0].kind, wrong[0].name, made)
-            return self.report_violation(shorten(system, finding), shortest=False)
+            return self.build_property_violation(shorten(system, finding), shortest=False)
         except SpecError:
             return None
 
     # -------------------------------------------------------------------------------- reports
-    def report_violation(self, finding: Finding, *, shortest: bool) -> MutantViolation:
+    def build_property_violation(self, finding: Finding, *, shortest: bool) -> MutantViolation:
         """Describe a behaviour that ends in a property violation."""
         assert finding.path is not None
         behaviour = behaviour_from_path(self.system, finding.path)
@@ -349,20 +352,20 @@ class _InstanceSearch:
         claim = describe_violated_property(
             self.model, universe, finding.kind, finding.name, behaviour
         )
-        return self.format_counterexample(Counterexample(claim, behaviour), shortest=shortest)
+        return self.counterexample_to_violation(Counterexample(claim, behaviour), shortest=shortest)
 
-    def report_error(self, path: Path | None) -> MutantViolation:
+    def build_runtime_error_violation(self, path: Path | None) -> MutantViolation:
         """Describe a run-time error in the step that follows the path."""
         if path is None:
             return MutantViolation(claim="", steps=0, shortest=True, instance=self.model.name)
         behaviour = behaviour_from_path(self.system, path)
-        made = self.format_counterexample(
+        made = self.counterexample_to_violation(
             Counterexample(ViolatedProperty(PropertyKind.INVARIANT, ""), behaviour), shortest=True
         )
         text = (*behaviour.text(), "", "the next step reads an undefined value")
         return msgspec.structs.replace(made, steps=made.steps + 1, text=text)
 
-    def format_counterexample(
+    def counterexample_to_violation(
         self, counterexample: Counterexample, *, shortest: bool
     ) -> MutantViolation:
         assert counterexample.behaviour is not None

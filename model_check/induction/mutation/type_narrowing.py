@@ -26,7 +26,7 @@ from ...ir.walk import (
     variable_names,
 )
 
-__all__ = ["retype_mutant", "unguarded_narrowings"]
+__all__ = ["find_unjustified_narrowings", "retype_or_reject_mutant"]
 
 Facts = frozenset[tuple[n.IsNone | n.IsRecord, bool]]
 """The type tests whose outcomes are known, with those outcomes."""
@@ -35,14 +35,14 @@ NO_FACTS: Facts = frozenset()
 
 
 @overload
-def retype_mutant(made: n.Expr, original: n.Expr) -> n.Expr | None: ...
+def retype_or_reject_mutant(made: n.Expr, original: n.Expr) -> n.Expr | None: ...
 @overload
-def retype_mutant(
+def retype_or_reject_mutant(
     made: tuple[n.Stmt, ...], original: tuple[n.Stmt, ...]
 ) -> tuple[n.Stmt, ...] | None: ...
 
 
-def retype_mutant(
+def retype_or_reject_mutant(
     made: n.Expr | tuple[n.Stmt, ...], original: n.Expr | tuple[n.Stmt, ...]
 ) -> n.Expr | tuple[n.Stmt, ...] | None:
     """Return a mutated property or action body as the front end would read it; None if mypy would
@@ -50,8 +50,8 @@ def retype_mutant(
 
     The result is ``made`` itself, or ``made`` with some equalities comparing optional values.
     """
-    most = len(unguarded_narrowings(original))
-    first = unguarded_narrowings(made)
+    most = len(find_unjustified_narrowings(original))
+    first = find_unjustified_narrowings(made)
     if len(first) <= most:
         return made
     ids = {id(e) for e in first}
@@ -71,14 +71,14 @@ def retype_mutant(
         return tuple(map_statement_expressions(widen_equalities, s) for s in body)
 
     wider = widen_block(made) if isinstance(made, tuple) else widen_equalities(made)
-    return wider if len(unguarded_narrowings(wider)) <= most else None
+    return wider if len(find_unjustified_narrowings(wider)) <= most else None
 
 
 def _wrap_optional(e: n.Expr, sort: Sort) -> n.Expr:
     return n.Some(e, sort, span=e.span)
 
 
-def unguarded_narrowings(root: n.Expr | tuple[n.Stmt, ...]) -> list[n.Expr]:
+def find_unjustified_narrowings(root: n.Expr | tuple[n.Stmt, ...]) -> list[n.Expr]:
     """Return the expressions that narrow a value's type without a preceding test.
 
     The analysis is incomplete and also reports some safe uses, so callers compare the result for a
@@ -110,13 +110,15 @@ class _NarrowingAnalysis:
             self.visit_expression(e, known)
         match s:
             case n.Require():
-                return known | facts_implied_by(s.condition, truth=True)
+                return known | type_facts_implied_by(s.condition, truth=True)
             case n.Branch():
-                then = self.visit_block(s.then, known | facts_implied_by(s.test, truth=True))
-                orelse = self.visit_block(s.orelse, known | facts_implied_by(s.test, truth=False))
+                then = self.visit_block(s.then, known | type_facts_implied_by(s.test, truth=True))
+                orelse = self.visit_block(
+                    s.orelse, known | type_facts_implied_by(s.test, truth=False)
+                )
                 return then & orelse
             case n.Loop():
-                here = _facts_surviving(known, s.body)
+                here = _type_facts_preserved_by_block(known, s.body)
                 self.visit_block(s.body, here)
                 return here
             case n.Let():
@@ -134,18 +136,18 @@ class _NarrowingAnalysis:
             case n.And() | n.Or():
                 for part in e.parts:
                     self.visit_expression(part, known)
-                    known |= facts_implied_by(part, truth=isinstance(e, n.And))
+                    known |= type_facts_implied_by(part, truth=isinstance(e, n.And))
             case n.Implies():
                 self.visit_expression(e.left, known)
-                self.visit_expression(e.right, known | facts_implied_by(e.left, truth=True))
+                self.visit_expression(e.right, known | type_facts_implied_by(e.left, truth=True))
             case n.If():
                 self.visit_expression(e.test, known)
-                self.visit_expression(e.then, known | facts_implied_by(e.test, truth=True))
-                self.visit_expression(e.orelse, known | facts_implied_by(e.test, truth=False))
+                self.visit_expression(e.then, known | type_facts_implied_by(e.test, truth=True))
+                self.visit_expression(e.orelse, known | type_facts_implied_by(e.test, truth=False))
             case n.LetIn():
                 self.visit_expression(e.value, known)
                 self.visit_expression(
-                    e.body, _facts_after_assignment(known, e.name, _bound_variable(e), e.value)
+                    e.body, _facts_after_assignment(known, e.name, _variable_of_binding(e), e.value)
                 )
             case n.Fold():
                 self.visit_fold(e, known)
@@ -162,32 +164,36 @@ class _NarrowingAnalysis:
             self.visit_expression(g.domain, known)
             if g.where is not None:
                 self.visit_expression(g.where, known)
-                known |= facts_implied_by(g.where, truth=True)
+                known |= type_facts_implied_by(g.where, truth=True)
         self.visit_expression(e.body, known)
 
 
 # ------------------------------------------------------------------------------------- facts
-def facts_implied_by(e: n.Expr, *, truth: bool) -> Facts:
+def type_facts_implied_by(e: n.Expr, *, truth: bool) -> Facts:
     """Return the facts that hold when a condition has evaluated to ``truth``."""
     match e:
         case n.IsNone() | n.IsRecord():
             return frozenset({(e, truth)})
         case n.Not():
-            return facts_implied_by(e.of, truth=not truth)
+            return type_facts_implied_by(e.of, truth=not truth)
         case n.And() | n.Or() if isinstance(e, n.And) == truth:
-            return NO_FACTS.union(*(facts_implied_by(x, truth=truth) for x in e.parts))
+            return NO_FACTS.union(*(type_facts_implied_by(x, truth=truth) for x in e.parts))
         case n.And() | n.Or():
             return _short_circuit_facts(e.parts, truth=truth)
         case n.Implies() if not truth:
-            return facts_implied_by(e.left, truth=True) | facts_implied_by(e.right, truth=False)
+            return type_facts_implied_by(e.left, truth=True) | type_facts_implied_by(
+                e.right, truth=False
+            )
         case n.Implies():
-            before = facts_implied_by(e.left, truth=True)
-            return facts_implied_by(e.left, truth=False) & (
-                before | facts_implied_by(e.right, truth=True)
+            before = type_facts_implied_by(e.left, truth=True)
+            return type_facts_implied_by(e.left, truth=False) & (
+                before | type_facts_implied_by(e.right, truth=True)
             )
         case n.LetIn():
             return frozenset(
-                f for f in facts_implied_by(e.body, truth=truth) if not _mentions_name(f, e.name)
+                f
+                for f in type_facts_implied_by(e.body, truth=truth)
+                if not _mentions_name(f, e.name)
             )
         case _:
             return NO_FACTS
@@ -198,8 +204,8 @@ def _short_circuit_facts(parts: tuple[n.Expr, ...], *, truth: bool) -> Facts:
     ways = []
     before = NO_FACTS
     for part in parts:
-        ways.append(before | facts_implied_by(part, truth=truth))
-        before |= facts_implied_by(part, truth=not truth)
+        ways.append(before | type_facts_implied_by(part, truth=truth))
+        before |= type_facts_implied_by(part, truth=not truth)
     return frozenset.intersection(*ways)
 
 
@@ -222,15 +228,17 @@ def _facts_after_assignment(known: Facts, name: str, place: n.Expr, value: n.Exp
     kept = {f for f in known if not _mentions_name(f, name)}
     if isinstance(value, n.Some):
         kept.add((n.IsNone(place), False))
-    kept |= {(_retarget_test(f, place), end) for f, end in known if f.of == value}
+    kept |= {(_apply_type_test_to_expression(f, place), end) for f, end in known if f.of == value}
     return frozenset(kept)
 
 
-def _retarget_test(test: n.IsNone | n.IsRecord, place: n.Expr) -> n.IsNone | n.IsRecord:
+def _apply_type_test_to_expression(
+    test: n.IsNone | n.IsRecord, place: n.Expr
+) -> n.IsNone | n.IsRecord:
     return n.IsNone(place) if isinstance(test, n.IsNone) else n.IsRecord(place, test.record)
 
 
-def _facts_surviving(known: Facts, body: tuple[n.Stmt, ...]) -> Facts:
+def _type_facts_preserved_by_block(known: Facts, body: tuple[n.Stmt, ...]) -> Facts:
     """Return the facts that still hold after a block may have run."""
     names = {s.field for s in statements_in(body) if isinstance(s, n.Assign)}
     names |= {s.name for s in statements_in(body) if isinstance(s, n.Let)}
@@ -241,7 +249,7 @@ def _mentions_name(fact: tuple[n.IsNone | n.IsRecord, bool], name: str) -> bool:
     return name in variable_names(fact[0]) or name in fields_read(fact[0])
 
 
-def _bound_variable(e: n.LetIn) -> n.Var:
+def _variable_of_binding(e: n.LetIn) -> n.Var:
     return next(
         (x for x in subexpressions(e.body) if isinstance(x, n.Var) and x.name == e.name),
         n.Var(e.name, e.value.sort),

@@ -21,7 +21,7 @@ from itertools import groupby, pairwise
 
 from ....spec.consistency.history import Access, History, Sources
 
-__all__ = ["Contradiction", "OrderingRules", "find_contradiction"]
+__all__ = ["ConsistencyOrderingRules", "ContradictoryAccesses", "find_contradiction"]
 
 Graph = dict[Access, list[Access]]
 """The immediate predecessors of each access."""
@@ -31,7 +31,7 @@ Chain = tuple[Access, "Chain | None"]
 
 
 @dataclass(frozen=True, slots=True)
-class OrderingRules:
+class ConsistencyOrderingRules:
     """The orders that a model preserves besides that of each client's reads.
 
     ``read_write`` orders a client's read before its later write, and so on. With ``causes``, the
@@ -45,7 +45,7 @@ class OrderingRules:
 
 
 @dataclass(frozen=True, slots=True)
-class Contradiction:
+class ContradictoryAccesses:
     """Accesses that ``client`` cannot put in one order, with the writes that they read."""
 
     client: Hashable
@@ -53,8 +53,8 @@ class Contradiction:
 
 
 def find_contradiction(
-    h: History, sources: Sources, rules: OrderingRules, spend: Callable[[], None]
-) -> Contradiction | None:
+    h: History, sources: Sources, rules: ConsistencyOrderingRules, spend: Callable[[], None]
+) -> ContradictoryAccesses | None:
     """Return None if each client has an order. A read missing from ``sources`` is unconstrained."""
     common: Graph = {}
     last: dict[tuple[Hashable, bool], Access] = {}
@@ -73,7 +73,7 @@ def find_contradiction(
     for client, own in reads.items():
         if found := _ClientView(common, own, sources).find_conflicting_accesses(spend):
             seen = {w for a in found if (w := sources.get(a))}
-            return Contradiction(client, frozenset(found | seen))
+            return ContradictoryAccesses(client, frozenset(found | seen))
     return None
 
 
@@ -100,7 +100,7 @@ class _ClientView:
     def predecessors(self, a: Access) -> list[Access]:
         return [*self.common[a], *self.own.get(a, ())]
 
-    def next_read_not_seeing(self, w: Access, level: int) -> Access | None:
+    def next_read_of_other_write(self, w: Access, level: int) -> Access | None:
         """Return the next read of the write's key, from this level on, that saw another write."""
         ends = self.ends.get(w.key, ())
         at = bisect_left(ends, level)
@@ -120,10 +120,10 @@ class _ClientView:
             spend()
             known[a] = level, chain
             work += [(level, (b, chain)) for b in self.predecessors(a)]
-            if a.writes and (r := self.next_read_not_seeing(a, level)):
+            if a.writes and (r := self.next_read_of_other_write(a, level)):
                 seen = self.sources[r]
                 if seen is None:
-                    return self.supporting_accesses(_chain_to_list(chain)) | {r}
+                    return self.accesses_justifying_path(_linked_list_to_list(chain)) | {r}
                 if (a, seen) not in self.reason:
                     self.reason[a, seen] = chain, r
                     self.own[seen].append(a)
@@ -132,10 +132,10 @@ class _ClientView:
         try:
             TopologicalSorter({a: self.predecessors(a) for a in known}).prepare()
         except CycleError as error:
-            return self.supporting_accesses(error.args[1])
+            return self.accesses_justifying_path(error.args[1])
         return set()
 
-    def supporting_accesses(self, path: list[Access]) -> set[Access]:
+    def accesses_justifying_path(self, path: list[Access]) -> set[Access]:
         """Return the accesses of a path, and those from which its edges were derived."""
         found: set[Access] = set()
         paths = [path]
@@ -145,11 +145,11 @@ class _ClientView:
             for edge in pairwise(path):
                 if edge in self.reason:
                     chain, read = self.reason.pop(edge)
-                    paths += [_chain_to_list(chain), [read]]
+                    paths += [_linked_list_to_list(chain), [read]]
         return found
 
 
-def _chain_to_list(chain: Chain | None) -> list[Access]:
+def _linked_list_to_list(chain: Chain | None) -> list[Access]:
     found = []
     while chain:
         a, chain = chain

@@ -61,7 +61,7 @@ MAX_CACHED_ATOMS = 10_000
 MAX_NESTING = 200
 
 
-class _OpenCollection(msgspec.Struct):
+class _UnclosedCollection(msgspec.Struct):
     """An opening token, its line, and the elements read so far. A tag is treated as a collection
     that ends after its first element."""
 
@@ -86,7 +86,7 @@ class EdnMapReader:
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, list[Value]]]:
-        stack: list[_OpenCollection] = []
+        stack: list[_UnclosedCollection] = []
         known: dict[str, Value] = {"nil": None, "true": True, "false": False}
         line = ""
         for number, line in enumerate(self.lines, 1):
@@ -94,27 +94,27 @@ class EdnMapReader:
                 if token in known:
                     value = known[token]
                 elif token in CLOSING or (token[0] == "#" and token[:2] != "##"):
-                    stack.append(_OpenCollection(token, number, [], CLOSING.get(token, "")))
+                    stack.append(_UnclosedCollection(token, number, [], CLOSING.get(token, "")))
                     if len(stack) > MAX_NESTING:
                         raise EdnSyntaxError(number, f"nesting is deeper than {MAX_NESTING}")
                     continue
                 elif token in "])}":
                     frame = _pop_collection(stack, token, number)
-                    if frame.opened == "{" and _is_outermost(stack):
+                    if frame.opened == "{" and _is_top_level_map(stack):
                         if len(frame.inside) % 2:
                             raise _missing_value_error(frame)
                         yield frame.line, frame.inside
                         continue
                     if not (stack or frame.inside):
                         continue  # the list of all maps
-                    value = _collection_value(frame)
+                    value = _build_collection_value(frame)
                 elif token[0] == ";":
                     continue
                 elif token[0] == '"':
                     if not _is_terminated_string(token):
                         if line.endswith("\n"):
                             raise EdnSyntaxError(number, "a string is unterminated")
-                        stack.append(_OpenCollection(token, number, [], '"'))
+                        stack.append(_UnclosedCollection(token, number, [], '"'))
                         break
                     value = _parse_string(token, number)
                 else:
@@ -130,7 +130,7 @@ class EdnMapReader:
             self.cut = begun
 
 
-def _is_outermost(stack: list[_OpenCollection]) -> bool:
+def _is_top_level_map(stack: list[_UnclosedCollection]) -> bool:
     """Return whether a map that has just ended is a top-level one, not a value inside another.
 
     A top-level map is enclosed by at most one list, and by tags, which are closed here.
@@ -144,14 +144,16 @@ def _is_outermost(stack: list[_OpenCollection]) -> bool:
     return True
 
 
-def _pop_collection(stack: list[_OpenCollection], token: str, number: int) -> _OpenCollection:
+def _pop_collection(
+    stack: list[_UnclosedCollection], token: str, number: int
+) -> _UnclosedCollection:
     if not stack or stack[-1].closing != token:
         what = f"; {stack[-1].opened} of line {stack[-1].line} is open" if stack else ""
         raise EdnSyntaxError(number, f"{token} closes nothing{what}")
     return stack.pop()
 
 
-def _append_element(stack: list[_OpenCollection], value: Value, number: int) -> None:
+def _append_element(stack: list[_UnclosedCollection], value: Value, number: int) -> None:
     """Add an element to the innermost open collection, closing any tags before it."""
     while stack and not stack[-1].closing:
         tag = stack.pop().opened
@@ -163,7 +165,7 @@ def _append_element(stack: list[_OpenCollection], value: Value, number: int) -> 
     stack[-1].inside.append(value)
 
 
-def _collection_value(frame: _OpenCollection) -> Value:
+def _build_collection_value(frame: _UnclosedCollection) -> Value:
     if frame.opened == "#{":
         return SetValue(tuple(sorted(frame.inside, key=format_value)))
     if frame.opened != "{":
@@ -177,7 +179,7 @@ def _collection_value(frame: _OpenCollection) -> Value:
     return MapValue(tuple(items[name] for name in sorted(items)))
 
 
-def _missing_value_error(frame: _OpenCollection) -> EdnSyntaxError:
+def _missing_value_error(frame: _UnclosedCollection) -> EdnSyntaxError:
     return EdnSyntaxError(
         frame.line, f"the key {format_value(frame.inside[-1])} of a map has no value"
     )

@@ -18,7 +18,7 @@ from ....spec.lang.errors import UsageError
 from ...text_files import read_text_lines, words_occur_more_often_than
 from ..json_objects import JsonObjectReader
 from . import edn
-from .jepsen_text import TextFormReader, is_text_form
+from .jepsen_text import JepsenTextReader, is_jepsen_text_format
 from .values import PLAIN, MapValue, Symbol, Value, format_value
 
 __all__ = ["Event", "EventReader", "to_hashable_value"]
@@ -43,7 +43,7 @@ CAPITALS = {x: name for name in ("key", "value", "result") for x in (name.title(
 """Wrongly capitalised keys. Ignoring them like other unknown keys would change the history."""
 
 
-class _CaseCheckedEvent(Event, frozen=True):
+class _EventRejectingMiscasedKeys(Event, frozen=True):
     """An event that rejects wrongly capitalised keys when it is decoded. A transaction may omit
     ``f``, as Elle's histories do."""
 
@@ -85,13 +85,13 @@ class EventReader:
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
         first = next(filter(None, map(str.strip, read_text_lines(self.path))), "")
-        found: _EdnEventReader | JsonObjectReader[_CaseCheckedEvent]
-        if is_text_form(first):
-            found = _EdnEventReader(self.path, TextFormReader(read_text_lines(self.path)))
+        found: _EdnEventReader | JsonObjectReader[_EventRejectingMiscasedKeys]
+        if is_jepsen_text_format(first):
+            found = _EdnEventReader(self.path, JepsenTextReader(read_text_lines(self.path)))
         elif self._is_edn():
             found = _EdnEventReader(self.path, edn.EdnMapReader(read_text_lines(self.path)))
         else:
-            found = JsonObjectReader(self.path, _CaseCheckedEvent, WHAT)
+            found = JsonObjectReader(self.path, _EventRejectingMiscasedKeys, WHAT)
         yield from found
         self.cut = found.cut
 
@@ -110,7 +110,7 @@ class EventReader:
 @dataclass(slots=True)
 class _EdnEventReader:
     path: Path
-    maps: edn.EdnMapReader | TextFormReader
+    maps: edn.EdnMapReader | JepsenTextReader
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, Event]]:
@@ -149,7 +149,7 @@ class _EdnEventReader:
             said = f"its type is {given['type']}, and not one of {', '.join(KINDS)}"
             raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {said}")
         try:
-            return _CaseCheckedEvent(**given)
+            return _EventRejectingMiscasedKeys(**given)
         except ValueError as error:
             raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {error}") from None
 
@@ -158,7 +158,7 @@ NEMESIS = Symbol(":nemesis")
 KINDS = ("invoke", "ok", "fail", "info")
 FIELDS: dict[Value, str] = {
     name: field.name
-    for field in msgspec.structs.fields(_CaseCheckedEvent)
+    for field in msgspec.structs.fields(_EventRejectingMiscasedKeys)
     for name in (Symbol(f":{field.name}"), field.name)
 }
 """The field for each keyword, and for the string that some tools write in its place."""

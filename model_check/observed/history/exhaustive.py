@@ -17,11 +17,11 @@ from .objects import SharedObject
 from .operation import History, Operation
 from .values import equality_key
 
-__all__ = ["ExhaustiveResult", "search_exhaustively"]
+__all__ = ["LinearizationSearchResult", "search_all_linearizations"]
 
 
 @dataclass(frozen=True, slots=True)
-class ExhaustiveResult:
+class LinearizationSearchResult:
     """Whether every completed operation is explained, and the longest order that was found."""
 
     complete: bool
@@ -76,11 +76,11 @@ def _relink_operation(event: _EventNode) -> None:
                 e.after.before = e
 
 
-def search_exhaustively(
+def search_all_linearizations(
     history: History, shared: SharedObject, spend: Callable[[], None]
-) -> ExhaustiveResult:
+) -> LinearizationSearchResult:
     """Try all orders. ``spend`` is called for each configuration, and may raise to stop."""
-    ops = [op for op in history if not shared.can_ignore(op)]
+    ops = [op for op in history if not shared.is_pending_read(op)]
     begin = _link_events(ops)
     missing = sum(not op.pending for op in ops)  # responses still to explain
     step = shared.step
@@ -118,6 +118,6 @@ def search_exhaustively(
             if not free:
                 break
         else:
-            return ExhaustiveResult(complete=False, order=longest)
+            return LinearizationSearchResult(complete=False, order=longest)
         event = event.after
-    return ExhaustiveResult(complete=True, order=[ops[e.number] for e, _, _ in path])
+    return LinearizationSearchResult(complete=True, order=[ops[e.number] for e, _, _ in path])

@@ -13,12 +13,17 @@ from collections.abc import Callable, Hashable, Sequence
 from .operation import Operation
 from .values import SetValue, Value, equality_key, format_value
 
-__all__ = ["apply_set_operation", "describe_set", "fix_addition_order", "list_elements"]
+__all__ = [
+    "apply_set_operation",
+    "elements_if_collection",
+    "format_set_state",
+    "precompute_addition_order",
+]
 
 MOST_SHOWN = 8
 
 
-def list_elements(value: Value) -> tuple[Value, ...] | None:
+def elements_if_collection(value: Value) -> tuple[Value, ...] | None:
     """Return the elements of a set or a list, or None for any other value."""
     if isinstance(value, SetValue):
         return value.elements
@@ -27,7 +32,7 @@ def list_elements(value: Value) -> tuple[Value, ...] | None:
 
 def _elements_seen_by_read(op: Operation) -> frozenset[Hashable] | None:
     """Return what a read saw; None if it has an element twice, which no set has."""
-    elements = list_elements(op.result) or ()
+    elements = elements_if_collection(op.result) or ()
     found = frozenset(map(equality_key, elements))
     return found if len(found) == len(elements) else None
 
@@ -39,13 +44,13 @@ def apply_set_operation(state: frozenset[Hashable], op: Operation) -> frozenset[
     return state if op.pending or _elements_seen_by_read(op) == state else None
 
 
-def describe_set(state: frozenset[Hashable], _: Operation) -> str:
+def format_set_state(state: frozenset[Hashable], _: Operation) -> str:
     if len(state) > MOST_SHOWN:
         return f"{len(state):,} elements"
     return ", ".join(sorted(map(format_value, state))) or "nothing"
 
 
-def fix_addition_order(
+def precompute_addition_order(
     ops: Sequence[Operation],
 ) -> tuple[list[Operation], int, Callable[[int, Operation], int | None]] | None:
     """Fix the order of the additions, so that a state is the number that have taken effect."""
@@ -56,7 +61,9 @@ def fix_addition_order(
     smallest: dict[Hashable, int] = {}
     """For each element: the first read that contains it, in the order of their sizes."""
     sizes: dict[int, int] = {}
-    for n, read in enumerate(sorted(reads, key=lambda op: len(list_elements(op.result) or ()))):
+    for n, read in enumerate(
+        sorted(reads, key=lambda op: len(elements_if_collection(op.result) or ()))
+    ):
         seen = _elements_seen_by_read(read)
         if seen is not None:
             smallest |= dict.fromkeys(seen - smallest.keys(), n)

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator
 from .edn import CLOSING, TOKEN, EdnMapReader, EdnSyntaxError
 from .values import Symbol, Value
 
-__all__ = ["TextFormReader", "is_text_form"]
+__all__ = ["JepsenTextReader", "is_jepsen_text_format"]
 
 KIND = r"\s+:(invoke|ok|fail|info)(?:\s+|$)"
 LOGGER = r".*?\bjepsen\.(?:util|print)(?:\s+-|:)?"
@@ -23,11 +23,11 @@ LOGGED = re.compile(rf"{LOGGER}(?=\s+\S+{KIND})")
 LOG_START = re.compile(r"(?:[\d:,. T-]+(?:\{\w+\})?\s*)?(?:INFO|WARN|DEBUG)\b")
 
 
-def is_text_form(first_line: str) -> bool:
+def is_jepsen_text_format(first_line: str) -> bool:
     return bool(EVENT.match(first_line) or LOG_START.match(first_line))
 
 
-class TextFormReader:
+class JepsenTextReader:
     """Iterates like :class:`.edn.EdnMapReader`, over a map for each event."""
 
     def __init__(self, lines: Iterable[str]) -> None:

@@ -23,13 +23,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from .exhaustive import search_exhaustively
+from .exhaustive import search_all_linearizations
 from .objects import SharedObject, apply_register_operation
 from .operation import History, Operation, Value
 from .search import LinearizationSearch
-from .translate_to_built_in import TranslatedHistorySearch
+from .translate_to_built_in import SearchViaBuiltInObject
 from .values import PLAIN, equality_key
-from .zones import ZoneChecker
+from .zones import UniqueWriteRegisterChecker
 
 __all__ = ["Budget", "BudgetExhausted", "Linearizable", "NotLinearizable", "Undecided", "linearize"]
 
@@ -128,7 +128,7 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
     waiting: dict[Hashable, LinearizationSearch] = {}
     for known, (key, ops) in sorted(parts.items(), key=lambda x: len(x[1][1])):
         is_register = shared.step is apply_register_operation and shared.initial == (None,)
-        zones = ZoneChecker(ops) if is_register else None
+        zones = UniqueWriteRegisterChecker(ops) if is_register else None
         if zones is None or not zones.apply:
             waiting[known] = LinearizationSearch(ops, shared)
             continue
@@ -139,7 +139,7 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
     analogies = (
         {}
         if shared.is_built_in
-        else {x: TranslatedHistorySearch(parts[x][1], shared) for x in waiting}
+        else {x: SearchViaBuiltInObject(parts[x][1], shared) for x in waiting}
     )
     share = FIRST_ROUND_CONFIGURATIONS
     while waiting:
@@ -237,7 +237,7 @@ def _longest_valid_order(history: History, shared: SharedObject) -> Sequence[Ope
     """Return a longest valid order of operations; for a long history, a nearly longest one."""
     if len(history) <= MAX_EXHAUSTIVE_OPERATIONS:
         with suppress(BudgetExhausted):
-            return search_exhaustively(
+            return search_all_linearizations(
                 history, shared, Budget(10 * FIRST_ROUND_CONFIGURATIONS).spend
             ).order
     last = max(history, key=lambda op: op.returned or 0)

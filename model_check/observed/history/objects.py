@@ -7,7 +7,12 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from . import transactions
-from .grow_only_set import apply_set_operation, describe_set, fix_addition_order, list_elements
+from .grow_only_set import (
+    apply_set_operation,
+    elements_if_collection,
+    format_set_state,
+    precompute_addition_order,
+)
 from .operation import Operation, Value
 from .ordering_heuristics import rank_queue_operations, rank_register_operations
 from .values import format_value, values_equal
@@ -24,7 +29,7 @@ __all__ = [
     "SharedObject",
     "UnknownOperation",
     "apply_register_operation",
-    "detect_object",
+    "detect_object_type",
     "with_initial_value",
 ]
 
@@ -79,7 +84,7 @@ class SharedObject:
     def is_built_in(self) -> bool:
         return any(self.step is x.step for x in OBJECTS.values())
 
-    def can_ignore(self, op: Operation) -> bool:
+    def is_pending_read(self, op: Operation) -> bool:
         """Return whether this is a read without a response, which nobody can have noticed."""
         return op.returned is None and op.name == "read" and self.passive(op)
 
@@ -93,7 +98,7 @@ class SharedObject:
         elif (
             self.step is apply_set_operation
             and op.name == "read"
-            and list_elements(op.result) is None
+            and elements_if_collection(op.result) is None
         ):
             raise UnknownOperation(f"a read of a set returns a set or a list, unlike {op}")
         elif self.step is _apply_counter_operation and not (op.pending and op.name == "read"):
@@ -139,7 +144,7 @@ def _is_read_unreachable_by_appends(state: tuple[Value], op: Operation) -> bool:
     )
 
 
-def _is_register_read_only(op: Operation) -> bool:
+def _is_read_only_register_operation(op: Operation) -> bool:
     return op.name == "read" or (op.name == "cas" and op.result is False)
 
 
@@ -155,7 +160,7 @@ def _is_dequeue_impossible(state: tuple[Value, ...], op: Operation) -> bool:
     return bool(state) and not values_equal(op.result, state[0])
 
 
-def _is_queue_read_only(op: Operation) -> bool:
+def _is_read_only_queue_operation(op: Operation) -> bool:
     return op.name == "dequeue" and op.result is None
 
 
@@ -179,7 +184,7 @@ REGISTER = SharedObject(
     _METHODS,
     (None,),
     apply_register_operation,
-    _is_register_read_only,
+    _is_read_only_register_operation,
     guess=rank_register_operations,
     outgrown=_is_read_unreachable_by_appends,
 )
@@ -191,7 +196,7 @@ KEY_VALUE = SharedObject(
     _METHODS,
     (None,),
     apply_register_operation,
-    _is_register_read_only,
+    _is_read_only_register_operation,
     by_key=True,
     guess=rank_register_operations,
     outgrown=_is_read_unreachable_by_appends,
@@ -204,7 +209,7 @@ QUEUE = SharedObject(
     frozenset({"enqueue", "dequeue"}),
     (),
     _apply_queue_operation,
-    _is_queue_read_only,
+    _is_read_only_queue_operation,
     by_key=True,
     guess=rank_queue_operations,
     outgrown=_is_dequeue_impossible,
@@ -222,7 +227,7 @@ COUNTER = SharedObject(
     frozenset({"add", "read"}),
     (0,),
     _apply_counter_operation,
-    _is_register_read_only,
+    _is_read_only_register_operation,
     by_key=True,
 )
 """An integer, with ``add(n)`` and ``read``. A read of nothing counts as 0."""
@@ -232,10 +237,10 @@ SET = SharedObject(
     frozenset({"add", "read"}),
     frozenset(),
     apply_set_operation,
-    _is_register_read_only,
+    _is_read_only_register_operation,
     by_key=True,
-    specialise=lambda ops, _: fix_addition_order(ops),
-    describe=describe_set,
+    specialise=lambda ops, _: precompute_addition_order(ops),
+    describe=format_set_state,
 )
 """A grow-only set (:mod:`.grow_only_set`)."""
 
@@ -247,7 +252,7 @@ TRANSACTIONS = SharedObject(
     transactions.is_read_only,
     by_key=True,
     specialise=lambda ops, initial: transactions.encode_values_as_numbers(ops, initial[0]),
-    describe=transactions.describe_store,
+    describe=transactions.format_keys_used_by_transaction,
 )
 """Registers and lists under transactions (:mod:`.transactions`). An operation's own key, which
 ``jepsen.independent`` gives it, selects a whole store."""
@@ -264,7 +269,7 @@ OBJECTS: Mapping[str, SharedObject] = {
 """The objects by their names on the command line."""
 
 
-def detect_object(names: Iterable[str], ops: Iterable[Operation]) -> SharedObject:
+def detect_object_type(names: Iterable[str], ops: Iterable[Operation]) -> SharedObject:
     """Return the object that has operations of all these names. Whether ``add`` belongs to a set or
     a counter shows in the results of the reads. **Errors** UnknownOperation."""
     used = frozenset(names)

@@ -69,14 +69,14 @@ points are the longest order that fits what the clients saw, each within its bar
 is not in it.</p>
 <table>
 <tr><th></th><th>client</th><th>operation</th><th>the {escape(shared.name)} then holds</th></tr>
-{_table_rows(found, shared)}
+{_render_order_table_rows(found, shared)}
 </table>
 </body>
 </html>
 """
 
 
-def _table_rows(found: NotLinearizable, shared: SharedObject) -> str:
+def _render_order_table_rows(found: NotLinearizable, shared: SharedObject) -> str:
     rows = []
     for i, (op, state) in enumerate(zip(found.longest, found.states, strict=True), 1):
         held = "" if state is None else shared.describe(state, op)
@@ -114,11 +114,11 @@ class _TimelineDrawing:
             parts.append(
                 f'<text class="client" x="{MARGIN}" y="{y}">{escape(format_value(client))}</text>'
             )
-        parts += [self.operation_bar(op) for op in self.found.history]
-        parts += self.linearization_points()
+        parts += [self.draw_operation_bar(op) for op in self.found.history]
+        parts += self.draw_linearization_points()
         return "\n".join([*parts, "</svg>"])
 
-    def operation_bar(self, op: Operation) -> str:
+    def draw_operation_bar(self, op: Operation) -> str:
         x, end, y = self.event_x(op.called), self.event_x(op.returned), self.client_y(op)
         kind = "bad" if op == self.found.last else "open" if op.pending else "done"
         text = escape(str(op))
@@ -128,7 +128,7 @@ class _TimelineDrawing:
             f'<text x="{x + 4}" y="{y - BAR / 2 - 3}">{text}</text></g>'
         )
 
-    def linearization_points(self) -> list[str]:
+    def draw_linearization_points(self) -> list[str]:
         """Draw the linearization points, each as early as possible, and a line through them."""
         centres: list[tuple[float, float]] = []
         at = 0.0

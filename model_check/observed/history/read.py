@@ -41,7 +41,7 @@ import msgspec
 from ....spec.lang.errors import UsageError
 from .events import Event, EventReader, to_hashable_value
 from .keyed_values import AmbiguousKeysError, detect_keyed_values, is_pair
-from .objects import KEY_VALUE, SharedObject, UnknownOperation, detect_object
+from .objects import KEY_VALUE, SharedObject, UnknownOperation, detect_object_type
 from .operation import GIVE_BACK, RETURN_NOTHING, History, Operation, Value
 from .transactions import parse_transaction
 from .values import PLAIN, MapValue, SetValue, format_value, values_equal
@@ -72,25 +72,25 @@ class HistoryFile:
     cut: int | None
     names: dict[str, int] = field(default_factory=dict)
 
-    def detect_object(self, path: Path, *, has_initial: bool = False) -> SharedObject:
+    def detect_object_type(self, path: Path, *, has_initial: bool = False) -> SharedObject:
         """Return the object that the history uses. With ``has_initial``, reads may return a value
         that nothing writes. **Errors** UsageError if there is none."""
         names, line = list(self.names), 1
         try:
             for n, name in enumerate(names):  # finds the first operation that fits no object
                 line = self.names[name]
-                detect_object(names[: n + 1], ())
-            shared = detect_object(names, self.history)
+                detect_object_type(names[: n + 1], ())
+            shared = detect_object_type(names, self.history)
             for op in self.history:
                 line = op.called
                 shared.check(op)
         except UnknownOperation as error:
             raise UsageError(f"{path}:{line}: {error}") from None
         if shared is KEY_VALUE and not has_initial:
-            self._refuse_other_workloads(path)
+            self._refuse_non_register_reads(path)
         return shared
 
-    def _refuse_other_workloads(self, path: Path) -> None:
+    def _refuse_non_register_reads(self, path: Path) -> None:
         """Refuse reads that are not of a register, although their names fit one, such as those of
         a bank's accounts. **Errors** UsageError."""
         writes = [op.argument for op in self.history if op.name != "read"]
@@ -145,11 +145,11 @@ def read_history_file(path: Path, shared: SharedObject | None = None) -> History
         reader.add_event(line, event)
     history = reader.build_history()
     return HistoryFile(
-        _read_empty_as_absent(history) if aliased else history, found.cut, reader.names
+        _treat_empty_string_as_absent(history) if aliased else history, found.cut, reader.names
     )
 
 
-def _read_empty_as_absent(history: History) -> History:
+def _treat_empty_string_as_absent(history: History) -> History:
     """Porcupine's key-value store, with get and put, returns the empty string for a key that was
     never written. Assume that convention unless the history shows another."""
     reads = [op for op in history if op.name == "read" and not op.pending]
@@ -160,14 +160,14 @@ def _read_empty_as_absent(history: History) -> History:
     return History(tuple(replace(op, result=None) if op.result == "" else op for op in history))
 
 
-def _normalise_name(said: Value) -> Value:
+def _normalise_unicode_name(said: Value) -> Value:
     """Normalise a name to NFC, since some systems write an accented letter as two characters."""
     if type(said) is str and not said.isascii():
         return unicodedata.normalize("NFC", said)
     return said
 
 
-class _OpenCall(msgspec.Struct):
+class _PendingCall(msgspec.Struct):
     """A call that awaits its response, with the index of its operation and its arguments."""
 
     number: int
@@ -187,7 +187,7 @@ class _HistoryBuilder:
     paired: bool
     custom: bool
     names: dict[str, int] = field(default_factory=dict)
-    open: dict[Hashable, _OpenCall] = field(default_factory=dict)
+    open: dict[Hashable, _PendingCall] = field(default_factory=dict)
     given_up: dict[Hashable, int] = field(default_factory=dict)
     clients: set[Hashable] = field(default_factory=set)
     silent: dict[Hashable, int] = field(default_factory=dict)
@@ -203,7 +203,7 @@ class _HistoryBuilder:
         if self.events > MOST_EVENTS:
             raise self.error_at(line, TOO_MANY_EVENTS)
         self.place = max(line, self.place + 1)
-        process = _normalise_name(event.process)
+        process = _normalise_unicode_name(event.process)
         if event.type == "invoke":
             self.add_call(line, event, process)
             return
@@ -261,7 +261,7 @@ class _HistoryBuilder:
             value = self.parse_transaction(line, value)[0]
         found = Operation(process, f, None if f in GIVE_BACK else value, self.place, key=key)
         self.check_operation(line, found)
-        self.open[process] = _OpenCall(len(self.operations), line, self.place, f, key, value)
+        self.open[process] = _PendingCall(len(self.operations), line, self.place, f, key, value)
         self.operations.append(found)
 
     def check_operation(self, line: int, op: Operation) -> None:
@@ -284,7 +284,9 @@ class _HistoryBuilder:
     def key_and_value(self, line: int, event: Event) -> tuple[Value, Value]:
         """Return the key and the value of an event; None for one that is absent."""
         if not self.paired:
-            return _normalise_name(to_hashable_value(event.key)), to_hashable_value(event.value)
+            return _normalise_unicode_name(to_hashable_value(event.key)), to_hashable_value(
+                event.value
+            )
         if event.value is msgspec.UNSET and event.type == "ok":
             return None, None
         if not is_pair(event.value):
@@ -294,7 +296,7 @@ class _HistoryBuilder:
                 "(jepsen.independent)",
             )
         key, value = event.value
-        return _normalise_name(to_hashable_value(key)), to_hashable_value(value)
+        return _normalise_unicode_name(to_hashable_value(key)), to_hashable_value(value)
 
     def check_call_arguments(self, line: int, event: Event, value: Value) -> None:
         """Check that a call has exactly the arguments that its operation takes."""
@@ -316,7 +318,7 @@ class _HistoryBuilder:
             )
 
     def check_response_matches_call(
-        self, line: int, event: Event, call: _OpenCall, key: Value, value: Value
+        self, line: int, event: Event, call: _PendingCall, key: Value, value: Value
     ) -> None:
         """Check that the key and value of a response, where given, match those of its call."""
         called = f"but process {event.process} called {event.f}"
@@ -340,7 +342,7 @@ class _HistoryBuilder:
                 f"{format_value(call.value)} on line {call.line}{hint}",
             )
 
-    def response_value(self, line: int, event: Event, call: _OpenCall, value: Value) -> Value:
+    def response_value(self, line: int, event: Event, call: _PendingCall, value: Value) -> Value:
         """Return the result of an operation from its ``ok`` event."""
         what, result = event.f, event.result
         if self.is_user_defined_operation(what):

@@ -59,7 +59,7 @@ class LinearizationSearch:
     def __init__(self, ops: Sequence[Operation], shared: SharedObject) -> None:
         if shared.specialise is not None and (found := shared.specialise(ops, shared.initial)):
             ops, shared = found[0], replace(shared, initial=found[1], step=found[2])
-        self.ops = [op for op in ops if op.returned is not None or not shared.can_ignore(op)]
+        self.ops = [op for op in ops if op.returned is not None or not shared.is_pending_read(op)]
         self.shared = shared
         self.order: list[int] = []
         self.tried = 0
@@ -75,7 +75,7 @@ class LinearizationSearch:
         )
         guess = shared.guess
         self.rank = guess(self.ops, self.events) if guess else [-1] * len(self.ops)
-        self.ahead = self._find_next_reads()
+        self.ahead = self._find_next_read_per_event()
         self.event = 0
         self.taken = 0
         self.open: dict[int, None] = {}
@@ -140,7 +140,7 @@ class LinearizationSearch:
                 bits += 1
         return events
 
-    def _find_next_reads(self) -> list[int]:
+    def _find_next_read_per_event(self) -> list[int]:
         """Find, for each event, a later read-only operation that must see an extension of the
         current state, because only appending operations are called before its response."""
         if self.shared.outgrown is None or all(op.name not in APPENDING for op in self.ops):
@@ -206,7 +206,7 @@ class LinearizationSearch:
             ):
                 self.taken |= self.bits[look]
                 self.order.append(look)
-        left = self._enabled_operations(op) if self._visit_configuration() else []
+        left = self._enabled_operations(op) if self._record_configuration_if_new() else []
         if not left:
             self.furthest = max(self.furthest, self.event)
             if not self.choices:
@@ -224,7 +224,7 @@ class LinearizationSearch:
         self.order.append(now)
         return True
 
-    def _visit_configuration(self) -> bool:
+    def _record_configuration_if_new(self) -> bool:
         """Record the current configuration, and return whether no earlier one subsumes it.
 
         A configuration subsumes this one if it is the same except for using a subset of the pending

@@ -30,7 +30,7 @@ class InterleavingSearch:
 
     def __init__(self, history: History, shared: SharedObject) -> None:
         self.shared = shared
-        ops = [op for op in history if not shared.can_ignore(op)]
+        ops = [op for op in history if not shared.is_pending_read(op)]
         self.left: dict[Hashable, list[Operation]] = defaultdict(list)
         for op in reversed(ops):
             self.left[op.client].append(op)
@@ -38,7 +38,7 @@ class InterleavingSearch:
         self.plain = shared.step is apply_register_operation and all(
             op.name in ("read", "write") for op in ops
         )
-        self.to_come = Counter(map(self._operation_signature, ops))
+        self.to_come = Counter(map(self._operation_equivalence_key, ops))
         self.state: dict[Hashable, Hashable] = defaultdict(lambda: shared.initial)
         random = Random(0)
         self.bits: dict[Hashable, int] = defaultdict(lambda: random.getrandbits(128))
@@ -49,14 +49,14 @@ class InterleavingSearch:
         """Return whether all completed operations can be put in a valid order."""
         tried: set[int] = set()
         taken: list[Move] = []
-        choices = [self._enabled_moves()]
+        choices = [self._candidate_next_operations()]
         fewest = self.open + 1
         while self.open:
             if choices[-1]:
                 spend()
                 taken.append(choices[-1].pop())
-                self._apply_move(taken[-1], +1)
-                choices.append([] if self.mark in tried else self._enabled_moves())
+                self._apply_or_undo_operation(taken[-1], +1)
+                choices.append([] if self.mark in tried else self._candidate_next_operations())
                 tried.add(self.mark)
                 continue
             if self.open < fewest:
@@ -64,23 +64,23 @@ class InterleavingSearch:
             if not taken:
                 return False
             choices.pop()
-            self._apply_move(taken.pop(), -1)
+            self._apply_or_undo_operation(taken.pop(), -1)
         return True
 
     def _key_of(self, op: Operation) -> Hashable:
         return equality_key(op.key) if self.shared.by_key else None
 
-    def _operation_signature(self, op: Operation) -> Hashable:
+    def _operation_equivalence_key(self, op: Operation) -> Hashable:
         return (
             op.name,
             self._key_of(op),
             equality_key((op.result if op.name == "read" else op.argument,)),
         )
 
-    def _may_be_read(self, key: Hashable, state: Hashable) -> bool:
+    def _is_value_read_later(self, key: Hashable, state: Hashable) -> bool:
         return not self.plain or self.to_come["read", key, equality_key(state)] > 0
 
-    def _enabled_moves(self) -> list[Move]:
+    def _candidate_next_operations(self) -> list[Move]:
         """Return the moves to try next, the best one last."""
         moves = []
         for op in (ops[-1] for ops in self.left.values() if ops):
@@ -89,15 +89,15 @@ class InterleavingSearch:
             new = self.shared.step(old, op)
             if new is None:
                 continue
-            needed = self._may_be_read(key, old)
+            needed = self._is_value_read_later(key, old)
             looks = not op.pending and self.shared.passive(op)
-            if looks or not (needed or self._may_be_read(key, new)):
+            if looks or not (needed or self._is_value_read_later(key, new)):
                 return [(op, old, new)]
             if not (self.plain and needed) or self.to_come["write", key, equality_key(old)]:
                 moves.append((op, old, new))
         return sorted(moves, key=lambda m: (m[0].pending, m[0].returned or 0), reverse=True)
 
-    def _apply_move(self, move: Move, direction: int) -> None:
+    def _apply_or_undo_operation(self, move: Move, direction: int) -> None:
         """Apply a move if ``direction`` is +1, or undo it if it is -1."""
         op, old, new = move
         key = self._key_of(op)
@@ -107,10 +107,10 @@ class InterleavingSearch:
         else:
             self.left[op.client].append(op)
         self.state[key] = new if direction > 0 else old
-        self.to_come[self._operation_signature(op)] -= direction
+        self.to_come[self._operation_equivalence_key(op)] -= direction
         self.open -= direction * (not op.pending)
         self.mark ^= self._state_hash(key)
 
     def _state_hash(self, key: Hashable) -> int:
         state = self.state[key]
-        return self.bits[key, equality_key(state)] if self._may_be_read(key, state) else 0
+        return self.bits[key, equality_key(state)] if self._is_value_read_later(key, state) else 0

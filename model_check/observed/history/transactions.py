@@ -21,8 +21,8 @@ from .values import Symbol, Value, equality_key, format_value, values_equal
 
 __all__ = [
     "apply_transaction",
-    "describe_store",
     "encode_values_as_numbers",
+    "format_keys_used_by_transaction",
     "is_read_only",
     "parse_transaction",
 ]
@@ -85,7 +85,7 @@ def apply_transaction(state: Store, op: Operation) -> Store | None:
     return default, frozenset(values.items())
 
 
-def describe_store(state: Store, op: Operation) -> str:
+def format_keys_used_by_transaction(state: Store, op: Operation) -> str:
     """Describe the keys that the transaction uses."""
     values = dict(state[1])
     keys = dict.fromkeys(equality_key(key) for _, key, _ in _micro_operations(op))

@@ -16,10 +16,10 @@ from .operation import Operation
 from .search import LinearizationSearch
 from .values import Value, equality_key
 
-__all__ = ["TranslatedHistorySearch"]
+__all__ = ["SearchViaBuiltInObject"]
 
 
-class TranslatedHistorySearch:
+class SearchViaBuiltInObject:
     """A resumable search for an order of ``ops`` through their translation."""
 
     def __init__(self, ops: Sequence[Operation], shared: SharedObject) -> None:
@@ -65,7 +65,7 @@ def _translate_operations(
         if set(names.values()) != {"dequeue"}:
             return None
         return [
-            _rename_operation(op, names.get(op.name, "enqueue"), lambda x: x) for op in ops
+            _to_built_in_operation(op, names.get(op.name, "enqueue"), lambda x: x) for op in ops
         ], QUEUE
     results = [op.result for op in ops if names.get(op.name) == "read" and not op.pending]
     updates = {name: some for name, some in by_name.items() if name not in names}
@@ -83,7 +83,7 @@ def _translate_operations(
         )
     if "append" not in names.values():
         register = replace(REGISTER, initial=(unwritten[0] if unwritten else None,))
-        return [_rename_operation(op, names[op.name], lambda x: x) for op in ops], register
+        return [_to_built_in_operation(op, names[op.name], lambda x: x) for op in ops], register
     if "cas" in names.values():
         return None
     numbers: dict[Hashable, int] = {}
@@ -96,9 +96,9 @@ def _translate_operations(
         return "" if value is None else str(value)
 
     translated = [
-        _rename_operation(op, "append", lambda x: spell((x,)))
+        _to_built_in_operation(op, "append", lambda x: spell((x,)))
         if lists and names[op.name] == "append"
-        else _rename_operation(op, names[op.name], spell)
+        else _to_built_in_operation(op, names[op.name], spell)
         for op in ops
     ]
     return translated, replace(REGISTER, initial=("",))
@@ -114,7 +114,9 @@ def _is_suffix_of_a_result(argument: Value, results: Sequence[str | tuple[Value,
     )
 
 
-def _rename_operation(op: Operation, name: str, convert: Callable[[Value], Value]) -> Operation:
+def _to_built_in_operation(
+    op: Operation, name: str, convert: Callable[[Value], Value]
+) -> Operation:
     if name in ("read", "dequeue"):
         return replace(op, name=name, result=None if op.pending else convert(op.result))
     return replace(

@@ -47,7 +47,7 @@ class SetValue(msgspec.Struct, frozen=True):
     elements: tuple[Value, ...]
 
 
-class _BooleanKey(Enum):
+class _BooleanEqualityKey(Enum):
     """The keys of true and false, which equal no number."""
 
     FALSE = 0
@@ -64,7 +64,7 @@ def equality_key(value: Value) -> Hashable:
         return value
     match value:
         case bool():
-            return _BooleanKey(value)
+            return _BooleanEqualityKey(value)
         case tuple():
             return tuple(map(equality_key, value))
         case SetValue(elements):
@@ -106,7 +106,7 @@ def format_value(value: Value) -> str:
             return f"{{{', '.join(f'{format_value(k)}: {format_value(x)}' for k, x in items)}}}"
         case SetValue(elements):
             return f"#{{{' '.join(map(format_value, elements))}}}"
-        case _BooleanKey():
+        case _BooleanEqualityKey():
             return value.name.lower()
         case Symbol(text):
             return text

@@ -18,7 +18,7 @@ from ....spec.consistency.eventual import disagreements, final_reads
 from ....spec.consistency.history import Access, invented
 from ....spec.consistency.sessions import missed_writes
 from ....spec.lang.errors import UsageError
-from .client_views import OrderingRules, find_contradiction
+from .client_views import ConsistencyOrderingRules, find_contradiction
 from .linearize import Budget, BudgetExhausted, Linearizable, linearize
 from .objects import SharedObject
 from .operation import History, Operation
@@ -28,11 +28,13 @@ from .values import equality_key, format_value
 __all__ = ["WEAK_MODELS", "ConsistencyVerdict", "check_consistency"]
 
 RULES = {
-    "causal": OrderingRules(read_write=True, write_write=True, write_read=True, causes=True),
-    "pram": OrderingRules(read_write=True, write_write=True, write_read=True),
-    "monotonic-reads": OrderingRules(),
-    "monotonic-writes": OrderingRules(write_write=True),
-    "writes-follow-reads": OrderingRules(read_write=True, causes=True),
+    "causal": ConsistencyOrderingRules(
+        read_write=True, write_write=True, write_read=True, causes=True
+    ),
+    "pram": ConsistencyOrderingRules(read_write=True, write_write=True, write_read=True),
+    "monotonic-reads": ConsistencyOrderingRules(),
+    "monotonic-writes": ConsistencyOrderingRules(write_write=True),
+    "writes-follow-reads": ConsistencyOrderingRules(read_write=True, causes=True),
 }
 
 WEAK_MODELS = ("sequential", *RULES, "read-your-writes", "eventual")
@@ -78,7 +80,7 @@ def check_consistency(
     if all(op.pending for op in history):
         return ConsistencyVerdict(None, "no operation completed")
     try:
-        return _ConsistencyChecker(history, shared, budget).check_model(model)
+        return _ConsistencyChecker(history, shared, budget).check_consistency_model(model)
     except BudgetExhausted:
         return ConsistencyVerdict(
             None,
@@ -109,9 +111,12 @@ class _ConsistencyChecker:
         }
         self.accesses = list(self.operation)
 
-    def check_model(self, model: str) -> ConsistencyVerdict:
+    def check_consistency_model(self, model: str) -> ConsistencyVerdict:
         if model != "eventual":
-            if isinstance(linearize(self.history, self.shared, self.quick_budget()), Linearizable):
+            if isinstance(
+                linearize(self.history, self.shared, self.budget_for_stronger_model_check()),
+                Linearizable,
+            ):
                 return ConsistencyVerdict(True, "the history is even linearizable")
         if self.others:
             if model == "sequential":
@@ -121,27 +126,27 @@ class _ConsistencyChecker:
                 None, f"it covers only read and write; for {others} use sequential"
             )
         if reads := invented(self.accesses):
-            return self.violation("a value is read that nobody wrote", reads[:1])
+            return self.make_violation_verdict("a value is read that nobody wrote", reads[:1])
         if model == "eventual":
             return self.check_eventual()
         if model == "read-your-writes":
             if pair := next(missed_writes(self.accesses), None):
-                return self.violation("a client does not see its own write", pair)
+                return self.make_violation_verdict("a client does not see its own write", pair)
             return ConsistencyVerdict(True, "no client misses a write of its own")
         if model == "sequential":
             return self.refute_by_unambiguous_reads(RULES["causal"]) or self.check_sequential(
                 self.budget
             )
-        return self.refute_by_unambiguous_reads(RULES[model]) or self.try_all_reads_from_choices(
+        return self.refute_by_unambiguous_reads(
             RULES[model]
-        )
+        ) or self.try_all_read_write_assignments(RULES[model])
 
-    def quick_budget(self) -> Budget:
+    def budget_for_stronger_model_check(self) -> Budget:
         """Return a small budget for trying a stronger model, which may decide at once."""
         most = min(self.budget.configurations, 10_000 + 20 * len(self.history))
         return replace(self.budget, configurations=most, used=0)
 
-    def violation(self, reason: str, accesses: Iterable[Access]) -> ConsistencyVerdict:
+    def make_violation_verdict(self, reason: str, accesses: Iterable[Access]) -> ConsistencyVerdict:
         ordered = sorted(accesses, key=lambda a: a.called)
         return ConsistencyVerdict(False, reason, tuple(self.operation[a] for a in ordered))
 
@@ -156,7 +161,9 @@ class _ConsistencyChecker:
 
     def check_eventual(self) -> ConsistencyVerdict:
         if pair := next(disagreements(self.accesses), None):
-            return self.violation("the copies have not converged where the history ends", pair)
+            return self.make_violation_verdict(
+                "the copies have not converged where the history ends", pair
+            )
         final = final_reads(self.accesses)
         for a in reversed(self.accesses):
             if a.writes and a.key not in final:
@@ -174,7 +181,9 @@ class _ConsistencyChecker:
         alike = {what: tuple(found) for what, found in writes.items()}
         return {a: alike[a.key, a.value] for a in self.accesses if not a.writes}
 
-    def refute_by_unambiguous_reads(self, rules: OrderingRules) -> ConsistencyVerdict | None:
+    def refute_by_unambiguous_reads(
+        self, rules: ConsistencyOrderingRules
+    ) -> ConsistencyVerdict | None:
         """Look for a violation among the reads with only one possible write, and shrink it."""
         sure = {
             r: writes[0]
@@ -185,7 +194,7 @@ class _ConsistencyChecker:
         if found is None:
             return None
         part = sorted(found.accesses, key=lambda a: a.called)
-        spend, size = self.quick_budget().spend, len(part)
+        spend, size = self.budget_for_stronger_model_check().spend, len(part)
         with suppress(BudgetExhausted):
             while size := size // 2:
                 for at in reversed(range(0, len(part), size)):
@@ -194,18 +203,18 @@ class _ConsistencyChecker:
                     sources = {r: sure[r] for r in rest if r in sure and sure[r] in there}
                     if smaller := find_contradiction(rest, sources, rules, spend):
                         part, found = rest, smaller
-        return self.violation(
+        return self.make_violation_verdict(
             f"no order of these explains what client {format_value(found.client)} reads", part
         )
 
-    def try_all_reads_from_choices(self, rules: OrderingRules) -> ConsistencyVerdict:
+    def try_all_read_write_assignments(self, rules: ConsistencyOrderingRules) -> ConsistencyVerdict:
         """Try every assignment of writes to reads, once the unambiguous reads show no violation."""
         holds = ConsistencyVerdict(True, "each client has an order that explains its reads")
         candidates = self.candidate_writes_per_read()
         if all(len(writes) == 1 for writes in candidates.values()):
             return holds
         with suppress(BudgetExhausted):
-            if self.check_sequential(self.quick_budget()).allowed:
+            if self.check_sequential(self.budget_for_stronger_model_check()).allowed:
                 return holds
         for choice in product(*candidates.values()):
             sources = dict(zip(candidates, choice, strict=True))

@@ -24,7 +24,7 @@ from collections.abc import Hashable, Sequence
 from .operation import Operation
 from .values import PLAIN, equality_key
 
-__all__ = ["ZoneChecker"]
+__all__ = ["UniqueWriteRegisterChecker"]
 
 FOR_EVER = sys.maxsize
 
@@ -32,7 +32,7 @@ NEVER_WRITTEN = None
 """The initial value of a register."""
 
 
-class ZoneChecker:
+class UniqueWriteRegisterChecker:
     """The zone algorithm for one register's operations. ``apply`` says whether it is applicable."""
 
     def __init__(self, ops: Sequence[Operation]) -> None:

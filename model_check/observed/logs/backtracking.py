@@ -18,11 +18,11 @@ from typing import Any
 from ....spec.lang.execute import Snapshot
 from ....spec.lang.values import Map, Sort
 from ...answers.value_formatting import render, render_key
-from .json_values import matches_value, strings_in
-from .line_matching import ActionPath, Reached, TraceValidator
+from .json_values import logged_json_matches_value, strings_in
+from .line_matching import ActionPath, LogLineMatcher, Reached
 from .read import LogLine
 
-__all__ = ["SearchOutcome", "backtrack"]
+__all__ = ["BacktrackingResult", "explain_log_by_backtracking"]
 
 DISTANCE_WEIGHT = 3
 RARE_STEP_COST = 6
@@ -34,7 +34,7 @@ LOOKAHEAD = 50
 
 
 @dataclass(frozen=True, slots=True)
-class SearchOutcome:
+class BacktrackingResult:
     """The most lines that a behaviour explains, and the states found after that many.
 
     ``limit`` says what cut the search short. It is None if the search was exhaustive.
@@ -45,9 +45,9 @@ class SearchOutcome:
     limit: str | None
 
 
-def backtrack(
-    search: TraceValidator, lines: Sequence[LogLine], max_gap: int | None, budget: int
-) -> SearchOutcome:
+def explain_log_by_backtracking(
+    search: LogLineMatcher, lines: Sequence[LogLine], max_gap: int | None, budget: int
+) -> BacktrackingResult:
     """Search with at most ``max_gap`` consecutive unlogged steps, and ``budget`` of them in all."""
     with search.execution.universe:
         return _BacktrackingSearch(search, lines, max_gap).run(budget)
@@ -55,7 +55,7 @@ def backtrack(
 
 class _BacktrackingSearch:
     def __init__(
-        self, search: TraceValidator, lines: Sequence[LogLine], max_gap: int | None
+        self, search: LogLineMatcher, lines: Sequence[LogLine], max_gap: int | None
     ) -> None:
         self.search, self.lines, self.max_gap = search, lines, max_gap
         self.queues: dict[int, list[tuple[int, int, int, bool, Snapshot, ActionPath]]] = {}
@@ -68,7 +68,7 @@ class _BacktrackingSearch:
         large = [sort for sort, size in search.model.sizes.items() if size > LARGE_SORT]
         self.rare = {x for sort in large for x in sort if render(x) not in named}
 
-    def run(self, budget: int) -> SearchOutcome:
+    def run(self, budget: int) -> BacktrackingResult:
         for state in list(self.search.execution.initial()):
             if self.search.satisfies_invariants(None, state):
                 self.add_node(0, 0, state, ())
@@ -80,11 +80,11 @@ class _BacktrackingSearch:
                 limit = f"the search stopped after trying {budget:,} steps"
                 break
             back = min((turn & -turn).bit_length(), len(self.queues))
-            self.expand_best(heapq.nlargest(back, self.queues)[-1])
+            self.expand_best_node(heapq.nlargest(back, self.queues)[-1])
         if limit is None and self.gap_reached:
             limit = f"the search was limited by --unseen {self.max_gap}"
         explained = max(self.seen)
-        return SearchOutcome(explained, list(self.seen[explained].items()), limit)
+        return BacktrackingResult(explained, list(self.seen[explained].items()), limit)
 
     def add_node(self, explained: int, gap: int, state: Snapshot, way: ActionPath) -> None:
         """Queue a state, and every state that the next lines lead to without an unlogged step."""
@@ -97,7 +97,9 @@ class _BacktrackingSearch:
             seen[state] = way
             if explained == len(self.lines):
                 return
-            cost = gap + DISTANCE_WEIGHT * self.estimate_steps_to_next_values(explained, state)
+            cost = gap + DISTANCE_WEIGHT * self.estimate_steps_to_next_logged_values(
+                explained, state
+            )
             node = (cost, next(self.order), gap, False, state, way)
             heapq.heappush(self.queues.setdefault(explained, []), node)
             for name, new in list(self.search.matching_successors(self.lines[explained], state)):
@@ -105,7 +107,7 @@ class _BacktrackingSearch:
                 if not name or self.search.satisfies_invariants(state, new):
                     work.append((explained + 1, 0, new, (name, False, way)))
 
-    def expand_best(self, explained: int) -> None:
+    def expand_best_node(self, explained: int) -> None:
         """Take the common unlogged steps from a node; its rare ones when it comes up again."""
         queue = self.queues[explained]
         cost, _, gap, rare, state, way = heapq.heappop(queue)
@@ -134,11 +136,11 @@ class _BacktrackingSearch:
                     if (new := execution.take(state, name, arguments)) is not None:
                         yield name, new
 
-    def estimate_steps_to_next_values(self, explained: int, state: Snapshot) -> int:
+    def estimate_steps_to_next_logged_values(self, explained: int, state: Snapshot) -> int:
         """Estimate the number of steps to the values that the log reports next."""
         there = self.search.execution.thaw(state)
         if explained not in self.targets:
-            self.targets[explained] = self.next_reported_values(explained, there)
+            self.targets[explained] = self.next_logged_values(explained, there)
         return sum(
             _value_distance(
                 said, getattr(there, name) if key is None else getattr(there, name)[key]
@@ -146,7 +148,7 @@ class _BacktrackingSearch:
             for name, key, said in self.targets[explained]
         )
 
-    def next_reported_values(self, explained: int, there: Any) -> list[tuple[str, Any, Any]]:
+    def next_logged_values(self, explained: int, there: Any) -> list[tuple[str, Any, Any]]:
         """Return each variable, or key of a map, with the next value that the log gives it."""
         found: dict[tuple[str, Any], Any] = {}
         for line in self.lines[explained : explained + LOOKAHEAD]:
@@ -163,7 +165,7 @@ class _BacktrackingSearch:
 
 def _value_distance(said: Any, value: Any) -> int:
     """Return 0 for a match; else the difference of two numbers or lengths, and at least 1."""
-    if matches_value(said, value):
+    if logged_json_matches_value(said, value):
         return 0
     if type(said) is int and type(value) is int:
         return abs(said - value)

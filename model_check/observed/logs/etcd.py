@@ -23,7 +23,7 @@ from msgspec import Struct
 
 from ....spec.lang.errors import UsageError
 from ...answers.phrases import count
-from ...text_files import refuse_large_trace
+from ...text_files import refuse_oversized_trace_files
 from ..json_objects import JsonObjectReader
 from .etcd_events import BOOTSTRAP, Event, MalformedEvent, Msg, parse_event
 from .read import HEADER_KEYS, LINE_KEYS, LogHeader, LogLine, MergedLogs
@@ -66,7 +66,7 @@ def _extract_event(raw: dict[str, Any]) -> Any:
 
 def is_etcd_trace(path: Path) -> bool:
     """Return whether a file has an event of etcd before any line of our own format."""
-    refuse_large_trace([path])
+    refuse_oversized_trace_files([path])
     for _, raw in JsonObjectReader(path, dict[str, Any]):
         if _extract_event(raw) is not None:
             return True
@@ -80,14 +80,14 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
 
     **Errors** UsageError for a malformed event, or a feature that the specification lacks.
     """
-    refuse_large_trace(paths)
+    refuse_oversized_trace_files(paths)
     records: list[_LocatedEvent] = []
     cut: list[str] = []
     for path in paths:
         reader = JsonObjectReader(path, dict[str, Any])
         for number, raw in reader:
             if (event := _extract_event(raw)) is not None:
-                records.append(_parse_record(event, f"{path}:{number}", raw.get("ts")))
+                records.append(_parse_located_event(event, f"{path}:{number}", raw.get("ts")))
         cut += [f"{path}:{reader.cut}"] * (reader.cut is not None)
     if len(paths) > 1:
         for record in records:
@@ -95,7 +95,7 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
                 raise record.usage_error("to merge several files, each event needs a number `ts`")
         records.sort(key=lambda record: record.time)
     startups, rest = _separate_startup_events(records)
-    durable = _order_by_persistence(rest)
+    durable = _delay_events_until_persisted(rest)
     converter = _EventToLogConverter(records, startups)
     lines = [*converter.bootstrap_lines(), *converter.convert(durable)]
     notes = [
@@ -104,10 +104,10 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     ]
     if any(name != f"s{number}" for number, name in converter.servers.items()):
         notes.append(", ".join(f"{name} is {number}" for number, name in converter.servers.items()))
-    return MergedLogs(converter.header(), lines, cut, notes)
+    return MergedLogs(converter.build_log_header(), lines, cut, notes)
 
 
-def _parse_record(raw: Any, place: str, time: Any) -> _LocatedEvent:
+def _parse_located_event(raw: Any, place: str, time: Any) -> _LocatedEvent:
     try:
         record = _LocatedEvent(parse_event(raw, tuple(ROLES)), place, time)
     except (msgspec.ValidationError, MalformedEvent) as error:
@@ -148,7 +148,7 @@ def _separate_startup_events(
     return startups, rest
 
 
-def _order_by_persistence(records: Sequence[_LocatedEvent]) -> list[_LocatedEvent]:
+def _delay_events_until_persisted(records: Sequence[_LocatedEvent]) -> list[_LocatedEvent]:
     """Move each event to its server's next Ready, and drop it if a restart comes first."""
     ordered: list[_LocatedEvent] = []
     pending: dict[str, list[_LocatedEvent]] = {}
@@ -173,7 +173,7 @@ def _order_by_persistence(records: Sequence[_LocatedEvent]) -> list[_LocatedEven
     return ordered + [record for unfinished in pending.values() for record in unfinished]
 
 
-def _configuration_after(e: Event) -> list[str]:
+def _voters_after_event(e: Event) -> list[str]:
     return e.cc.newconf if e.name == "ApplyConfChange" else e.conf[0]
 
 
@@ -208,12 +208,12 @@ class _EventToLogConverter:
         self.commit_when_sent: dict[tuple[Any, ...], int] = {}
         self.sent_parts: set[tuple[Any, ...]] = set()
 
-        founder = max(startups.values(), key=lambda x: len(_configuration_after(x[-1].event)))
+        founder = max(startups.values(), key=lambda x: len(_voters_after_event(x[-1].event)))
         last = founder[-1].event
-        self.founders = _configuration_after(last)
+        self.founders = _voters_after_event(last)
         self.bootstrap_values = [COMMAND] * last.log
         if founder[0].event.log == 0 and last.log == len(self.founders):  # RawNode.Bootstrap
-            added = [n for record in founder for n in _configuration_after(record.event)]
+            added = [n for record in founder for n in _voters_after_event(record.event)]
             self.bootstrap_values = [
                 self.membership_entry_value("adds", n) for n in dict.fromkeys(added)
             ]
@@ -222,7 +222,7 @@ class _EventToLogConverter:
         self.bootstrap_term = next((m.log_term for m in first_vote), 1)
         for startup in startups.values():
             e = startup[-1].event
-            same = e.log == last.log and {*_configuration_after(e)} == {*_configuration_after(last)}
+            same = e.log == last.log and {*_voters_after_event(e)} == {*_voters_after_event(last)}
             if e.state.vote != "0" or e.state.commit != e.log or not (same or e.log == 0):
                 raise startup[-1].usage_error(
                     f"server {e.nid} starts with a state from before the trace; "
@@ -233,7 +233,7 @@ class _EventToLogConverter:
         """Return the value of the entry that adds or removes a server."""
         return self.values.setdefault((kind, self.servers[number]), f"v{len(self.values) + 2}")
 
-    def header(self) -> LogHeader:
+    def build_log_header(self) -> LogHeader:
         """Return the instance that the converted lines need."""
         sizes = {"Server": len(self.servers), "Term": self.last_term + 1}
         sizes["Value"] = len(self.values) + 1
@@ -255,7 +255,7 @@ class _EventToLogConverter:
             if e.log:
                 yield LogLine("bootstrap", {"s": s}, place=record.place)
             arguments = {"s": s, "t": f"t{e.state.term}"}
-            yield LogLine("step_down", arguments, self.state_of(e), place=record.place)
+            yield LogLine("step_down", arguments, self.logged_state_of_event(e), place=record.place)
 
     def convert(self, records: Sequence[_LocatedEvent]) -> Iterator[LogLine]:
         for record in records:
@@ -263,11 +263,11 @@ class _EventToLogConverter:
             if e.name in ("InitState", "ApplyConfChange") and e.role == "StateFollower":
                 if not record.restarted:
                     continue  # at a restart, these show the state before it is loaded
-            for step, arguments, state in self.steps_of(record):
+            for step, arguments, state in self.spec_steps_for_event(record):
                 yield LogLine(step, arguments, state, place=record.place)
             self.previous[e.nid] = e
 
-    def state_of(self, e: Event, *omitted: str) -> dict[str, Any]:
+    def logged_state_of_event(self, e: Event, *omitted: str) -> dict[str, Any]:
         """Return the state that an event reports, without some fields."""
         fields: dict[str, Any] = {
             "term": f"t{e.state.term}",
@@ -277,16 +277,16 @@ class _EventToLogConverter:
             "log": {"length": e.log},
         }
         if fields["role"] != "FOLLOWER":
-            voters = _configuration_after(e)
+            voters = _voters_after_event(e)
             fields["voters"] = {
                 "has": [s for n, s in self.servers.items() if n in voters],
                 "lacks": [s for n, s in self.servers.items() if n not in voters],
             }
         return {name: {self.servers[e.nid]: x} for name, x in fields.items() if name not in omitted}
 
-    def steps_of(self, record: _LocatedEvent) -> Iterator[Step]:
+    def spec_steps_for_event(self, record: _LocatedEvent) -> Iterator[Step]:
         e = record.event
-        before, state = self.previous[e.nid], self.state_of(e)
+        before, state = self.previous[e.nid], self.logged_state_of_event(e)
         s = {"s": self.servers[e.nid]}
         in_term = {**s, "t": f"t{e.state.term}"}
         # The library reports no event for ConfChangeUpdateNode, which changes no voter.
@@ -306,10 +306,10 @@ class _EventToLogConverter:
         elif e.name == "BecomeLeader":
             yield "become_leader", s, state
         elif e.name == "Replicate":  # reported before the append, as ChangeConf is
-            yield "client_request", {**s, "v": COMMAND}, self.state_of(e, "log")
+            yield "client_request", {**s, "v": COMMAND}, self.logged_state_of_event(e, "log")
         elif e.name == "ChangeConf":
             v = self.membership_entry_value(CHANGES[e.cc.changes[0].action], e.cc.changes[0].nid)
-            yield "client_request", {**s, "v": v}, self.state_of(e, "log")
+            yield "client_request", {**s, "v": v}, self.logged_state_of_event(e, "log")
         elif e.name == "ApplyConfChange" and e.role == "StateLeader":
             yield "apply_change", s, state
         elif e.name == "Commit" and e.state.commit != before.state.commit:
@@ -317,16 +317,18 @@ class _EventToLogConverter:
         elif e.msg is None:
             yield None, {}, state
         elif e.name.startswith("Receive"):
-            yield from self.receive_steps(e, e.msg)
+            yield from self.spec_steps_for_receive(e, e.msg)
         else:
-            yield from self.send_steps(e, e.msg)
+            yield from self.spec_steps_for_send(e, e.msg)
 
-    def message(self, kind: str, m: Msg, **fields: Any) -> dict[str, Any]:
+    def to_spec_message(self, kind: str, m: Msg, **fields: Any) -> dict[str, Any]:
         ends = {"source": self.servers.get(m.sender), "dest": self.servers.get(m.to)}
         return {"is": kind, **ends, "term": f"t{m.term}", **fields}
 
-    def vote_request(self, m: Msg) -> dict[str, Any]:
-        return self.message("RequestVote", m, last_index=m.index, last_term=f"t{m.log_term}")
+    def to_spec_vote_request(self, m: Msg) -> dict[str, Any]:
+        return self.to_spec_message(
+            "RequestVote", m, last_index=m.index, last_term=f"t{m.log_term}"
+        )
 
     def split_into_single_entry_messages(
         self, m: Msg, commit: int, first: int = 0
@@ -334,38 +336,44 @@ class _EventToLogConverter:
         """Yield the messages of the specification, with at most one entry each, that an append, a
         snapshot or a heartbeat stands for. Entries up to index ``first`` are left out."""
         if m.type == "MsgHeartbeat":
-            yield self.message("AppendEntries", m, prev_index=m.commit, commit=commit, entry=None)
+            yield self.to_spec_message(
+                "AppendEntries", m, prev_index=m.commit, commit=commit, entry=None
+            )
             return
         entry = {"is": "Entry"} if m.entries else None
         for n in range(max(m.index, first), m.index + max(m.entries, 1)):
             known = {"prev_term": f"t{m.log_term}"} if n == m.index else {}
-            yield self.message(
+            yield self.to_spec_message(
                 "AppendEntries", m, prev_index=n, commit=commit, entry=entry, **known
             )
 
-    def receive_steps(self, e: Event, m: Msg) -> Iterator[Step]:
+    def spec_steps_for_receive(self, e: Event, m: Msg) -> Iterator[Step]:
         """Count a vote or an acknowledgement. A request is handled when its answer is sent."""
         self.received[e.nid] = e
-        state = self.state_of(e)
+        state = self.logged_state_of_event(e)
         counts = not m.reject and m.term == e.state.term and m.sender != e.nid
         if counts and m.type == "MsgVoteResp" and e.role == "StateCandidate":
-            vote = self.message("Vote", m, granted=True)
+            vote = self.to_spec_message("Vote", m, granted=True)
             yield "handle_vote", {"m": vote, "gives_up": False}, state
         elif counts and m.type == "MsgAppResp" and e.role == "StateLeader" and m.index:
-            reply = self.message("AppendReply", m, success=True, match=m.index)
+            reply = self.to_spec_message("AppendReply", m, success=True, match=m.index)
             yield "handle_append_reply", {"m": reply}, state
         else:
             yield None, {}, state
 
-    def send_steps(self, e: Event, m: Msg) -> Iterator[Step]:
-        state = self.state_of(e)
+    def spec_steps_for_send(self, e: Event, m: Msg) -> Iterator[Step]:
+        state = self.logged_state_of_event(e)
         ends = {"s": self.servers[e.nid], "r": self.servers.get(m.to)}
         if m.to == e.nid or m.reject:
             yield None, {}, state
         elif m.type == "MsgVote":
-            yield "request_vote", ends, {**state, "network": {"has": [self.vote_request(m)]}}
+            yield (
+                "request_vote",
+                ends,
+                {**state, "network": {"has": [self.to_spec_vote_request(m)]}},
+            )
         elif m.type.endswith("Resp"):
-            yield from self.request_handling_steps(e, m, ends)
+            yield from self.spec_steps_for_handled_request(e, m, ends)
         else:
             commit = max(e.state.commit, m.commit)  # a message may tell less than is committed
             self.commit_when_sent.setdefault(_message_key(m), commit)
@@ -379,17 +387,19 @@ class _EventToLogConverter:
                     yield "replicate", {**ends, "n": part["prev_index"], "empty": empty}, sent
             yield None, {}, state
 
-    def request_handling_steps(self, e: Event, m: Msg, ends: dict[str, Any]) -> Iterator[Step]:
+    def spec_steps_for_handled_request(
+        self, e: Event, m: Msg, ends: dict[str, Any]
+    ) -> Iterator[Step]:
         """Handle the request that a server received last, and compare its positive answer."""
-        state, before = self.state_of(e), self.received.get(e.nid, e)
+        state, before = self.logged_state_of_event(e), self.received.get(e.nid, e)
         request = before.msg or m
         if m.type == "MsgVoteResp":  # reported before the vote is recorded
-            sent = {"network": {"has": [self.message("Vote", m, granted=True)]}}
-            state = self.state_of(e, "voted_for") | sent
-            yield "handle_request_vote", {"m": self.vote_request(request)}, state
+            sent = {"network": {"has": [self.to_spec_message("Vote", m, granted=True)]}}
+            state = self.logged_state_of_event(e, "voted_for") | sent
+            yield "handle_request_vote", {"m": self.to_spec_vote_request(request)}, state
             return
         if m.type == "MsgAppResp" and m.index:
-            reply = self.message("AppendReply", m, success=True, match=m.index)
+            reply = self.to_spec_message("AppendReply", m, success=True, match=m.index)
             state["network"] = {"has": [reply]}
         unchanged = (e.log, e.state.commit) == (before.log, before.state.commit)
         if unchanged and "network" not in state:

@@ -45,7 +45,7 @@ class Msg(Struct, rename={"sender": "from", "log_term": "logTerm"}):
     reject: bool
 
     @property
-    def compared_fields(self) -> tuple[Any, ...]:
+    def fields_compared_by_spec(self) -> tuple[Any, ...]:
         """The fields that the specification compares."""
         base = (self.type, self.term, self.sender, self.to)
         match self.type:

@@ -18,9 +18,9 @@ from ....spec.lang.network import Network
 from ....spec.lang.protocol import Disabled, Protocol
 from ....spec.lang.source import hints_of, method_ast
 from ....spec.lang.values import Bag, Map, Set
-from .json_values import decode_if_unambiguous, matches_value, type_origin_and_args
-from .shared_collections import ElementOverlay, SharedElements, merge_common_changes
-from .shared_sequences import appended_elements, make_incremental_fold, share_sequence
+from .json_values import decode_if_unambiguous, logged_json_matches_value, type_origin_and_args
+from .shared_collections import IndexedMultiset, MultisetOverlay, merge_common_changes_into_base
+from .shared_sequences import appended_elements, make_incremental_fold, to_shared_sequence_if_long
 
 __all__ = ["CheaplyHashedSnapshot", "IncrementalExecution"]
 
@@ -29,11 +29,11 @@ MAX_HASHED_LENGTH = 8
 log."""
 
 
-def _sample_for_hash(value: Any) -> Any:
+def _abbreviate_for_hashing(value: Any) -> Any:
     if isinstance(value, tuple):
         if len(value) > MAX_HASHED_LENGTH:
             return len(value), hash(value[0]), hash(value[-1]), hash(value[len(value) // 2])
-        return tuple(map(_sample_for_hash, value))
+        return tuple(map(_abbreviate_for_hashing, value))
     return value
 
 
@@ -43,11 +43,11 @@ class CheaplyHashedSnapshot(tuple[Any, ...]):
     __slots__ = ()
 
     def __hash__(self) -> int:
-        return hash(tuple(map(_sample_for_hash, self)))
+        return hash(tuple(map(_abbreviate_for_hashing, self)))
 
 
 @dataclass(slots=True)
-class _ParameterPlan:
+class _ParameterEnumerationOrder:
     """The parameters of an action, their types, and the order in which they are chosen.
 
     ``guards`` are the action's leading guards, each with the parameters that it reads.
@@ -61,7 +61,7 @@ class _ParameterPlan:
 
 
 @dataclass(slots=True)
-class ValuePattern:
+class LoggedValuePattern:
     """What a log says about a value.
 
     ``only`` holds the value if the log determines it. Otherwise, for a record, ``kind`` is its
@@ -74,7 +74,7 @@ class ValuePattern:
     known: dict[str, Any] = field(default_factory=dict)
 
     @classmethod
-    def from_json(cls, said: Any, annotation: Any) -> ValuePattern:
+    def from_json(cls, said: Any, annotation: Any) -> LoggedValuePattern:
         """Build the pattern for a logged value of this type. Call this inside the universe."""
         only = decode_if_unambiguous(said, annotation)
         if only or not isinstance(said, dict):
@@ -94,9 +94,9 @@ class ValuePattern:
         )
 
     def matches(self, value: Any) -> bool:
-        return matches_value(self.said, value)
+        return logged_json_matches_value(self.said, value)
 
-    def candidates_in(self, held: ElementOverlay) -> Iterable[Any]:
+    def possibly_matching_elements(self, held: MultisetOverlay) -> Iterable[Any]:
         """Return the elements that may match, using the index on known fields where possible."""
         return held if self.kind is None else held.records_matching(self.kind, self.known)
 
@@ -107,7 +107,7 @@ def _fields_with_known_value(
     return ((name, x) for name, x in found.items() if x)
 
 
-def elements_of_collection(value: Any) -> ElementOverlay | None:
+def elements_of_collection(value: Any) -> MultisetOverlay | None:
     """Return the elements of a set, a bag or a network; None for a network with queues."""
     found: Any = None
     match value:
@@ -119,17 +119,19 @@ def elements_of_collection(value: Any) -> ElementOverlay | None:
             found = value._bag
         case _:
             pass
-    return found if isinstance(found, ElementOverlay) else None
+    return found if isinstance(found, MultisetOverlay) else None
 
 
-def contains_match(held: ElementOverlay, choice: ValuePattern) -> bool:
+def contains_matching_element(held: MultisetOverlay, choice: LoggedValuePattern) -> bool:
     """Return whether some element matches the pattern."""
     if choice.only:
         return choice.only[0] in held
-    return any(map(choice.matches, choice.candidates_in(held)))
+    return any(map(choice.matches, choice.possibly_matching_elements(held)))
 
 
-def _snapshot_elements(frozen: ElementOverlay | tuple[ElementOverlay, object]) -> ElementOverlay:
+def _elements_of_frozen_collection(
+    frozen: MultisetOverlay | tuple[MultisetOverlay, object],
+) -> MultisetOverlay:
     """Return the elements of a set, a bag or a network as a snapshot stores it."""
     return frozen[0] if isinstance(frozen, tuple) else frozen
 
@@ -142,7 +144,7 @@ def _is_sequence_type(annotation: Any) -> bool:
     )
 
 
-def _leading_guards(
+def _leading_require_guards(
     body: Iterable[ast.stmt], names: frozenset[str]
 ) -> Iterator[tuple[frozenset[str], DomainSource]]:
     for statement in body:
@@ -186,16 +188,16 @@ class _LazyField:
 class IncrementalExecution(Execution):
     """Executes a model with states that share structure, so a step costs only the fields it reads.
 
-    After each line, pass all states that are still possible to :meth:`keep_only_states`. Earlier
-    states are invalid from then on.
+    After each line, pass all remaining states to :meth:`discard_all_other_states`.
+    Earlier states are invalid from then on.
     """
 
     def __init__(self, model: Model) -> None:
         super().__init__(model)
         self._shared = {
-            name: SharedElements() for name, kind in self._kinds if kind in (Set, Bag, Network)
+            name: IndexedMultiset() for name, kind in self._kinds if kind in (Set, Bag, Network)
         }
-        self._plans: dict[Any, _ParameterPlan] = {}
+        self._plans: dict[Any, _ParameterEnumerationOrder] = {}
         self._place = {name: place for place, name in enumerate(self.fields)}
         lazy = {
             name: _LazyField(name, self._place[name], kind, self._keys.get(name, []))
@@ -224,7 +226,7 @@ class IncrementalExecution(Execution):
                         return super().freeze(state, restarts)  # reports the missing key
                     frozen[place] = tuple(map(entries.__getitem__, keys))
                     if name in self._rows and isinstance(old, tuple):
-                        frozen[place] = tuple(map(share_sequence, frozen[place], old))
+                        frozen[place] = tuple(map(to_shared_sequence_if_long, frozen[place], old))
                 case Set():
                     frozen[place] = self._to_element_overlay(name, value._elements)
                 case Bag():
@@ -235,7 +237,9 @@ class IncrementalExecution(Execution):
                         frozenset(value._queues.items()),
                     )
                 case _:
-                    frozen[place] = share_sequence(value, old) if name in self._rows else value
+                    frozen[place] = (
+                        to_shared_sequence_if_long(value, old) if name in self._rows else value
+                    )
         if self.counts_restarts:
             frozen[len(self.fields) :] = [restarts]
         return CheaplyHashedSnapshot(frozen)
@@ -254,28 +258,32 @@ class IncrementalExecution(Execution):
                 pairs = enumerate(zip(old, new, strict=True))
                 yield (
                     name,
-                    {n: self._appended_part(name, x, y) for n, (x, y) in pairs if x is not y},
+                    {
+                        n: self._newly_appended_elements(name, x, y)
+                        for n, (x, y) in pairs
+                        if x is not y
+                    },
                 )
             elif isinstance(value, Network):
                 part: Network[Any] = Network()
-                part._bag, part._queues = _snapshot_elements(new).own, value._queues
+                part._bag, part._queues = _elements_of_frozen_collection(new).own, value._queues
                 yield name, part
             else:
                 yield (
                     name,
                     new.own
-                    if isinstance(new, ElementOverlay)
-                    else self._appended_part(name, old, new),
+                    if isinstance(new, MultisetOverlay)
+                    else self._newly_appended_elements(name, old, new),
                 )
 
-    def _appended_part(self, name: str, old: Any, new: Any) -> Any:
+    def _newly_appended_elements(self, name: str, old: Any, new: Any) -> Any:
         return appended_elements(old, new) if name in self._rows and new is not None else new
 
-    def _to_element_overlay(self, name: str, found: Any) -> ElementOverlay:
+    def _to_element_overlay(self, name: str, found: Any) -> MultisetOverlay:
         shared = self._shared[name]
-        if isinstance(found, ElementOverlay) and found.shared is shared:
+        if isinstance(found, MultisetOverlay) and found.shared is shared:
             return found
-        return ElementOverlay.from_counts(
+        return MultisetOverlay.from_counts(
             shared, dict(found) if isinstance(found, Mapping) else dict.fromkeys(found, 1)
         )
 
@@ -284,17 +292,19 @@ class IncrementalExecution(Execution):
         object.__setattr__(state, "_snapshot", snapshot)
         return state
 
-    def keep_only_states(self, states: Iterable[Snapshot]) -> Sequence[Snapshot]:
+    def discard_all_other_states(self, states: Iterable[Snapshot]) -> Sequence[Snapshot]:
         """Declare these the only possible states, and return them. All others become invalid."""
         found = [CheaplyHashedSnapshot(state) for state in states]  # with hashes of their own
         for name in self._shared:
             place = self._place[name]
-            if found and _snapshot_elements(found[0][place]).own:
-                merge_common_changes([_snapshot_elements(state[place]) for state in found])
+            if found and _elements_of_frozen_collection(found[0][place]).own:
+                merge_common_changes_into_base(
+                    [_elements_of_frozen_collection(state[place]) for state in found]
+                )
         return found
 
     # ----------------------------------------------------------------------------- choices
-    def parameter_plan(self, method: Callable[..., Any]) -> _ParameterPlan:
+    def parameter_enumeration_order(self, method: Callable[..., Any]) -> _ParameterEnumerationOrder:
         if method not in self._plans:
             names = list(inspect.signature(method).parameters)[1:]
             hints = hints_of(method)
@@ -302,8 +312,8 @@ class IncrementalExecution(Execution):
             drawn = [name for name in names if natural[name] is None]
             drawn.sort(key=lambda name: self._draw_position(method, name, hints[name]))
             order = [name for name in names if natural[name] is not None] + drawn
-            guards = list(_leading_guards(method_ast(method).body, frozenset(names)))
-            self._plans[method] = _ParameterPlan(names, hints, natural, order, guards)
+            guards = list(_leading_require_guards(method_ast(method).body, frozenset(names)))
+            self._plans[method] = _ParameterEnumerationOrder(names, hints, natural, order, guards)
         return self._plans[method]
 
     def choices(
@@ -315,13 +325,13 @@ class IncrementalExecution(Execution):
         self,
         method: Callable[..., Any],
         state: Callable[[], Protocol],
-        said: dict[str, ValuePattern],
+        said: dict[str, LoggedValuePattern],
     ) -> Iterator[tuple[Any, ...]]:
         """Yield the arguments among :meth:`choices` that may match the patterns in ``said``.
 
         Arguments that are not among the choices may be included; the action then refuses them.
         """
-        plan = self.parameter_plan(method)
+        plan = self.parameter_enumeration_order(method)
         if all(name in said and said[name].only for name in plan.names):
             return iter([tuple([said[name].only[0] for name in plan.names])])
         looked_at: list[Protocol] = []
@@ -352,7 +362,7 @@ class IncrementalExecution(Execution):
                 return natural if choice is None else filter(choice.matches, natural)
             if choice is None:
                 return self._drawn_values(method, name, chosen, state(), plan.hints[name])
-            drawn = self._indexed_candidates(method, name, chosen, state(), choice)
+            drawn = self._argument_candidates_from_index(method, name, chosen, state(), choice)
             if drawn is None:
                 drawn = self._drawn_values(method, name, chosen, state(), plan.hints[name])
             return [x for x in drawn if has_type(x, plan.hints[name]) and choice.matches(x)]
@@ -369,13 +379,13 @@ class IncrementalExecution(Execution):
 
         return choose_remaining({}, plan.order)
 
-    def _indexed_candidates(
+    def _argument_candidates_from_index(
         self,
         method: Callable[..., Any],
         name: str,
         chosen: dict[str, Any],
         state: Protocol,
-        choice: ValuePattern,
+        choice: LoggedValuePattern,
     ) -> list[Any] | None:
         """Look up records by their known fields; None unless they are drawn from a whole
         collection, such as all sent messages."""
@@ -388,5 +398,5 @@ class IncrementalExecution(Execution):
         held = elements_of_collection(domain)
         if held is None:
             return None
-        found = list(choice.candidates_in(held))
+        found = list(choice.possibly_matching_elements(held))
         return sorted(found, key=repr) if len(found) > 1 else found

@@ -31,10 +31,10 @@ from ...answers.value_formatting import is_record, record_fields, render, render
 __all__ = [
     "decode_if_unambiguous",
     "describe_mismatches",
-    "elements_by_name",
     "encode_value",
-    "is_written_as_dict",
-    "matches_value",
+    "is_pair_set_logged_as_dict",
+    "logged_json_matches_value",
+    "sort_elements_by_name",
     "strings_in",
     "type_origin_and_args",
 ]
@@ -43,7 +43,7 @@ __all__ = [
 _names: dict[Any, tuple[Universe | None, dict[str, Any]]] = {}
 
 
-def elements_by_name(*sorts: type[Any]) -> dict[str, Any]:
+def sort_elements_by_name(*sorts: type[Any]) -> dict[str, Any]:
     """Return the elements of a sort by name; for several sorts, the keys of a map over them.
 
     The result is cached for the current universe, since every line of a log names elements.
@@ -84,7 +84,7 @@ def decode_if_unambiguous(said: Any, annotation: Any) -> tuple[Any, ...]:
         case None if annotation in (bool, int, str):
             return (said,) if type(said) is annotation else ()
         case None if isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
-            known = elements_by_name(annotation)
+            known = sort_elements_by_name(annotation)
             return (known[said],) if isinstance(said, str) and said in known else ()
         case None if getattr(annotation, "__record__", False) and isinstance(said, dict):
             hints = hints_of(annotation)
@@ -129,7 +129,7 @@ def _keys_by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
     return {render_key(key): key for key in keys}
 
 
-def is_written_as_dict(said: Any) -> bool:
+def is_pair_set_logged_as_dict(said: Any) -> bool:
     """Return whether a logged set of pairs is written as a dict."""
     return isinstance(said, dict) and not said.keys() <= {"has", "lacks"}
 
@@ -144,7 +144,7 @@ def describe_mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
                     yield from describe_mismatches(x, value[keys[key]], f"{place}[{key}]")
                 else:
                     yield f"{place} has no {key}"
-        case frozenset() if is_written_as_dict(said):
+        case frozenset() if is_pair_set_logged_as_dict(said):
             entries = {k if isinstance(k, str) else render_key(k): x for k, x in value}
             for key, x in said.items():
                 if key in entries:
@@ -154,16 +154,16 @@ def describe_mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
         case Set() | frozenset() if isinstance(said, list):
             yield from describe_mismatches({"has": said}, value, place)
             for y in sort_values(value):
-                if not any(matches_value(x, y) for x in said):
+                if not any(logged_json_matches_value(x, y) for x in said):
                     yield f"{place} has {render(y)} in the specification, but not in the log"
         case tuple() if is_record(value) and isinstance(said, list):
             yield from describe_mismatches(said, tuple(value), place)
         case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):
             for x in said.get("has", ()):
-                if not any(matches_value(x, y) for y in value):
+                if not any(logged_json_matches_value(x, y) for y in value):
                     yield f"{place} has {x} in the log, but not in the specification"
             for x in said.get("lacks", ()):
-                if any(matches_value(x, y) for y in value):
+                if any(logged_json_matches_value(x, y) for y in value):
                     yield f"{place} has {x} in the specification, but not in the log"
         case tuple() if isinstance(said, dict) and "length" in said and not is_record(value):
             yield from describe_mismatches(said["length"], len(value), f"the length of {place}")
@@ -193,7 +193,7 @@ def _describe_difference(place: str, logged: object, specified: object) -> str:
     return f"{place} is {logged} in the log, but {specified} in the specification"
 
 
-def matches_value(said: Any, value: Any) -> bool:
+def logged_json_matches_value(said: Any, value: Any) -> bool:
     if isinstance(said, dict) and is_record(value):
         if said.get("is", type(value).__name__) != type(value).__name__:
             return False

@@ -15,15 +15,15 @@ from ....spec.lang.protocol import methods_of
 from ...answers.spelling_suggestions import did_you_mean_hint
 from .incremental_execution import (
     IncrementalExecution,
-    ValuePattern,
-    contains_match,
+    LoggedValuePattern,
+    contains_matching_element,
     elements_of_collection,
 )
 from .json_values import describe_mismatches
 from .read import LogLine
 from .type_errors import action_argument_errors, value_type_errors
 
-__all__ = ["ActionPath", "Reached", "TraceValidator", "check_actions"]
+__all__ = ["ActionPath", "LogLineMatcher", "Reached", "check_action_names_exist"]
 
 ActionPath = tuple[Any, ...]
 """The path to a state as a linked list, last step first: action name, whether unlogged, rest."""
@@ -31,7 +31,7 @@ Reached = list[tuple[Snapshot, ActionPath]]
 
 
 @dataclass
-class TraceValidator:
+class LogLineMatcher:
     """Matches the lines of a log against the states and steps of a specification."""
 
     model: Model
@@ -67,7 +67,7 @@ class TraceValidator:
     def check_line_types(self, line: LogLine) -> None:
         """Check a line against the specification's names and types. **Errors** UsageError."""
         if not self.known.issuperset(line.steps):
-            check_actions(self.model, line.steps, f"{line.place}: ")
+            check_action_names_exist(self.model, line.steps, f"{line.place}: ")
         with self.execution.universe:
             found = [
                 x for name, said in line.state.items() for x in self.field_type_errors(name, said)
@@ -98,7 +98,7 @@ class TraceValidator:
         node = node_sort(self.model.protocol)
         return [x for key, value in said.items() for x in value_type_errors(value, node, key)]
 
-    def name_arguments(self, name: str, arguments: tuple[Any, ...]) -> dict[str, Any]:
+    def arguments_by_parameter_name(self, name: str, arguments: tuple[Any, ...]) -> dict[str, Any]:
         return dict(zip(self.names.get(name, ["node"]), arguments, strict=False))
 
     def candidate_arguments(
@@ -120,13 +120,14 @@ class TraceValidator:
 
     def argument_patterns(
         self, method: Callable[..., Any], arguments: dict[str, Any]
-    ) -> dict[str, ValuePattern] | None:
+    ) -> dict[str, LoggedValuePattern] | None:
         """Return a line's patterns for an action's parameters; None if it names an unknown one."""
-        plan = self.execution.parameter_plan(method)
+        plan = self.execution.parameter_enumeration_order(method)
         if not arguments.keys() <= {*plan.names}:
             return None
         return {
-            name: ValuePattern.from_json(said, plan.hints[name]) for name, said in arguments.items()
+            name: LoggedValuePattern.from_json(said, plan.hints[name])
+            for name, said in arguments.items()
         }
 
     def matching_successors(self, line: LogLine, state: Snapshot) -> Iterator[tuple[str, Snapshot]]:
@@ -150,7 +151,7 @@ class TraceValidator:
     def argument_mismatches(
         self, line: LogLine, name: str, arguments: tuple[Any, ...]
     ) -> list[str]:
-        found = self.name_arguments(name, arguments)
+        found = self.arguments_by_parameter_name(name, arguments)
         return [
             x
             for key, said in line.arguments.items()
@@ -173,10 +174,10 @@ class TraceValidator:
                     continue
                 kind = get_args(self.execution.fields[name][0])[0]
                 for x in said.get("has", ()):
-                    if not contains_match(held, ValuePattern.from_json(x, kind)):
+                    if not contains_matching_element(held, LoggedValuePattern.from_json(x, kind)):
                         found.append(f"{name} has {x} in the log, but not in the specification")
                 for x in said.get("lacks", ()):
-                    if contains_match(held, ValuePattern.from_json(x, kind)):
+                    if contains_matching_element(held, LoggedValuePattern.from_json(x, kind)):
                         found.append(f"{name} has {x} in the specification, but not in the log")
         return found
 
@@ -187,7 +188,7 @@ class TraceValidator:
                     yield name, step.state
 
 
-def check_actions(model: Model, names: Iterable[str], place: str) -> None:
+def check_action_names_exist(model: Model, names: Iterable[str], place: str) -> None:
     """Check that each name is an action of the model. **Errors** UsageError."""
     known = [*methods_of(model.protocol, "action"), "restart"]
     for name in names:

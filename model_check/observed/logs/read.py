@@ -25,7 +25,7 @@ import msgspec
 
 from ....spec.lang.errors import UsageError
 from ...answers.spelling_suggestions import did_you_mean_hint
-from ...text_files import refuse_large_trace
+from ...text_files import refuse_oversized_trace_files
 from ..json_objects import JsonObjectReader
 
 __all__ = ["LogHeader", "LogLine", "MergedLogs", "read_logs"]
@@ -79,7 +79,7 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
 
     **Errors** UsageError, with file and line.
     """
-    refuse_large_trace(paths)
+    refuse_oversized_trace_files(paths)
     heads: list[LogHeader] = []
     lines: list[LogLine] = []
     cut: list[str] = []

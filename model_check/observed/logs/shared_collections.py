@@ -2,9 +2,9 @@
 
 A log of n lines mentions about n messages, and most specifications keep them all. If each state had
 its own copy, a line would cost O(n) and the whole log O(n²). So the elements common to all possible
-states are stored once, in :class:`SharedElements`, and each state has an :class:`ElementOverlay`
-with its differences. After each line, :func:`merge_common_changes` moves what the states agree on
-into the shared part, which keeps the overlays small.
+states are stored once, in :class:`IndexedMultiset`, and each state has a :class:`MultisetOverlay`
+with its differences. After each line, :func:`merge_common_changes_into_base` moves what
+the states agree on into the shared part, which keeps the overlays small.
 """
 
 from __future__ import annotations
@@ -12,14 +12,14 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Iterable, Iterator, MutableMapping
 from typing import Any
 
-__all__ = ["ElementOverlay", "SharedElements", "merge_common_changes"]
+__all__ = ["IndexedMultiset", "MultisetOverlay", "merge_common_changes_into_base"]
 
 
 ABSENT = -1
 """The count of an absent element. It is not 0, which a network may store before it removes one."""
 
 
-class SharedElements:
+class IndexedMultiset:
     """Elements with their counts, and indexes from the values of record fields to elements."""
 
     __slots__ = ("counts", "places")
@@ -52,7 +52,7 @@ class SharedElements:
         return self.places[kind, name].get(value, ())
 
 
-class ElementOverlay(MutableMapping[Any, int]):
+class MultisetOverlay(MutableMapping[Any, int]):
     """The elements of one state: the shared ones, overridden by the counts in ``own``.
 
     It takes the place of the dict or frozenset within a ``Network``, ``Bag`` or ``Set``.
@@ -60,19 +60,19 @@ class ElementOverlay(MutableMapping[Any, int]):
 
     __slots__ = ("own", "shared")
 
-    def __init__(self, shared: SharedElements, own: dict[Any, int]) -> None:
+    def __init__(self, shared: IndexedMultiset, own: dict[Any, int]) -> None:
         self.shared = shared
         self.own = own
 
     @classmethod
-    def from_counts(cls, shared: SharedElements, counts: dict[Any, int]) -> ElementOverlay:
+    def from_counts(cls, shared: IndexedMultiset, counts: dict[Any, int]) -> MultisetOverlay:
         """Build the overlay that contains exactly these elements."""
         own = {x: n for x, n in counts.items() if shared.counts.get(x) != n}
         own.update((x, ABSENT) for x in shared.counts if x not in counts)
         return cls(shared, own)
 
-    def copy(self) -> ElementOverlay:
-        return ElementOverlay(self.shared, dict(self.own))
+    def copy(self) -> MultisetOverlay:
+        return MultisetOverlay(self.shared, dict(self.own))
 
     def __getitem__(self, x: Any) -> int:
         found = self.own.get(x)
@@ -111,7 +111,7 @@ class ElementOverlay(MutableMapping[Any, int]):
         return len(counts) + sum((n != ABSENT) - (x in counts) for x, n in self.own.items())
 
     def __eq__(self, other: object) -> bool:
-        if isinstance(other, ElementOverlay) and other.shared is self.shared:
+        if isinstance(other, MultisetOverlay) and other.shared is self.shared:
             return self.own == other.own
         if isinstance(other, frozenset):
             return len(self) == len(other) and all(x in self for x in other)
@@ -120,12 +120,12 @@ class ElementOverlay(MutableMapping[Any, int]):
     def __hash__(self) -> int:
         return hash(frozenset(self.own.items()))
 
-    def __ior__(self, others: Iterable[Any]) -> ElementOverlay:
+    def __ior__(self, others: Iterable[Any]) -> MultisetOverlay:
         for x in others:
             self[x] = 1
         return self
 
-    def __isub__(self, others: Iterable[Any]) -> ElementOverlay:
+    def __isub__(self, others: Iterable[Any]) -> MultisetOverlay:
         for x in others:
             self.pop(x, None)
         return self
@@ -140,7 +140,7 @@ class ElementOverlay(MutableMapping[Any, int]):
                     yield x
 
 
-def merge_common_changes(held: Collection[ElementOverlay]) -> None:
+def merge_common_changes_into_base(held: Collection[MultisetOverlay]) -> None:
     """Move the changes that all overlays share into the shared part. Pass every live overlay."""
     held = list({id(x): x for x in held}.values())
     first, *others = held

@@ -18,7 +18,12 @@ from typing import Any
 from ....spec.lang.execute import DomainSource
 from ....spec.lang.source import method_ast
 
-__all__ = ["SharedSequence", "appended_elements", "make_incremental_fold", "share_sequence"]
+__all__ = [
+    "SharedSequence",
+    "appended_elements",
+    "make_incremental_fold",
+    "to_shared_sequence_if_long",
+]
 
 SHORT = 16
 """Sequences up to this length stay tuples."""
@@ -112,7 +117,7 @@ for _name in ("count", "index"):
     setattr(SharedSequence, _name, _delegate_to_tuple(_name))
 
 
-def share_sequence(new: Any, old: Any) -> Any:
+def to_shared_sequence_if_long(new: Any, old: Any) -> Any:
     """Return the sequence that replaces ``old``, as a shared sequence if it is long."""
     if type(new) is not tuple or len(new) <= SHORT:
         return new
@@ -143,7 +148,7 @@ def make_incremental_fold(helper: Callable[..., Any]) -> Callable[..., Any] | No
             called in FOLDS
             and called not in helper.__globals__
             and all(x.arg == "default" and isinstance(x.value, ast.Constant) for x in keywords)
-            and (one := _rewrite_for_single_index(terms, name)) is not None
+            and (one := _specialise_terms_to_one_index(terms, name)) is not None
         ):
             fold, term = FOLDS[called], DomainSource((), one)
         case _:
@@ -173,7 +178,7 @@ def _is_docstring(statement: ast.stmt) -> bool:
     return isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
 
 
-def _rewrite_for_single_index(terms: ast.GeneratorExp, row: str) -> ast.expr | None:
+def _specialise_terms_to_one_index(terms: ast.GeneratorExp, row: str) -> ast.expr | None:
     """Return the terms for index ``__at__`` of a sequence; None if they read another index."""
     first, *others = terms.generators
     inside = [x for part in (terms.elt, *first.ifs, *others) for x in ast.walk(part)]

@@ -9,18 +9,18 @@ from ....spec.lang.model import sorts_of
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import SubsetOf
-from .json_values import elements_by_name, strings_in, type_origin_and_args
-from .line_matching import TraceValidator
+from .json_values import sort_elements_by_name, strings_in, type_origin_and_args
+from .line_matching import LogLineMatcher
 from .read import LogLine
 
-__all__ = ["find_silent_server", "has_message_parameter"]
+__all__ = ["find_sender_with_missing_log", "has_message_parameter"]
 
 SOURCE_FIELDS = ("source", "src", "sender")
 DESTINATION_FIELDS = ("dest", "dst", "destination", "to", "receiver", "target")
 
 
-def find_silent_server(
-    search: TraceValidator, lines: Sequence[LogLine], line: LogLine
+def find_sender_with_missing_log(
+    search: LogLineMatcher, lines: Sequence[LogLine], line: LogLine
 ) -> str | None:
     """Return a server that no line is from, if this line, or an unlogged step before it, may
     receive a message from it.
@@ -34,8 +34,10 @@ def find_silent_server(
     if messages and not sorts:
         sorts = {x.base() for x in sorts_of(search.model.protocol) if issubclass(x, SubsetOf)}
     with search.execution.universe:
-        servers = [x for sort in sorts & search.model.sizes.keys() for x in elements_by_name(sort)]
-    authors = {name for one in lines for name in _servers_that_may_have_logged(search, one)}
+        servers = [
+            x for sort in sorts & search.model.sizes.keys() for x in sort_elements_by_name(sort)
+        ]
+    authors = {name for one in lines for name in _possible_authors_of_line(search, one)}
     received = list(_received_messages(search, line))
     has_network = any(type_origin_and_args(field)[0] is Network for field in fields)
     unseen = set(search.unseen or ())
@@ -50,12 +52,12 @@ def find_silent_server(
     return None
 
 
-def has_message_parameter(search: TraceValidator, action: str) -> bool:
+def has_message_parameter(search: LogLineMatcher, action: str) -> bool:
     """Return whether an action has a parameter that is a record, as a message is."""
     return any(map(_record_types, _parameter_types(search, action).values()))
 
 
-def _parameter_types(search: TraceValidator, action: str) -> dict[str, Any]:
+def _parameter_types(search: LogLineMatcher, action: str) -> dict[str, Any]:
     method = search.execution.actions.get(action)
     return {} if method is None else {x: hints_of(method)[x] for x in search.names[action]}
 
@@ -64,7 +66,7 @@ def _record_types(annotation: Any) -> list[Any]:
     return [x for x in (annotation, *get_args(annotation)) if getattr(x, "__record__", False)]
 
 
-def _received_messages(search: TraceValidator, line: LogLine) -> Iterator[dict[str, Any]]:
+def _received_messages(search: LogLineMatcher, line: LogLine) -> Iterator[dict[str, Any]]:
     """Yield what a line says about each parameter of its actions that is a message."""
     for action in line.steps:
         for name, annotation in _parameter_types(search, action).items():
@@ -73,7 +75,7 @@ def _received_messages(search: TraceValidator, line: LogLine) -> Iterator[dict[s
                 yield said if isinstance(said, dict) else {}
 
 
-def _servers_that_may_have_logged(search: TraceValidator, line: LogLine) -> Iterator[str]:
+def _possible_authors_of_line(search: LogLineMatcher, line: LogLine) -> Iterator[str]:
     """Yield the names that may stand for the server that wrote a line: the keys of its state, the
     first argument of its step, and the destination of a message that it receives."""
     for said in line.state.values():

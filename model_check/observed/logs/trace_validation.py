@@ -31,17 +31,17 @@ from ....spec.lang.mistakes import innermost_span
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import Disabled, methods_of
 from ...answers.value_formatting import render_call
-from .backtracking import backtrack
-from .line_matching import ActionPath, Reached, TraceValidator, check_actions
+from .backtracking import explain_log_by_backtracking
+from .line_matching import ActionPath, LogLineMatcher, Reached, check_action_names_exist
 from .read import LogLine
-from .silent_servers import find_silent_server, has_message_parameter
+from .silent_servers import find_sender_with_missing_log, has_message_parameter
 
 __all__ = [
+    "LogLineMatcher",
     "TraceAccepted",
     "TraceRejected",
-    "TraceValidator",
-    "check_unlogged_actions",
     "validate_trace",
+    "validate_unlogged_action_names",
 ]
 
 MOST_STATES = 20_000
@@ -82,12 +82,12 @@ class TraceRejected:
     inconclusive: str | None = None
 
 
-def check_unlogged_actions(model: Model, unseen: Sequence[str] | None) -> None:
+def validate_unlogged_action_names(model: Model, unseen: Sequence[str] | None) -> None:
     """Check that the names allowed to go unlogged are actions. **Errors** UsageError."""
-    check_actions(model, unseen or (), "unseen: ")
+    check_action_names_exist(model, unseen or (), "unseen: ")
 
 
-class _TooManyStates(Exception):
+class _TooManyStatesError(Exception):
     """The forward pass reached its limit of possible states."""
 
 
@@ -107,11 +107,11 @@ def validate_trace(
     **Errors** UsageError for a name or value that the specification lacks, wherever it is in the
     log; SpecError when the specification raises an error.
     """
-    check_unlogged_actions(model, unseen)
+    validate_unlogged_action_names(model, unseen)
     log = list(lines)
 
-    def new_validator() -> TraceValidator:
-        search = TraceValidator(model, DEFAULT_UNLOGGED_STEPS if hidden is None else hidden, unseen)
+    def new_validator() -> LogLineMatcher:
+        search = LogLineMatcher(model, DEFAULT_UNLOGGED_STEPS if hidden is None else hidden, unseen)
         if invariants:
             search.invariants = list(methods_of(model.protocol, "invariant"))
             search.step_invariants = list(methods_of(model.protocol, "step_invariant"))
@@ -141,7 +141,7 @@ def validate_trace(
             wider, _ = _run_forward_pass(new_validator(), log, MOST_STATES)
             found = wider if isinstance(wider, TraceAccepted) else found
     if isinstance(found, TraceRejected) and not found.violated:
-        if silent := find_silent_server(search, log, found.line):
+        if silent := find_sender_with_missing_log(search, log, found.line):
             reason = f"this line may depend on {silent}, which logged nothing; add its log"
             return replace(found, inconclusive=reason)
     is_restricted = not set(search.unseen or ()).issuperset(search.names)
@@ -154,7 +154,7 @@ def validate_trace(
 
 
 def _run_forward_pass(
-    search: TraceValidator, lines: Sequence[LogLine], limit: int
+    search: LogLineMatcher, lines: Sequence[LogLine], limit: int
 ) -> tuple[TraceAccepted | TraceRejected, bool]:
     """Follow the log with as few unlogged steps as each line needs; also return whether that ended
     because more than ``limit`` states were possible."""
@@ -163,19 +163,19 @@ def _run_forward_pass(
     for number, line in enumerate(lines, 1):
         search.violated = search.violated if number == 1 else None
         try:
-            found, tried = _advance_states(search, line, states, limit)
-        except _TooManyStates:
+            found, tried = _states_after_log_line(search, line, states, limit)
+        except _TooManyStatesError:
             return TraceRejected(line, number, ()), True
         if not found:
             suspects = tried or [state for state, _ in initial]
-            return _reject_line(search, line, number, suspects), False
-        settled = search.execution.keep_only_states([state for state, _ in found])
+            return _build_rejected_result(search, line, number, suspects), False
+        settled = search.execution.discard_all_other_states([state for state, _ in found])
         states = [(state, way) for state, (_, way) in zip(settled, found, strict=True)]
-    return _accept_log(lines, states), False
+    return _build_accepted_result(lines, states), False
 
 
 def _retry_with_backtracking(
-    search: TraceValidator,
+    search: LogLineMatcher,
     lines: Sequence[LogLine],
     hidden: int | None,
     first: TraceRejected,
@@ -183,13 +183,13 @@ def _retry_with_backtracking(
 ) -> TraceAccepted | TraceRejected:
     """Backtrack over a log that the forward pass could not explain."""
     budget = COMPLETE_LOG_STEPS if is_complete else PARTIAL_LOG_STEPS
-    outcome = backtrack(search, lines, hidden, budget)
+    outcome = explain_log_by_backtracking(search, lines, hidden, budget)
     if outcome.explained == len(lines):
-        return _accept_log(lines, outcome.states)
+        return _build_accepted_result(lines, outcome.states)
     number, found = outcome.explained + 1, first
     if number > first.number or not first.why:
         states = [state for state, _ in outcome.states]
-        found = _reject_line(search, lines[number - 1], number, states)
+        found = _build_rejected_result(search, lines[number - 1], number, states)
     if outcome.limit is None:
         return found
     if is_complete:
@@ -198,7 +198,7 @@ def _retry_with_backtracking(
     return replace(found, inconclusive=f"{outcome.limit}; {advice}")
 
 
-def _accept_log(lines: Sequence[LogLine], states: Reached) -> TraceAccepted:
+def _build_accepted_result(lines: Sequence[LogLine], states: Reached) -> TraceAccepted:
     ways = states[0][1] if states else ()
     taken: Counter[str] = Counter()
     hidden_count = 0
@@ -210,21 +210,23 @@ def _accept_log(lines: Sequence[LogLine], states: Reached) -> TraceAccepted:
     return TraceAccepted(len(lines), len(states), hidden_count, taken)
 
 
-def _reject_line(
-    search: TraceValidator, line: LogLine, number: int, states: Sequence[Snapshot]
+def _build_rejected_result(
+    search: LogLineMatcher, line: LogLine, number: int, states: Sequence[Snapshot]
 ) -> TraceRejected:
     """Say why none of these states leads to the line: an invariant, or the nearest miss."""
     violated, search.invariants, search.step_invariants = search.violated, (), ()
     if violated is not None:
-        with suppress(_TooManyStates):
-            if _advance_states(search, line, [(state, ()) for state in states], MOST_STATES)[0]:
+        with suppress(_TooManyStatesError):
+            if _states_after_log_line(search, line, [(state, ()) for state in states], MOST_STATES)[
+                0
+            ]:
                 why = f"{violated} is violated by every behaviour that fits the log up to here"
                 return TraceRejected(line, number, (why,), violated)
     return TraceRejected(line, number, _describe_nearest_miss(search, line, states))
 
 
-def _advance_states(
-    search: TraceValidator, line: LogLine, states: Reached, limit: int
+def _states_after_log_line(
+    search: LogLineMatcher, line: LogLine, states: Reached, limit: int
 ) -> tuple[Reached, list[Snapshot]]:
     """Return the possible states after a line or, if there are none, the states that were tried.
 
@@ -254,13 +256,13 @@ def _advance_states(
                 if new not in seen and search.satisfies_invariants(state, new):
                     further[new] = seen[new] = (name, True, way)
             if len(seen) > len(states) + limit:
-                raise _TooManyStates
+                raise _TooManyStatesError
         level = list(further.items())
     return [], list(seen)
 
 
 def _describe_nearest_miss(
-    search: TraceValidator, line: LogLine, states: Sequence[Snapshot]
+    search: LogLineMatcher, line: LogLine, states: Sequence[Snapshot]
 ) -> tuple[str, ...]:
     """Describe the step that comes closest to matching the line."""
     best: tuple[int, list[str]] = (99, ["no step leads to what this line says"])
@@ -291,7 +293,7 @@ def _describe_nearest_miss(
 
 
 def _explain_step_failure(
-    search: TraceValidator,
+    search: LogLineMatcher,
     line: LogLine,
     state: Snapshot,
     name: str,

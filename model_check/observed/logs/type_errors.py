@@ -18,7 +18,7 @@ from ....spec.lang.source import hints_of
 from ....spec.lang.stored_types import is_named_tuple
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...answers.spelling_suggestions import did_you_mean_hint
-from .json_values import elements_by_name, is_written_as_dict, type_origin_and_args
+from .json_values import is_pair_set_logged_as_dict, sort_elements_by_name, type_origin_and_args
 
 __all__ = ["action_argument_errors", "value_type_errors"]
 
@@ -46,7 +46,7 @@ def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
         yield from _union_errors(said, parts, place)
     elif origin is Map:
         yield from _map_errors(said, parts, place)
-    elif origin is frozenset and is_written_as_dict(said) and _is_pair(parts[0]):
+    elif origin is frozenset and is_pair_set_logged_as_dict(said) and _is_pair_type(parts[0]):
         yield from _dict_errors(said, get_args(parts[0]), place)
     elif origin in (Set, frozenset) and isinstance(said, list):
         yield from _set_errors({"has": said}, parts[0], place)
@@ -59,7 +59,7 @@ def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
         yield from _set_errors(said, parts[0], place)
     elif origin is tuple:
         yield from _sequence_errors(said, parts, place)
-    elif _is_record(annotation):
+    elif _is_record_type(annotation):
         yield from _record_errors(said, [annotation], place)
     elif annotation is bool:
         if not isinstance(said, bool):
@@ -68,7 +68,7 @@ def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
         if not isinstance(said, int) or isinstance(said, bool):
             yield f"{place} is a whole number, not {_describe_json(said)}"
     elif isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
-        known = elements_by_name(annotation)
+        known = sort_elements_by_name(annotation)
         if not isinstance(said, str) or said not in known:
             few = _list_briefly(list(known))
             yield f"{place} is a {annotation.__name__}, not {_describe_json(said)}; there are {few}"
@@ -79,7 +79,7 @@ def _union_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
     some = [kind for kind in kinds if kind is not NoneType]
     if said is None and len(some) < len(kinds):
         return
-    records = [kind for kind in some if _is_record(kind)]
+    records = [kind for kind in some if _is_record_type(kind)]
     if isinstance(said, dict) and records:
         yield from _record_errors(said, records, place)
         return
@@ -90,7 +90,7 @@ def _union_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
 def _map_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
     key, value = parts
     keys = get_args(key) if get_origin(key) is tuple else (key,)
-    known = elements_by_name(*keys)
+    known = sort_elements_by_name(*keys)
     if not isinstance(said, dict):
         yield f'{place} is a map, {{"{next(iter(known))}": ...}}, not {_describe_json(said)}'
         return
@@ -101,7 +101,7 @@ def _map_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
             yield f"{place} has no key {k}; there are {_list_briefly(list(known))}"
 
 
-def _is_pair(annotation: Any) -> bool:
+def _is_pair_type(annotation: Any) -> bool:
     parts = get_args(annotation)
     return get_origin(annotation) is tuple and len(parts) == 2 and parts[1] is not Ellipsis
 
@@ -172,7 +172,7 @@ def _record_field_errors(said: dict[str, Any], kind: Any, place: str) -> Iterato
             yield f"{place}: a {kind.__name__} has no {name}; {did_you_mean_hint(name, hints)}"
 
 
-def _is_record(annotation: Any) -> bool:
+def _is_record_type(annotation: Any) -> bool:
     return isinstance(annotation, type) and bool(getattr(annotation, "__record__", False))
 
 

@@ -25,7 +25,7 @@ from ...backends.z3.circuit import Literal
 from ...backends.z3.guarded_values import Guarded
 from ...backends.z3.solver import SatAnswer
 from ...backends.z3.unconstrained_states import MAX_BAG_COPIES, ValueEnumerator
-from ...induction.finite_instance import EncodedAction, FiniteInstance, ParameterChoice
+from ...induction.finite_instance import EncodedAction, EncodedArgumentChoice, FiniteInstance
 from ...induction.proof_obligations import ObligationKind, ProofObligation
 from ...ir import nodes as n
 from ...ir import sorts as s
@@ -66,7 +66,7 @@ class _SampledState(NamedTuple):
     lane: int
     state: State
     steps: dict[str, Mapping[Arguments, State] | SpecError]
-    taken: dict[str, ParameterChoice]
+    taken: dict[str, EncodedArgumentChoice]
     goals: list[tuple[ProofObligation, Outcome]]
 
 
@@ -116,7 +116,7 @@ class _CircuitValidator:
         self._samples: list[_SampledState] = []
         self._invariants: dict[State, _SampledState] = {}
         self._orbits: dict[State, list[int]] = {}
-        self._tried: dict[tuple[int, str], Mapping[Arguments, ParameterChoice]] = {}
+        self._tried: dict[tuple[int, str], Mapping[Arguments, EncodedArgumentChoice]] = {}
         self._holds = cache(self.reference.holds)
         cells = {cell.name: cell for cell in finite.conditions.obligations}
         self._violation = cache(lambda name: finite.violation_literals(cells[name]))
@@ -191,13 +191,15 @@ class _CircuitValidator:
         sample.taken[action.name] = choices[arguments]
         self._select_action_in_lane(choices[arguments], sample.lane)
         cells = self._goals[id(action)]
-        affected = [cell for cell in cells if not self.finite.is_unaffected(cell)]
+        affected = [
+            cell for cell in cells if not self.finite.is_property_unaffected_by_action(cell)
+        ]
         chosen = self._random.sample(affected, min(len(affected), GOALS_PER_STEP))
         for cell in (*chosen, *self._random.sample(cells, min(len(cells), 1))):
             states = (state,) * (cell.part is ObligationKind.STEP) + (steps[arguments],)
             sample.goals.append((cell, self._holds(cell.property_name, *states)))
 
-    def _select_action_in_lane(self, choice: ParameterChoice, lane: int) -> None:
+    def _select_action_in_lane(self, choice: EncodedArgumentChoice, lane: int) -> None:
         if choice.selector != choice.enabled:  # an only choice has no input of its own
             self._simulation.set_input(choice.selector, lane)
 
@@ -228,7 +230,7 @@ class _CircuitValidator:
 
     def _compared_choices(
         self, sample: _SampledState, action: n.Action
-    ) -> Mapping[Arguments, ParameterChoice]:
+    ) -> Mapping[Arguments, EncodedArgumentChoice]:
         """Return the encoded choices, or those of them that plain Python has sampled."""
         return self._tried.get((sample.lane, action.name), self._choices[action.name])
 

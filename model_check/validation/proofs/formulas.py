@@ -139,7 +139,7 @@ class FormulaValidator:
                     self._require_agreement(p, expected, found, "")
 
     def _hypothesis_formula(self, name: str) -> Term:
-        question = Query(name, {name: self.lowering.invariant_before(name)}, (), t.FALSE)
+        question = Query(name, {name: self.lowering.encode_pre_state_invariant(name)}, (), t.FALSE)
         return dict(self.lowering.named_assertions(question)).get(f"lemma.{name}", t.TRUE)
 
     def _require_agreement(self, p: n.Property, expected: Outcome, found: bool, where: str) -> None:

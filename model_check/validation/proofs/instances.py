@@ -19,7 +19,7 @@ from ...explore.system import State as Cells
 from ...induction.finite_instance import adapt_model_to_proof
 from ...induction.proof_obligations import VerificationConditions
 from ...induction.queries import QueryEncoder
-from ...induction.vacuity_witnesses import VacuityWitnesses
+from ...induction.vacuity_witnesses import NonVacuityEvidence
 from ...ir import nodes as n
 from ..reference import Arguments, PythonReference
 from .formulas import FormulaValidator
@@ -52,7 +52,7 @@ def validate_proof(
     conditions: VerificationConditions,
     lowering: Callable[[EncodingOptions], QueryEncoder],
     styles: Sequence[EncodingOptions],
-    witnesses: VacuityWitnesses,
+    witnesses: NonVacuityEvidence,
     solver_work: int,
 ) -> ValidationSummary:
     """Compare a complete proof's formulas, in each of the ``styles`` it used, with plain Python.

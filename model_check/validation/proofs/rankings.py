@@ -23,7 +23,7 @@ from ...backends.fol.terms import Term
 from ...induction.proof_obligations import ANY_STATE, ProofObligation
 from ...induction.queries import QueryEncoder
 from ...induction.ranking import RankingFormulas
-from ...induction.ranking_ir import HelpfulAction, Premise, PremiseKind, RankingArgument
+from ...induction.ranking_ir import HelpfulAction, PremiseKind, RankingArgument, RankingRulePremise
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT, Sort, TupleSort
 from ..reference import PythonReference
@@ -99,7 +99,9 @@ class _PythonRanking:
                 return -1
         return 0
 
-    def holds(self, premise: Premise, state: Snapshot, arguments: Values, after: Snapshot) -> bool:
+    def holds(
+        self, premise: RankingRulePremise, state: Snapshot, arguments: Values, after: Snapshot
+    ) -> bool:
         """Evaluate a premise for the step with these arguments from ``state`` to ``after``."""
         kind, helpful = premise.kind, premise.helpful
         if kind is PremiseKind.BECOMES_PENDING:
@@ -163,15 +165,18 @@ class RankingValidator:
         """Return the formula and the Python function of each part, by its description."""
         formulas, python = RankingFormulas(self.conditions.spec, argument), _PythonRanking
         parts: dict[str, tuple[n.Expr, Callable[[_PythonRanking, Snapshot, Snapshot], bool]]] = {
-            "the conclusion": (formulas.conclusion(), lambda x, s, _: x.conclusion_holds(s)),
+            "the conclusion": (
+                formulas.leads_to_consequent(),
+                lambda x, s, _: x.conclusion_holds(s),
+            ),
             "pending": (formulas.pending(), lambda x, s, _: x.pending(s)),
         }
         for strictly, what in ((True, "that the rank falls"), (False, "that no rank rises")):
             compare = partial(python.has_rank_descent, strictly=strictly)
-            parts[what] = formulas.compare_ranks(strictly=strictly), compare
+            parts[what] = formulas.rank_comparison_formula(strictly=strictly), compare
         for helpful in argument.helpful:
             parts[f"that {helpful.name} is enabled and helpful"] = (
-                formulas.is_helpful(helpful),
+                formulas.helpful_condition_formula(helpful),
                 lambda x, s, _, helpful=helpful: x.is_helpful(helpful, s),  # type: ignore[misc]  # default
             )
         parameters = tuple(n.Parameter(x.name, x.sort) for x in formulas.parameters)
@@ -213,7 +218,7 @@ class RankingValidator:
                     if self._is_true(defined, given) and self._is_true(formula, given) != expected:
                         said = f"in the ranking of {name}, {what} is {expected} in plain Python"
                         raise self._disagreement_error(said, argument.rank.span, action, state)
-            premises = self.conditions.premises_of(argument)
+            premises = self.conditions.premises_of_ranking(argument)
             for cell in self.conditions.obligations:
                 premise = premises.get(cell.property_name)
                 if premise is None or cell.action is not action:

@@ -92,7 +92,7 @@ class StateEncoding:
                     if (function := signature.less_or_equal(sort, *variables).function) is not None:
                         terms = v.as_term(literal(sort, a)), v.as_term(literal(sort, b))
                         yield t.apply_function(function, terms), s.BOOL, True
-        for sort, threshold in self._lowering.conditions.threshold_quorum_pass.found.items():
+        for sort, threshold in self._lowering.conditions.majority_to_quorum_rewriter.found.items():
             sets = threshold.minimal_quorums(codec.sort_size(sort.of))
             self.structure.universe[signature.sort_name(sort)] = range(len(sets))
             for subset, x in ((i, x) for i, members in enumerate(sets) for x in members):

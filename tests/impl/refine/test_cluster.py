@@ -28,7 +28,7 @@ from ballotproof.impl.refine.cluster.trace_validation import (
     validate_logs,
 )
 from ballotproof.model_check.observed.logs import shared_sequences
-from ballotproof.model_check.observed.logs.shared_collections import ElementOverlay
+from ballotproof.model_check.observed.logs.shared_collections import MultisetOverlay
 from ballotproof.spec.raft.membership import Reconfigurable
 
 
@@ -151,7 +151,7 @@ def reading_run(leases):
 @pytest.mark.parametrize("leases", [False, True])
 def test_reads_and_a_repeated_command_conform(monkeypatch, leases):
     monkeypatch.setattr(
-        ElementOverlay, "__iter__", lambda _: pytest.fail("a line costs by all that was sent")
+        MultisetOverlay, "__iter__", lambda _: pytest.fail("a line costs by all that was sent")
     )
     taken = reading_run(leases)
     assert (taken["answer"], taken["skip"], taken["take_by_lease"] > 0) == (3, 2, leases)

@@ -27,7 +27,7 @@ from ballotproof.model_check.answers.ci_reports import (
     SourceLocation,
     format_github_annotations,
 )
-from ballotproof.model_check.cache_keys import CacheKeys
+from ballotproof.model_check.cache_keys import VerdictCacheKeys
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.commands.repository_paths import find_repository_root
 from ballotproof.spec.commit.transaction_commit import ResourceManager
@@ -535,6 +535,6 @@ def test_a_restriction_that_another_file_declares_is_part_of_the_key() -> None:
     class Restricted(TwoPhase): ...
 
     model = Model(name="m", protocol=Restricted, sizes={ResourceManager: 2})
-    before = CacheKeys().key_for(model)
+    before = VerdictCacheKeys().key_for(model)
     restrict(Restricted, conditions=["nobody fails"])
-    assert CacheKeys().key_for(model) != before
+    assert VerdictCacheKeys().key_for(model) != before

@@ -11,9 +11,9 @@ from click.testing import CliRunner
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.sweep import exhaustive
-from ballotproof.model_check.sweep.grid import NETWORKS, Axis, build_grid
-from ballotproof.model_check.sweep.known_bugs import uncovered_known_bugs
-from ballotproof.model_check.sweep.large_instances import large_instances
+from ballotproof.model_check.sweep.grid import NETWORKS, ParameterRange, build_grid
+from ballotproof.model_check.sweep.known_bugs import known_bugs_needing_larger_instances
+from ballotproof.model_check.sweep.large_instances import generate_large_instances
 from ballotproof.spec.raft.election import MODELS, Election, Server, Term
 
 from ...soundness.mutants import MUTANTS
@@ -88,7 +88,7 @@ def test_every_point_of_a_grid_is_checked():
 def test_what_is_covered_is_not_warned_of():
     def missed(servers, restarts):
         model = replace(MODELS[0], sizes={Server: servers, Term: 3}, restarts=restarts)
-        return {found.module for found in uncovered_known_bugs(Election, [model])}
+        return {found.module for found in known_bugs_needing_larger_instances(Election, [model])}
 
     assert "broken.raft_double_vote" in missed(2, 0) - missed(3, 0)
     assert "broken.raft_vote_not_durable" in missed(3, 0) - missed(3, 1)
@@ -265,14 +265,18 @@ def test_a_protocol_that_is_not_swept_is_named(tmp_path):
 
 def test_the_axis_that_a_changed_line_needs_is_found(tmp_path):
     (tmp_path / "needs.py").write_text(CROWDED)
-    grid = build_grid([find_models("needs.py")[0].model], [Axis("restarts", "restarts", 0)], [])
+    grid = build_grid(
+        [find_models("needs.py")[0].model], [ParameterRange("restarts", "restarts", 0)], []
+    )
     assert exhaustive.find_axes_needed_for_coverage(grid, seconds=3600) == {"Guest"}
 
 
 def test_tables_of_node_sets_are_varied_only_for_a_variant():
     def varied(target):
         models = find_models(target)[:1]
-        instances = large_instances(models, build_grid([models[0].model], [], []), [], seed=0)
+        instances = generate_large_instances(
+            models, build_grid([models[0].model], [], []), [], seed=0
+        )
         return [x.model for x in islice(instances, 3) if x.varied]
 
     assert varied("paxos.vertical") == []

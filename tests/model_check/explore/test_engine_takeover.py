@@ -17,7 +17,7 @@ from ballotproof.model_check.explore.engine_takeover import (
 )
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import ActionCount, Exploration, Limits, StopReason
-from ballotproof.model_check.system_loading import Engine, system_of
+from ballotproof.model_check.system_loading import Engine, build_transition_system
 from ballotproof.spec.commit.transaction_commit import ResourceManager
 from ballotproof.spec.commit.two_phase import TwoPhase
 from ballotproof.spec.lang import (
@@ -90,7 +90,7 @@ def begin(
     model: Model, limits: Limits, found: list[Limits], expected: int | None
 ) -> TakeoverResult:
     """With an engine that takes over and only notes within which limits it should."""
-    system = system_of(model, Engine.INTERPRET)
+    system = build_transition_system(model, Engine.INTERPRET)
 
     def other(rest: Limits) -> Exploration:
         found.append(rest)
@@ -123,7 +123,7 @@ def test_who_expects_much_is_taken_over_at_the_first_look() -> None:
 def test_a_large_model_is_known_by_how_its_levels_grow() -> None:
     """It has 296,448 states."""
     model = Model(name="7", protocol=TwoPhase, sizes={ResourceManager: 7})
-    system = system_of(model, Engine.INTERPRET)
+    system = build_transition_system(model, Engine.INTERPRET)
     seen: list[Exploration] = []
     outcome = search_switching_to_faster_engine(
         system,
@@ -163,7 +163,7 @@ def test_slow_steps_are_measured_by_the_clock(monkeypatch: pytest.MonkeyPatch) -
 def test_an_engine_that_cannot_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(engine_takeover, "WORTH_STEPS", 1)
     asked: list[Limits] = []
-    system = system_of(TWO_PHASE, Engine.INTERPRET)
+    system = build_transition_system(TWO_PHASE, Engine.INTERPRET)
 
     def other(rest: Limits) -> Exploration:
         asked.append(rest)
@@ -177,7 +177,7 @@ def test_an_engine_that_cannot_is_asked_once(monkeypatch: pytest.MonkeyPatch) ->
 
 def test_a_start_that_takes_all_the_time_loses_nothing() -> None:
     """What the interpreter has seen until then is the answer."""
-    system = system_of(TWO_PHASE, Engine.INTERPRET)
+    system = build_transition_system(TWO_PHASE, Engine.INTERPRET)
     limits = Limits(seconds=0.5)
 
     def other(rest: Limits) -> Exploration:
@@ -223,7 +223,7 @@ def test_a_search_of_thin_levels_is_handed_over_in_the_end(monkeypatch):
 
     monkeypatch.setattr(engine_takeover, "WORTH_STEPS", 500)
     model = Model(name="m", protocol=Counters, sizes={Node: 1}, constants={"most": 5_000})
-    system = system_of(model, Engine.INTERPRET)
+    system = build_transition_system(model, Engine.INTERPRET)
     assert search_switching_to_faster_engine(
         system, PropertyChecker(system, ()), other, to_the_end=True
     ).taken_over
@@ -274,5 +274,5 @@ def test_what_native_cannot_run_is_said(monkeypatch: pytest.MonkeyPatch) -> None
 def test_a_small_model_says_interpret() -> None:
     verdict = check(counters(2, Long))
     assert (verdict.evidence.engine, verdict.evidence.engine_note) == ("interpret", "")
-    system = system_of(counters(2), Engine.AUTO)
+    system = build_transition_system(counters(2), Engine.AUTO)
     assert breadth_first(system, PropertyChecker(system, ())).states == 27

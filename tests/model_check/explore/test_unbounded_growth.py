@@ -8,7 +8,7 @@ from ballotproof import Map, Model, Protocol, Sort, action, check, constraint, f
 from ballotproof.model_check.answers.progress import Progress
 from ballotproof.model_check.explore.search import Exploration
 from ballotproof.model_check.explore.unbounded_growth import describe_unbounded_growth
-from ballotproof.model_check.system_loading import Engine, system_of
+from ballotproof.model_check.system_loading import Engine, build_transition_system
 
 
 class Client(Sort):
@@ -56,7 +56,7 @@ class Bounded(Clock):
 
 def told(protocol: type[Protocol]) -> str:
     model = Model(name="1", protocol=protocol, sizes={Client: 2})
-    return "\n".join(describe_unbounded_growth(system_of(model, Engine.INTERPRET)))
+    return "\n".join(describe_unbounded_growth(build_transition_system(model, Engine.INTERPRET)))
 
 
 def test_an_int_that_grows_is_named() -> None:

@@ -18,7 +18,7 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import FoundProof, find_proofs, find_protocol
 from ballotproof.model_check.induction.bounded_json import instance_result_to_json
 from ballotproof.model_check.induction.check_on_instance import (
-    InstanceOutcome,
+    InstanceProofVerdict,
     ReachabilityLimits,
     check_proof_on_instance,
 )
@@ -44,7 +44,7 @@ TWO_BALLOTS = Model(
 def test_a_cti_is_small_and_real() -> None:
     """Without `promises_kept` an acceptor may have promised what it has not noted."""
     made = check_proof_on_instance(generate_obligations(PAXOS), TWO_BALLOTS)
-    assert made.outcome is InstanceOutcome.NOT_INDUCTIVE
+    assert made.outcome is InstanceProofVerdict.NOT_INDUCTIVE
     assert [c.cell.name for c in made.ctis] == [
         "promise/promises_truthful",
         "propose/proposals_safe",
@@ -78,7 +78,7 @@ the ballot of the promise, not even later.
 
 def test_a_false_invariant_is_refuted_by_a_behaviour() -> None:
     made = check_proof_on_instance(generate_obligations(CARELESS), CARELESS.instances[0])
-    assert made.outcome is InstanceOutcome.REFUTED
+    assert made.outcome is InstanceProofVerdict.REFUTED
     assert made.seen is not None
     assert made.seen.broken is not None
     assert made.seen.broken.claim.name in {"first_asks_first", "kept"}
@@ -102,7 +102,7 @@ def test_a_candidate_is_held_back_and_said_to_exclude() -> None:
     conditions = generate_obligations(held_back)
     assert "promises_kept" not in conditions.invariants_by_name
     made = check_proof_on_instance(conditions, TWO_BALLOTS)
-    assert made.outcome is InstanceOutcome.NOT_INDUCTIVE
+    assert made.outcome is InstanceProofVerdict.NOT_INDUCTIVE
     excluded = {j.cti.cell.name: j.excluded for j in made.diagnosed}
     assert excluded == {
         "promise/promises_truthful": ("votes_recorded",),
@@ -153,7 +153,7 @@ def test_a_mistake_that_is_made_ends_in_its_explanation() -> None:
     made = check_proof_on_instance(
         generate_obligations(Proof(name="x", protocol=Mistaken, of=Mistaken)), model
     )
-    assert made.outcome is InstanceOutcome.MISTAKEN
+    assert made.outcome is InstanceProofVerdict.MISTAKEN
     text = "\n".join(made.report_lines())
     assert "an error is raised in a reachable state" in text
 
@@ -163,7 +163,7 @@ def test_a_mistake_is_a_cell_of_its_own() -> None:
     made = check_proof_on_instance(
         generate_obligations(LOOSE_STACK), LOOSE_STACK.instances[0], effort=effort
     )
-    failing = {c.name for c in made.matrix.with_status(ObligationStatus.FAILS)}
+    failing = {c.name for c in made.matrix.obligations_with_status(ObligationStatus.FAILS)}
     assert failing == {"pop/defined", "push/top_known"}
     text = "\n".join(made.report_lines())
     assert "evaluating pop raises an error" in text
@@ -173,10 +173,10 @@ def test_a_mistake_is_a_cell_of_its_own() -> None:
 
 def test_what_is_vacuous_is_not_proved() -> None:
     made = check_proof_on_instance(generate_obligations(STACK), STACK.instances[0])
-    assert not made.matrix.with_status(ObligationStatus.FAILS)
+    assert not made.matrix.obligations_with_status(ObligationStatus.FAILS)
     assert made.vacuity is not None
     assert made.vacuity.dead == ("never",)
-    assert made.outcome is InstanceOutcome.VACUOUS
+    assert made.outcome is InstanceProofVerdict.VACUOUS
     uncrossed = replace(TWO_BALLOTS, quorums={Quorum: at_least(1)}, assume=False)
     vacuity = check_vacuity(FiniteInstance(generate_obligations(PAXOS), uncrossed))
     assert vacuity.laws == ("Quorum_intersect",)
@@ -185,8 +185,8 @@ def test_what_is_vacuous_is_not_proved() -> None:
 
 def test_too_little_work_leaves_cells_open() -> None:
     made = check_proof_on_instance(generate_obligations(PAXOS), TWO_BALLOTS, resources=1)
-    assert made.matrix.with_status(ObligationStatus.UNKNOWN)
-    assert made.outcome in (InstanceOutcome.UNKNOWN, InstanceOutcome.NOT_INDUCTIVE)
+    assert made.matrix.obligations_with_status(ObligationStatus.UNKNOWN)
+    assert made.outcome in (InstanceProofVerdict.UNKNOWN, InstanceProofVerdict.NOT_INDUCTIVE)
 
 
 def test_what_is_not_bounded_cannot_be_laid_out() -> None:
@@ -264,10 +264,10 @@ def test_what_fails_and_is_not_shown_is_named() -> None:
         Model(name="m", protocol=Wires),
         ctis=2,
     )
-    failing = [c.name for c in made.matrix.with_status(ObligationStatus.FAILS)]
+    failing = [c.name for c in made.matrix.obligations_with_status(ObligationStatus.FAILS)]
     assert failing == ["one/x_off", "two/x_off", "three/y_off"]
     assert [c.cell.name for c in made.ctis] == ["one/x_off", "three/y_off"]
-    assert [c.name for c in made.omitted_failures] == ["two/x_off"]
+    assert [c.name for c in made.failures_not_displayed] == ["two/x_off"]
     assert "  1 more fails: two/x_off" in made.report_lines()
 
 
@@ -416,7 +416,7 @@ def test_a_trace_of_a_shipped_proof_names_its_class() -> None:
 
 def test_what_an_action_does_not_touch_is_marked_so() -> None:
     made = check_proof_on_instance(generate_obligations(LOCK), LOCK.instances[0])
-    assert made.outcome is InstanceOutcome.INDUCTIVE
+    assert made.outcome is InstanceProofVerdict.INDUCTIVE
     assert made.matrix.untouched == set()
     paxos = check_proof_on_instance(generate_obligations(PAXOS), TWO_BALLOTS, ctis=0)
     assert {"prepare/agreement", "promise/validity"} <= paxos.matrix.untouched

@@ -16,7 +16,7 @@ from ballotproof.model_check.induction.cti_reachability import (
     ReachabilityChecker,
     ReachabilityLimits,
 )
-from ballotproof.model_check.induction.growing_sets import growing_set_fields
+from ballotproof.model_check.induction.growing_sets import grow_only_set_fields
 from ballotproof.model_check.induction.proof_obligations import (
     VerificationConditions,
     generate_obligations,
@@ -60,7 +60,7 @@ def test_of_every_state_it_is_said_whether_and_how_soon(how: str) -> None:
         some = 4 if how == "native" else 12
         chance = random.Random(0)
         every = chance.sample(every, some) + chance.sample(list(known), some)
-    found = reaching.check_states([], every).reach
+    found = reaching.check_properties_and_reachability([], every).reach
     for state, reach in zip(every, found, strict=True):
         length = known.get(state)
         if reach.way is not None:
@@ -109,12 +109,12 @@ class Queue(Protocol):
 def test_what_grows_is_told_by_the_form_of_assignments() -> None:
     """`either` grows too, but not by its form."""
     queue = Proof(name="x", protocol=Queue, of=Queue)
-    assert growing_set_fields(generate_obligations(queue).spec) == {"handled"}
-    assert growing_set_fields(generate_obligations(SINGLE_DECREE[0]).spec) == {"sent"}
-    assert growing_set_fields(generate_obligations(TWO_PHASE[0]).spec) == {"sent", "heard"}
-    assert growing_set_fields(generate_obligations(ELECTION[0]).spec) == {"network", "elected"}
+    assert grow_only_set_fields(generate_obligations(queue).spec) == {"handled"}
+    assert grow_only_set_fields(generate_obligations(SINGLE_DECREE[0]).spec) == {"sent"}
+    assert grow_only_set_fields(generate_obligations(TWO_PHASE[0]).spec) == {"sent", "heard"}
+    assert grow_only_set_fields(generate_obligations(ELECTION[0]).spec) == {"network", "elected"}
     bag = replace(ELECTION[0], network=BagNetwork(capacity=1))
-    assert growing_set_fields(generate_obligations(bag).spec) == {"elected"}
+    assert grow_only_set_fields(generate_obligations(bag).spec) == {"elected"}
 
 
 def test_nodes_restart_as_often_as_the_way_takes() -> None:
@@ -125,5 +125,5 @@ def test_nodes_restart_as_often_as_the_way_takes() -> None:
     reaching = ReachabilityChecker(conditions, model, ReachabilityLimits(states=500))
     assert all(f.name != "restarts" for f in conditions.spec.fields)
     assert "restart" in {a.name for a in conditions.spec.actions}
-    found = reaching.check_states(list(conditions.invariants_by_name), [])
+    found = reaching.check_properties_and_reachability(list(conditions.invariants_by_name), [])
     assert found.seen.broken is None

@@ -13,11 +13,11 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.answers.verdict import ExitCode
-from ballotproof.model_check.cache_keys import CacheKeys, is_cacheable
+from ballotproof.model_check.cache_keys import VerdictCacheKeys, is_cacheable
 from ballotproof.model_check.check import check
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.induction.certificates import checker
-from ballotproof.model_check.induction.proof_reuse import find_proof
+from ballotproof.model_check.induction.proof_reuse import find_existing_proof
 from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.model_check.system_loading import Engine
@@ -150,7 +150,7 @@ def test_an_inherited_invariant_has_no_obligations_and_proves_the_step() -> None
     own = {name: r.status for name, r in result.results.items() if "in_range" in name}
     assert own == {"any state/in_range": ProofStatus.INHERITED}
     assert result.results["mirror/dials_step"].lemmas == ("in_range",)
-    assert find_proof(Mirrors) is None  # a variant cannot reuse it
+    assert find_existing_proof(Mirrors) is None  # a variant cannot reuse it
 
 
 @pytest.mark.parametrize(
@@ -356,5 +356,5 @@ def test_the_cache_key_of_a_proof_covers_the_proofs_that_it_inherits() -> None:
     heirs = [child(lemmas(false=x)) for x in (False, True)]
     for proofs in (heirs, [*map(child, heirs)]):
         assert all(map(is_cacheable, proofs))
-        assert len(set(map(CacheKeys().key_for, proofs))) == 2
+        assert len(set(map(VerdictCacheKeys().key_for, proofs))) == 2
     assert not is_cacheable(child(heir(Mirrors)))  # the witness is not in the IR

@@ -12,9 +12,9 @@ from hypothesis import strategies as st
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.lemma_graph import (
     LemmaGraph,
-    decode_graphs,
+    decode_graphs_from_json,
+    render_by_file_suffix,
     render_dot,
-    render_file,
     render_svg,
     render_text,
 )
@@ -79,7 +79,10 @@ def test_every_claim_and_arrow_is_drawn_and_no_boxes_overlap(s: LemmaGraph) -> N
 
 @given(supports())
 def test_a_file_says_all_of_it(s: LemmaGraph) -> None:
-    assert decode_graphs("\n".join(render_file([s, s], ".json")).encode()) == [s, s]
+    assert decode_graphs_from_json("\n".join(render_by_file_suffix([s, s], ".json")).encode()) == [
+        s,
+        s,
+    ]
     arrows = re.findall(r"(\w+) -> (\w+)", "\n".join(render_dot(s)))
     assert set(arrows) == set(s.edges)
 
@@ -110,5 +113,5 @@ def test_what_follows_in_any_state_is_said_once() -> None:
 @pytest.mark.parametrize("suffix", [".txt", ".dot"])
 def test_several_proofs_go_into_one_file(suffix: str) -> None:
     a, b = made({"step/b": ("a",)}), made({"step/h": ("b",)})
-    lines = list(render_file([a, b], suffix))
-    assert lines == [*render_file([a], suffix), *render_file([b], suffix)]
+    lines = list(render_by_file_suffix([a, b], suffix))
+    assert lines == [*render_by_file_suffix([a], suffix), *render_by_file_suffix([b], suffix)]

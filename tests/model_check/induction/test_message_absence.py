@@ -17,9 +17,9 @@ from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
-from ballotproof.model_check.induction.message_absence import find_absence_dependencies
+from ballotproof.model_check.induction.message_absence import find_tests_of_message_absence
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
-from ballotproof.model_check.induction.proof_scope import scope_of
+from ballotproof.model_check.induction.proof_scope import compute_proof_scope
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang import BagNetwork, FifoNetwork, Proof
@@ -131,7 +131,7 @@ def test_what_holds_on_a_set_holds_on_every_network_unless_absence_helps() -> No
         with loaded(drawn(seed)) as (model,):
             spec = inline(inline_effects(read(model.protocol, model)))
             for claim in ("first", "second"):
-                helped = bool(find_absence_dependencies(spec, {claim}))
+                helped = bool(find_tests_of_message_absence(spec, {claim}))
                 one = with_claim(model, claim)
                 if held[helped] >= 12 or not check(one, limits=Limits(states=5_000)):
                     continue
@@ -190,7 +190,7 @@ def test_what_only_an_absence_reaches_may_be_a_mistake() -> None:
     ):
         with loaded(text.replace(old, new)) as (model,):
             spec = inline(inline_effects(read(model.protocol, model)))
-            assert bool(find_absence_dependencies(spec, {"second"})) is helped
+            assert bool(find_tests_of_message_absence(spec, {"second"})) is helped
 
 
 CROWD = '''\
@@ -264,7 +264,7 @@ def test_a_sort_is_bounded_by_way_of_constants_or_quorums(law: str, limits: dict
     text = text.replace("class Room", "class Group(QuorumOf[Client]): ...\nclass Room")
     with loaded(text) as (model,):
         proof = Proof(name="p", protocol=model.protocol, of=model.protocol)
-        assert scope_of(generate_obligations(proof)).limits == limits
+        assert compute_proof_scope(generate_obligations(proof)).limits == limits
 
 
 @pytest.mark.parametrize("name", ["raft.election", "paxos.single_decree"])
@@ -284,6 +284,10 @@ def test_a_maximum_hides_no_absence(guard) -> None:
     parts = {"ask": f"require({guard})", "hear": "pass", "enter": EFFECTS[0]}
     with loaded(HEAD.format(**parts, first=SENT[0], second=SENT[0])) as (model,):
         assert (
-            len(find_absence_dependencies(inline(inline_effects(read(model.protocol, model))), ()))
+            len(
+                find_tests_of_message_absence(
+                    inline(inline_effects(read(model.protocol, model))), ()
+                )
+            )
             == 1
         )

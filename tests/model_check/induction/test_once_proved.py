@@ -10,7 +10,7 @@ from ballotproof.model_check.backends.fol import terms
 from ballotproof.model_check.check import RuntimeErrorReport, check
 from ballotproof.model_check.commands.prove import format_obligation_matrix
 from ballotproof.model_check.induction.check_on_instance import check_proof_on_instance
-from ballotproof.model_check.induction.message_absence import find_absence_dependencies
+from ballotproof.model_check.induction.message_absence import find_tests_of_message_absence
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.prove import prove
@@ -325,7 +325,7 @@ class Dividing(Sender):
 
 
 def test_a_generator_that_only_an_absence_reaches_may_be_a_mistake():
-    assert find_absence_dependencies(generate_obligations(proof(Dividing)).spec, {"claim"})
+    assert find_tests_of_message_absence(generate_obligations(proof(Dividing)).spec, {"claim"})
 
 
 class Picking(Sender):

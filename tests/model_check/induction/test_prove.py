@@ -17,7 +17,7 @@ from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
-from ballotproof.model_check.induction.strategies import Strategy, default_encoding
+from ballotproof.model_check.induction.strategies import ProofStrategy, default_encoding
 from ballotproof.model_check.native.machine.cache import VARIABLE
 from ballotproof.model_check.prove import ProofResult, prove
 from ballotproof.spec.consensus import Consensus
@@ -92,10 +92,10 @@ def test_another_style_closes_what_holds_and_nothing_else() -> None:
             cell = next((c for c in conditions.obligations if c.name == name), None)
             if cell is None or result.status is ProofStatus.UNCHANGED:
                 continue
-            everything = Strategy(
+            everything = ProofStrategy(
                 "all", tuple(conditions.invariants_by_name), default_encoding(conditions), 1
             )
-            agreed = prover.cvc5_refutes_by_conjunct(cell, everything)
+            agreed = prover.cvc5_proves_each_conjunct(cell, everything)
             assert result.status.holds or not agreed, name
             closed += [name] if agreed else []
     assert len(closed) > 4

@@ -13,12 +13,14 @@ def paxos():
 def test_the_lemmas_of_the_text_are_tried_with_their_claim_where_it_is_a_hypothesis():
     prover = paxos()
     (cell,) = prover.conditions.select_obligations(["accept/promises_truthful"])
-    assert {cell.property_name in h.lemmas for h in prover.exact_source_hints(cell)} == {
+    assert {cell.property_name in h.lemmas for h in prover.explicitly_named_lemma_hints(cell)} == {
         False,
         True,
     }
     others = [x for x in prover.conditions.invariants_by_name if x != cell.property_name]
-    hints = prover.exact_source_hints(prover.conditions.implication_obligation(cell.goal), others)
+    hints = prover.explicitly_named_lemma_hints(
+        prover.conditions.implied_invariant_obligation(cell.goal), others
+    )
     assert not any(cell.property_name in h.lemmas for h in hints)
 
 

@@ -229,20 +229,24 @@ def test_validation_notices_a_wrong_order(tmp_path: Path, monkeypatch: pytest.Mo
 
 
 def test_validation_notices_a_lost_guard(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    over_steps = enabledness.FormulaBuilder.quantify_over_steps
+    over_steps = enabledness.ActionFormulaBuilder.quantify_over_enabled_steps
 
     def without_guards(self: Any, op: n.FoldOp, action: n.Action, *rest: Any) -> n.Expr:
         body = tuple(s for s in action.body if not isinstance(s, n.Require))
         action = replace(action, body=body) if action.name == "ping" else action
         return over_steps(self, op, action, *rest)
 
-    monkeypatch.setattr(enabledness.FormulaBuilder, "quantify_over_steps", without_guards)
+    monkeypatch.setattr(
+        enabledness.ActionFormulaBuilder, "quantify_over_enabled_steps", without_guards
+    )
     with pytest.raises(Disagreement, match="in plain Python"):
         prove_quickly(load_proof(tmp_path, NOT_LIVE["a deadlock"][0]))
 
 
 def test_validation_notices_a_lost_premise(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ranking.RankingFormulas, "_lowers_rank", lambda *_: enabledness.TRUE)
+    monkeypatch.setattr(
+        ranking.RankingFormulas, "_rank_decrease_formula", lambda *_: enabledness.TRUE
+    )
     with pytest.raises(Disagreement, match="finish_lowers_rank is False in plain Python"):
         prove_quickly(load_proof(tmp_path, {"finish_effect": "pass"}))
 

@@ -11,14 +11,14 @@ import time
 
 import pytest
 
-from ballotproof.model_check.induction.worker_pool import can_fork, fork_pool
+from ballotproof.model_check.induction.worker_pool import can_fork, create_forked_process_pool
 
 pytestmark = pytest.mark.skipif(not can_fork(), reason="the system makes no copies of a process")
 
 ASKS = """
 import os, time
-from ballotproof.model_check.induction.worker_pool import fork_pool
-with fork_pool(2) as pool:
+from ballotproof.model_check.induction.worker_pool import create_forked_process_pool
+with create_forked_process_pool(2) as pool:
     for done in [pool.submit(os.getpid), pool.submit(os.getpid)]:
         print(done.result(), flush=True)
     pool.submit(time.sleep, 1000).result()
@@ -36,7 +36,7 @@ except KeyboardInterrupt:
 
 
 def test_they_start_from_what_there_is() -> None:
-    with fork_pool(2) as pool:
+    with create_forked_process_pool(2) as pool:
         assert list(pool.map(len, ["a", "", "abc"])) == [1, 0, 3]
 
 
@@ -88,10 +88,10 @@ def alive(process: int) -> bool:
 def test_ctrl_c_while_a_copy_is_being_made() -> None:
     program = """
 import os, signal
-from ballotproof.model_check.induction.worker_pool import fork_pool
+from ballotproof.model_check.induction.worker_pool import create_forked_process_pool
 signal.signal(signal.SIGINT, signal.default_int_handler)
 os.register_at_fork(after_in_child=lambda: signal.raise_signal(signal.SIGINT))
-with fork_pool(2) as pool:
+with create_forked_process_pool(2) as pool:
     print(pool.submit(len, "abc").result())
 """
     run = subprocess.run([sys.executable, "-c", program], capture_output=True, check=True)

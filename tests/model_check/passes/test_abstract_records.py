@@ -63,7 +63,7 @@ def test_the_answer_is_that_of_the_records(claim, sealable, proved):
         conditions = generate_obligations(
             Proof(name="x", protocol=model.protocol, of=model.protocol)
         )
-        assert bool(conditions.record_abstraction.records) is sealable
+        assert bool(conditions.opaque_record_rewriter.records) is sealable
         (cell,) = conditions.select_obligations(["propose/claim"])
         result = Prover(conditions, ProverSettings(resources=20_000)).prove([cell])[cell.name]
     how = "trivially" if result.known is None else ("exactly", "sealed")[result.known.style.sealed]

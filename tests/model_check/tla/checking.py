@@ -12,7 +12,7 @@ from ballotproof.model_check.answers.verdict import Verdict, violations_of
 from ballotproof.model_check.check import check
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.system_loading import Engine
-from ballotproof.model_check.tla_model import FoundModule, TlaModel
+from ballotproof.model_check.tla_model import DiscoveredTlaModel, TlaModel
 
 
 def check_module(
@@ -38,7 +38,7 @@ def traces_of(verdict: Verdict) -> dict[str, Behaviour]:
 
 def report_of(verdict: Verdict) -> str:
     """Return what the command line prints."""
-    found = FoundModule("It.tla", TlaModel(Path("It.tla")))
+    found = DiscoveredTlaModel("It.tla", TlaModel(Path("It.tla")))
     return "\n".join(
         format_full_report(
             ModelResult(found, outcome_of(verdict, None)), PLAIN, width=200, marks=None

@@ -15,7 +15,7 @@ import pytest
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla import protocol
 from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
-from ballotproof.model_check.tla_model import FoundModule, TlaModel
+from ballotproof.model_check.tla_model import DiscoveredTlaModel, TlaModel
 
 from .test_command import MODULES, run
 from .test_native import put
@@ -219,7 +219,9 @@ Next == \E n \in Voter, m \in Node :
         /\ mixed' = (IF m = n THEN {Nil} ELSE {N}) /\ pairs' = [k \in sent |-> n]
 Inv == \A x \in sent : x.to[2] = N"""
     path = write(tmp_path, text, "Node = {a, b} Voter = {a} Nil = Nil N = 1")
-    found = tla_import.import_module_as_inductive_proof(FoundModule("It", TlaModel(Path(path))))
+    found = tla_import.import_module_as_inductive_proof(
+        DiscoveredTlaModel("It", TlaModel(Path(path)))
+    )
     assert found.import_cross_checked == (405, 21)
 
 
@@ -253,7 +255,7 @@ Init == q = <<0, 0>>
 Next == (\E i \in 1..2 : q[i] = 0) /\ UNCHANGED q
 Inv == Len(q) > 0 /\ q[1] = 0"""
     found = tla_import.import_module_as_inductive_proof(
-        FoundModule("It", TlaModel(Path(write(tmp_path, text, ""))))
+        DiscoveredTlaModel("It", TlaModel(Path(write(tmp_path, text, ""))))
     )
     assert list(inspect.signature(found.proof.of.Next).parameters) == ["self", "i"]
 

@@ -9,7 +9,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import Unknown, exit_code_of_verdict, violations_of
-from ballotproof.model_check.check import Order, SimulationSettings, simulate
+from ballotproof.model_check.check import SearchOrder, SimulationSettings, simulate
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.tla_model import TlaModel
@@ -92,7 +92,7 @@ def test_modules_and_python_models_are_checked_in_one_run(tmp_path):
 )
 def test_depth_first_search_refuses_what_depends_on_the_order(more, what, tmp_path):
     with pytest.raises(Unsupported, match=what):
-        check_module(tank(tmp_path, more), order=Order.DEPTH_FIRST)
+        check_module(tank(tmp_path, more), order=SearchOrder.DEPTH_FIRST)
 
 
 def test_a_walk_keeps_to_an_action_constraint(tmp_path):
@@ -169,7 +169,7 @@ def test_depth_first_search_and_the_product_graph_find_the_same(seed, tmp_path):
     more = ["", "CONSTRAINT Small", "ACTION_CONSTRAINT Allowed", "INVARIANT Inv"][seed % 4]
     path = put(tmp_path, module, f"{given} {more}")
     expected = summary_of(path)
-    assert summary_of(path, order=Order.DEPTH_FIRST) == expected
+    assert summary_of(path, order=SearchOrder.DEPTH_FIRST) == expected
     with patch.object(liveness, "_match_simple_pattern", return_value=None):
         assert summary_of(path) == expected
 

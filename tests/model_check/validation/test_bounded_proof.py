@@ -9,7 +9,7 @@ from ballotproof.model_check.backends.z3.action_encoder import ActionEncoder
 from ballotproof.model_check.backends.z3.parameter_orbits import Stabiliser
 from ballotproof.model_check.induction import finite_instance
 from ballotproof.model_check.induction.check_on_instance import (
-    InstanceOutcome,
+    InstanceProofVerdict,
     check_proof_on_instance,
 )
 from ballotproof.model_check.induction.finite_instance import FiniteInstance
@@ -175,18 +175,18 @@ FAULTS = {
 @pytest.mark.parametrize("name", FAULTS)
 def test_a_fault_in_the_circuit_is_stopped(name):
     protocol, fault = FAULTS[name]
-    assert checked(protocol).outcome is not InstanceOutcome.INDUCTIVE
+    assert checked(protocol).outcome is not InstanceProofVerdict.INDUCTIVE
     with fault():
-        assert checked(protocol, validate=None).outcome is InstanceOutcome.INDUCTIVE
+        assert checked(protocol, validate=None).outcome is InstanceProofVerdict.INDUCTIVE
     with fault(), pytest.raises(Disagreement):
         checked(protocol)
 
 
 def test_every_state_of_a_tiny_instance_is_compared_and_counted():
     result = checked(Lock)
-    assert (result.outcome, result.cross_checked) == (InstanceOutcome.INDUCTIVE, 2**3)
+    assert (result.outcome, result.cross_checked) == (InstanceProofVerdict.INDUCTIVE, 2**3)
     assert "  8 states cross-checked against plain Python" in result.report_lines()
 
 
 def test_an_error_that_the_invariant_excludes_is_no_disagreement():
-    assert checked(ReadsSafely).outcome is InstanceOutcome.INDUCTIVE
+    assert checked(ReadsSafely).outcome is InstanceProofVerdict.INDUCTIVE

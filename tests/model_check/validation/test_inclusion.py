@@ -6,7 +6,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check import compare
-from ballotproof.model_check.compare import ProtocolPair
+from ballotproof.model_check.compare import ProtocolComparison
 from ballotproof.model_check.native.program.builder import _ProgramBuilder
 from ballotproof.model_check.validation.disagreement import Disagreement
 
@@ -22,7 +22,7 @@ def _own_cache(tmp_path, monkeypatch):
 def gained(variant):
     """Search in native code for a run that the variant has and ``Count`` forbids."""
     base, mine = two(Count), two(variant)
-    return ProtocolPair(base, mine).check_inclusion_natively(mine, base, None)
+    return ProtocolComparison(base, mine).check_inclusion_natively(mine, base, None)
 
 
 def test_the_states_that_were_compared_are_counted():

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.z3 import unroll
 from ballotproof.model_check.bound import check_bounded
-from ballotproof.model_check.check import Order, SimulationSettings, check, simulate
+from ballotproof.model_check.check import SearchOrder, SimulationSettings, check, simulate
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.frontend import read
@@ -102,7 +102,7 @@ def compared(model, **options):
     return seen
 
 
-@pytest.mark.parametrize("order", Order)
+@pytest.mark.parametrize("order", SearchOrder)
 def test_the_sample_has_both_ends_and_every_branch(order):
     seen = compared(grid(70), engine=Engine.INTERPRET, order=order)
     assert seen >= {(0, 0), (70, 70), (37, 11), (23, 5)}

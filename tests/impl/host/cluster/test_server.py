@@ -242,7 +242,7 @@ def test_a_lost_disk_is_turned_away_and_its_server_replaced(tmp_path):
         eventually(lambda: "isLearner" not in members(1)[-1])
         eventually(lambda: c.client(1).ask("cluster/member/remove", ID=1))
         c.ended(0)
-        assert c.files[0] not in cluster_commands.find_local_members(tmp_path)
+        assert c.files[0] not in cluster_commands.find_current_member_configs(tmp_path)
         assert c.client(3).ask("kv/range", key=b"a")["count"] == "1"
 
 

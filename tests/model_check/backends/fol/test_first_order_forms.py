@@ -18,7 +18,7 @@ from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.induction.queries import QueryEncoder
-from ballotproof.model_check.induction.vacuity_witnesses import find_witnesses
+from ballotproof.model_check.induction.vacuity_witnesses import find_non_vacuity_witnesses
 from ballotproof.model_check.prove import prove
 from ballotproof.model_check.validation.proofs.instances import validate_proof
 from ballotproof.spec.lang import Proof
@@ -132,8 +132,10 @@ def test_random_forms_agree_with_plain_python(seed: int, tmp_path: Path) -> None
     )
     main = EncodingOptions(named=True)
     styles = [main, replace(main, order="int"), replace(main, tags=False, named=False)]
-    encoder_for = partial(QueryEncoder, conditions)
-    summary = validate_proof(conditions, encoder_for, styles, find_witnesses(conditions), 10**6)
+    encoder_for_options = partial(QueryEncoder, conditions)
+    summary = validate_proof(
+        conditions, encoder_for_options, styles, find_non_vacuity_witnesses(conditions), 10**6
+    )
     assert summary.states > 0
     assert summary.undetermined == 0
 
@@ -174,7 +176,7 @@ def test_a_default_is_the_result_for_an_empty_set_only(
 ) -> None:
     proof = proof_of(tmp_path, [], f"max((1 for b in self.group), default=5) == {value}")
     conditions = generate_obligations(proof)
-    obligation = conditions.implication_obligation(conditions.invariants_by_name["claim"])
+    obligation = conditions.implied_invariant_obligation(conditions.invariants_by_name["claim"])
     result = Prover(conditions, ProverSettings(thorough=False)).prove_obligation(obligation, [])
     assert result.status.holds == is_true
 

@@ -14,7 +14,7 @@ from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.induction.queries import QueryEncoder
-from ballotproof.model_check.induction.vacuity_witnesses import find_witnesses
+from ballotproof.model_check.induction.vacuity_witnesses import find_non_vacuity_witnesses
 from ballotproof.model_check.ir.sorts import ElementSort
 from ballotproof.model_check.prove import prove
 from ballotproof.model_check.validation.proofs.instances import validate_proof
@@ -55,8 +55,10 @@ def test_majority_tests_agree_with_plain_python(tmp_path: Path) -> None:
     conditions = generate_obligations(proof_of(tmp_path, bodies))
     main = EncodingOptions(named=True)
     styles = [main, replace(main, tags=False, named=False)]
-    encoder_for = partial(QueryEncoder, conditions)
-    summary = validate_proof(conditions, encoder_for, styles, find_witnesses(conditions), 10**6)
+    encoder_for_options = partial(QueryEncoder, conditions)
+    summary = validate_proof(
+        conditions, encoder_for_options, styles, find_non_vacuity_witnesses(conditions), 10**6
+    )
     assert summary.states > 0
     assert summary.undetermined == 0
 

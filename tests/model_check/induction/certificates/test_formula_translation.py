@@ -27,12 +27,15 @@ def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None
     conditions = generate_obligations(find_proofs(target)[0].proof)
     lowering = QueryEncoder(conditions, EncodingOptions(tags=False))
     translate = FormulaTranslator(SymbolTable(), lowering)
-    formulas = [lowering.invariant_before(x) for x in conditions.invariants_by_name]
+    formulas = [lowering.encode_pre_state_invariant(x) for x in conditions.invariants_by_name]
     for action in conditions.spec.actions:
         for case in lowering.action_cases(action):
             formulas += [
                 case.guard,
-                *(lowering.invariant_after(x, case) for x in conditions.invariants_by_name),
+                *(
+                    lowering.encode_post_state_invariant(x, case)
+                    for x in conditions.invariants_by_name
+                ),
             ]
     translated = [translate(f) for f in formulas]
     oracle = Oracle(translate.vocabulary.terms)
@@ -49,7 +52,9 @@ def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None
     tagged = FormulaTranslator(
         translate.vocabulary, QueryEncoder(conditions, default_encoding(conditions))
     )
-    same = [tagged(tagged.lowering.invariant_before(x)) for x in conditions.invariants_by_name]
+    same = [
+        tagged(tagged.lowering.encode_pre_state_invariant(x)) for x in conditions.invariants_by_name
+    ]
     assert same == translated[: len(same)]
 
 

@@ -12,7 +12,7 @@ from ballotproof.model_check.induction.certificates.checker import (
     check_refutation,
 )
 from ballotproof.model_check.induction.certificates.ground_prover import refute
-from ballotproof.model_check.induction.certificates.numbering import TermNumbering
+from ballotproof.model_check.induction.certificates.numbering import CertificateTermNumbering
 
 from .helpers import Oracle
 
@@ -63,7 +63,7 @@ def test_exactly_the_unsatisfiable_problems_get_a_refutation_that_checks() -> No
         assert (steps is not None) == (answer == "unsat"), f"seed {seed}"
         outcomes[answer] += 1
         if steps is not None:
-            number = TermNumbering(made.terms)
+            number = CertificateTermNumbering(made.terms)
             numbered = {name: number(f) for name, f in premises.items()}
             data = {"sorts": SORTS, "functions": FUNCTIONS, "terms": number.rows, "goals": ["s"]}
             system = System({**data, "invariants": {}, "step_invariants": ["s"]})

@@ -17,9 +17,9 @@ from ballotproof.model_check.induction.inference.instance_encoding import (
     EncodedInstance,
     InstanceSizes,
 )
-from ballotproof.model_check.induction.inference.separation import load_native_kernel
-from ballotproof.model_check.induction.inference.simulation import Simulator
-from ballotproof.model_check.induction.inference.starting_proof import starting_proof
+from ballotproof.model_check.induction.inference.separation import load_native_separation_code
+from ballotproof.model_check.induction.inference.simulation import BitParallelWalker
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.inference.vocabulary import PredicateVocabulary
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.native.kernels import join_kernel_sources
@@ -42,7 +42,7 @@ def find_cube(code: Code, rows: list[int], places: list[int], most: int) -> list
 @pytest.mark.parametrize("is_native", [True, False])
 def test_a_hitting_set_is_found_exactly_if_there_is_one(is_native: bool) -> None:
     code = (
-        load_native_kernel()
+        load_native_separation_code()
         if is_native
         else InterpretedProgram(join_kernel_sources("hitting_set"))
     )
@@ -62,10 +62,12 @@ def test_a_hitting_set_is_found_exactly_if_there_is_one(is_native: bool) -> None
 
 def test_the_walks_reach_exactly_the_states_that_the_interpreter_does() -> None:
     (found,) = find_models(str(Path(__file__).parent / "cases" / "epochs.py"))
-    conditions = generate_obligations(starting_proof(found.model.protocol, [found.model]).proof)
+    conditions = generate_obligations(
+        build_starting_proof(found.model.protocol, [found.model]).proof
+    )
     bounds = InstanceSizes({"Node": 3, "Epoch": 4}, (0, 0), 0)
     instance = EncodedInstance(conditions, PredicateVocabulary(conditions), bounds, Circuit())
-    samples = Simulator(instance, 0).walk_from_start(2048, 12).samples
+    samples = BitParallelWalker(instance, 0).walk_from_initial_states(2048, 12).samples
     system = Interpreter(conditions.spec, found.model)
     states = ReachableStates(system.initial(), system.successors)
     reachable = {system.cells.cells_to_fields(visit.state) for visit in states}  # type: ignore[arg-type]  # a tuple

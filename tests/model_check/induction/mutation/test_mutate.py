@@ -354,10 +354,10 @@ def test_what_was_not_seen_to_happen_is_looked_for_by_machine_code() -> None:
         judge = MutantClassifier(
             c, effort=effort, settings=ProverSettings(resources=2_000_000), memory={}
         )
-        judged = judge.check_action_natively(unheard, "decide_commit")
+        judged = judge.search_natively_for_untaken_action(unheard, "decide_commit")
         assert judged is not None
         assert judged.outcome is outcome
-        assert deep == 10 or judge.check_action_natively(unheard, "hear") is None
+        assert deep == 10 or judge.search_natively_for_untaken_action(unheard, "hear") is None
 
 
 def named(c: VerificationConditions, *places: str) -> list[Mutant]:
@@ -541,7 +541,8 @@ def test_what_a_mutation_does_not_touch_need_not_be_asked() -> None:
     claims = [(m, j) for m, j in judged("commit.two_phase") if not m.kind.changes_behaviour]
     mine = [m for m in generate_mutants(proved.conditions) if not m.kind.changes_behaviour]
     assert any(
-        len(fast.induction.dependent_obligations(m)) < len(m.affected_obligations) for m in mine
+        len(fast.induction.obligations_depending_on_mutation(m)) < len(m.affected_obligations)
+        for m in mine
     )
     for m, (same, thorough) in zip(mine, claims, strict=True):
         assert (m.kind, m.place, m.what) == (same.kind, same.place, same.what)

@@ -18,8 +18,8 @@ from ballotproof.model_check.induction.mutation.mutant import MutationKind
 from ballotproof.model_check.induction.mutation.mutants import generate_mutants
 from ballotproof.model_check.induction.mutation.operators import mutate_block
 from ballotproof.model_check.induction.mutation.type_narrowing import (
-    retype_mutant,
-    unguarded_narrowings,
+    find_unjustified_narrowings,
+    retype_or_reject_mutant,
 )
 from ballotproof.model_check.induction.proof_obligations import generate_obligations
 from ballotproof.model_check.ir import nodes as n
@@ -135,8 +135,8 @@ CASES = {
 def test_a_mutant_is_what_the_front_end_makes_of_the_text(case: str) -> None:
     whole, less, accepts = CASES[case]
     original, left = body_of(whole), body_of(less)
-    assert unguarded_narrowings(original) == []
-    every = [retype_mutant(a.made, original) for a in mutate_block(original)]
+    assert find_unjustified_narrowings(original) == []
+    every = [retype_or_reject_mutant(a.made, original) for a in mutate_block(original)]
     assert every.count(None) == (not accepts)
     assert (left in every) == accepts
 
@@ -154,8 +154,8 @@ def test_mypy_says_so(tmp_path: Path) -> None:
 
 
 def reads_unshown(spec: n.Spec) -> list[n.Expr]:
-    actions = [e for a in (spec.init, *spec.actions) for e in unguarded_narrowings(a.body)]
-    return actions + [e for p in spec.properties for e in unguarded_narrowings(p.body)]
+    actions = [e for a in (spec.init, *spec.actions) for e in find_unjustified_narrowings(a.body)]
+    return actions + [e for p in spec.properties for e in find_unjustified_narrowings(p.body)]
 
 
 def test_no_mutant_of_a_shipped_proof_reads_what_is_not_shown_to_be_there() -> None:
@@ -175,4 +175,4 @@ def test_a_vote_that_is_compared_may_be_none() -> None:
     conditions = generate_obligations(find_proofs("raft.election")[0].proof)
     (mutant,) = (m for m in generate_mutants(conditions) if m.what == "voted_for is None")
     action = next(a for a in mutant.conditions.spec.actions if a.name == mutant.place)
-    assert unguarded_narrowings(action.body) == []
+    assert find_unjustified_narrowings(action.body) == []

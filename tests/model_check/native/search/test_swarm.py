@@ -12,7 +12,7 @@ from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.search.swarm import SwarmSearch, compile_swarm
 from ballotproof.model_check.native.search.walks import WalkPlan, run_native_walks
-from ballotproof.model_check.system_loading import load_with_properties
+from ballotproof.model_check.system_loading import load_system_and_properties
 
 from ....agree.random_specs import from_seed
 from ....agree.two_engines import loaded
@@ -39,7 +39,7 @@ MODELS = [Model(name="ladder", protocol=Ladder)]
 
 
 def load(model):
-    system, claims = load_with_properties(model)
+    system, claims = load_system_and_properties(model)
     assert isinstance(system, Interpreter)
     return system, claims
 

@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from ballotproof.model_check.observed.history.exhaustive import search_exhaustively
+from ballotproof.model_check.observed.history.exhaustive import search_all_linearizations
 from ballotproof.model_check.observed.history.linearize import (
     Budget,
     Linearizable,
@@ -21,7 +21,7 @@ from ballotproof.model_check.observed.history.objects import (
 )
 from ballotproof.model_check.observed.history.operation import History, Operation
 from ballotproof.model_check.observed.history.search import LinearizationSearch
-from ballotproof.model_check.observed.history.zones import ZoneChecker
+from ballotproof.model_check.observed.history.zones import UniqueWriteRegisterChecker
 
 from .simulated import simulated
 
@@ -29,7 +29,7 @@ HISTORIES, SEED = 120, 1
 
 
 def possible(history: History, shared: SharedObject) -> bool:
-    return search_exhaustively(history, shared, lambda: None).complete
+    return search_all_linearizations(history, shared, lambda: None).complete
 
 
 @pytest.mark.parametrize("values", [2, 5, 1000])
@@ -81,7 +81,7 @@ def test_many_writes_at_a_time_are_sorted() -> None:
     """Of 60 writes at a time each may be the last; a search would try them one after the other."""
     ops = [Operation(i, "write", i, i, 200 - i) for i in range(1, 61)]
     ops += [Operation(0, "read", None, 201 + 2 * i, 202 + 2 * i, 1 + i) for i in range(2)]
-    assert ZoneChecker(ops).apply
+    assert UniqueWriteRegisterChecker(ops).apply
     budget = Budget(configurations=1)
     found = linearize(History.of(ops), REGISTER, budget)
     assert isinstance(found, NotLinearizable)

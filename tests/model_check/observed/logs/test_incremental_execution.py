@@ -20,9 +20,9 @@ from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.observed.logs.incremental_execution import IncrementalExecution
 from ballotproof.model_check.observed.logs.read import LogLine
 from ballotproof.model_check.observed.logs.shared_collections import (
-    ElementOverlay,
-    SharedElements,
-    merge_common_changes,
+    IndexedMultiset,
+    MultisetOverlay,
+    merge_common_changes_into_base,
 )
 from ballotproof.model_check.observed.logs.trace_validation import TraceAccepted, validate_trace
 from ballotproof.spec.lang.execute import Execution, Snapshot
@@ -52,7 +52,7 @@ def test_the_steps_are_those_of_plain_python() -> None:
                 break
             number = choice.randrange(len(steps))
             there = steps[number].state
-            (here,) = follower.keep_only_states([same[number].state])
+            (here,) = follower.discard_all_other_states([same[number].state])
 
 
 def test_no_line_looks_at_all_messages(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -62,25 +62,25 @@ def test_no_line_looks_at_all_messages(monkeypatch: pytest.MonkeyPatch) -> None:
         LogLine(x["step"], x.get("with", {}), x.get("state", {}), at=x["at"]) for x in log.lines[1:]
     ]
     monkeypatch.setattr(
-        ElementOverlay, "__iter__", lambda _: pytest.fail("all messages are looked at")
+        MultisetOverlay, "__iter__", lambda _: pytest.fail("all messages are looked at")
     )
     found = validate_trace(log.cluster.model, lines, unseen=log.head["unseen"])
     assert isinstance(found, TraceAccepted)
 
 
 def test_states_share_what_they_agree_on() -> None:
-    shared = SharedElements()
-    one, two = ElementOverlay(shared, {}), ElementOverlay(shared, {})
+    shared = IndexedMultiset()
+    one, two = MultisetOverlay(shared, {}), MultisetOverlay(shared, {})
     for x in "abc":
         one[x] = two[x] = 1
     del one["a"]
     two["b"] = 2
-    merge_common_changes([one, two])
+    merge_common_changes_into_base([one, two])
     assert shared.counts == {"c": 1}
     assert (dict(one), dict(two)) == ({"b": 1, "c": 1}, {"a": 1, "b": 2, "c": 1})
     del one["c"], two["c"], two["a"]
     assert (len(one), len(two), "c" in one, one == {"b": 1}) == (1, 1, False, True)
     two["b"] = 1
     assert (one == two, hash(one) == hash(two)) == (True, True)
-    merge_common_changes([one, two])
+    merge_common_changes_into_base([one, two])
     assert (shared.counts, one.own) == ({"b": 1}, {})

@@ -12,7 +12,7 @@ from ballotproof.model_check.observed.logs.json_values import (
     decode_if_unambiguous,
     describe_mismatches,
     encode_value,
-    matches_value,
+    logged_json_matches_value,
 )
 from ballotproof.spec.lang import record
 
@@ -79,7 +79,7 @@ def sayings(draw: st.DrawFn) -> Any:
 @given(sayings(), values)
 def test_what_looks_quickly_refuses_nothing_that_fits(said: Any, value: Any) -> None:
     found = list(describe_mismatches(said, value, "it"))
-    assert matches_value(said, value) is not bool(found)
+    assert logged_json_matches_value(said, value) is not bool(found)
     for only in decode_if_unambiguous(said, type(value)):
         assert (only == value) is not bool(found)
 
@@ -87,7 +87,7 @@ def test_what_looks_quickly_refuses_nothing_that_fits(said: Any, value: Any) -> 
 @given(values)
 def test_what_is_said_whole_is_so(value: Any) -> None:
     """And can be nothing else, unless it has a set, of which a log may say less."""
-    assert matches_value(encode_value(value), value)
+    assert logged_json_matches_value(encode_value(value), value)
     known = decode_if_unambiguous(encode_value(value), type(value))
     assert known == (() if value is None or isinstance(value, Message) else (value,))
 

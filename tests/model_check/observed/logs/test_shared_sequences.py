@@ -13,7 +13,7 @@ from ballotproof.model_check.observed.logs.shared_sequences import (
     SharedSequence,
     appended_elements,
     make_incremental_fold,
-    share_sequence,
+    to_shared_sequence_if_long,
 )
 from ballotproof.spec.lang import Model, Protocol, action, require
 from ballotproof.spec.lang.errors import SpecError
@@ -29,12 +29,15 @@ def all_are_rows(monkeypatch):
 
 def test_a_row_is_the_tuple_whatever_becomes_of_others():
     chance = Random(1)
-    pairs = [((0, 1), share_sequence((0, 1), ()))]
+    pairs = [((0, 1), to_shared_sequence_if_long((0, 1), ()))]
     for _ in range(400):
         (a, x), (b, y) = chance.choices(pairs, k=2)
         part = slice(chance.choice((None, 0, 1)), chance.randrange(6))
         more = (chance.randrange(2),)
-        pairs += [(a[part] + more, share_sequence(x[part] + more, y)), ((a + b)[:9], (x + y)[:9])]
+        pairs += [
+            (a[part] + more, to_shared_sequence_if_long(x[part] + more, y)),
+            ((a + b)[:9], (x + y)[:9]),
+        ]
         for f in (
             operator.eq,
             operator.ne,

@@ -12,7 +12,7 @@ from itertools import islice
 from ballotproof.model_check.frontend.discover import shipped_models
 from ballotproof.model_check.observed.logs.json_values import encode_value
 from ballotproof.model_check.observed.logs.read import LogLine
-from ballotproof.model_check.observed.logs.trace_validation import TraceValidator
+from ballotproof.model_check.observed.logs.trace_validation import LogLineMatcher
 from ballotproof.model_check.observed.logs.type_errors import value_type_errors
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.raft.election import Role
@@ -20,7 +20,7 @@ from ballotproof.spec.raft.election import Role
 STEPS, FEW, SEED = 10, 20, 1
 
 
-def told(search: TraceValidator, state: Snapshot) -> LogLine:
+def told(search: LogLineMatcher, state: Snapshot) -> LogLine:
     with search.execution.universe:
         there = search.execution.thaw(state)
         return LogLine(
@@ -33,7 +33,7 @@ def test_states_and_steps_of_every_protocol_are_accepted() -> None:
     models = {found.model.protocol: found.model for found in reversed(shipped_models())}
     assert len(models) > 90
     for model in models.values():
-        search = TraceValidator(model, 0, None)
+        search = LogLineMatcher(model, 0, None)
         state = next(search.execution.initial())
         for _ in range(STEPS):
             line = told(search, state)
@@ -45,7 +45,7 @@ def test_states_and_steps_of_every_protocol_are_accepted() -> None:
             step = choice.choice(steps)
             state = step.state
             if step.action in search.execution.actions:
-                said = search.name_arguments(step.action, step.arguments).items()
+                said = search.arguments_by_parameter_name(step.action, step.arguments).items()
                 line = LogLine(
                     step=step.action, arguments={name: encode_value(x) for name, x in said}
                 )
