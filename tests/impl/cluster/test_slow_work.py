@@ -375,7 +375,7 @@ def test_a_job_that_raises_system_exit_has_an_outcome():
     work.submit(leave, slow_work.return_or_raise)
     work.start_next(0)
     with pytest.raises(RuntimeError, match="slow work raised SystemExit"):
-        work.finish()
+        work.finish_first_job()
 
 
 def test_sorting_in_slices_is_sorting(monkeypatch):
