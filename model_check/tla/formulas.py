@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from . import syntax as s
 from .evaluate.evaluator import Evaluator
-from .evaluate.symmetry import OrbitCanonicaliser, make_permuter
+from .evaluate.symmetry import OrbitCanonicaliser, generate_group, make_permuter
 from .evaluate.values import ModelValue
 from .model import Formula, NamedFormula, unfold_application
 from .names import Meaning, Substitution, Variable
@@ -47,7 +47,8 @@ class SearchFormulas:
         self.view = machine.compile_formula_to_function(shown) if shown else None
         self.rival_variables: Sequence[int] = ()
         """What a native search has found that the VIEW hides: :mod:`.native.view_order`."""
-        self.group = machine.symmetry_permutations() if symmetry else []
+        generators = machine.symmetry_generators()  # as in TLC, an error even if it is not used
+        self.group = generate_group(generators) if symmetry else []
         self.orbits = (
             OrbitCanonicaliser.from_group(self.group) if self.group and not self.view else None
         )

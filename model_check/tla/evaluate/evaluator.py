@@ -17,7 +17,7 @@ from .expressions import ExpressionCompiler
 from .frames import CLOSED, Frame, WholeState
 from .order_dependence import OrderDependence
 from .sets import LazySet
-from .symmetry import Exchange, generate_group
+from .symmetry import Exchange, as_permutations
 from .tlc_order import TlcOrder
 from .values import Value, show
 
@@ -158,8 +158,8 @@ class Evaluator:
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
 
     # ----------------------------------------------------------------------------- symmetry
-    def symmetry_permutations(self) -> list[Exchange]:
-        """Return the permutations that SYMMETRY generates, except the identity."""
+    def symmetry_generators(self) -> list[Exchange]:
+        """Return the permutations that SYMMETRY lists. **Errors** EvaluationError."""
         found: list[Value] = []
         for claim in self.model.symmetry:
             value = self.evaluate_constant(claim.formula, claim.scope)
@@ -168,7 +168,7 @@ class Evaluator:
                 raise EvaluationError(f"the SYMMETRY {claim.name} is no set", advice, claim.at)
             with self.translating_errors():
                 found += value
-        return generate_group(found)
+        return as_permutations(found)
 
     # ------------------------------------------------------------------------------- errors
     @contextmanager

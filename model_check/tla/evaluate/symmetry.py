@@ -10,27 +10,33 @@ from ..errors import EvaluationError
 from .sets import LazySet
 from .values import Function, LazyFunction, ModelValue, Value, contains, function, show, sort_values
 
-__all__ = ["Exchange", "OrbitCanonicaliser", "generate_group", "make_permuter"]
+__all__ = ["Exchange", "OrbitCanonicaliser", "as_permutations", "generate_group", "make_permuter"]
 
 Exchange = dict[ModelValue, ModelValue]
 
 
-def generate_group(generators: Iterable[Value]) -> list[Exchange]:
-    """Return the permutation group that the generators generate, without the identity.
+def as_permutations(values: Iterable[Value]) -> list[Exchange]:
+    """Return what each element of a SYMMETRY moves.
 
-    **Errors** EvaluationError if one is not a function.
+    **Errors** EvaluationError if one is not a function, or moves more than model values.
     """
-    first = []
-    for f in sort_values(generators):
-        if isinstance(f, Function):
-            first.append({k: v for k, v in f.items() if k is not v})
-        elif f != ():
+    found: list[Exchange] = []
+    for f in sort_values(values):
+        moved = {k: v for k, v in f.items() if k != v} if isinstance(f, Function) else {}
+        is_function = isinstance(f, Function) or f == ()
+        if not (is_function and all(type(x) is ModelValue for x in (*moved, *moved.values()))):
             what = f"SYMMETRY has {show(f)}, which is no permutation of model values"
             raise EvaluationError(what, "write `Permutations(S)` for a set S of model values")
+        found.append(moved)
+    return found
+
+
+def generate_group(generators: Iterable[Exchange]) -> list[Exchange]:
+    """Return the permutation group that the generators generate, without the identity."""
     known: set[frozenset[tuple[ModelValue, ModelValue]]] = {frozenset()}
     found: list[Exchange] = [{}]
     steps: list[Exchange] = []
-    for generator in first:
+    for generator in generators:
         if frozenset(generator.items()) in known:
             continue
         steps.append(generator)
