@@ -22,7 +22,15 @@ from .config import (
 )
 from .errors import TlaError, unsupported_construct
 from .evaluate.expressions import ExpressionCompiler
-from .evaluate.levels import NEXT, NOW, TEMPORAL, LevelAnalysis, children, select_subexpression
+from .evaluate.levels import (
+    ENABLES,
+    NEXT,
+    NOW,
+    TEMPORAL,
+    LevelAnalysis,
+    children,
+    select_subexpression,
+)
 from .evaluate.strict import set_of
 from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import ModelValue, Value
@@ -499,7 +507,8 @@ class ModelBuilder:
         """Look up a definition that must be a state predicate."""
         claim = self.look_up(name)
         level = self.levels.level_of(claim.formula, claim.scope)
-        if level & (NEXT | TEMPORAL):
+        # TLC checks only the level of an invariant. The primes may all end up under ENABLED.
+        if level & TEMPORAL or (level & NEXT and (keyword == "INVARIANT" or not level & ENABLES)):
             kind = "a temporal formula" if level & TEMPORAL else "an action"
             advice = "name a formula without primes and temporal operators"
             if keyword == "INVARIANT":

@@ -35,11 +35,7 @@ from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import compile_guard_without_short_circuit
 from .levels import NEXT, NOW, PRIMED, bound_names, count_uses, is_strict_in
-from .recursive_actions import (
-    RecursiveActionCompiler,
-    inline_function_application,
-    rewrite_forall_as_recursion,
-)
+from .recursive_actions import RecursiveActionCompiler, rewrite_forall_as_recursion
 from .strict import expect_set
 from .tlc_order import in_tlc_order
 
@@ -267,8 +263,8 @@ class ActionCompiler:
                 return self.compile_exists(e, scope, frame, place, then)
             case s.Quantified("\\A"):
                 return self.compile_forall(e, scope, frame, place, then)
-            case s.FunctionApplication() if applied := inline_function_application(
-                self.x.levels, e, scope
+            case s.FunctionApplication() if applied := self.recursions.inline_function_application(
+                e, scope, frame
             ):
                 return self.compile_action(*applied, frame, place.after_action_is_chosen(), then)
             case s.If(test, yes, no):

@@ -6,13 +6,20 @@ When an evaluation fails, the Python traceback therefore identifies the TLA+ exp
 from __future__ import annotations
 
 import ast
+import warnings
 from collections.abc import Sequence
-from types import TracebackType
+from types import CodeType, TracebackType
 from typing import Any, TypedDict
 
 from ....spec.lang.errors import Span
 
-__all__ = ["FILENAME", "AstBuilder", "is_cheap_and_total", "span_from_traceback"]
+__all__ = [
+    "FILENAME",
+    "AstBuilder",
+    "compile_ast_to_bytecode",
+    "is_cheap_and_total",
+    "span_from_traceback",
+]
 
 FILENAME = "<tla>"
 FILE = 1_000_000
@@ -187,3 +194,11 @@ def is_cheap_and_total(code: ast.expr) -> bool:
             return all(map(is_cheap_and_total, items))
         case _:
             return False
+
+
+def compile_ast_to_bytecode(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
+    """Compile a Python syntax tree. Syntax warnings are suppressed, because the same problems raise
+    errors on evaluation."""
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", SyntaxWarning)
+        return compile(tree, FILENAME, mode)

@@ -8,10 +8,8 @@ primes a parameter is inlined at each use, and so are LET definitions.
 from __future__ import annotations
 
 import ast
-import warnings
 from collections.abc import Callable, Sequence
 from difflib import get_close_matches
-from types import CodeType
 from typing import Any
 
 from .. import syntax as s
@@ -28,10 +26,10 @@ from ..names import (
     Substitution,
     Variable,
 )
-from .ast_builder import FILENAME, AstBuilder, is_cheap_and_total
+from .ast_builder import AstBuilder, compile_ast_to_bytecode, is_cheap_and_total
 from .binders import BINDERS, compile_function_domain_and_body
 from .built_in_modules import MODULES
-from .frames import CLOSED, Frame, WholeState
+from .frames import CLOSED, Frame, PartialState, WholeState
 from .levels import (
     DRAWN,
     IMPURE,
@@ -54,6 +52,7 @@ from .memoisation import (
 )
 from .operators import ANY, BUILT_IN, HELPERS
 from .order_dependence import IN_ORDER, OrderDependence
+from .static_arguments import StaticArguments
 from .tlc_operators import compile_tlc_operator, wrap_lazy_built_in_arguments
 from .tlc_order import in_tlc_order
 from .values import DeferredArgumentError, Value
@@ -84,6 +83,7 @@ class ExpressionCompiler:
     ) -> None:
         self.root, self.choices = root, choices
         self.levels = levels or LevelAnalysis(root)
+        self.static = StaticArguments(self.levels)
         self.code = AstBuilder()
         self.globals: dict[str, Any] = dict(HELPERS)
         self.globals["unset"] = DeferredArgumentError(
@@ -461,8 +461,12 @@ class ExpressionCompiler:
             self.impure = self.impure or "random values"
         if not level and not args:
             return self.compile_constant_definition(defined)
-        by_name = self.levels.is_called_by_name(defined, args, e.at)
-        if by_name or (level & NEXT and frame.then is None):
+        is_inlined = self.static.needs_inlining(defined, args)
+        if not is_inlined and (by_name := self.static.find_by_name(defined, args)):
+            with self.static.specialise(defined, args, by_name) as (copy, others):
+                return self.compile_call(copy, self.levels.definition_level(copy), others, frame)
+        lacks_next = level & NEXT and frame.then is None  # then the error is reported at the prime
+        if is_inlined or (lacks_next and not (args and self.static.is_recursive(defined))):
             if not args:
                 return self.compile_nullary_definition_body(defined, frame)
             names = [p.name for p in definition.parameters]
@@ -542,8 +546,8 @@ class ExpressionCompiler:
                     raise constant_needed_error(f"{definition.name} uses a variable", definition.at)
                 values.append(frame.now.as_tuple(self.code))
             if level & NEXT:
-                assert frame.then is not None
-                values.append(frame.then.as_tuple(self.code))
+                then = frame.then or PartialState(len(self.root.variables))
+                values.append(then.as_tuple(self.code))
         for parameter, arg in zip(defined.definition.parameters, args, strict=True):
             values.append(self.compile_call_argument(defined.definition, parameter, arg, frame))
         call = self.code.call(made.name, *values)
@@ -678,14 +682,6 @@ class ExpressionCompiler:
 
 def raise_circular_constant() -> Value:
     raise EvaluationError("this constant needs its own value", "give the recursion an end")
-
-
-def compile_ast_to_bytecode(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
-    """Compile a Python syntax tree. Syntax warnings are suppressed, because the same problems raise
-    errors on evaluation."""
-    with warnings.catch_warnings():
-        warnings.simplefilter("ignore", SyntaxWarning)
-        return compile(tree, FILENAME, mode)
 
 
 class _GeneratedFunction:

@@ -6,12 +6,11 @@ temporal.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 
-from ....spec.lang.errors import Span
 from .. import syntax as s
-from ..errors import TlaError, unsupported_construct
+from ..errors import TlaError
 from ..modules import RootModule
 from ..names import (
     BuiltInOperator,
@@ -35,6 +34,7 @@ __all__ = [
     "NOW",
     "PARAMETER",
     "PRIMED",
+    "SHIFTS",
     "TEMPORAL",
     "LevelAnalysis",
     "children",
@@ -154,6 +154,9 @@ class LevelAnalysis:
                     hidden = level & ~(NEXT | PRIMED | PARAMETER) | (
                         SHIFTS if level & PRIMED else 0
                     )
+                    home = scope.module_scope
+                    for name in home.variables:  # it evaluates what an instance substitutes
+                        hidden |= self.level_of_resolved_name(home.names[name]) & LOCAL
                     return (
                         hidden | NOW | ENABLES | (PARAMETER if level & (PRIMED | PARAMETER) else 0)
                     )
@@ -177,11 +180,13 @@ class LevelAnalysis:
             counted = [a for p, a in pairs if p.at not in self.root.facts.without_level]
             if not any(self.level_of(a, scope) & NEXT for a in counted):
                 level &= ~NEXT
-        if own & PRIMED or (
-            isinstance(meaning, DefinedOperator)
-            and self.has_operator_argument_that_primes(meaning, e.args, scope)
-        ):
+        is_given_prime = isinstance(
+            meaning, DefinedOperator
+        ) and self.has_operator_argument_that_primes(meaning, e.args, scope)
+        if own & PRIMED or is_given_prime:
             level |= primed_level(level)
+        if is_given_prime and own & (NOW | ENABLES) == NOW:  # it may be applied to a variable
+            level |= NEXT
         # Unless the operator uses a parameter of an enclosing definition, PRIMED refers to its own
         # parameters.
         return (own if own & PARAMETER else own & ~PRIMED) | level
@@ -192,34 +197,6 @@ class LevelAnalysis:
         """Whether a definition is given an operator that primes its arguments."""
         pairs = zip(defined.definition.parameters, args, strict=False)
         return any(p.arity and self.level_of(arg, scope) & PRIMED for p, arg in pairs)
-
-    def needs_argument_by_name(self, level: int, arg: s.Expr, scope: Scope) -> bool:
-        """Whether an operator of this level may give an argument a value that it does not have in
-        the current step."""
-        changing = NEXT | PRIMED if level & ENABLES else 0
-        changing |= NOW if level & (SHIFTS | PRIMED) else 0
-        return bool(self.level_of(arg, scope) & changing)
-
-    def is_called_by_name(
-        self, defined: DefinedOperator, args: Sequence[tuple[s.Expr, Scope]], at: Span
-    ) -> bool:
-        """Whether a call must be inlined, because an argument may be evaluated in another state.
-
-        **Errors** TlaError if the operator is recursive, and so cannot be inlined.
-        """
-        definition, level = defined.definition, self.definition_level(defined)
-        assert not isinstance(definition.body, s.Instance)
-        for parameter, arg in zip(definition.parameters, args, strict=True):
-            level |= self.level_of(*arg) & (PRIMED | ENABLES | SHIFTS) if parameter.arity else 0
-        if not (args and level & (PRIMED | ENABLES)):
-            return bool(level & PRIMED)
-        is_declared = definition.at in self.root.facts.recursive
-        if not (is_declared or count_uses(definition.body, definition.name)):
-            return bool(level & PRIMED) or any(self.level_of(*arg) & (NOW | NEXT) for arg in args)
-        if level & PRIMED or any(self.needs_argument_by_name(level, *arg) for arg in args):
-            what = f"an argument that the recursive {definition.name} may read in another state"
-            raise unsupported_construct(what, "pass only values, bound by `\\E v \\in {e}`", at)
-        return False
 
     def is_built_in_range_operator(self, e: s.Apply, scope: Scope) -> bool:
         """Whether this is ``a..b`` of Naturals. A module may define its own ``..`` instead."""

@@ -14,21 +14,18 @@ from typing import Protocol
 
 from ....spec.lang.classes import dataclass
 from .. import syntax as s
-from ..errors import TlaError, unsupported_construct
+from ..errors import TlaError
 from ..names import DefinedOperator, LocalBinding, Meaning, Scope, Substitution, Variable
 from .action_context import ActionContext, CompileMode, Continuation
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState
-from .levels import LevelAnalysis, count_uses
+from .static_arguments import MOST_NESTED, changing_argument_error
 
 __all__ = [
     "ActionCompilerInterface",
     "RecursiveActionCompiler",
-    "inline_function_application",
     "rewrite_forall_as_recursion",
 ]
-
-MOST_NESTED = 16
 
 
 class ActionCompilerInterface(Protocol):
@@ -70,6 +67,7 @@ class RecursiveActionCompiler:
     def __init__(self, actions: ActionCompilerInterface) -> None:
         self.actions, self.x, self.code = actions, actions.x, actions.x.code
         self.open: dict[Hashable, _RecursiveActionFunction] = {}
+        self.operators: dict[DefinedOperator, DefinedOperator] = {}  # of recursive functions
 
     def is_being_compiled(self, defined: DefinedOperator) -> bool:
         return any(function.defined is defined for function in self.open.values())
@@ -88,15 +86,15 @@ class RecursiveActionCompiler:
         values: list[ast.expr] = []
         by_name: dict[str, Substitution] = {}
         level = self.x.levels.definition_level(defined)
+        static = self.x.static
+        expressions = static.find_by_name(defined, [(arg, scope) for arg in e.args])
         for parameter, arg in zip(defined.definition.parameters, e.args, strict=True):
-            is_expression = parameter.arity or self.x.levels.needs_argument_by_name(
-                level, arg, scope
-            )
+            is_expression = parameter.arity or parameter.name in expressions
             if (
                 is_expression
                 or (value := self.compile_argument_by_value(arg, scope, frame)) is None
             ):
-                by_name[parameter.name] = self.resolve_argument(arg, scope)
+                by_name[parameter.name] = static.resolve_argument(arg, scope)
             else:
                 values.append(value)
         may_assign = level & actions.level_of_assignments or any(
@@ -126,6 +124,37 @@ class RecursiveActionCompiler:
             values.append(code.name(name))
         return [*statements, actions.call_action_function(code.call(function.name, *values))]
 
+    def inline_function_application(
+        self, e: s.FunctionApplication, scope: Scope, frame: Frame
+    ) -> tuple[s.Expr, Scope] | None:
+        r"""Rewrite ``F[a]``, where F is ``[i \in S |-> A]``, to the action A. If F is recursive,
+        that is the body of a recursive operator."""
+        function, around, defined = e.function, scope, None
+        if isinstance(function, s.Apply) and not function.args:
+            defined = self.x.levels.resolve_name(function, scope)[0]
+            if isinstance(defined, DefinedOperator):
+                function, around = defined.definition.body, defined.scope
+        if not isinstance(function, s.FunctionLiteral) or any(b.tuple for b in function.bounds):
+            return None
+        pairs = [(n, b.domain) for b in function.bounds for n in b.names if b.domain]
+        if len(pairs) != len(e.args):
+            return None
+        given = {f"{i}": Substitution(a, scope) for i, a in enumerate(e.args)}
+        tests = tuple(s.Apply("\\in", (s.Apply(n, at=e.at), of), at=e.at) for n, of in pairs)
+        body: s.Expr = s.Case(((s.Apply("/\\", tests, at=e.at), function.body),), None, at=e.at)
+        for (n, _), arg in zip(pairs, given, strict=True):
+            body = bind_with_singleton_exists(n, s.Apply(arg, at=e.at), body)
+        if not (isinstance(defined, DefinedOperator) and self.x.static.is_recursive(defined)):
+            return body, around.child_scope(given)
+        if self.actions.assigns_all_variables(frame):
+            return None
+        name = f"{defined.definition.name} applied"
+        if defined not in self.operators:
+            parameters = tuple(s.Parameter(n, at=e.at) for n in given)
+            definition = s.Definition(name, parameters, body, at=e.at)
+            self.operators[defined] = DefinedOperator(definition, around)
+        return s.Apply(name, e.args, at=e.at), scope.child_scope({name: self.operators[defined]})
+
     def compile_argument_by_value(self, arg: s.Expr, scope: Scope, frame: Frame) -> ast.expr | None:
         """Compile an argument that has a value already; None for one that may assign a variable."""
         actions = self.actions
@@ -140,21 +169,11 @@ class RecursiveActionCompiler:
             return None
         return self.code.call("evaluate_deferring_error", self.code.lambda_([], value))
 
-    def resolve_argument(self, arg: s.Expr, scope: Scope) -> Substitution:
-        """Follow a parameter that is passed on to the argument that it stands for."""
-        if isinstance(arg, s.Apply) and not arg.args:
-            meaning = self.x.levels.resolve_name(arg, scope)[0]
-            if isinstance(meaning, Substitution):
-                return self.resolve_argument(meaning.expression, meaning.scope)
-        return Substitution(arg, scope)
-
     def argument_key(self, arg: Substitution) -> Hashable:
         """Return what is equal for arguments that are certainly the same."""
         e, scope = arg.expression, arg.scope
         variable = self.actions.as_variable(e, scope, primed=not self.actions.mode.initial)
-        if variable is None and isinstance(e, s.Apply) and not e.args:
-            return self.x.levels.resolve_name(e, scope)[0] or e.name
-        return variable or (id(e), scope)
+        return variable or self.x.static.argument_key(arg)
 
     def define_recursive_function(
         self,
@@ -166,10 +185,7 @@ class RecursiveActionCompiler:
         actions, code, definition = self.actions, self.code, function.defined.definition
         assert not isinstance(definition.body, s.Instance)
         if len(self.open) >= MOST_NESTED:
-            what = (
-                f"a recursive action that builds a new action at each call, as {definition.name},"
-            )
-            raise unsupported_construct(what, "pass only values and variables", definition.at)
+            raise changing_argument_error(definition)
         known = actions.state_being_assigned(frame).codes.keys()
         locals_ = {
             p.name: LocalBinding(code.fresh_name(p.name))
@@ -208,28 +224,6 @@ def bind_with_singleton_exists(name: str, value: s.Expr, body: s.Expr) -> s.Expr
     r"""Return ``\E name \in {value} : body``. Unlike with LET, a prime leaves the name alone."""
     bound = s.QuantifierBound((name,), s.SetLiteral((value,), at=value.at), at=value.at)
     return s.Quantified("\\E", (bound,), body, at=body.at)
-
-
-def inline_function_application(
-    levels: LevelAnalysis, e: s.FunctionApplication, scope: Scope
-) -> tuple[s.Expr, Scope] | None:
-    r"""Rewrite ``F[a]``, where ``F[i \in S] == A`` is not recursive, to the action A."""
-    if not isinstance(e.function, s.Apply) or e.function.args:
-        return None
-    match levels.resolve_name(e.function, scope)[0]:
-        case DefinedOperator(s.Definition(name, _, s.FunctionLiteral(bounds, body)), around):
-            pairs = [(n, b.domain) for b in bounds for n in b.names if b.domain]
-            has_pattern = any(b.tuple for b in bounds)
-            if has_pattern or len(pairs) != len(e.args) or count_uses(body, name):
-                return None
-        case _:
-            return None
-    given = {f"{i}": Substitution(a, scope) for i, a in enumerate(e.args)}
-    tests = tuple(s.Apply("\\in", (s.Apply(n, at=e.at), of), at=e.at) for n, of in pairs)
-    guarded: s.Expr = s.Case(((s.Apply("/\\", tests, at=e.at), body),), None, at=e.at)
-    for (n, _), arg in zip(pairs, given, strict=True):
-        guarded = bind_with_singleton_exists(n, s.Apply(arg, at=e.at), guarded)
-    return guarded, around.child_scope(given)
 
 
 def rewrite_forall_as_recursion(e: s.Quantified) -> s.Expr:

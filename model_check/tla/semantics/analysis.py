@@ -109,6 +109,7 @@ class _ModuleAnalyser:
         self.modules, self.table = modules, table
         self.announced: list[Symbol] = []  # declared RECURSIVE in the innermost LET or the module
         self.arithmetic: set[str] = set()  # the built-in operators that inner modules see
+        self.non_leibniz: list[Symbol] = []  # in the order in which they were found
         self.imported: set[str] = set()  # the names of modules, also in inner modules
 
     # ------------------------------------------------------------------------------- units
@@ -268,7 +269,7 @@ class _ModuleAnalyser:
             substitution[symbol], operator = self.check_argument(e, len(symbol.parameters))
             self.require_level(substitution[symbol], limit, what, e.at)
             if not symbol.is_leibniz:
-                mark_non_leibniz(substitution[symbol])
+                self.mark_non_leibniz(substitution[symbol])
             if operator is not None and any(
                 x.limit < ACTION or not x.is_leibniz for x in operator.parameters
             ):
@@ -295,6 +296,13 @@ class _ModuleAnalyser:
         else:
             limits = self.table.exports.limits
             limits[symbol] = min(limits.get(symbol, TEMPORAL), limit)
+
+    def mark_non_leibniz(self, level: Level) -> None:
+        """Record that an expression of this level is evaluated in another state or step."""
+        for symbol in level.symbols:
+            if symbol.is_leibniz:
+                symbol.is_leibniz = False
+                self.non_leibniz.append(symbol)
 
     def check_parts_within_level(
         self, limit: int, parts: Iterable[s.Expr], what: str = "this part"
@@ -357,8 +365,10 @@ class _ModuleAnalyser:
             case s.Let():
                 return self.check_let(e)
             case s.SubscriptedAction(action, subscript) | s.Fairness(_, subscript, action):
-                mark_non_leibniz(self.check_parts_within_level(ACTION, (action,), "this formula"))
-                mark_non_leibniz(
+                self.mark_non_leibniz(
+                    self.check_parts_within_level(ACTION, (action,), "this formula")
+                )
+                self.mark_non_leibniz(
                     self.check_parts_within_level(STATE, (subscript,), "the subscript")
                 )
                 return Level(ACTION if isinstance(e, s.SubscriptedAction) else TEMPORAL)
@@ -424,7 +434,7 @@ class _ModuleAnalyser:
         return highest_level(levels)
 
     def check_let(self, e: s.Let) -> Level:
-        outer, self.announced = self.announced, []
+        outer, self.announced, known = self.announced, [], len(self.non_leibniz)
         with self.table.nested_scope():
             units: list[s.Definition | s.Parameter] = [*e.recursive, *e.definitions]
             for unit in sorted(units, key=source_position):
@@ -435,6 +445,8 @@ class _ModuleAnalyser:
             self.check_recursive_defined(e.recursive)
             level = self.check_expression(e.body)
         self.announced = outer
+        while len(self.non_leibniz) > known:  # SANY forgets what it has found in a LET
+            self.non_leibniz.pop().is_leibniz = True
         return level
 
     # --------------------------------------------------------------------------- operators
@@ -500,7 +512,7 @@ class _ModuleAnalyser:
             what = "the primed expression" if symbol.name == "'" else what
             self.require_level(given[formal], formal.limit, what, e.at)
             if not formal.is_leibniz:
-                mark_non_leibniz(given[formal])
+                self.mark_non_leibniz(given[formal])
             if operator is not None:
                 operators.append((formal, operator))
         for formal, operator in operators:
@@ -508,7 +520,7 @@ class _ModuleAnalyser:
                 what = f"argument {i + 1} that {symbol.name} gives to {operator.name}"
                 self.require_level(level.substitute(given), operator.parameters[i].limit, what, at)
                 if not operator.parameters[i].is_leibniz:
-                    mark_non_leibniz(level.substitute(given))
+                    self.mark_non_leibniz(level.substitute(given))
         return given
 
     def check_argument(self, e: s.Expr, arity: int) -> tuple[Level, Symbol | None]:
@@ -539,12 +551,6 @@ class _ModuleAnalyser:
                 "TLA106",
             )
         return Level(level.value, level.symbols.difference(symbol.parameters)), symbol
-
-
-def mark_non_leibniz(level: Level) -> None:
-    """Record that an expression of this level is evaluated in another state or step."""
-    for symbol in level.symbols:
-        symbol.is_leibniz = False
 
 
 def source_position(node: s.Node) -> tuple[int, int]:

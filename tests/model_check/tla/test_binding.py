@@ -25,6 +25,7 @@ LIBRARY = {
     "Outer": "N == 2\nJ(a) == INSTANCE Inner WITH c <- a",
     "Inner": "CONSTANT c\nVal == c",
     "Renamed": "VARIABLE p\nAlone(A) == ENABLED A\nJoint(A) == ENABLED (p' = 9 /\\ A)",
+    "Apart": "VARIABLE v\nIs(F(_)) == ENABLED (F(0) = 1)\nOp == Is(LAMBDA n : v)",
     "Caller": "CONSTANT F(_)\nCall(a) == F(a)",
     "Hidden": "VARIABLES v, w\nEn(a) == ENABLED (w' = w /\\ a' = 9)\nDirect == En(v)\n"
     "Op(a) == LET G(n) == a' = n IN ENABLED (w' = w /\\ G(9))\n"
@@ -67,6 +68,23 @@ def answer(folder, text, engine=Engine.INTERPRET):
         "B(n) == A(n) IN A(x)\nClaim == [](\\A k \\in {0, x} : Op(k) < 2)",
         "Op(a) == (ENABLED a)'\nF[n \\in 0..1] == IF n = 0 THEN Ap(Op, x < 2) ELSE F[0]\n"
         "Claim == [][F[1]]_x",
+        # A recursive operator is specialised for an argument that it reads in another state.
+        RECURSION + "ENABLED a\nClaim == [][~R(x' = 77, 2)]_x",
+        "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(En)",
+        "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(LAMBDA b : En(b))",
+        RECURSION + "ENABLED a\nOp(F(_)) == F(x)\nClaim == [][~R(Op(LAMBDA z : z' = 9), 1)]_x",
+        "RECURSIVE A(_), B(_)\nA(a) == IF x = 9 THEN B(a) ELSE ENABLED a\nB(a) == A(a)\n"
+        "Claim == [][~B(x' = 77)]_x",
+        "RECURSIVE R(_, _, _)\nR(A, B, n) == IF n = 0 THEN ENABLED A ELSE R(B, A, n - 1)\n"
+        "Claim == [][R(Inc, Inc /\\ x' = 1, x)]_x",
+        RECURSION + "ENABLED a\nClaim == [][\\A i \\in {y} : ~R(x' = i, x)]_x",
+        RECURSION + "Twice(a)\nNext == R(Inc, 5 + y)\nClaim == [](x # 2)",
+        # A function can be an action.
+        "Next == x < 3 /\\ [i \\in 0..3 |-> x' = i + 1 /\\ y' = y][x]\nClaim == [](x < 3)",
+        "F[n \\in 0..9] == IF n = 0 THEN Inc ELSE F[n - 1]\nNext == F[x + 5]\nClaim == [](x < 3)",
+        # SANY does not see that a LET reads an argument in another state.
+        "Op(a) == LET b == a IN ENABLED (Inc /\\ b)\nI == INSTANCE Caller WITH F <- Op\n"
+        "Claim == [][I!Call(x' = 1)]_x",
         # Scopes.
         "rest_ == 7\nNext == \\A i \\in {x} : x' = x /\\ y' = rest_\nClaim == [](y # 7)",
         "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nB(n) == 0\nClaim == [](Op = 0)",
@@ -82,12 +100,8 @@ def test_the_violation_is_found(text, engine, tmp_path):
 @pytest.mark.parametrize(
     "text",
     [
-        RECURSION + "ENABLED a\nClaim == [][~R(x' = 77, 2)]_x",
-        "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(En)",
-        "Op(F(_)) == LET " + RECURSION + "F(a) IN R(x, 2)\nClaim == []~Op(LAMBDA b : En(b))",
-        RECURSION + "ENABLED a\nOp(F(_)) == F(x)\nClaim == [][~R(Op(LAMBDA z : z' = 9), 1)]_x",
-        "RECURSIVE A(_), B(_)\nA(a) == IF x = 9 THEN B(a) ELSE ENABLED a\nB(a) == A(a)\n"
-        "Claim == [][~B(x' = 77)]_x",
+        "RECURSIVE R(_, _)\nR(A, n) == IF n = 0 THEN ENABLED A ELSE R(A /\\ y' = n, n - 1)\n"
+        "Claim == [][R(Inc, x)]_x",
         "RECURSIVE R(_)\nR(n) == IF n = 0 THEN <>(x = 0) ELSE R(n - 1)\nClaim == R(1)",
         BARE + "---- MODULE In ----\nEXTENDS Naturals\nSum(a) == a + 1\n====\n"
         "I == INSTANCE In\na + b == a\nClaim == [](I!Sum(x) = 2)",
@@ -174,6 +188,8 @@ def test_an_import_does_not_hide_standard_arithmetic(tmp_path):
         "Both == x > 0 /\\ y > 0\nUnused == Both!2!1\nClaim == [](x < 9)",
         "Next == x' = x /\\ y' = IF {Nat} = {} THEN 1 ELSE 2\nClaim == [](y # 1)",
         "I == INSTANCE Outer\nClaim == [](I!J(x)!Val = x)",
+        RECURSION + "ENABLED a\nClaim == [][R(x' = 77, x) /\\ ~R(Inc /\\ x' = 77, x)]_x",
+        "I(a) == INSTANCE Apart WITH v <- a\nClaim == [](\\A i \\in {x} : I(i)!Op = (x = 1))",
         "Op == LET RECURSIVE B(_) a == B(x) B(n) == n IN a\nClaim == [](Op = x)",
     ],
 )

@@ -57,7 +57,7 @@ def compare_bindings(seeds, engine, folder):
 
 def test_the_evaluator_binds_names_as_tlc(tmp_path):
     verdicts = compare_bindings(BINDING_ANSWERS, Engine.INTERPRET, tmp_path)
-    assert verdicts["refused"] == 13
+    assert verdicts["refused"] == 2
     assert min(verdicts["holds"], verdicts["violated"], verdicts["error"]) > 20
 
 

@@ -1,0 +1,179 @@
+r"""Pass arguments to a recursive operator by name, by specialising the operator for them.
+
+An argument that is read in another state, under ENABLED, a prime or ``\cdot``, has no value at the
+call. Other operators are inlined then. A recursive one gets a copy in which the parameter stands
+for the argument. That ends if the recursive calls pass the parameter on unchanged.
+
+**Source** the static argument transformation: A. Santos, "Compilation by Transformation in
+Non-Strict Functional Languages" (1995), chapter 7.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+
+from .. import syntax as s
+from ..errors import TlaError, unsupported_construct
+from ..names import BuiltInOperator, DefinedOperator, Scope, Substitution
+from .levels import ENABLES, NEXT, NOW, PRIMED, SHIFTS, LevelAnalysis, children, count_uses
+
+__all__ = ["MOST_NESTED", "StaticArguments", "changing_argument_error"]
+
+Given = tuple[s.Expr, Scope]
+
+MOST_NESTED = 16
+"""How many copies of recursive operators may be in the making at once."""
+MOVES_ARGUMENTS = PRIMED | ENABLES | SHIFTS
+"""The levels of an operator that may read its arguments in another state."""
+CHANGE_THE_STATE = ("'", "UNCHANGED", "ENABLED", "\\cdot")
+
+
+def changing_argument_error(definition: s.Definition) -> TlaError:
+    return unsupported_construct(
+        f"a recursion that builds a new action or state expression at each call, "
+        f"as {definition.name},",
+        "pass it on unchanged, or pass only values, bound by `\\E v \\in {e}`",
+        definition.at,
+    )
+
+
+class StaticArguments:
+    """Decides which arguments are passed by name, and keeps the specialised operators."""
+
+    def __init__(self, levels: LevelAnalysis) -> None:
+        self.levels = levels
+        self.specialised: dict[Hashable, DefinedOperator] = {}
+        self.depth = 0
+
+    def is_recursive(self, defined: DefinedOperator) -> bool:
+        definition = defined.definition
+        assert not isinstance(definition.body, s.Instance)
+        is_declared = definition.at in self.levels.root.facts.recursive
+        return is_declared or bool(count_uses(definition.body, definition.name))
+
+    def level_of_call(self, defined: DefinedOperator, args: Sequence[Given]) -> int:
+        """Return the level of an operator, with what its operator arguments do to theirs."""
+        level = self.levels.definition_level(defined)
+        for parameter, arg in zip(defined.definition.parameters, args, strict=True):
+            if parameter.arity:
+                level |= self.levels.level_of(*arg) & MOVES_ARGUMENTS
+        return level
+
+    def needs_inlining(self, defined: DefinedOperator, args: Sequence[Given]) -> bool:
+        """Whether an operator that is not recursive may evaluate an argument in another state."""
+        level = self.level_of_call(defined, args)
+        if not (args and level & (PRIMED | ENABLES)):
+            return bool(level & PRIMED)
+        changes = level & PRIMED or any(self.levels.level_of(*arg) & (NOW | NEXT) for arg in args)
+        return bool(changes) and not self.is_recursive(defined)
+
+    def find_by_name(self, defined: DefinedOperator, args: Sequence[Given]) -> set[str]:
+        """Return the parameters that may get a value which their argument lacks in this step."""
+        level = self.level_of_call(defined, args)
+        changing = NEXT | PRIMED if level & ENABLES else 0
+        changing |= NOW if level & (SHIFTS | PRIMED) else 0
+        parameters = defined.definition.parameters
+        found = {
+            p.name
+            for p, arg in zip(parameters, args, strict=True)
+            if self.levels.level_of(*arg) & (changing | (MOVES_ARGUMENTS if p.arity else 0))
+            and self.may_read_elsewhere(defined, p.name, set())
+        }
+        return found and found | {parameter.name for parameter in parameters if parameter.arity}
+
+    def may_read_elsewhere(
+        self, defined: DefinedOperator, name: str, visited: set[tuple[DefinedOperator, str]]
+    ) -> bool:
+        """Whether an operator may evaluate its parameter in another step than that of the call."""
+        definition, levels = defined.definition, self.levels
+        if (defined, name) in visited or isinstance(definition.body, s.Instance):
+            return isinstance(definition.body, s.Instance)
+        visited.add((defined, name))
+
+        def visit(e: s.Expr, scope: Scope) -> bool:
+            if not may_mention(e, name):
+                return False
+            match e:
+                case s.Apply(operator, args, ()):
+                    meaning = levels.resolve_name(e, scope)[0]
+                    if isinstance(meaning, DefinedOperator):
+                        pairs = zip(meaning.definition.parameters, args, strict=False)
+                        passed = [p.name for p, arg in pairs if may_mention(arg, name)]
+                        if any(self.may_read_elsewhere(meaning, p, visited) for p in passed):
+                            return True
+                    elif args and not isinstance(meaning, BuiltInOperator | None):
+                        return True  # an operator that is not known here
+                    elif operator in CHANGE_THE_STATE:
+                        return True
+                case s.Let(definitions, body):
+                    bodies = (definition.body for definition in definitions)
+                    inside = levels.let_scope(definitions, scope)
+                    return any(may_mention(x, name) for x in bodies) or visit(body, inside)
+                case s.Apply() | s.Lambda() | s.Subexpression() | s.SubscriptedAction():
+                    return True
+                case _:
+                    pass
+            inside = levels.binder_scope(e, scope)
+            return any(visit(x, inside if is_inside else scope) for x, is_inside in children(e))
+
+        arities = {p.name: p.arity for p in definition.parameters}
+        if arities[name]:
+            return True
+        return visit(definition.body, levels.operator_scope(definition, defined.scope, arities))
+
+    def resolve_argument(self, arg: s.Expr, scope: Scope) -> Substitution:
+        """Follow a parameter that is passed on to the argument that it stands for."""
+        if isinstance(arg, s.Apply) and not arg.args:
+            meaning = self.levels.resolve_name(arg, scope)[0]
+            if isinstance(meaning, Substitution):
+                return self.resolve_argument(meaning.expression, meaning.scope)
+        return Substitution(arg, scope)
+
+    def argument_key(self, arg: Substitution) -> Hashable:
+        """Return what is equal for arguments that are certainly the same."""
+        e, scope = arg.expression, arg.scope
+        if isinstance(e, s.Apply) and not e.args:
+            return self.levels.resolve_name(e, scope)[0] or e.name
+        return id(e), scope
+
+    @contextmanager
+    def specialise(
+        self, defined: DefinedOperator, args: Sequence[Given], by_name: set[str]
+    ) -> Iterator[tuple[DefinedOperator, list[Given]]]:
+        """Yield the copy of an operator and its remaining arguments, to compile a call of it.
+
+        **Errors** TlaError if the recursion needs ever new copies.
+        """
+        definition = defined.definition
+        if self.depth >= MOST_NESTED:
+            raise changing_argument_error(definition)
+        pairs = list(zip(definition.parameters, args, strict=True))
+        static = {p.name: self.resolve_argument(*arg) for p, arg in pairs if p.name in by_name}
+        key = defined, *[(name, self.argument_key(arg)) for name, arg in static.items()]
+        if key not in self.specialised:
+            others = tuple(p for p, _ in pairs if p.name not in by_name)
+            copy = replace(definition, parameters=others)
+            self.specialised[key] = DefinedOperator(copy, defined.scope.child_scope(static))
+        self.depth += 1
+        try:
+            yield self.specialised[key], [arg for p, arg in pairs if p.name not in by_name]
+        finally:
+            self.depth -= 1
+
+
+def may_mention(e: s.Expr | s.Instance, name: str) -> bool:
+    """Whether a name occurs in an expression, or an INSTANCE in it may substitute the name."""
+    match e:
+        case s.Instance():
+            return True
+        case s.Apply(found, args, path):
+            parts = [*args, *(arg for _, given in path for arg in given)]
+            return found == name or any(may_mention(part, name) for part in parts)
+        case s.Subexpression(whole):
+            return may_mention(whole, name)
+        case s.Let(definitions, body):
+            return may_mention(body, name) or any(may_mention(d.body, name) for d in definitions)
+        case _:
+            return any(may_mention(part, name) for part, _ in children(e))
