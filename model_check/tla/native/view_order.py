@@ -3,7 +3,7 @@
 Of the states with one view, a breadth-first search explores the first. Every order picks it from
 the same level. So all orders agree, TLC's among them, unless two *rivals* meet: states of one level
 with one view, which differ in a variable that can influence a guard, a property, the view or
-an error.
+an error. A type error counts unless :mod:`.type_inference` rules it out.
 
 A variable that is read only by tests of it alone, such as ``last # None``, makes rivals only if a
 test tells the two values apart. Otherwise both states have the same properties, and steps to states
@@ -21,23 +21,27 @@ from functools import reduce
 from operator import or_
 
 from ...native.search.batch_shard import Batch, BatchShard
+from ..side_effects import find_tlc_helper_call
 from .kernel import layout as at
 from .model_kernel import ModelKernel
 from .state_keys import view_components
 from .terms import Term, slot_numbers_in_mask
+from .type_inference import TypeInference, Types, find_unproved_operands
 
 __all__ = ["ViewMergeDetector"]
 
-Place = tuple[Term, ...]
-"""A function and an argument."""
+Places = frozenset[tuple[Term, ...]]
+"""Pairs of a function and an argument."""
+Bound = Mapping[int, int]
+"""For each bound slot, the variables from which its value is computed."""
 
 MOST_TEST_COST = 200
 """A costlier predicate is no test, since it is evaluated even where a guard would skip it."""
-TOTAL = frozenset({
-    "slot", "constant", "tuple", "record", "set", "plus", "subtract", "append",
-    "concat", "cup", "cap", "minus", "merge", "size", "cardinality", "domain", "except", "let",
+STRICT = frozenset({
+    "tuple", "record", "set", "plus", "subtract", "append", "concat", "cup", "cap", "minus",
+    "merge", "size", "cardinality", "domain", "except",
 })  # fmt: skip
-"""These terms evaluate all their operands, and have a value if those are of the right kinds."""
+"""These terms evaluate all their operands, and have a value if those are of the right types."""
 
 
 class ViewMergeDetector:
@@ -46,12 +50,16 @@ class ViewMergeDetector:
     def __init__(self, kernel: ModelKernel, shard: BatchShard) -> None:
         self.kernel, self.shard = kernel, shard
         shown = view_components(kernel.term_of_formula(kernel.formulas.view))
-        relevant = [*slot_numbers_in_mask(find_cone_of_influence(kernel))]
+        actions = kernel.machine.compile_initial(), kernel.machine.successors()[0]
+        # The terms of a recursive action end after a few calls, so it may read any variable.
+        is_opaque = find_tlc_helper_call(kernel.machine, ["enter_recursive_action"], *actions)
+        takes_all = is_opaque or all(variable in shown for variable in kernel.specialiser.now)
+        cone = (1 << kernel.width) - 1 if takes_all else find_cone_of_influence(kernel)
+        relevant = [*slot_numbers_in_mask(cone)]
         self._hidden = [i for i in relevant if kernel.specialiser.now[i] not in shown]
         others = [i for i in relevant if i not in self._hidden and kernel.formulas.group]
-        tests = (
-            {} if kernel.formulas.group else find_predicates_reading_variables(kernel, self._hidden)
-        )
+        has_tests = not (kernel.formulas.group or is_opaque)
+        tests = find_predicates_reading_variables(kernel, self._hidden) if has_tests else {}
         compared = [i for i in (*self._hidden, *others) if i not in tests]
         program = kernel.program
         self._checks = {
@@ -120,36 +128,54 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
     VIEW or whether a new value is defined, now or after some steps."""
     width = kernel.width
     sources = [0] * (width + 1)  # of the new value of each variable, and last of all guards
-    visited: set[object] = set()
+    may_fail, visited, error_sources = 1 << width, set[object](), dict[object, int]()
+    initial = kernel.term_of_formula(kernel.machine.compile_initial())
+    inference = TypeInference([initial, kernel.next_action_term], width)
 
-    def variables_read(term: Term, bound: Mapping[int, int]) -> int:
+    def identify(term: Term, bound: Bound, types: Types) -> tuple[object, ...]:
+        return term, *[(bound.get(i), types.get(i)) for i in slot_numbers_in_mask(term.slots)]
+
+    def bind(term: Term, bound: Bound, types: Types) -> tuple[Bound, Types]:
+        read = variables_read(term.args[0], bound)
+        return {**bound, term.data[0]: read}, inference.bind(term, types)
+
+    def variables_read(term: Term, bound: Bound) -> int:
         read = (
             1 << i % width if i < 2 * width else bound.get(i, 0)
             for i in slot_numbers_in_mask(term.slots)
         )
         return reduce(or_, read, 0)
 
-    def visit_value(term: Term, bound: Mapping[int, int], updated: frozenset[Place]) -> None:
-        """Treat as guards the parts that can lack a value. TLC skips an EXCEPT of a key outside
-        the domain, so the old value of a place that is being ``updated`` is not among them."""
-        if (key := (updated, term, *map(bound.get, slot_numbers_in_mask(term.slots)))) in visited:
-            return
-        visited.add(key)
-        if term.op in ("apply", "field") and term.args in updated:
-            return
-        if term.op not in TOTAL:
-            sources[width] |= variables_read(term, bound)
-        elif term.op == "let":
-            visit_value(term.args[0], bound, updated)
-            inner = {**bound, term.data[0]: variables_read(term.args[0], bound)}
-            visit_value(term.args[1], inner, updated)
-        else:
+    def find_error_sources(term: Term, bound: Bound, types: Types, updated: Places) -> int:
+        """Return the variables that decide whether a term has a value, and the bit ``may_fail``
+        unless it always has one. TLC skips an EXCEPT of a key outside the domain, so the old value
+        of a place that is being ``updated`` is always there."""
+        if (key := (updated, *identify(term, bound, types))) in error_sources:
+            return error_sources[key]
+        found, deciding = 0, list[Term]()
+        if term.op == "let":
+            found = find_error_sources(term.args[0], bound, types, updated)
+            found |= find_error_sources(term.args[1], *bind(term, bound, types), updated)
+        elif term.op in STRICT:
+            operands = [inference.type_of(part, types) for part in term.args]
+            deciding += find_unproved_operands(term, operands)
             for i, part in enumerate(term.args):
                 is_new = term.op == "except" and i == 2
-                visit_value(part, bound, updated | {term.args[:2]} if is_new else updated)
+                places = updated | {term.args[:2]} if is_new else updated
+                found |= (own := find_error_sources(part, bound, types, places))
+                if is_new and own:  # it is evaluated only if the key is in the domain
+                    deciding += term.args[operands[0].has_fixed_domain : 2]
+        elif term.op in ("apply", "field"):
+            deciding += [] if term.args in updated else [term]
+        elif term.op not in ("slot", "constant"):
+            deciding.append(term)
+        for part in deciding:
+            found |= may_fail | variables_read(part, bound)
+        error_sources[key] = found
+        return found
 
-    def visit(term: Term, bound: Mapping[int, int]) -> None:
-        if (key := (term, *map(bound.get, slot_numbers_in_mask(term.slots)))) in visited:
+    def visit(term: Term, bound: Bound, types: Types) -> None:
+        if (key := identify(term, bound, types)) in visited:
             return
         visited.add(key)
         if not term.acts:
@@ -157,19 +183,18 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
         elif term.op == "step":
             for variable, value in zip(term.data[1:], term.args[1:], strict=True):
                 sources[variable] |= variables_read(value, bound)
-                visit_value(value, bound, frozenset())
+                sources[width] |= find_error_sources(value, bound, types, frozenset())
         elif term.op in ("let", "any"):
-            read = variables_read(term.args[0], bound)
-            sources[width] |= read * (term.op == "any")
-            visit_value(term.args[0], bound, frozenset())
-            visit(term.args[1], {**bound, term.data[0]: read})
+            sources[width] |= variables_read(term.args[0], bound) * (term.op == "any")
+            sources[width] |= find_error_sources(term.args[0], bound, types, frozenset())
+            visit(term.args[1], *bind(term, bound, types))
         else:
             for part in term.args:
-                visit(part, bound)
+                visit(part, bound, types)
 
     for term in _list_action_and_property_terms(kernel):
-        visit(term, {})
-    cone = sources[width]
+        visit(term, {}, inference.variables)
+    cone = sources[width] & ~may_fail
     for _ in range(width):
         cone = reduce(or_, (sources[i] for i in slot_numbers_in_mask(cone)), cone)
     return cone

@@ -33,6 +33,8 @@ FINE = "unknown"
 # A specification and more of the configuration, the definition of P, and the answer.
 SAME = [
     ("Count", "0 ASSUME 1 = 2", "assumption false"),
+    ("Count SYMMETRY P", "{1}", "error"),
+    ("Count SYMMETRY P", 'Permutations({"a", "b"})', "error"),
     ("Count INVARIANT P", "x < 4", "P"),
     ("Count INVARIANT P", "x < 5", FINE),
     ("Starts INVARIANT P CONSTRAINT Small", "x # 77", "P"),

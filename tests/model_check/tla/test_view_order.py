@@ -106,6 +106,60 @@ def test_a_history_variable_makes_no_rivals(new, tmp_path):
     assert (isinstance(verdict, Holds), search.kernel.formulas.rival_variables) == (True, ())
 
 
+TYPED = r"""EXTENDS Naturals, Sequences, FiniteSets, TLC
+VARIABLES step, hidden
+Init == step = 0 /\ hidden = GOOD
+Pick == step = 0 /\ step' = 1
+        /\ \E i, j \in step..1 : i # j /\ hidden' = IF i = 1 THEN BAD ELSE GOOD
+RECURSIVE Use(_)
+Use(n) == IF n > 0 THEN Use(n - 1) ELSE hidden' = NEW
+Next == Pick \/ (step = 1 /\ step' = 2 /\ ACTION)
+View == step"""
+
+
+def check_update(tmp_path, action="hidden' = NEW", **parts):
+    text = TYPED.replace("ACTION", action)
+    for name, part in parts.items():
+        text = text.replace(name, str(part))
+    return checked(put(tmp_path, text, HIDING), "native")
+
+
+UPDATES = [  # a value, one for which the update fails, and the update
+    ("0", '"a"', "hidden + 1"),
+    ("<<>>", "0", "Append(hidden, step)"),
+    ("<<>>", "{}", "hidden \\o <<step>>"),
+    ("{0}", '{"a"}', "hidden \\cup {step}"),
+    ("{[a |-> 0]}", "{[a |-> TRUE]}", "hidden \\cup {[a |-> step]}"),
+    ("[a |-> 0]", '[a |-> "a"]', "[hidden EXCEPT !.a = @ + 1]"),
+    ("[a |-> <<0>>]", "[a |-> 0]", "[hidden EXCEPT !.a[1] = step]"),
+    ("[a |-> 0]", "0", '("b" :> 1) @@ hidden'),
+    ("<<>>", "<<0>>", "[hidden EXCEPT ![1] = 1 \\div (step - 1)]"),
+]
+
+
+@pytest.mark.parametrize(("good", "bad", "new"), UPDATES)
+def test_a_hidden_value_of_another_type_is_an_error_if_tlc_explores_it(good, bad, new, tmp_path):
+    """TLC explores the state with i = 1, and native code the other."""
+    with pytest.raises(SpecError, match="TLA300"):
+        check_update(tmp_path, GOOD=good, BAD=bad, NEW=new)
+
+
+@pytest.mark.parametrize(("one", "other", "new"), [
+    ("0", "1", "hidden + 1"),
+    ("{}", "{[a |-> <<0>>]}", "hidden \\cup {[a |-> <<step, step>>]}"),
+    ("[a |-> 0, b |-> <<>>]", "[a |-> 1, b |-> <<1>>]",
+     "[hidden EXCEPT !.a = @ + (1 \\div step), !.b = Append(@, \"b\")]"),
+])  # fmt: skip
+def test_hidden_values_of_one_type_need_no_second_search(one, other, new, tmp_path):
+    verdict, search = check_update(tmp_path, GOOD=one, BAD=other, NEW=new)
+    assert (isinstance(verdict, Holds), search.kernel.formulas.rival_variables) == (True, ())
+
+
+def test_a_hidden_variable_that_only_a_deep_recursion_reads_is_compared(tmp_path):
+    with pytest.raises(SpecError, match="TLA300"):
+        check_update(tmp_path, "Use(9)", GOOD=1, BAD=0, NEW="1 \\div hidden")
+
+
 MANY = r"""EXTENDS Naturals
 VARIABLES step, hidden, copy
 Init == step = 0 /\ hidden = 0 /\ copy = 0
