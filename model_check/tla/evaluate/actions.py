@@ -472,7 +472,7 @@ class ActionCompiler:
             return [code.assign(name, value), *then.make(inner, place)]
         if e.name == "\\subseteq":
             value = code.call("Subsets", value)
-        value = code.call("charge_loop_work", value)
+        value = code.call("in_tlc_order", code.call("charge_loop_work", value))
         return self.nest_loops([(code.store(name), value)], place, lambda p: then.make(inner, p))
 
     def nest_loops(
@@ -495,7 +495,7 @@ class ActionCompiler:
                 self.call_action_function(code.call(name)),
             ]
         if self.mode.ordered or self.mode.enabled:  # in TLC the first name varies fastest
-            targets = [(name, code.call("in_tlc_order", over)) for name, over in targets[::-1]]
+            targets = targets[::-1]
         for target, over in reversed(targets):
             body = [code.for_statement(target, over, body)]
         return body

@@ -8,7 +8,8 @@ from typing import Any
 
 from .. import syntax as s
 from ..errors import TlaError
-from ..names import LocalBinding, Scope
+from ..names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
+from .ast_builder import is_cheap_and_total
 from .compiler_interface import Compiler
 from .frames import Frame
 from .levels import count_uses
@@ -53,8 +54,8 @@ def tuple_unpacking_target(x: Compiler, codes: Sequence[str]) -> ast.expr:
 
 
 def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
-    """Compile a set for iteration. A small constant set is sorted, so that every run iterates in
-    the same order. An integer range is not built as a set."""
+    """Compile a set for iteration in TLC's order, so that no result depends on Python's hashes. A
+    small constant set is sorted once. An integer range is not built as a set."""
     known = x.try_evaluate_constant(e, scope)
     if known is not None and isinstance(known[0], frozenset) and len(known[0]) <= MANY:
         return x.code.call(
@@ -64,7 +65,8 @@ def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.
         low, high = (x.compile_number(a, scope, frame) for a in e.args)
         after = x.code.binary(high, ast.Add(), x.code.constant(1))
         return x.code.call("charge_loop_work", x.code.call("range", low, after))
-    return x.code.call("charge_loop_work", x.compile_expression(e, scope, frame))
+    charged = x.code.call("charge_loop_work", x.compile_expression(e, scope, frame))
+    return x.code.call("in_tlc_order", charged)
 
 
 def compile_comprehension_clauses(
@@ -88,12 +90,6 @@ def compile_clauses_in_tlc_order(
     """Compile the loops of a quantifier in TLC's order, in which the first name varies fastest.
     The order decides whether an element without a value is met before one that ends the loop."""
     over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
-    for loop in over:
-        match loop.iter:
-            case ast.Call(ast.Name("charge_constant_loop")):
-                pass
-            case _:
-                loop.iter = x.code.call("in_tlc_order", loop.iter)
     return over[::-1], inside
 
 
@@ -270,19 +266,58 @@ def compile_field_access(x: Compiler, e: s.FieldAccess, scope: Scope, frame: Fra
 
 def compile_except(x: Compiler, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
     """Compile ``[f EXCEPT ![a].b = e]``, applying the updates in order."""
-    found = x.compile_expression(e.function, scope, frame)
+    code, found = x.code, x.compile_expression(e.function, scope, frame)
+    takes_any_key = has_key_list(x, e.function, scope)
     for update in e.updates:
         path = [x.compile_expression(p, scope, frame) for p in update.path]
-        if len(path) == 1 and not count_uses(update.value, s.AT):
-            found = x.code.call(
-                "put", found, path[0], x.compile_expression(update.value, scope, frame)
-            )
+        if not takes_any_key:
+            found = compile_update(x, found, path, update.value, scope, frame)
             continue
-        old = x.code.fresh_name("old")
-        inside = scope.child_scope({s.AT: LocalBinding(old)})
-        new = x.code.lambda_([old], x.compile_expression(update.value, inside, frame))
-        found = x.code.call("apply_except_at_path", found, x.code.tuple(path), new)
+        f, *keys = names = [code.fresh_name("part") for _ in range(1 + len(path))]
+        is_inside = code.call("member", code.name(keys[0]), code.call("domain", code.name(f)))
+        named = [code.name(key) for key in keys]
+        updated = compile_update(x, code.name(f), named, update.value, scope, frame)
+        guarded = code.lambda_(names, code.conditional(is_inside, updated, code.name(f)))
+        found = code.call(guarded, found, *path)
     return found
+
+
+def compile_update(
+    x: Compiler, f: ast.expr, path: list[ast.expr], value: s.Expr, scope: Scope, frame: Frame
+) -> ast.expr:
+    """Compile one clause of an EXCEPT. Its value is needed only if the path is in the domain."""
+    code = x.code
+    if len(path) == 1 and not count_uses(value, s.AT):
+        new = x.compile_expression(value, scope, frame)
+        deferred = (
+            new
+            if is_cheap_and_total(new)
+            else code.call("evaluate_deferring_error", code.lambda_([], new))
+        )
+        return code.call("put", f, path[0], deferred)
+    old = code.fresh_name("old")
+    inside = scope.child_scope({s.AT: LocalBinding(old)})
+    new = code.lambda_([old], x.compile_expression(value, inside, frame))
+    return code.call("apply_except_at_path", f, code.tuple(path), new)
+
+
+def has_key_list(x: Compiler, e: s.Expr, scope: Scope, *, unfold: bool = True) -> bool:
+    """Whether the form of a function shows that TLC stores it with a list of keys, and not as a
+    tuple, a record or on an interval. One definition is unfolded."""
+    match e:
+        case s.FunctionLiteral():
+            return all(isinstance(bound.domain, s.SetLiteral | s.SetMap) for bound in e.bounds)
+        case s.Except():
+            return has_key_list(x, e.function, scope, unfold=unfold)
+        case s.Apply():
+            meaning = x.levels.resolve_name(e, scope)[0]
+            if unfold and isinstance(meaning, DefinedOperator):
+                body = meaning.definition.body
+                if not (e.args or isinstance(body, s.Instance)):
+                    return has_key_list(x, body, meaning.scope, unfold=False)
+            return isinstance(meaning, BuiltInOperator) and meaning.name in (":>", "@@")
+        case _:
+            return False
 
 
 def compile_if(x: Compiler, e: s.If, scope: Scope, frame: Frame) -> ast.expr:

@@ -10,12 +10,13 @@ without a type is different from every other value.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import lru_cache
 from itertools import combinations
 from typing import Any
 
 from ..errors import EvaluationError
+from .tlc_order import in_tlc_order
 from .values import (
     DeferredArgumentError,
     Function,
@@ -36,6 +37,8 @@ __all__ = [
     "has_kind_of_set_elements",
     "has_mixed_kinds",
     "is_element",
+    "is_image_in",
+    "is_subset",
     "kind_of",
     "require_distinguishable_elements",
     "require_one_kind",
@@ -118,6 +121,31 @@ def are_all_in_their_sets(pairs: Iterable[tuple[Value, Any]]) -> bool:
     return True
 
 
+def is_subset(a: Any, s: Any) -> bool:
+    r"""Evaluate ``a \subseteq s`` for a set whose elements can be listed."""
+    if a.__class__ is s.__class__ is frozenset:
+        try:  # a clash is the only error, and FALSE overrides it in any order
+            return are_all_in_their_sets((x, s) for x in a)
+        except IncomparableValuesError:
+            pass
+    return is_image_in(lambda x: x, a, s)
+
+
+def is_image_in(f: Callable[[Value], Value], keys: Any, s: Any) -> bool:
+    """Whether ``f`` maps each element of the set ``keys`` into ``s``.
+
+    If one test is false and another has no value, the first in TLC's order decides. The keys are
+    not sorted if every test is true.
+    """
+    if keys.__class__ is frozenset and len(keys) > 1:
+        try:
+            if all(is_element(f(key), s) for key in keys):
+                return True
+        except (EvaluationError, ArithmeticError, LookupError, TypeError):
+            pass
+    return are_all_in_their_sets((f(key), s) for key in in_tlc_order(keys))
+
+
 def has_mixed_kinds(s: Collection[Value]) -> bool:
     """Whether some elements are of different kinds."""
     classes = set(map(type, s))
@@ -127,7 +155,7 @@ def has_mixed_kinds(s: Collection[Value]) -> bool:
 def require_one_kind(s: Collection[Value]) -> None:
     """Check the elements of a new set. **Errors** IncomparableValuesError."""
     if has_mixed_kinds(s):
-        examples = {kind_of(x): x for x in s if kind_of(x) is not None}
+        examples = {kind_of(x): x for x in sorted(s, key=show) if kind_of(x) is not None}
         first, second, *_ = sorted(examples.values(), key=show)
         _raise_if_incomparable((first, second))
 
@@ -136,7 +164,7 @@ def require_distinguishable_elements(s: frozenset[Value]) -> None:
     """Check that all elements are certainly different. **Errors** IncomparableValuesError."""
     if len(s) > 1 and _has_two_kinds_at_a_path(_kinds_in_set(s, id(s))):
         charge_work(len(s) ** 2 // 2)
-        for a, b in combinations(s, 2):
+        for a, b in combinations(in_tlc_order(s), 2):
             _raise_if_incomparable(_find_incomparable_parts(a, b))
 
 
@@ -202,7 +230,9 @@ def _find_incomparable_element(x: Value, s: frozenset[Value]) -> Clash:
         together = _kinds_in_set(s, id(s)).union(_kinds_by_path(x, ()))
         if not _has_two_kinds_at_a_path(together):
             return None
-    return next(filter(None, (_find_incomparable_parts(x, y) for y in s)), None)
+    if not any(_find_incomparable_parts(x, y) for y in s):
+        return None
+    return next(filter(None, (_find_incomparable_parts(x, y) for y in in_tlc_order(s))))
 
 
 @lru_cache(1 << 8)

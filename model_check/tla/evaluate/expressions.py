@@ -66,7 +66,7 @@ Given = tuple[s.Expr, Scope]
 PLAIN = (int, str, bool)
 TESTS = frozenset({
     "all", "any", "eager_or", "eager_exists", "between", "equivalent", "equal", "member", "subset",
-    "expect_boolean", "unchanged",
+    "expect_boolean", "unchanged", "member_of_literal",
 })  # fmt: skip
 COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 

@@ -48,7 +48,9 @@ __all__ = ["ANY", "BUILT_IN", "HELPERS"]
 # ------------------------------------------------------------------------ run-time helpers
 def put(f: Value, key: Value, value: Value) -> Value:
     """Compute ``[f EXCEPT ![key] = value]``. As in TLA+, a key outside the domain changes
-    nothing."""
+    nothing, and then the value may be a DeferredArgumentError."""
+    if value.__class__ is DeferredArgumentError and contains(domain(f), key):
+        raise value.error
     if f.__class__ is Function:
         if not contains(f, key):
             return ignore_update_outside_domain(f, key)
@@ -77,14 +79,16 @@ def ignore_update_outside_domain(f: Value, key: Value) -> Value:
     """Return a function for whose domain a key was not found. **Errors** IncomparableValuesError
     for a key of another kind, as in TLC; EvaluationError for any such key of a tuple or a record.
 
-    TLC rejects ``[<<>> EXCEPT !.a = 1]``, but not the same of ``[x \\in {} |-> 0]``. Equal values
-    are not told apart here, so both are errors.
+    TLC stores a function as a tuple, a record, on an interval or with a list of keys, and only the
+    last takes a key of any kind. Equal values are not told apart here, so this is an error if the
+    function may be stored in another way (see :func:`.binders.has_key_list`).
     """
     keys = domain(f)
     is_element(key, keys)
     listed = keys if isinstance(keys, frozenset) else ()
     kinds = {int} if f.__class__ is tuple else set(map(type, listed))
-    if kinds in ({int}, {str}) and kinds != {type(key)}:
+    has_gaps = kinds == {int} and listed and max(listed) - min(listed) >= len(listed)
+    if kinds in ({int}, {str}) and kinds != {type(key)} and not has_gaps:
         raise EvaluationError(
             f"{show(f)} cannot be changed at {show(key)}, which is not "
             + ("a number" if kinds == {int} else "a string"),
@@ -167,7 +171,7 @@ def union(s: Any) -> Any:
     """Compute ``UNION s``."""
     if all(not isinstance(x, LazySet) or x.finite for x in strict.expect_set(s)):
         return strict.set_of([x for part in s for x in strict.charge_loop_work(part)])
-    return reduce(or_, s)
+    return reduce(or_, in_tlc_order(s))
 
 
 def between(low: int, x: Value, high: int) -> bool:
@@ -300,6 +304,9 @@ def compile_membership(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> a
         low, high = (x.compile_number(a, scope, frame) for a in over.args)
         value = x.compile_expression(item, scope, frame)
         return code.call("between", low, value, high)
+    if isinstance(over, s.SetLiteral) and not x.fold_constant(over, scope):
+        operands = (x.compile_expression(a, scope, frame) for a in (item, *over.items))
+        return code.call("member_of_literal", *operands)
     if (test := rewrite_large_set_membership(x, over, scope)) is not None:
         name = code.fresh_name("element")
         body = x.compile_boolean(

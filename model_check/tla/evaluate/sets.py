@@ -9,6 +9,7 @@ import itertools
 import math
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import partial
 from typing import Any, ClassVar
 
 from ..errors import EvaluationError
@@ -19,6 +20,8 @@ from .comparability import (
     has_kind_of_set_elements,
     has_mixed_kinds,
     is_element,
+    is_image_in,
+    is_subset,
     require_one_kind,
 )
 from .tlc_order import in_tlc_order
@@ -159,7 +162,7 @@ class LazySet:
 
     def __le__(self, other: Any) -> bool:
         if self.finite:
-            return are_all_in_their_sets((x, other) for x in self)
+            return is_subset(self, other)
         if _is_enumerable(other):
             return is_finite(self)
         if isinstance(self, Integers) and isinstance(other, Integers):
@@ -169,7 +172,7 @@ class LazySet:
         raise _undecidable_error(f"{self!r} \\subseteq {other!r}")
 
     def __ge__(self, other: Any) -> bool:
-        return all(x in self for x in other)
+        return is_subset(other, self)
 
 
 class NonSetOperand(LazySet):
@@ -417,11 +420,7 @@ class Subsets(GeneratedSet):
             raise IncomparableValuesError(
                 f"{show(x)} is in {self!r}"
             )  # as in TLC, even for a model value
-        return (
-            x <= self.of
-            if isinstance(x, LazySet)
-            else are_all_in_their_sets((v, self.of) for v in x)
-        )
+        return x <= self.of if isinstance(x, LazySet) else is_subset(x, self.of)
 
     def generate(self) -> Iterator[Value]:
         items = tuple(in_tlc_order(self.of))
@@ -459,7 +458,7 @@ class Functions(GeneratedSet):
     def __contains__(self, x: Value) -> bool:
         if not has_kind_of_set_elements(x, dict, self) or not equal(keys := domain(x), self.domain):
             return False
-        return are_all_in_their_sets((apply(x, key), self.range) for key in keys)
+        return is_image_in(partial(apply, x), keys, self.range)
 
     def generate(self) -> Iterator[Value]:
         keys, values = tuple(in_tlc_order(self.domain)), in_tlc_order(self.range)

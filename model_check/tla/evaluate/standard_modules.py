@@ -64,6 +64,12 @@ def evaluation_error(
     return EvaluationError(message, advice)
 
 
+def ordered_elements(s: Value) -> Iterable[Value]:
+    """Return the elements of a set in TLC's order. A loop needs that if it can end early, or if it
+    builds a function, whose fields are shown in the order of their insertion."""
+    return in_tlc_order(expect_set(s))
+
+
 # --------------------------------------------------------------------------------- Sequences
 def expect_sequence(q: Value) -> tuple[Value, ...]:
     if isinstance(q, LazyFunction):
@@ -284,7 +290,8 @@ def bag_difference(a: Value, b: Value) -> Value:
 
 def is_sub_bag(a: Value, b: Value) -> bool:
     domain(b)
-    return all(n <= count_copies_in_bag(b, x) for x, n in bag_entries(a))
+    counts = dict(bag_entries(a))
+    return all(counts[x] <= count_copies_in_bag(b, x) for x in in_tlc_order(domain(a)))
 
 
 def sub_bags(b: Value) -> Any:
@@ -298,12 +305,12 @@ def sub_bags(b: Value) -> Any:
 
 
 def bag_union(s: Any) -> Value:
-    return reduce(bag_sum, expect_set(s), ())
+    return reduce(bag_sum, ordered_elements(s), ())
 
 
 def bag_map(op: Operator, b: Value) -> Value:
     images = [(op(x), n) for x, n in bag_entries(b)]
-    counts = dict.fromkeys(set_of([y for y, _ in images]), 0)
+    counts = dict.fromkeys(in_tlc_order(set_of([y for y, _ in images])), 0)
     for y, n in images:
         counts[y] += n
     return function(counts)
@@ -312,7 +319,7 @@ def bag_map(op: Operator, b: Value) -> Value:
 BAGS: dict[str, Operator] = {
     "IsABag": is_bag,
     "BagToSet": domain,
-    "SetToBag": lambda s: function(dict.fromkeys(expect_set(s), 1)),
+    "SetToBag": lambda s: function(dict.fromkeys(ordered_elements(s), 1)),
     "BagIn": lambda x, b: count_copies_in_bag(b, x) > 0,
     "EmptyBag": lambda: (),
     "CopiesIn": lambda x, b: count_copies_in_bag(b, x),

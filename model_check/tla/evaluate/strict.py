@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from ..errors import EvaluationError
-from .comparability import are_all_in_their_sets, equal, is_element, require_one_kind
+from .comparability import equal, has_mixed_kinds, is_element, is_subset, require_one_kind
 from .sets import Filtered, LazySet
 from .values import Value, contains, show, type_error
 from .work_budget import charge_work, check_budget_before_long_work
@@ -25,6 +25,7 @@ __all__ = [
     "expect_number",
     "expect_set",
     "member",
+    "member_of_literal",
     "set_of",
     "subset",
     "unchanged",
@@ -132,8 +133,16 @@ def subset(a: Value, b: Value) -> bool:
     expect_set(b)
     if isinstance(expect_set(a), LazySet):
         return bool(a <= b)
-    return are_all_in_their_sets((x, b) for x in charge_loop_work(a))
+    return is_subset(charge_loop_work(a), b)
 
 
 def member(x: Value, s: Value) -> bool:
     return is_element(x, expect_set(s))
+
+
+def member_of_literal(x: Value, *items: Value) -> bool:
+    r"""Evaluate ``x \in {a, b}``. TLC searches the items from the left without sorting them, so
+    they may be of different kinds."""
+    if has_mixed_kinds(items):
+        return any(equal(x, item) for item in items)
+    return is_element(x, set_of(items))

@@ -119,7 +119,7 @@ class LazyFunction:
 
     def force(self) -> Value:
         if self._whole is None:
-            self._whole = function({x: self.apply(x) for x in self.domain})
+            self._whole = function({x: self.apply(x) for x in sort_values(self.domain)})
         return self._whole
 
     def __eq__(self, other: object) -> bool:

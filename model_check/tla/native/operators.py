@@ -195,6 +195,7 @@ COMPOSED: dict[object, Callable[..., Term]] = {
     operator.neg: lambda t, a: t("subtract", t.constant(0), a),
     operator.not_: TermFactory.negation,
     strict.member: lambda t, x, s: contains(t, s, x),
+    strict.member_of_literal: lambda t, x, *items: contains(t, build_call(t, set_of, *items), x),
     strict.eager_or: TermFactory.strict_disjunction,
     strict.cap: intersection,
     strict.without: difference,

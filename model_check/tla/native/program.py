@@ -33,7 +33,8 @@ Keys = tuple[Term, ...]
 
 SETS, TUPLES, FUNCTIONS = (256 << kind for kind in (at.SET, at.TUPLE, at.FUNCTION))
 MADE_OF = {
-    "any": at.ANY | SETS, "all": at.ALL | SETS, "all_values": at.ALL | TUPLES | FUNCTIONS,
+    "any": at.ANY | SETS, "all": at.ALL | SETS,
+    "all_values": at.ALL | at.STRICT | TUPLES | FUNCTIONS,
     "choose": at.CHOOSE | TUPLES, "filter": at.FILTER | SETS, "select_seq": at.FILTER | TUPLES,
     "image": at.IMAGE | SETS, "function": at.MAP | SETS,
     "eager_exists": at.ANY | SETS | at.STRICT,

@@ -274,8 +274,8 @@ class TermTranslator:
     def translate_intrinsic(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         t = self.t
         match name, args:
-            case "evaluate_for_display", [ast.Lambda(_, shown)]:
-                return self.translate_expression(shown, names)
+            case "evaluate_for_display" | "evaluate_deferring_error", [ast.Lambda(_, value)]:
+                return self.translate_expression(value, names)
             case "level", []:
                 return t.slot(2 * self.width + 1)
             case "add", [state]:

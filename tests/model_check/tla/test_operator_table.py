@@ -102,7 +102,7 @@ def stored(forms):
 @pytest.mark.parametrize(
     ("forms", "tlc_stops", "we_stop"),
     [
-        (table.PLAIN_FORMS, 947, 1223),
+        (table.PLAIN_FORMS, 947, 955),
         pytest.param(table.LAZY_FORMS, 5329, 14437, marks=pytest.mark.slow),
     ],
     ids=["plain", "lazy sets"],

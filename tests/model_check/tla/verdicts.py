@@ -418,6 +418,16 @@ TYPED_CLASHES = r"<<n, A>> = <<n, B>>; A = n; A \in 0..n; <<M, n>>[1] \in SUBSET
 EXCEPT_KEYS = r"""SubSeq(<<n>>, 1, n - 3) EXCEPT !.a; <<n>> EXCEPT ![M]; [a |-> n] EXCEPT ![M];
     [i \in 0..1 |-> n] EXCEPT ![M]; <<n, <<>> >> EXCEPT ![2][n, n];
     [i \in Nat |-> n] EXCEPT !.a"""
+EXCEPT_OUTSIDE = r"""[[i \in {} |-> n] EXCEPT !.a = 1] = <<>>; [n :> 1 EXCEPT ![M] = 9][n] = 1;
+    [Empty EXCEPT ![n][n] = @ + 1, !.a = 1] = <<>>;
+    [[i \in {0, 1} |-> n] EXCEPT ![M] = 9, ![1] = @ + 1][1] = n + 1;
+    [("a" :> n) @@ [b |-> 1] EXCEPT ![M].c = 9] = [a |-> n, b |-> 1];
+    \A f \in {-1 :> n @@ 1 :> n, 0 :> n @@ 2 :> n} : [f EXCEPT ![M] = 9] = f;
+    [<<n>> EXCEPT ![n + 2] = <<n>>[n + 2]] = <<n>>; [[a |-> n] EXCEPT !.b = Head(<<>>)].a = n"""
+EXCEPT_ERRORS = r"""<<1>> EXCEPT ![n - 2] = <<n>>[n]; [i \in n..0 |-> n] EXCEPT !.a = 1;
+    [i \in {} |-> n] EXCEPT ![1][<<n>>[n]] = 1; [i \in {1} |-> <<>>] EXCEPT ![1].a = n"""
+ERROR_COMES_FIRST = r"""n \in {"a", n}; n \in {0, "a"}; {n, 0} \subseteq {i \in Nat : 1 \div i > 1};
+    [zz |-> 0, yy |-> n] \in [{"zz", "yy"} -> {i \in Nat : 1 \div i > 1}]"""
 DECIDED = r"""CONSTANT A, B, M
 Inv == /\ <<n, 1>> # <<n + 1, "a">> /\ {n} # {"a", "b"} /\ <<M, n>> # <<n, n>> /\ <<A>> # <<M>>
        /\ M \notin {n} /\ M \notin 0..n /\ "a" \notin n..-1 /\ <<M, n>>[1] \notin [a : Nat]
@@ -432,6 +442,13 @@ KINDS = [
         for update in EXCEPT_KEYS.split(";")
     ),
     accepted(DECIDED, TYPED),
+    *(
+        accepted(f"CONSTANT A, B, M\nEmpty == [i \\in {{}} |-> 0]\nInv == {formula}", TYPED)
+        for formula in EXCEPT_OUTSIDE.split(";")
+    ),
+    *(undefined(f"[{update}] = <<>>") for update in EXCEPT_ERRORS.split(";")),
+    *map(undefined, ERROR_COMES_FIRST.split(";")),
+    accepted('Inv == n \\in {n, "a"}', INV),
     accepted(
         "CONSTANT A, B, M\nInv == [(A :> n) EXCEPT ![M] = 9][A] = [[a |-> n] EXCEPT !.b = 9].a",
         TYPED,

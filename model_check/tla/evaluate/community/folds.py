@@ -16,6 +16,7 @@ from ..standard_modules import (
     evaluation_error,
     function_entries,
     merge_functions,
+    ordered_elements,
 )
 from ..strict import cap, cup, expect_boolean, expect_number, expect_set, set_of, without
 from ..tlc_order import in_tlc_order
@@ -41,7 +42,7 @@ def fold(op: Operator, base: Value, values: Iterable[Value]) -> Value:
 
 def fold_set(op: Operator, base: Value, s: Any) -> Value:
     """Fold over a set. The definition leaves the order open; this uses TLC's order."""
-    return fold(op, base, in_tlc_order(expect_set(s)))
+    return fold(op, base, ordered_elements(s))
 
 
 def fold_function(op: Operator, base: Value, f: Value) -> Value:
@@ -50,7 +51,7 @@ def fold_function(op: Operator, base: Value, f: Value) -> Value:
 
 def fold_function_on_set(op: Operator, base: Value, f: Value, on: Any) -> Value:
     domain(f)
-    return fold(op, base, (apply(f, k) for k in in_tlc_order(expect_set(on))))
+    return fold(op, base, (apply(f, k) for k in ordered_elements(on)))
 
 
 def map_then_fold(op: Operator, base: Value, f: Operator, pick: Operator, s: Any) -> Value:
@@ -83,20 +84,20 @@ def injections_or_surjections(a: Any, b: Any, *, one: bool, onto: bool) -> froze
 
 
 def restrict(f: Value, s: Any) -> Value:
-    return function({x: apply(f, x) for x in expect_set(s)})
+    return function({x: apply(f, x) for x in ordered_elements(s)})
 
 
 def inverse(f: Value, s: Any, t: Any) -> Value:
     """Invert a function. A value outside its range may map to any element of ``s``: we take the
     first."""
     from_value: dict[Value, Value] = {}
-    ordered = list(in_tlc_order(expect_set(s)))
+    ordered = list(ordered_elements(s))
     for x in ordered:
         from_value.setdefault(apply(f, x), x)
     for y in cap(function_range(f), t):
         if y not in from_value:
             raise evaluation_error(f"Inverse: no element of {show(s)} is mapped to {show(y)}")
-    return function({y: from_value.get(y, ordered[0]) for y in t})
+    return function({y: from_value.get(y, ordered[0]) for y in ordered_elements(t)})
 
 
 def invert_injective_function(f: Value) -> Value:
@@ -114,7 +115,7 @@ FUNCTIONS: dict[str, Operator] = {
         {x: y for x, y in function_entries(f) if expect_boolean(test(y))}
     ),
     "IsRestriction": lambda a, b: all(
-        x in domain(b) and apply(b, x) == y for x, y in function_entries(a)
+        x in domain(b) and apply(b, x) == apply(a, x) for x in in_tlc_order(domain(a))
     ),
     "Range": function_range,
     "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in function_entries(f)}),
@@ -172,8 +173,8 @@ FINITE_SETS_EXT: dict[str, Operator] = {
     "Quantify": lambda s, test: sum(expect_boolean(test(x)) for x in expect_set(s)),
     "kSubset": k_subset,
     "SymDiff": lambda a, b: without(cup(a, b), cap(a, b)),
-    "FlattenSet": lambda s: frozenset().union(*map(expect_set, expect_set(s))),
-    "UnionSet": lambda s: frozenset().union(*s),
+    "FlattenSet": lambda s: frozenset().union(*map(expect_set, ordered_elements(s))),
+    "UnionSet": lambda s: frozenset().union(*in_tlc_order(s)),
     "Choices": lambda s: frozenset(
         map(frozenset, itertools.product(*map(expect_set, expect_set(s))))
     ),

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..sets import Records, Subsets
-from ..standard_modules import Operator, evaluation_error, function_entries
+from ..standard_modules import Operator, evaluation_error, function_entries, ordered_elements
 from ..strict import cap, expect_boolean, expect_set
 from ..values import Function, Value, apply, function, show
 
@@ -40,6 +40,10 @@ def edges_of(graph: Value) -> list[tuple[Value, Value]]:
         for e in graph["edge"]
         if isinstance(e, tuple) and len(e) == 2 and e[0] in nodes and e[1] in nodes
     ]
+
+
+def ordered_edges(graph: Value) -> Iterable[Value]:
+    return ordered_elements(graph["edge"])
 
 
 def directed_adjacency(graph: Value) -> Edges:
@@ -74,7 +78,7 @@ def is_bipartite(graph: Value, u: Any, v: Any) -> bool:
     return (
         not cap(u, v)
         and graph["node"] <= u | v
-        and all((a in u and b in v) or (b in u and a in v) for a, b in graph["edge"])
+        and all((a in u and b in v) or (b in u and a in v) for a, b in ordered_edges(graph))
     )
 
 
@@ -139,7 +143,7 @@ GRAPHS: dict[str, Operator] = {
     ),
     "Transpose": transpose,
     "IsUndirectedGraph": lambda g: (
-        is_directed_graph(g) and all((b, a) in g["edge"] for a, b in g["edge"])
+        is_directed_graph(g) and all((b, a) in g["edge"] for a, b in ordered_edges(g))
     ),
     "SimplePath": lambda g: simple_paths(g, directed_adjacency(g)),
     "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, directed_adjacency(g)),
@@ -182,7 +186,8 @@ GRAPHS: dict[str, Operator] = {
 
 def is_undirected_graph(graph: Value, *, loops: bool = True) -> bool:
     return set(graph) == {"node", "edge"} and all(
-        1 + (not loops) <= len(expect_set(e)) <= 2 and e <= graph["node"] for e in graph["edge"]
+        1 + (not loops) <= len(expect_set(e)) <= 2 and e <= graph["node"]
+        for e in ordered_edges(graph)
     )
 
 
@@ -205,11 +210,11 @@ UNDIRECTED: dict[str, Operator] = {
 # --------------------------------------------------------------------------------- relations
 def make_function_relation_predicate(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
-    return lambda r, s: test(lambda x, y: expect_boolean(apply(r, (x, y))), expect_set(s))
+    return lambda r, s: test(lambda x, y: expect_boolean(apply(r, (x, y))), [*ordered_elements(s)])
 
 
 def make_operator_relation_predicate(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
-    return lambda op, s: test(lambda x, y: expect_boolean(op(x, y)), expect_set(s))
+    return lambda op, s: test(lambda x, y: expect_boolean(op(x, y)), [*ordered_elements(s)])
 
 
 def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
@@ -220,16 +225,21 @@ def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
     return function({(x, y): y in ahead_of[x] for x in s for y in s})
 
 
+def ordered_pairs(elements: Iterable[Value]) -> Iterable[tuple[Value, Value]]:
+    r"""Return the pairs in the order of ``\A x, y \in S`` in TLC, where x varies fastest."""
+    return ((x, y) for y, x in itertools.product(elements, repeat=2))
+
+
 LAWS: dict[str, Callable[[Callable[..., bool], Any], bool]] = {
     "IsReflexive": lambda r, s: all(r(x, x) for x in s),
     "IsIrreflexive": lambda r, s: not any(r(x, x) for x in s),
-    "IsSymmetric": lambda r, s: all(r(x, y) == r(y, x) for x, y in all_pairs(s)),
+    "IsSymmetric": lambda r, s: all(r(x, y) == r(y, x) for x, y in ordered_pairs(s)),
     "IsAntiSymmetric": lambda r, s: all(
-        x == y or not (r(x, y) and r(y, x)) for x, y in all_pairs(s)
+        x == y or not (r(x, y) and r(y, x)) for x, y in ordered_pairs(s)
     ),
-    "IsAsymmetric": lambda r, s: not any(r(x, y) and r(y, x) for x, y in all_pairs(s)),
+    "IsAsymmetric": lambda r, s: not any(r(x, y) and r(y, x) for x, y in ordered_pairs(s)),
     "IsTransitive": lambda r, s: all(
-        r(x, z) for x, y in all_pairs(s) if r(x, y) for z in s if r(y, z)
+        r(x, z) for x, y in ordered_pairs(s) if r(x, y) for z in s if r(y, z)
     ),
 }
 LAWS |= {
@@ -243,10 +253,10 @@ LAWS |= {
 LAWS |= {
     "IsStrictlyTotallyOrdered": lambda r, s: (
         LAWS["IsStrictlyPartiallyOrdered"](r, s)
-        and all(x == y or r(x, y) or r(y, x) for x, y in all_pairs(s))
+        and all(x == y or r(x, y) or r(y, x) for x, y in ordered_pairs(s))
     ),
     "IsTotallyOrdered": lambda r, s: (
-        LAWS["IsPartiallyOrdered"](r, s) and all(r(x, y) or r(y, x) for x, y in all_pairs(s))
+        LAWS["IsPartiallyOrdered"](r, s) and all(r(x, y) or r(y, x) for x, y in ordered_pairs(s))
     ),
 }
 

@@ -17,6 +17,7 @@ from ..standard_modules import (
     expect_sequence_or_string,
     make_bag,
     merge_functions,
+    ordered_elements,
     sort_seq,
     sub_seq,
 )
@@ -43,6 +44,7 @@ def prefixes(q: Value) -> frozenset[Value]:
 
 
 def common_prefix(s: Any) -> Value:
+    s = tuple(in_tlc_order(s))
     shortest = min(s, key=len)
     for i, x in enumerate(shortest):
         if any(q[i] != x for q in s):
@@ -155,9 +157,9 @@ def bounded_sequences(s: Any, n: int) -> Any:
 SEQUENCES_EXT: dict[str, Operator] = {
     "ToSet": function_range,
     "ToBag": lambda q: make_bag({x: q.count(x) for x in expect_sequence(q)}),
-    "SetToSeq": lambda s: tuple(in_tlc_order(expect_set(s))),
+    "SetToSeq": lambda s: tuple(ordered_elements(s)),
     "SetToSeqs": lambda s: frozenset(itertools.permutations(expect_set(s))),
-    "SetToSortSeq": lambda s, less: sort_seq(tuple(in_tlc_order(expect_set(s))), less),
+    "SetToSortSeq": lambda s, less: sort_seq(tuple(ordered_elements(s)), less),
     "SetToAllKPermutations": lambda s: frozenset(
         p for k in range(len(expect_set(s)) + 1) for p in itertools.permutations(s, k)
     ),

@@ -316,17 +316,21 @@ def apply_range_operator(m: int, a: int, to: int) -> int:
 
 
 def is_illegal_except_key(m: int, f: int, key: int) -> int:
-    """Whether a key outside the domain is an error in EXCEPT, as in ``skip_update``."""
+    """Whether a key outside the domain is an error in EXCEPT, as in the evaluator."""
     of = shape(m, f)
     if of == TUPLE:
         return 0 if key & 1 else 1
     if comparability_class(m, key):
         return is_incomparable_with_elements(m, of, key)
+    low = item(m, of, 0)
+    high = low
     for i in range(size(m, of)):
         x = item(m, of, i)
         if not x & 1 and kind(m, x) != at.STRING:
             return 0
-    return 1
+        low = min(low, x)
+        high = max(high, x)
+    return 0 if low & 1 and high - low >= 2 * size(m, of) else 1
 
 
 def apply_except_operator(m: int, x: int, a: int, b: int, c: int, to: int) -> int:

@@ -188,8 +188,8 @@ def end_of_value_table(c: int) -> int:
 
 def grow_value_table(m: int, more: int) -> None:
     """Make the table of values at most half full with ``more`` further entries, or three quarters
-    if it is large. A thread that reads it meanwhile may miss a value, and looks again under the
-    lock."""
+    if it is large. A concurrent lookup may miss a value while the table is rebuilt, and is then
+    repeated under the lock."""
     c = main_thread_registers(m)
     places = ld(c, at.VALUE_PLACES)
     count = ld(c, at.VALUES_USED) + more
