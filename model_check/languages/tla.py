@@ -48,7 +48,8 @@ from ..tla.temporal import tautology_error
 from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
 from .tla_instance_bounds import bounds_of_module
-from .tla_violations import describe_violated_formula
+from .tla_print_output import PrintOutput
+from .tla_violations import describe_violated_formula, list_invariants_and_properties
 from .tla_warnings import warn_of_blocking_constraints, warn_of_unused_config
 
 __all__ = ["LoadedModule"]
@@ -89,6 +90,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.machine = Evaluator(self.model)
         configured = self.model.configuration.deadlock
         self.deadlock = configured if settings.deadlock is None else settings.deadlock
+        self._output = PrintOutput(self.machine, plan, deadlock=self.deadlock)
         self.asymmetric_line = ""
         """The first line that may distinguish the values that SYMMETRY permutes."""
         self.unreduced: tuple[TlaSystem, Exploration] | None = None
@@ -168,6 +170,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             self.engine_note = "for a module, --engine python means the evaluator"
         if self.plan.order is SearchOrder.DEPTH_FIRST:
             self._refuse_depth_first()
+        self._output.print_first_states(self.limits)
 
     def _refuse_tautology(self) -> None:
         system = self.system
@@ -217,7 +220,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
         system, resources = self.system, self.plan.resources
         resumes_second = bool(system.formulas.group) and _resumes_search_without_symmetry(resources)
         first = replace(resources, checkpoint=None, resume=False) if resumes_second else resources
-        found = self._run_engine(system, self.claims, first)
+        with self._output.printing_at_errors():
+            found = self._run_engine(system, self.claims, first)
         if resumes_second and found.stopped:
             found.checkpoint = str(resources.checkpoint)
         self._rests_on_view = system.formulas.view_may_merge_states
@@ -601,6 +605,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return finding
 
     def build_violation(self, finding: Finding) -> Violation:
+        self._output.print_last_state(finding.path if finding.loop is None else None)
         claim = describe_violated_formula(self.model, finding, walks=self.plan.walks is not None)
         behaviour = (
             None
@@ -655,22 +660,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
             levels=evidence.levels if self.plan.walks is None else (found.initial,),
             dead=() if found.halted else tuple(dead),
             warnings=(*evidence.warnings, *warn_of_blocking_constraints(self.model, found)),
-            remarks=replace(evidence.remarks, notes=notes, steps_cut=found.cut),
+            remarks=replace(
+                evidence.remarks, notes=notes + self._output.notes, steps_cut=found.cut
+            ),
         )
 
     def list_checked_properties(self, *, with_liveness: bool) -> tuple[CheckedProperty, ...]:
-        checked = [
-            CheckedProperty(PropertyKind.INVARIANT, claim.name) for claim in self.model.invariants
-        ]
-        for name, parts in self.system.parts.items():
-            kinds = {
-                PropertyKind.INVARIANT: parts.invariants,
-                PropertyKind.STEP_INVARIANT: parts.steps,
-                PropertyKind.LIVENESS: with_liveness and parts.long_run,
-            }
-            checked += [
-                CheckedProperty(kind, name) for kind, is_checked in kinds.items() if is_checked
-            ]
+        checked = [*list_invariants_and_properties(self.system, with_liveness=with_liveness)]
         if self._lists_postconditions:
             final = (*self.model.postconditions, *self.model.possible)
             checked += [CheckedProperty(PropertyKind.REACHABLE, claim.name) for claim in final]

@@ -1,13 +1,32 @@
-"""Describe a violated formula of a TLA+ configuration for the report."""
+"""Describe the checked and the violated formulas of a TLA+ configuration for the report."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ..answers.counterexample import ViolatedProperty
+from ..answers.evidence import CheckedProperty
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Finding
 from ..tla.model import Model
+from ..tla.system import TlaSystem
 
-__all__ = ["describe_violated_formula"]
+__all__ = ["describe_violated_formula", "list_invariants_and_properties"]
+
+
+def list_invariants_and_properties(
+    system: TlaSystem, *, with_liveness: bool
+) -> Iterator[CheckedProperty]:
+    """List each INVARIANT, and each PROPERTY once for each kind of its conjuncts."""
+    for claim in system.machine.model.invariants:
+        yield CheckedProperty(PropertyKind.INVARIANT, claim.name)
+    for name, parts in system.parts.items():
+        kinds = {
+            PropertyKind.INVARIANT: parts.invariants,
+            PropertyKind.STEP_INVARIANT: parts.steps,
+            PropertyKind.LIVENESS: with_liveness and parts.long_run,
+        }
+        yield from (CheckedProperty(kind, name) for kind, is_checked in kinds.items() if is_checked)
 
 
 def describe_violated_formula(model: Model, finding: Finding, *, walks: bool) -> ViolatedProperty:

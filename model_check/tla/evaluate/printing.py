@@ -2,7 +2,7 @@
 
 In the search they are silent, pure functions, whose calls may be folded, cached or repeated. Here a
 formula is compiled with levels in which they have an effect, so that only a call that is reached
-prints.
+prints. :mod:`...languages.tla_print_output` uses the same levels for actions and invariants.
 """
 
 from __future__ import annotations
@@ -20,16 +20,22 @@ from .registers import CounterUnavailable
 from .string_conversion import evaluate_for_display, to_string
 from .values import Value, show
 
-__all__ = ["enable_print_operators"]
+__all__ = ["PrintTrackingLevelAnalysis", "enable_print_operators", "format_line"]
 
 PRINTS = 512
 """The level flag of an expression that may print."""
 
 
-class _PrintTrackingLevelAnalysis(LevelAnalysis):
+class PrintTrackingLevelAnalysis(LevelAnalysis):
+    """Levels in which no call of ``Print`` or ``PrintT`` is constant."""
+
     def __init__(self, silent: LevelAnalysis) -> None:
         super().__init__(silent.root)
         self.silent = silent
+
+    def may_print(self, e: s.Expr, scope: Scope) -> bool:
+        is_used = self.root.facts.used & {"Print", "PrintT"}
+        return bool(is_used and self.level_of(e, scope) & PRINTS)
 
     def level_of_resolved_name(self, meaning: Meaning) -> int:
         match meaning:
@@ -52,14 +58,14 @@ class _PrintTrackingLevelAnalysis(LevelAnalysis):
 def enable_print_operators(x: ExpressionCompiler, e: s.Expr, scope: Scope) -> Iterator[bool]:
     """Let a formula that is compiled and evaluated in this context print on standard error. Yields
     whether it may print."""
-    levels = _PrintTrackingLevelAnalysis(x.levels)
-    if not x.root.facts.used & {"Print", "PrintT"} or not levels.level_of(e, scope) & PRINTS:
+    levels = PrintTrackingLevelAnalysis(x.levels)
+    if not levels.may_print(e, scope):
         yield False
         return
     lines: list[str] = []
 
     def record(shown: Value, result: Value = True) -> Value:
-        lines.append(_format_line(shown))
+        lines.append(format_line(shown))
         return result
 
     silent = x.levels, x.functions
@@ -75,7 +81,7 @@ def enable_print_operators(x: ExpressionCompiler, e: s.Expr, scope: Scope) -> It
         sys.stderr.writelines(lines)
 
 
-def _format_line(value: Value) -> str:
+def format_line(value: Value) -> str:
     text = None
     with suppress(EvaluationError):
         text = evaluate_for_display(lambda: to_string(value))

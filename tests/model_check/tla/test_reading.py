@@ -146,8 +146,9 @@ ASSUME LET unused == Print("not reached", FALSE) IN IF 1 < 2 THEN TRUE ELSE unus
 Inv == PrintT(n) /\ Show(3)
 Post == PrintT("post") /\ Print(TLCGet("generated"), FALSE)""".replace("ESC", "\x1b")
     found = check(Case("violated", text, INV + "POSTCONDITION Post"), tmp_path, "--json")
-    shown = [rf'<<{i}, "\n", "\x1b">>' for i in (1, 2)]
-    assert found.stderr.splitlines() == ['"constant"', *shown, '"post"', "5"]
+    shown = [rf'<<{i}, "\n", "\x1b">>' for i in (1, 2, 3)]
+    searched = [line for n in "0123" for line in (n, shown[2])]
+    assert found.stderr.splitlines() == ['"constant"', *shown[:2], *searched, '"post"', "5"]
     assert (found.exit_code, "reachable" in str(json.loads(found.stdout))) == (12, True)
 
 
