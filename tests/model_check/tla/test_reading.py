@@ -92,25 +92,34 @@ def test_a_stale_translation_gets_a_warning(tmp_path):
 
 
 ALGORITHMS = [
-    "{ macro Add(v, k) { v := v + k } process (P \\in S) variable y = 0; "
+    "{ variables x = 1, z = 0; macro Unused(u) { u := 9 } "
+    "macro Add(v, k) { v := v + k } process (P \\in S) variable y = 0; "
     "{ a: while (x < y) { Add(x, y) }; b: await x > y; y := x; goto a } }",
+    "variables x = 1, z = 0; macro Unused(u) begin u := 9 end macro; "
     "macro Add(v, k) begin v := v + k end macro; process P \\in S variable y = 0; begin "
     "a: while x < y do Add(x, y) end while; b: await x > y; y := x; goto a end process "
     "end algorithm",
 ]
 TRANSLATED = r"""
+VARIABLES pc, x, z, y
+vars == << pc, x, z, y >>
+ProcSet == (S)
+Init == /\ x = 1
+        /\ z = 0
+        /\ y = [self \in S |-> 0]
+        /\ pc = [self \in ProcSet |-> "a"]
 a(self) == /\ pc[self] = "a"
            /\ IF x < y[self]
                  THEN /\ x' = x + y[self]
                       /\ pc' = [pc EXCEPT ![self] = "a"]
                  ELSE /\ pc' = [pc EXCEPT ![self] = "b"]
                       /\ x' = x
-           /\ y' = y
+           /\ UNCHANGED << z, y >>
 b(self) == /\ pc[self] = "b"
            /\ x > y[self]
            /\ y' = [y EXCEPT ![self] = x]
            /\ pc' = [pc EXCEPT ![self] = "a"]
-           /\ x' = x
+           /\ UNCHANGED << x, z >>
 """
 
 
@@ -126,9 +135,18 @@ b(self) == /\ pc[self] = "b"
         ("x > y", "x >= y"),
         ("v + k", "v * k"),
         ("goto a", "goto Done"),
+        ("y := x;", ""),
+        ("await x > y;", "skip;"),
+        ("Add(x, y)", "skip"),
+        ("Add(x, y)", "Add(y, x)"),
+        ("y := x", "y[1] := x"),
+        ("x = 1, z = 0", "x = 0, z = 1"),
+        ("x = 1, z = 0", "x = 1"),
+        ("z = 0", "z = 0, w"),
+        ("y = 0", "y \\in {0}"),
     ],
 )
-def test_a_statement_without_a_counterpart_makes_a_translation_stale(algorithm, old, new):
+def test_an_edit_of_the_algorithm_makes_a_translation_stale(algorithm, old, new):
     text = (
         f"(* --algorithm A {algorithm} *)\n"
         '\\* BEGIN TRANSLATION (chksum(pcal) = "1" /\\ chksum(tla) \\in STRING)'
@@ -136,6 +154,24 @@ def test_a_statement_without_a_counterpart_makes_a_translation_stale(algorithm, 
     )
     assert describe_stale_translation(text) is None
     assert "algorithm has changed" in describe_stale_translation(text.replace(old, new, 1))
+
+
+@pytest.mark.parametrize(
+    "algorithm",
+    [
+        "{ variable x = 0; { a: while (TRUE) { x := x + 1 }; x := 7 } }",
+        "variable x = 0; begin a: while TRUE do x := x + 1 end while; x := 7 end algorithm",
+    ],
+)
+def test_a_statement_that_the_translator_drops_is_no_edit(algorithm):
+    text = (
+        f"(* --algorithm A {algorithm} *)\n"
+        '\\* BEGIN TRANSLATION (chksum(pcal) = "1" /\\ chksum(tla) \\in STRING)\n'
+        "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\n\\* END TRANSLATION"
+    )
+    assert describe_stale_translation(text) is None
+    assert describe_stale_translation(text.replace("; x := 7", "")) is None
+    assert describe_stale_translation(text.replace("x := 7", "b: x := 7")) is not None
 
 
 def test_assumptions_and_postconditions_print_once_what_they_reach(tmp_path):
