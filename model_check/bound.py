@@ -23,6 +23,7 @@ from .backends.z3.bounded_model_check import BoundedResult, bounded_model_check
 from .check import run_check_stages, software_versions
 from .explore.breadth_first import breadth_first
 from .explore.property_checks import PropertyChecker
+from .explore.resources import describe_address_space_limit
 from .explore.search import Exploration, Limits, Report, RuntimeErrorFound, StopReason
 from .explore.system import PythonSystem, System, TemporalOperator
 from .frontend.read import read
@@ -95,10 +96,10 @@ def check_bounded(
         except TimeoutError:  # keep the depths that were completed, and validate them below
             result = replace(made[0], seconds=time.monotonic() - start_s)
         except MemoryError:
-            by = (
-                f"the formula of {count(made[0].steps + 1, 'step')} needs more than "
-                f"{most >> 20:,} MiB; raise --memory or lower --depth"
-            )
+            need = f"needs more than {most >> 20:,} MiB; raise --memory or lower --depth"
+            if describe_address_space_limit():  # the evidence names that limit
+                need = "needs more; raise the limits or lower --depth"
+            by = f"the formula of {count(made[0].steps + 1, 'step')} {need}"
             return Exploration(
                 stopped=StopReason.MEMORY, stopped_by=by, seconds=time.monotonic() - start_s
             )

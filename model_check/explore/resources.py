@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 from dataclasses import field
 from pathlib import Path
 from typing import Any
@@ -10,7 +11,13 @@ from typing import Any
 from ...spec.lang.classes import dataclass
 from .cgroup import read_processor_limit
 
-__all__ = ["NO_RESOURCES", "Resources", "count_processors", "parse_byte_size"]
+__all__ = [
+    "NO_RESOURCES",
+    "Resources",
+    "count_processors",
+    "describe_address_space_limit",
+    "parse_byte_size",
+]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -71,3 +78,13 @@ def count_processors() -> int:
     """How many threads or processes can run at once, within a container's quota."""
     count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
     return min(count or 1, read_processor_limit() or count or 1)
+
+
+def describe_address_space_limit() -> str:
+    """Name the limit that ``ulimit -v`` has set for this process; empty if there is none."""
+    if sys.platform == "win32" or sys.platform == "emscripten":
+        return ""
+    import resource  # noqa: PLC0415  # only on Unix
+
+    limit = resource.getrlimit(resource.RLIMIT_AS)[0]
+    return "" if limit == resource.RLIM_INFINITY else f"`ulimit -v` is {limit >> 20:,} MiB"

@@ -14,6 +14,7 @@ from ..answers.evidence import ActionCoverage, CheckedProperty, Evidence
 from ..answers.verdict import AssumptionFalse, Verdict, Violation
 from ..explore.breadth_first import Orbit, breadth_first
 from ..explore.property_checks import PropertyChecker, PropertyKind
+from ..explore.resources import describe_address_space_limit
 from ..explore.search import Exploration, Finding, Limits, Report, StopReason
 from ..explore.system import State, System
 from ..search_plan import Plan, SearchOrder
@@ -142,6 +143,7 @@ class LoadedModel(ABC, Generic[S]):
     def build_search_evidence(self, found: Exploration) -> Evidence:
         """Return the evidence of a finished search. A subclass adds its warnings."""
         walks = self.plan.walks
+        limit = describe_address_space_limit() if found.stopped is StopReason.MEMORY else ""
         replayable = walks is not None and found.halted and found.again
         return replace(
             self.build_evidence_before_search(),
@@ -161,7 +163,7 @@ class LoadedModel(ABC, Generic[S]):
             disk_bytes=found.disk_bytes,
             fingerprint=found.fingerprint,
             checkpoint=found.checkpoint,
-            stopped_by=found.stopped_by,
+            stopped_by="; ".join(filter(None, [found.stopped_by, limit])),
             complete=found.complete,
             levels=tuple(found.levels),
             properties=self.list_checked_properties(with_liveness=found.long_run),

@@ -1,14 +1,15 @@
-"""Warnings about the parts of a TLA+ configuration that have no effect, or too much."""
+"""Warnings about the parts of a TLA+ configuration that have no effect or too much, and advice."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..explore.search import Exploration
+from ..explore.resources import Resources, describe_address_space_limit
+from ..explore.search import Exploration, StopReason
 from ..explore.system import UnusedCodeWarning
 from ..tla.model import Model
 
-__all__ = ["warn_of_blocking_constraints", "warn_of_unused_config"]
+__all__ = ["advise_on_memory", "warn_of_blocking_constraints", "warn_of_unused_config"]
 
 NO_SYMMETRY = UnusedCodeWarning(
     "--symmetry has no effect, as the configuration has no SYMMETRY",
@@ -30,3 +31,10 @@ def warn_of_blocking_constraints(model: Model, found: Exploration) -> Iterator[U
         for claim in model.constraints:
             message = f"{claim.name} cuts off every step: only initial states were explored"
             yield UnusedCodeWarning(message, claim.at, "widen it, or no step is checked")
+
+
+def advise_on_memory(found: Exploration, resources: Resources) -> Iterator[str]:
+    if found.stopped is StopReason.MEMORY:
+        more = ["a higher `ulimit -v`"] if describe_address_space_limit() else []
+        more += ["more --memory"] if resources.memory_bytes is not None or not more else []
+        yield f"try {', '.join(more)}, smaller constants, a CONSTRAINT or SYMMETRY"

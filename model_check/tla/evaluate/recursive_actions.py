@@ -129,7 +129,8 @@ class RecursiveActionCompiler:
     ) -> tuple[s.Expr, Scope] | None:
         r"""Rewrite ``F[a]``, where F is ``[i \in S |-> A]``, to the action A. If F is recursive,
         that is the body of a recursive operator."""
-        function, around, defined = e.function, scope, None
+        function: s.Expr | s.Instance = e.function
+        around, defined = scope, None
         if isinstance(function, s.Apply) and not function.args:
             defined = self.x.levels.resolve_name(function, scope)[0]
             if isinstance(defined, DefinedOperator):

@@ -3,6 +3,7 @@
 import json
 from unittest.mock import Mock
 
+import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
@@ -50,6 +51,11 @@ def test_advice_for_a_module(monkeypatch, tmp_path):
     result = check(file)
     assert "try more --memory" in result.stdout
     assert "warning" not in result.output
+    resource = pytest.importorskip("resource")
+    monkeypatch.setattr(resource, "getrlimit", lambda _: (900 << 20, resource.RLIM_INFINITY))
+    limited = check(file).stdout
+    assert "out of memory (`ulimit -v` is 900 MiB)" in limited
+    assert "try a higher `ulimit -v`, smaller constants" in limited
 
 
 def test_the_help_lists_what_a_module_refuses():
