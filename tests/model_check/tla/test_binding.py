@@ -79,6 +79,8 @@ def answer(folder, text, engine=Engine.INTERPRET):
         "Claim == [][R(Inc, Inc /\\ x' = 1, x)]_x",
         RECURSION + "ENABLED a\nClaim == [][\\A i \\in {y} : ~R(x' = i, x)]_x",
         RECURSION + "Twice(a)\nNext == R(Inc, 5 + y)\nClaim == [](x # 2)",
+        "Op(F(_)) == LET RECURSIVE R(_) R(n) == IF n > 0 THEN R(n - 1) ELSE F(x) IN R(2)\n"
+        "Claim == [][Op(LAMBDA z : z' = z)]_x",
         # A function can be an action.
         "Next == x < 3 /\\ [i \\in 0..3 |-> x' = i + 1 /\\ y' = y][x]\nClaim == [](x < 3)",
         "F[n \\in 0..9] == IF n = 0 THEN Inc ELSE F[n - 1]\nNext == F[x + 5]\nClaim == [](x < 3)",
