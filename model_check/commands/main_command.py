@@ -7,6 +7,7 @@ import io
 import os
 import sys
 from collections.abc import Callable
+from importlib import import_module
 from typing import Any
 
 import click
@@ -79,9 +80,17 @@ class CommandGroup(click.Group):
             gc.set_threshold(*thresholds)
         sys.exit(code if isinstance(code, int) else 0)
 
+    def list_commands(self, ctx: click.Context) -> list[str]:
+        import_module(".group", __package__)  # declares all commands
+        return super().list_commands(ctx)
+
+    def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
+        is_known = cmd_name in self.commands or cmd_name in self.list_commands(ctx)
+        return self.commands[cmd_name] if is_known else None
+
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """List the commands by task, in columns that line up across the sections."""
-        width = max(map(len, self.commands))
+        width = max(map(len, self.list_commands(ctx)))
         for title, names in SECTIONS.items():
             rows = [(x.ljust(width), self.commands[x].get_short_help_str()) for x in names]
             with formatter.section(title):

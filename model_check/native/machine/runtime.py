@@ -215,9 +215,10 @@ LARGE_BYTES = 1 << 22
 """Memories of this size use huge pages, because they are accessed at random."""
 
 
-PATIENCE_S = 3e-6
-"""Per character of a program, the expected remaining run time at which the fair tier pays off."""
-FOR_BEST = 14
+PATIENCE_S = 8e-6
+"""Per character of a program, the expected remaining run time at which the fair tier pays off.
+Compiling takes a quarter of that, and forecasts tend to be too high."""
+FOR_BEST = 5
 """The best tier needs this many times as much."""
 AGAIN = 3
 """A program that is run again from the cache needs this many times less for the best tier."""

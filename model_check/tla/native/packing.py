@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from ...explore.search import LimitReached, StopReason
 from ...native.machine.interface import Meta
+from ...native.machine.resident_memory import release_library_pages
 from ...native.program.batch_store import CandidateStatus
 from ...native.search import rounds
 from ...native.search.batch_shard import Batch
@@ -34,6 +35,9 @@ __all__ = ["PackingSearch"]
 WORTH_PACKING, FEWEST_PACKED = 1 << 27, 1 << 12
 """The work up to the end of the level, and the states, from which on packing is tried. If
 levels have ceased to grow, the end may be near: then it takes PAUSE times that work."""
+CHEAP_STEP, SOONER = 64, 16
+"""With less work for each step, storing states takes most of the time, and the work does not count
+that. States of one word are then packed this many times sooner."""
 PAUSE = 4
 WIDE = 512
 """Packing begins only at a level with this many states."""
@@ -109,7 +113,10 @@ class PackingSearch(TlaSearch):
         levels, end = self.result.levels[-2:], self._inside
         worth = WORTH_PACKING * (1 if levels[-1] > 1.1 * levels[0] else PAUSE)
         worth *= self.packed_width**2
-        long = kernel.runner.total_work_units * end >= worth * (end - levels[-1] or end)
+        work = kernel.runner.total_work_units
+        if self.packed_width == 1 and work < CHEAP_STEP * self.result.transitions:
+            worth //= SOONER
+        long = work * end >= worth * (end - levels[-1] or end)
         return long and end >= self._next_attempt and levels[-1] >= WIDE
 
     def _switch_to_packed_store(self) -> PackedStore:
@@ -122,6 +129,7 @@ class PackingSearch(TlaSearch):
         packed.pack_shard_states()
         self.stored.packed = packed
         self.shard.compress_and_free_table()
+        release_library_pages("llvmlite")  # the shared store, which would do this, no longer grows
         return packed
 
     def _expand_packed_level(self, packed: PackedStore) -> bool:
