@@ -178,6 +178,8 @@ def _find_incomparable_parts(a: Value, b: Value) -> Clash:
     own = a.__class__
     if own is b.__class__ and (own in SCALARS or (own is Function and _differ_in_a_field(a, b))):
         return None
+    if own is tuple is b.__class__ and _differ_in_an_item(a, b):
+        return None
     kind, other = kind_of(a), kind_of(b)
     if kind != other:
         return None if kind is None or other is None else (a, b)
@@ -211,6 +213,14 @@ def _differ_in_a_field(a: Function, b: Function) -> bool:
             y = b.get(name)
             if y.__class__ is x.__class__ and x != y:
                 return True
+    return False
+
+
+def _differ_in_an_item(a: tuple[Value, ...], b: tuple[Value, ...]) -> bool:
+    """The same for two tuples."""
+    for x, y in zip(a, b, strict=False):
+        if x.__class__ is y.__class__ and x.__class__ in SCALARS and x != y:
+            return True
     return False
 
 

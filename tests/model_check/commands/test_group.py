@@ -654,6 +654,22 @@ def test_help_comes_at_once_and_imports_nothing_heavy() -> None:
     assert not loaded & {"msgspec", "rich", "z3", "llvmlite", "ballotproof.spec.lang.model"}
 
 
+def test_the_program_declares_other_commands_only_when_they_are_needed() -> None:
+    code = (
+        "import click; from ballotproof.model_check.cli import main; c = click.Context(main)\n"
+        "print(main.get_command(c, 'check').name, 'prove' in main.commands)\n"
+        "print(main.get_command(c, 'prove').name, main.get_command(c, 'nothing'))"
+    )
+    made = subprocess.run(
+        [sys.executable, "-c", code],
+        capture_output=True,
+        text=True,
+        check=True,
+        env={**os.environ, "PYTHONPATH": str(ROOT / "src")},
+    )
+    assert made.stdout.split() == ["check", "False", "prove", "None"]
+
+
 def test_the_package_is_the_command() -> None:
     done = subprocess.run(
         [sys.executable, "-m", "ballotproof", "check", "nothing-like-it"],

@@ -135,6 +135,15 @@ def test_states_are_not_packed_if_a_leaf_has_many_values(values, is_packed, tmp_
     assert (done.packed is not None, done.result.states) == (is_packed, 40 * values)
 
 
+@pytest.mark.parametrize(("cheap_step", "is_packed"), [(0, False), (packing.CHEAP_STEP, True)])
+def test_states_with_cheap_steps_are_packed_sooner(cheap_step, is_packed, tmp_path):
+    flip = r"\E i \in 1..16 : x' = [x EXCEPT ![i] = 1 - @]"
+    path = counter(tmp_path, flip, start=r"x = [i \in 1..16 |-> 0]")
+    with patch.object(packing, "CHEAP_STEP", cheap_step):
+        verdict, search = checked(path, "native", threads=1)
+    assert (verdict.evidence.states, search.packed is not None) == (1 << 16, is_packed)
+
+
 def test_a_state_outgrows_its_word(tmp_path):
     step = r"\E i \in 1..60 : (IF i = 1 THEN TRUE ELSE x[i - 1]) /\ x' = [x EXCEPT ![i] = TRUE]"
     with packing_at_once(varied=1):
