@@ -49,7 +49,13 @@ SMALL_RAFT = Model(
 SLOW = ("multi", "fast", "replication", "history", "live")
 """Proofs whose instances take more than a few seconds."""
 
-UNBOUNDED = ("raft.deployed", "raft.layers", "raft.membership_joint", "raft.membership_single")
+UNBOUNDED = (
+    "raft.abstract",
+    "raft.deployed",
+    "raft.layers",
+    "raft.membership_joint",
+    "raft.membership_single",
+)
 """Proofs whose instances are only searched: they give no bounds for a propositional encoding."""
 
 
