@@ -149,7 +149,7 @@ test: lint  ## all that a change must pass: lint, types, docs, tests and doctest
 pytest: $(READY_DEV)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet
 
-test-long: $(READY_DEV)  ## the slow, deterministic tests (well over ten minutes on two cores)
+test-long: $(READY_DEV)  ## the slow, deterministic tests (a quarter of an hour on two cores)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -m "slow and not nightly"
 
 test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (over an hour)
@@ -194,7 +194,7 @@ kill-test: $(READY_DEV)  ## searches killed 200 times and resumed (a minute or t
 test-scale: $(READY_SCALE)  ## searches spread over a Ray cluster on this machine (two minutes, and Ray to install)
 	$(BIN)/pytest --quiet -m slow tests/model_check/native/search/test_distributed.py
 
-verify: check player test test-long build  ## all that CI runs, the slow tests and the build; writes nothing to the sources (over half an hour)
+verify: check player test test-long build  ## all that CI runs, and the build; writes nothing to the sources (over half an hour)
 
 fix: $(READY_DEV)  ## rewrite the sources: ruff's safe repairs, then its format (1 s)
 	$(BIN)/ruff check --fix-only .

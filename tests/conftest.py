@@ -11,6 +11,7 @@ import os
 import signal
 from pathlib import Path
 
+import pytest
 from hypothesis import settings
 
 settings.register_profile("same", derandomize=True, database=None, deadline=None)
@@ -25,6 +26,15 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # Searches keep many objects and make few cycles: looking for them as often as usual takes 7 %.
 gc.set_threshold(50_000, 20, 20)
+
+
+@pytest.hookimpl(tryfirst=True)  # before `-m` selects
+def pytest_collection_modifyitems(items):
+    """Mark the cases that longest.txt lists as nightly."""
+    longest = set(Path(__file__).with_name("longest.txt").read_text(encoding="utf-8").splitlines())
+    for item in items:
+        if item.nodeid in longest:
+            item.add_marker(pytest.mark.nightly)
 
 
 def pytest_collection_finish():

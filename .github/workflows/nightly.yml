@@ -1,5 +1,5 @@
-# The tests that .ci/run leaves out: the slow deterministic ones, then real servers under faults,
-# Ray, killed processes, and the longest searches.
+# The tests that .ci/run leaves out: real servers under faults, Ray, killed processes, and the
+# longest searches.
 name: nightly
 on:
   schedule:
@@ -19,7 +19,5 @@ jobs:
           sudo apt-get install --yes etcd-server python3-venv rumur spin texlive-latex-extra
           sudo systemctl stop etcd
       - run: make player
-      - run: make test-long
       # As root, because the tests cut the network between servers with network namespaces.
       - run: sudo make test-nightly
-        if: ${{ !cancelled() }}

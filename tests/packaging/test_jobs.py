@@ -33,6 +33,8 @@ def test_slow(): pass
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_slow_nightly(): pass
+@pytest.mark.slow
+def test_listed(): pass
 """
 
 
@@ -51,6 +53,7 @@ def test_the_jobs_partition_the_tests(tmp_path: Path) -> None:
     (tmp_path / "tests").mkdir()
     (tmp_path / "tests" / "test_sample.py").write_text(SAMPLE, encoding="utf-8")
     shutil.copy(ROOT / "tests" / "conftest.py", tmp_path / "tests")
+    (tmp_path / "tests" / "longest.txt").write_text("tests/test_sample.py::test_listed\n")
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     selected = {}
     for target in ("pytest", "test-long", "test-nightly"):
@@ -60,8 +63,17 @@ def test_the_jobs_partition_the_tests(tmp_path: Path) -> None:
     assert selected == {
         "pytest": ["plain", "nightly"],
         "test-long": ["slow"],
-        "test-nightly": ["slow_nightly"],
+        "test-nightly": ["slow_nightly", "listed"],
     }
+
+
+@pytest.mark.slow
+def test_the_longest_cases_exist_and_are_slow() -> None:
+    listed = [line for line in read("tests/longest.txt").splitlines() if not line.startswith("#")]
+    files = sorted({line.partition("::")[0] for line in listed})
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-m", "slow and nightly"]
+    done = subprocess.run([*command, *files], cwd=ROOT, capture_output=True, text=True, check=True)
+    assert set(listed) - set(done.stdout.splitlines()) == set()
 
 
 def test_pytest_searches_every_folder_with_tests() -> None:
@@ -79,9 +91,13 @@ def test_pytest_searches_every_folder_with_tests() -> None:
 
 def test_a_workflow_runs_each_job() -> None:
     assert "- run: .ci/run\n" in read(".github/workflows/ci.yml")
-    assert read(".ci/run").split("exec make ")[1].split() == ["player", "test", "check"]
+    assert read(".ci/run").split("exec make ")[1].split() == [
+        "player",
+        "test",
+        "check",
+        "test-long",
+    ]
     assert re.search(r"^test:.*(\n\t.*)* pytest\b", read("Makefile"), re.MULTILINE)
     nightly = read(".github/workflows/nightly.yml")
     assert "schedule:" in nightly
-    assert "make test-long\n" in nightly
     assert "make test-nightly\n" in nightly
