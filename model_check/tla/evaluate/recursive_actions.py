@@ -15,7 +15,15 @@ from typing import Protocol
 from ....spec.lang.classes import dataclass
 from .. import syntax as s
 from ..errors import TlaError
-from ..names import DefinedOperator, LocalBinding, Meaning, Scope, Substitution, Variable
+from ..names import (
+    CachedExpression,
+    DefinedOperator,
+    LocalBinding,
+    Meaning,
+    Scope,
+    Substitution,
+    Variable,
+)
 from .action_context import ActionContext, CompileMode, Continuation
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState
@@ -129,12 +137,7 @@ class RecursiveActionCompiler:
     ) -> tuple[s.Expr, Scope] | None:
         r"""Rewrite ``F[a]``, where F is ``[i \in S |-> A]``, to the action A. If F is recursive,
         that is the body of a recursive operator."""
-        function: s.Expr | s.Instance = e.function
-        around, defined = scope, None
-        if isinstance(function, s.Apply) and not function.args:
-            defined = self.x.levels.resolve_name(function, scope)[0]
-            if isinstance(defined, DefinedOperator):
-                function, around = defined.definition.body, defined.scope
+        function, around, defined = self.unfold_function(e.function, scope)
         if not isinstance(function, s.FunctionLiteral) or any(b.tuple for b in function.bounds):
             return None
         pairs = [(n, b.domain) for b in function.bounds for n in b.names if b.domain]
@@ -145,7 +148,7 @@ class RecursiveActionCompiler:
         body: s.Expr = s.Case(((s.Apply("/\\", tests, at=e.at), function.body),), None, at=e.at)
         for (n, _), arg in zip(pairs, given, strict=True):
             body = bind_with_singleton_exists(n, s.Apply(arg, at=e.at), body)
-        if not (isinstance(defined, DefinedOperator) and self.x.static.is_recursive(defined)):
+        if defined is None:
             return body, around.child_scope(given)
         if self.actions.assigns_all_variables(frame):
             return None
@@ -155,6 +158,27 @@ class RecursiveActionCompiler:
             definition = s.Definition(name, parameters, body, at=e.at)
             self.operators[defined] = DefinedOperator(definition, around)
         return s.Apply(name, e.args, at=e.at), scope.child_scope({name: self.operators[defined]})
+
+    def unfold_function(
+        self, e: s.Expr, scope: Scope
+    ) -> tuple[s.Expr, Scope, DefinedOperator | None]:
+        """Return the expression that a function stands for, its scope, and its definition if that
+        is recursive."""
+        if isinstance(e, s.Let):
+            return self.unfold_function(e.body, self.x.levels.let_scope(e.definitions, scope))
+        if not isinstance(e, s.Apply):
+            return e, scope, None
+        match meaning := self.x.levels.resolve_name(e, scope)[0]:
+            case Substitution(body, inside) | CachedExpression(_, body, inside) if not e.args:
+                return self.unfold_function(body, inside)
+            case DefinedOperator(definition, inside) if not isinstance(definition.body, s.Instance):
+                if self.x.static.is_recursive(meaning):
+                    return (e, scope, None) if e.args else (definition.body, inside, meaning)
+                pairs = zip(definition.parameters, e.args, strict=False)
+                given = {p.name: Substitution(arg, scope) for p, arg in pairs}
+                return self.unfold_function(definition.body, inside.child_scope(given))
+            case _:
+                return e, scope, None
 
     def compile_argument_by_value(self, arg: s.Expr, scope: Scope, frame: Frame) -> ast.expr | None:
         """Compile an argument that has a value already; None for one that may assign a variable."""

@@ -18,13 +18,14 @@ Exchange = dict[ModelValue, ModelValue]
 def as_permutations(values: Iterable[Value]) -> list[Exchange]:
     """Return what each element of a SYMMETRY moves.
 
-    **Errors** EvaluationError if one is not a function, or moves more than model values.
+    **Errors** EvaluationError if one is not a permutation, or moves more than model values.
     """
     found: list[Exchange] = []
     for f in sort_values(values):
         moved = {k: v for k, v in f.items() if k != v} if isinstance(f, Function) else {}
         is_function = isinstance(f, Function) or f == ()
-        if not (is_function and all(type(x) is ModelValue for x in (*moved, *moved.values()))):
+        is_permutation = is_function and moved.keys() == set(moved.values())
+        if not (is_permutation and all(type(x) is ModelValue for x in moved)):
             what = f"SYMMETRY has {show(f)}, which is no permutation of model values"
             raise EvaluationError(what, "write `Permutations(S)` for a set S of model values")
         found.append(moved)

@@ -255,7 +255,11 @@ class ModelKernel:
 
     # ------------------------------------------------------------------------ rows and steps
     def decode(self, row: Row) -> State:
-        return tuple(map(self.heap.decode, row))
+        """**Errors** NotCompilable if the evaluator would get a set with an element missing."""
+        values = tuple(map(self.heap.decode, row))
+        if self.heap.conflated:
+            raise NotCompilable("a set whose elements differ only as TRUE does from 1")
+        return values
 
     def encode(self, values: State) -> Row:
         return tuple(map(self.heap.encode, values))

@@ -254,6 +254,15 @@ def _type_after_update(old: Type, key: Value, new: Type) -> Type:
     return make_type(old.kinds, old.keys, fields.items(), others, old.domains)
 
 
+def _accepts_keys(function: Type, key: Type) -> bool:
+    """Whether EXCEPT takes every key of a type. A tuple, even the empty one, takes only integers,
+    and a record only strings: for them a model value is an error too."""
+    may_be_empty = function.kinds & TUPLE and not all(function.domains)
+    kinds = function.keys.kinds | (INTEGER if may_be_empty else 0)
+    is_rejected = any(kinds & kind and key.kinds & ~kind for kind in (INTEGER, STRING))
+    return not is_rejected and is_comparable(join(function.keys, key))
+
+
 def find_unproved_operands(term: Term, types: Sequence[Type]) -> Sequence[Term]:
     """Return the operands, of these types, whose values decide whether a term is defined."""
 
@@ -281,9 +290,7 @@ def find_unproved_operands(term: Term, types: Sequence[Type]) -> Sequence[Term]:
             is_proved = not not_of_kind(MAPPING if term.op == "merge" else SET)
             return () if is_proved and is_comparable(join_all(types).keys) else term.args
         case "except":
-            is_proved = not not_of_kind(MAPPING, 1)
-            return (
-                () if is_proved and is_comparable(join(types[0].keys, types[1])) else term.args[:2]
-            )
+            is_proved = not not_of_kind(MAPPING, 1) and _accepts_keys(types[0], types[1])
+            return () if is_proved else term.args[:2]
         case _:
             return term.args

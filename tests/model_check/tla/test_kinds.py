@@ -58,3 +58,15 @@ Op(v) == IF n > 0 THEN 1 ELSE IF {test} THEN 2 ELSE 3
 Init == n = 0
 Next == n' = Op(1 \div n)"""
     assert outcome(put(tmp_path, module, "INIT Init NEXT Next"), engine) is None
+
+
+@pytest.mark.parametrize("engine", ["auto", "interpret"])
+@pytest.mark.parametrize("new", ["{<<1>>, <<TRUE>>}", r"s \cup {<<TRUE>>}"])
+def test_a_set_with_true_and_one_is_not_judged_without_one_of_them(new, engine, tmp_path):
+    """Native code keeps both elements, and a Python set only one. TLC reports an error."""
+    module = rf"""EXTENDS Naturals, FiniteSets
+VARIABLE s
+Init == s = {{<<1>>}}
+Next == s' = {new}
+Inv == Cardinality(s) = 1"""
+    assert outcome(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"), engine) is None

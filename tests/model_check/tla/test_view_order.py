@@ -108,6 +108,7 @@ def test_a_history_variable_makes_no_rivals(new, tmp_path):
 
 TYPED = r"""EXTENDS Naturals, Sequences, FiniteSets, TLC
 VARIABLES step, hidden
+Other == CHOOSE v : v \notin {}
 Init == step = 0 /\ hidden = GOOD
 Pick == step = 0 /\ step' = 1
         /\ \E i, j \in step..1 : i # j /\ hidden' = IF i = 1 THEN BAD ELSE GOOD
@@ -121,7 +122,7 @@ def check_update(tmp_path, action="hidden' = NEW", **parts):
     text = TYPED.replace("ACTION", action)
     for name, part in parts.items():
         text = text.replace(name, str(part))
-    return checked(put(tmp_path, text, HIDING), "native")
+    return checked(put(tmp_path, text, HIDING + " CONSTANT Other = Other"), "native")
 
 
 UPDATES = [  # a value, one for which the update fails, and the update
@@ -133,6 +134,8 @@ UPDATES = [  # a value, one for which the update fails, and the update
     ("[a |-> 0]", '[a |-> "a"]', "[hidden EXCEPT !.a = @ + 1]"),
     ("[a |-> <<0>>]", "[a |-> 0]", "[hidden EXCEPT !.a[1] = step]"),
     ("[a |-> 0]", "0", '("b" :> 1) @@ hidden'),
+    ("[a |-> 0]", "<<>>", "[hidden EXCEPT !.a = step]"),
+    ("1", "Other", "[<<step>> EXCEPT ![hidden] = 0]"),
     ("<<>>", "<<0>>", "[hidden EXCEPT ![1] = 1 \\div (step - 1)]"),
 ]
 

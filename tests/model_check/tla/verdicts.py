@@ -398,6 +398,12 @@ READING = [
     broken("CONSTANT _ ++ _\nInv == n ++ 1 < 4", INV + "CONSTANT ++ <- +"),
     rejected("P(k) == [](n < k)", "takes arguments", STAYS),
     Case("refused", "Sym == {1}", SPEC + "SYMMETRY Sym", "no permutation"),
+    Case(
+        "refused",
+        "CONSTANT a, b\nSym == {a :> a @@ b :> a}",
+        SPEC + "SYMMETRY Sym CONSTANT a = a b = b",
+        "no permutation",
+    ),
 ]
 
 
@@ -539,5 +545,15 @@ TRIVIAL = [
     accepted("THEOREM T == TRUE\nHIDE T DEF Next"),
 ]
 
+ACTS = "INIT Init NEXT Step INVARIANT Inv"
+FUNCTIONS_AS_ACTIONS = [
+    broken(f"Inv == n < 2\nG(k) == [i \\in 1..2 |-> n' = i + k]\n{text}", ACTS)
+    for text in (
+        "Step == G(1)[1]",
+        "Op(F) == F[2]\nStep == Op([i \\in 1..2 |-> n' = i])",
+        "Step == (LET H == G(n) IN H)[1]",
+    )
+]
+
 CASES = [*TRIVIAL, *CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
-CASES += [*ORDER, *ASSIGNMENTS, *READING]
+CASES += [*ORDER, *ASSIGNMENTS, *READING, *FUNCTIONS_AS_ACTIONS]
