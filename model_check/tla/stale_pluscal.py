@@ -50,7 +50,7 @@ UNCOUNTED = frozenset({
 """The keywords of PlusCal, and the words that the translator writes."""
 GENERATED = re.compile(
     r"(?<= )(?:VARIABLES? (?:\w+ , )*\w+|(?:UNCHANGED|vars ==) (?:<< [\w, ]*>>|\w+)"
-    r"""|"Failure of assertion[^"]*"|(\w+) ' = \1(?= (?:/\\ |\\/ |\w|$))"""
+    r"""|"Failure of assertion[^"]*"|(\w+) ' = \1(?= (?:/\\ |\\/ |[\w}]|$))"""
     r"|(\w+) ' = \[(?= \2 EXCEPT )) "
 )
 """The parts of a translation that mention a variable where the algorithm does not."""

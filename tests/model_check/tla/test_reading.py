@@ -174,6 +174,16 @@ def test_a_statement_that_the_translator_drops_is_no_edit(algorithm):
     assert describe_stale_translation(text.replace("x := 7", "b: x := 7")) is not None
 
 
+def test_an_action_at_the_end_of_a_define_block_is_no_edit():
+    text = (
+        "(* --algorithm A { variable x = 0; define { Stay == x' = x } { a: x := 1 } } *)\n"
+        '\\* BEGIN TRANSLATION (chksum(pcal) = "1" /\\ chksum(tla) \\in STRING)\n'
+        "VARIABLE x\nStay == x' = x\nInit == x = 0\nNext == x' = 1\n\\* END TRANSLATION"
+    )
+    assert describe_stale_translation(text) is None
+    assert describe_stale_translation(text.replace("x := 1", "x := 2")) is not None
+
+
 def test_assumptions_and_postconditions_print_once_what_they_reach(tmp_path):
     text = r"""Said == PrintT("constant")
 Show(x) == PrintT(<<x, "\n", "ESC">>)
