@@ -67,7 +67,10 @@ def validate_plan_and_choose_engine(model: AnyModel, plan: Plan) -> Plan:
         plan = replace(plan, engine=Engine.NATIVE)
     if plan.engine is Engine.NATIVE:
         if plan.order is not SearchOrder.BREADTH_FIRST:
-            raise UsageError("the engine native searches breadth first; leave out --search dfs")
+            raise UsageError(
+                "the engine native, which --disk, --checkpoint and similar options imply, "
+                "searches breadth first; leave out --search dfs"
+            )
     elif replace(resources, forget_outside=False) != NO_RESOURCES:
         raise UsageError(
             "--threads, --memory, --disk, --checkpoint, --every, --cluster and --fingerprint are "
@@ -131,5 +134,5 @@ def refuse_fingerprints_for_liveness(plan: Plan, liveness: Sequence[str]) -> Non
     if liveness and plan.resources.fingerprint is not None:
         raise UsageError(
             f"{liveness[0]} is a liveness property, which needs whole states; "
-            "leave out --fingerprint, or choose other properties with --property"
+            "leave out --fingerprint or --hash-only, or choose other properties with --property"
         )

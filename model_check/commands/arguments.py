@@ -27,6 +27,7 @@ __all__ = [
     "RESOURCES",
     "SOLVER",
     "TARGETS",
+    "target_argument",
     "TLA_CONSTANTS",
     "Duration",
     "MemorySize",
@@ -324,4 +325,10 @@ DEBUG = click.option(
     help="Show the traceback when something goes wrong.",
 )
 
-TARGETS = click.argument("targets", nargs=-1, metavar="[TARGET]...")
+
+def target_argument(name: str, **settings: Any) -> Callable[[F], F]:
+    """Declare an argument that may name a file, so that the shell completes it as one."""
+    return click.argument(name, shell_complete=click.Path().shell_complete, **settings)
+
+
+TARGETS = target_argument("targets", nargs=-1, metavar="[TARGET]...")

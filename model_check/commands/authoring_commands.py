@@ -21,6 +21,7 @@ from .arguments import (
     TARGETS,
     TLA_CONSTANTS,
     Duration,
+    target_argument,
 )
 from .main_command import main
 from .options import Options
@@ -53,7 +54,7 @@ def new(name: str, base: str | None, change: str | None) -> int:
 
 
 @main.command(short_help="Show how a variant differs from its base protocol.")
-@click.argument("targets", nargs=-1, required=True, metavar="[BASE] MINE")
+@target_argument("targets", nargs=-1, required=True, metavar="[BASE] MINE")
 @INSTANCE
 @CONFIG
 @click.option("--all", "every_model", is_flag=True, help="Include slow instances.")
@@ -104,7 +105,7 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
 
 
 @main.command(short_help="Look for bugs in ever larger instances, until time runs out.")
-@click.argument("target")
+@target_argument("target")
 @click.option(
     "--time", type=Duration(), default="60s", show_default=True, help="The total time limit."
 )
@@ -175,7 +176,7 @@ def list_(**given: Any) -> int:
 
 
 @main.command(short_help="Show a specification, its IR or its generated code.")
-@click.argument("target", metavar="TARGET")
+@target_argument("target", metavar="TARGET")
 @click.option("--ir", "form", flag_value="ir", help="Show the intermediate representation.")
 @click.option(
     "--python", "form", flag_value="python", help="Show the interpreter's generated Python."
@@ -204,7 +205,7 @@ def show(target: str, form: str | None, **given: Any) -> int:
 
 
 @main.command(short_help="Step through a model interactively in a browser.")
-@click.argument("target", metavar="TARGET")
+@target_argument("target", metavar="TARGET")
 @click.option("--html", metavar="FILE", help="Write one page with all states instead of serving.")
 @click.option("--port", type=click.IntRange(0, 65535), default=0, help="The port to serve on.")
 @INSTANCE
@@ -266,7 +267,7 @@ def example(name: str | None, save: bool) -> int:
 
 
 @main.command(short_help="Write a specification as TLA+, SMT-LIB, DOT, LaTeX or ITF.")
-@click.argument("target", metavar="TARGET")
+@target_argument("target", metavar="TARGET")
 @click.option(
     "--to",
     type=click.Choice(["tla", "smt2", "dot", "latex", "itf"]),

@@ -30,6 +30,7 @@ from .arguments import (
     MemorySize,
     explicitly_given_flags,
     output_file_option,
+    target_argument,
 )
 from .main_command import EXIT_CODES, main
 from .options import Options
@@ -367,7 +368,7 @@ def replay(file: str, protocol: str | None, **given: Any) -> int:
 
 
 @main.command(epilog=EXIT_CODES, short_help="Check all models and proofs of a project in CI.")
-@click.argument("targets", nargs=-1, metavar="[FILE|FOLDER]...")
+@target_argument("targets", nargs=-1, metavar="[FILE|FOLDER]...")
 @click.option("--all", "every_model", is_flag=True, help="Include slow models and proofs.")
 @click.option("--strict", is_flag=True, help="Exit with 15 on vacuity, as check does.")
 @click.option(

@@ -43,6 +43,17 @@ SECTIONS = {
 }
 """The commands by task, in the order of ``--help``."""
 
+TLC_OPTIONS = {
+    "-config": "--config FILE",
+    "-workers": "--threads N",
+    "-deadlock": "--no-deadlock",
+    "-continue": "--keep-going",
+    "-coverage": "--coverage",
+    "-checkpoint": "--checkpoint DIR",
+    "-simulate": "`ballotproof simulate`",
+}
+"""What to type in place of the most common options of TLC."""
+
 
 class CommandGroup(click.Group):
     """The group of all commands. It turns every error into a message and an exit code, and shows a
@@ -68,7 +79,9 @@ class CommandGroup(click.Group):
             click.echo("interrupted", err=True)
             code = INTERRUPTED
         except (BrokenPipeError, SystemExit):
-            # The reader closed the pipe; click raises SystemExit only in that case.
+            if os.environ.get("_BALLOTPROOF_COMPLETE"):
+                raise  # click has answered the shell's request for completions
+            # The reader closed the pipe; click raises SystemExit in no other case.
             # Python must not flush anything more when it exits.
             os.dup2(os.open(os.devnull, os.O_WRONLY), STDOUT)
             code = BROKEN_PIPE
@@ -79,6 +92,16 @@ class CommandGroup(click.Group):
                 gc.freeze()  # or Python frees every module and state before it exits
             gc.set_threshold(*thresholds)
         sys.exit(code if isinstance(code, int) else 0)
+
+    def invoke(self, ctx: click.Context) -> Any:
+        tlc_option = next((word for word in ctx.args if word in TLC_OPTIONS), None)
+        try:
+            return super().invoke(ctx)
+        except click.NoSuchOption as error:
+            if tlc_option is None:
+                raise
+            message = f"{tlc_option} is an option of TLC; write {TLC_OPTIONS[tlc_option]}"
+            raise click.UsageError(message, error.ctx) from None
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         import_module(".group", __package__)  # declares all commands

@@ -20,13 +20,14 @@ from .arguments import (
     Duration,
     explicitly_given_flags,
     output_file_option,
+    target_argument,
 )
 from .main_command import main
 from .options import Options, ProveOptions
 
 
 @main.command(short_help="Prove a protocol safe for every number of nodes, ballots, terms.")
-@click.argument("targets", nargs=-1, metavar="[TARGET]...")
+@target_argument("targets", nargs=-1, metavar="[TARGET]...")
 @click.option("--all", "every_model", is_flag=True, help="Slow proofs too.")
 @click.option(
     "--auto",
@@ -246,7 +247,7 @@ EVERY_SIZE = {
 
 
 @main.command(short_help="Mutation testing: find what a protocol and its proof do not need.")
-@click.argument("targets", nargs=-1, required=True, metavar="TARGET...")
+@target_argument("targets", nargs=-1, required=True, metavar="TARGET...")
 @click.option(
     "--action",
     "actions",
@@ -301,7 +302,7 @@ def mutate(**given: Any) -> int:
 
 
 @main.command(short_help="Propose lemmas for a proof whose induction fails.")
-@click.argument("targets", nargs=-1, required=True, metavar="TARGET...")
+@target_argument("targets", nargs=-1, required=True, metavar="TARGET...")
 @click.option(
     "--states",
     type=POSITIVE,

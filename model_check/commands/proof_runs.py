@@ -104,6 +104,7 @@ def select_proofs_skipping_slow(
 def warn_of_unchecked_parts(one: FoundProof, *, has_results: bool) -> Iterator[UnusedCodeWarning]:
     """Warn of code that a proof ignores and, if it ``has_results``, of the lines of a TLA+ module
     whose translation was not validated."""
+    yield from map(UnusedCodeWarning, one.module_warnings)
     yield from warn_of_unchecked_methods(one.proof.protocol)
     if one.proof.span is not None:
         yield from warn_of_overwritten_model_list(one.proof.span.file, "PROOFS")

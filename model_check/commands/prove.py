@@ -648,9 +648,9 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     import_states: int = 0
     """The states on which the import of a TLA+ module was compared with the module."""
     import_configurations: int = 0
+    """The assignments of the module's constants to which those states belong."""
     import_not_cross_checked: tuple[str, ...] = ()
     """The lines of the module with a part that none of these states has executed."""
-    """The assignments of the module's constants to which those states belong."""
 
 
 class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):

@@ -45,6 +45,7 @@ from ..check import (
     with_check_options,
 )
 from ..explore.resources import Resources
+from ..explore.system import UnusedCodeWarning
 from ..system_loading import Engine
 from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, is_tla_target
 from .common import (
@@ -487,6 +488,9 @@ class ModelCommandRunner:
                     )
                 )
             return ModelResult(found, None, error)
+        if not isinstance(found, DiscoveredTlaModel) and found.module_warnings:
+            warnings = (*map(UnusedCodeWarning, found.module_warnings), *verdict.evidence.warnings)
+            verdict = verdict.with_evidence(replace(verdict.evidence, warnings=warnings))
         outcome = outcome_of(
             verdict,
             self.expected(found.model.expect, verdict),

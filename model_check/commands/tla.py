@@ -84,8 +84,9 @@ def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int
     from ..tla.model import load  # noqa: PLC0415  # likewise
 
     configuration = None if config is None else Path(config)
-    made = with_large_stack(lambda: import_model(load(Path(file), configuration, constants)))
+    source = with_large_stack(lambda: load(Path(file), configuration, constants))
+    made = with_large_stack(lambda: import_model(source))
     echo_lines(made.text.rstrip("\n"))
-    for warning in made.warnings:
+    for warning in (*source.root.library.warnings, *made.warnings):
         click.echo(f"warning: {warning}", err=True)
     return int(ExitCode.HOLDS)

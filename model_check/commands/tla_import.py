@@ -53,12 +53,12 @@ def import_model(found: DiscoveredTlaModel) -> FoundModel:
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
     FalseAssumptionError if an ASSUME is false.
     """
-    return FoundModel(found.module, _import_module_as_model(found)[0])
+    return _import_module_as_model(found)[0]
 
 
 def _import_module_as_model(
     found: DiscoveredTlaModel, *, careful: bool = False, for_proof: bool = False
-) -> tuple[Model, translator.ImportResult]:
+) -> tuple[FoundModel, translator.ImportResult]:
     source, translation = _translate_to_python(found.model, careful=careful, for_proof=for_proof)
     for warning in () if careful else translation.warnings:
         click.echo(f"warning: {warning}", err=True)
@@ -80,7 +80,8 @@ def _import_module_as_model(
     if found.model.properties:
         selected = ", ".join(found.model.properties)
         restrict(main.protocol, conditions=[f"the properties are limited to {selected}"])
-    return replace(main, properties=None, expect=None), translation
+    model = replace(main, properties=None, expect=None)
+    return FoundModel(found.module, model, tuple(source.root.library.warnings)), translation
 
 
 def import_module_as_inductive_proof(
@@ -91,22 +92,30 @@ def import_module_as_inductive_proof(
     **Errors** as :func:`import_model`; with ``for_every_size``, also FailsWithOtherConstantsError
     and those of :func:`cross_check_import`.
     """
-    model, translation = _import_module_as_model(found, for_proof=for_every_size)
+    imported, translation = _import_module_as_model(found, for_proof=for_every_size)
     try:
         done = (
-            _cross_check(found.model, translation, model) if for_every_size else CrossCheckSummary()
+            _cross_check(found.model, translation, imported.model)
+            if for_every_size
+            else CrossCheckSummary()
         )
     except (ImportDisagrees, TlaError):
-        model, translation = _import_module_as_model(found, careful=True, for_proof=for_every_size)
-        done = _cross_check(found.model, translation, model)
-    protocol = model.protocol
+        imported, translation = _import_module_as_model(
+            found, careful=True, for_proof=for_every_size
+        )
+        done = _cross_check(found.model, translation, imported.model)
+    protocol = imported.model.protocol
     if for_every_size:  # the configuration asks for these too, but induction does not prove them
         parts = translation.correspondence.marked.values()
         unproved = [x.claim for x in parts if x.is_liveness or x.mark == "refines"]
         drop_properties(protocol, [*dropped_properties(protocol), *unproved])
-    proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[model])
+    proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[imported.model])
     return FoundProof(
-        found.module, proof, (done.states, done.configurations), tuple(done.uncovered)
+        found.module,
+        proof,
+        (done.states, done.configurations),
+        tuple(done.uncovered),
+        imported.module_warnings,
     )
 
 

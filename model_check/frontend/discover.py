@@ -88,6 +88,8 @@ class FoundModel:
 
     module: str
     model: Model
+    module_warnings: tuple[str, ...] = ()
+    """Warnings about the TLA+ module that it was imported from."""
 
     @property
     def slug(self) -> str:
@@ -175,6 +177,8 @@ class FoundProof:
     """The numbers of states and configurations in which an import agrees with its TLA+ module."""
     import_not_cross_checked: tuple[str, ...] = ()
     """The lines of that module with a part that none of these states has executed."""
+    module_warnings: tuple[str, ...] = ()
+    """Warnings about the TLA+ module that it was imported from."""
 
     @property
     def identity(self) -> str:
@@ -334,13 +338,11 @@ def find_models(target: str) -> list[FoundModel]:
     matching = [f for f in everything if _matches_model(pattern, f)]
     if matching:
         return matching
-    own = f"{target}.py"
+    own = [file for file in (f"{target}.py", f"{target}.tla") if Path(file).is_file()]
     modules += example_modules()
     raise UsageError(
         f"nothing is called {target!r}"
-        + _did_you_mean(
-            target, [own] if Path(own).is_file() else _all_target_names(modules, everything)
-        )
+        + _did_you_mean(target, own or _all_target_names(modules, everything))
         + "\n`ballotproof list` shows what there is"
     )
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ...spec.lang.errors import Span, SpecError
+from .syntax import NOWHERE
 
 __all__ = ["EvaluationError", "TlaError", "constant_needed_error", "unsupported_construct"]
 
@@ -13,7 +14,7 @@ class TlaError(SpecError):
     def __init__(
         self, message: str, advice: str, at: Span | None = None, code: str = "TLA100"
     ) -> None:
-        super().__init__(code, message, advice, at)
+        super().__init__(code, message, advice, None if at is NOWHERE else at)
 
 
 class EvaluationError(TlaError):

@@ -47,6 +47,7 @@ from .names import (
 )
 from .parse import parse_expression
 from .spellings import OPERATORS
+from .stale_pluscal import ALGORITHM, lacks_translation
 from .tlc_intern_order import words_in_tlc_order
 
 __all__ = ["Fairness", "Model", "NamedFormula", "bare_action_error", "load", "select_properties"]
@@ -113,9 +114,14 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
         name = name.strip()
         config.constants = [x for x in config.constants if x.name != name or x.module]
         config.constants.append(ConstantAssignment(name, value.strip(), False, s.NOWHERE))
-    root = RootModule(path, {given.name for given in config.constants})
-    if not root.variables and re.search(r"--(fair\s+)?algorithm\b", read_file(path)):
-        advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
+    advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
+    try:
+        root = RootModule(path, {given.name for given in config.constants})
+    except TlaError as error:
+        if error.code == "TLA105" and lacks_translation(read_file(path)):  # a name is undefined
+            error.advised(f"the PlusCal algorithm has no translation; {advice}")
+        raise
+    if not root.variables and ALGORITHM.search(read_file(path)):
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
     values = [given.text for given in config.constants if not given.replaces]
     TlcOrder.current = root.order = TlcOrder(words_in_tlc_order(root, values))
@@ -537,13 +543,13 @@ class ModelBuilder:
             raise TlaError(
                 f"{self.root.module.name} does not define {name}",
                 f"did you mean {close[0]}?" if close else f"define {name} in the module",
-                None if at is s.NOWHERE else at,
+                at,
                 "TLA112",
             )
         if arity(meaning):
             what = f"the configuration names {name}, which takes arguments"
             advice = f"apply {name} in a definition without parameters, and name that"
-            raise TlaError(what, advice, None if at is s.NOWHERE else at, "TLA106")
+            raise TlaError(what, advice, at, "TLA106")
         place = meaning.definition.at if isinstance(meaning, DefinedOperator) else at
         return NamedFormula(name, e, scope, place)
 
@@ -642,7 +648,7 @@ def bare_action_error(keyword: str, e: s.Expr) -> TlaError:
     return TlaError(
         f"this part of a {keyword} is an action, and no temporal formula",
         "write it in the form `[][A]_vars`",
-        None if e.at is s.NOWHERE else e.at,
+        e.at,
         "TLA108",
     )
 

@@ -19,7 +19,7 @@ from itertools import islice, pairwise, takewhile
 
 from .comments import find_end_of_comment
 
-__all__ = ["describe_stale_translation"]
+__all__ = ["ALGORITHM", "describe_stale_translation", "lacks_translation"]
 
 TRANSLATION = re.compile(
     r"\\\* BEGIN TRANSLATION\s+\(\s*ch(?:ec)?ksum\(p(?:lus)?cal\)\s*"
@@ -59,6 +59,11 @@ REASSIGNED = re.compile(
 )
 """An assignment whose translation may look generated, or be merged with another."""
 END_OF_EXPRESSION = r"(?=$|/\\ |\\/ |[\w,\]])"
+
+
+def lacks_translation(text: str) -> bool:
+    """Return whether a file has an algorithm, and not the variables that its translation adds."""
+    return bool(ALGORITHM.search(text)) and not re.search(r"\bVARIABLES?\b", text)
 
 
 def describe_stale_translation(text: str) -> str | None:

@@ -1,0 +1,99 @@
+"""What somebody who comes from TLC types first, and what the commands answer."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner, Result
+
+from ballotproof.model_check.commands.group import main
+
+ALGORITHM = """\
+(* --algorithm Flag
+variables on = FALSE;
+begin a: on := TRUE;
+end algorithm; *)
+"""
+EDITED_TRANSLATION = """\
+\\* BEGIN TRANSLATION (chksum(pcal) = "0" /\\ chksum(tla) = "0")
+VARIABLE on
+Init == on = FALSE
+Next == on' = TRUE
+\\* END TRANSLATION
+"""
+
+
+def write_module(text: str) -> None:
+    Path("Flag.tla").write_text(f"---- MODULE Flag ----\n{text}Inv == on => on\n====\n")
+
+
+def run(*words: str, **env: str) -> Result:
+    return CliRunner().invoke(main, words, env=env, prog_name="ballotproof")
+
+
+@pytest.fixture(autouse=True)
+def in_folder_of_module(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    write_module(ALGORITHM + EDITED_TRANSLATION)
+    Path("Flag.cfg").write_text("INIT Init NEXT Next INVARIANT Inv\n")
+
+
+@pytest.mark.parametrize("command", ["check", "import", "bound", "prove"])
+def test_a_stale_pluscal_translation_is_reported_once(command: str) -> None:
+    result = run(command, "Flag.tla")
+    assert result.exit_code == 0, result.output
+    assert result.output.count("warning: Flag.tla: the TLA+ translation") == 1
+
+
+@pytest.mark.parametrize("command", ["check", "bound", "prove"])
+def test_a_stale_translation_fails_with_strict(command: str) -> None:
+    assert run(command, "Flag.tla", "--strict").exit_code == 15
+
+
+def test_a_variable_of_an_untranslated_algorithm_asks_for_the_translation() -> None:
+    write_module(ALGORITHM)
+    result = run("check", "Flag.tla")
+    assert result.exit_code == 65
+    assert "pcal.trans Flag.tla" in result.output
+
+
+def test_a_misspelt_name_beside_a_translation_does_not_ask_for_one() -> None:
+    write_module(ALGORITHM + EDITED_TRANSLATION + "Other == Nxt\n")
+    assert "did you mean Next?" in run("check", "Flag.tla").output
+
+
+@pytest.mark.parametrize("constant", ["Nope=1", "Nope=1 +"])
+def test_an_error_in_a_constant_on_the_command_line_has_no_location(constant: str) -> None:
+    result = run("check", "Flag.tla", "--const", constant)
+    assert result.exit_code == 65
+    assert result.output.startswith("error[TLA111]")
+
+
+@pytest.mark.parametrize(
+    ("words", "advice"),
+    [
+        ("Flag", "did you mean Flag.tla?"),
+        ("Flag.tla -config Flag.cfg", "-config is an option of TLC; write --config FILE"),
+        ("-workers 2 Flag.tla", "write --threads N"),
+        ("Flag.tla -x", "No such option"),
+        ("Flag.tla --search dfs --disk states", "which --disk,"),
+    ],
+)
+def test_wrong_usage_says_what_to_type(words: str, advice: str) -> None:
+    result = run("check", *words.split())
+    assert result.exit_code == 64
+    assert advice in result.output
+
+
+@pytest.mark.parametrize(
+    ("words", "offered"),
+    [("resu", "plain,resume"), *((f"{x} Fl", "file,Fl") for x in ("check", "prove", "explore"))],
+)
+def test_the_shell_completes_commands_and_files(words: str, offered: str) -> None:
+    result = run(
+        _BALLOTPROOF_COMPLETE="bash_complete",
+        COMP_WORDS=f"ballotproof {words}",
+        COMP_CWORD=str(len(words.split())),
+    )
+    assert (result.exit_code, result.output.strip()) == (0, offered)
