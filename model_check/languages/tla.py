@@ -44,7 +44,6 @@ from ..tla.postconditions import (
 )
 from ..tla.side_effects import find_tlc_helper_call
 from ..tla.system import TlaSystem, as_tla_state
-from ..tla.temporal import tautology_error
 from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
 from .tla_instance_bounds import bounds_of_module
@@ -163,21 +162,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
             with self.machine.translating_errors():
                 self._witnesses = PossibleFormulaWitnessFinder(self.system)
         if not self.settings.safety_only:
-            self._refuse_tautology()
+            self.system.refuse_tautology()
         refuse_fingerprints_for_liveness(self.plan, self.claims.liveness)
         if self.plan.engine is Engine.PYTHON:
             self.engine_note = "for a module, --engine python means the evaluator"
         if self.plan.order is SearchOrder.DEPTH_FIRST:
             self._refuse_depth_first()
         self._output.print_first_states(self.limits)
-
-    def _refuse_tautology(self) -> None:
-        system = self.system
-        if system.liveness and system.reader.is_tautology(
-            system.parts.values(), system.fairness[1]
-        ):
-            first = next(x for x in self.model.properties if x.name in system.liveness)
-            raise tautology_error(f"constants alone make {first.name} true", first.at)
 
     def _build_system(
         self, *, symmetry: bool, view: bool = True, also_shown: Sequence[int] = ()

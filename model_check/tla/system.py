@@ -32,7 +32,7 @@ from .formulas import SearchFormulas
 from .model import Fairness, NamedFormula
 from .notation import TLA_NOTATION
 from .side_effects import find_tlc_helper_call, must_reevaluate_on_duplicate_states
-from .temporal import TemporalDecomposer
+from .temporal import TemporalDecomposer, tautology_error
 
 __all__ = ["TlaState", "TlaSystem", "as_tla_state"]
 
@@ -153,6 +153,12 @@ class TlaSystem:
         # effects must not change the answer.
         self._remembers_steps = bool(machine.x.impure) and not sampling
         self._steps: dict[tuple[TlaState, int], list[Transition]] = {}
+
+    def refuse_tautology(self) -> None:
+        """**Errors** TlaError if constants alone make the liveness properties true."""
+        if self.liveness and self.reader.is_tautology(self.parts.values(), self.fairness[1]):
+            first = next(x for x in self.machine.model.properties if x.name in self.liveness)
+            raise tautology_error(f"constants alone make {first.name} true", first.at)
 
     @property
     def needs_tlc_order(self) -> bool:

@@ -15,7 +15,7 @@ from ...spec.lang.errors import Span
 from . import syntax as s
 from .comments import comment_above, strip_comment_marks
 from .errors import TlaError, unsupported_construct
-from .precedence import ambiguous_precedence_error, binds_tighter, is_associative_chain
+from .operator_grouping import OperatorGrouping
 from .spellings import OPERATORS
 
 if TYPE_CHECKING:
@@ -24,8 +24,6 @@ if TYPE_CHECKING:
 __all__ = ["SyntaxTreeBuilder"]
 
 SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
-OPERATIONS = ("bound_prefix_op", "bound_infix_op", "bound_postfix_op")
-SELECTIONS = ("function_evaluation", "record_value")
 LONGER_TOKEN = re.compile(rb"<-|\\(?:[bB][01]|[oO][0-7]|[hH][0-9a-fA-F])")
 """Tokens of SANY that the grammar splits into an operator and the start of its operand."""
 SETS = {
@@ -51,7 +49,7 @@ class SyntaxTreeBuilder:
         self.ascii = source.isascii()
         self.lines = [] if self.ascii else source.split(b"\n")
         self.rows = source.decode().split("\n")
-        self.moved_prefixes: set[int] = set()  # the nodes of :meth:`find_misparsed_prefix_operator`
+        self.grouping = OperatorGrouping(self.span_of, self.operator_name)
 
     # ---------------------------------------------------------------------------- places
     def span_of(self, node: Node) -> Span:
@@ -274,9 +272,8 @@ class SyntaxTreeBuilder:
         return tuple(self.parse_bound(c) for c in nodes if c.type == "quantifier_bound")
 
     def convert_expression(self, node: Node) -> s.Expr:
-        if prefix := self.find_misparsed_prefix_operator(node):
-            self.moved_prefixes.add(prefix.id)
-            name = self.operator_name(prefix.children[0])
+        node = self.grouping.skip_moved_prefixes(node)
+        if name := self.grouping.move_misparsed_prefix_operator(node):
             return s.Apply(name, (self.convert_expression(node),), at=self.span_of(node))
         read = READERS.get(node.type)
         if read is not None:
@@ -286,37 +283,6 @@ class SyntaxTreeBuilder:
             "write the expression out, or define an operator for it",
             self.span_of(node),
         )
-
-    def find_misparsed_prefix_operator(self, node: Node) -> Node | None:
-        r"""Return the prefix operation at the start of ``node`` if it extends over all of ``node``.
-
-        The grammar reads ``~(a) \in S`` as if ``~(a)`` were a call. It means ``~((a) \in S)``.
-        """
-        first, symbols = node, list["Node | None"]()
-        while first.type in (*SELECTIONS, "bound_infix_op", "bound_postfix_op"):
-            symbols.append(first.child_by_field_name("symbol"))
-            first = first.children[0]
-        if not (symbols and (name := self.prefix_operator_parsed_as_call(first))):
-            return None
-        looser = [x for x in symbols if x and not binds_tighter(OPERATORS[x.type], name)]
-        if looser and not binds_tighter(name, outer := OPERATORS[looser[-1].type]):
-            raise ambiguous_precedence_error(name, outer, self.span_of(first.children[0]))
-        return None if looser else first
-
-    def prefix_operator_parsed_as_call(self, node: Node) -> str | None:
-        """Return the operator of a node such as ``~(a)``. Only ``-.(a)`` is a call in SANY too."""
-        if node.type != "bound_nonfix_op" or node.children[0].type != "prefix_op_symbol":
-            return None
-        name = self.operator_name(node.children[0])
-        return None if name == "-." or node.id in self.moved_prefixes else name
-
-    def leading_prefix_operator(self, node: Node) -> str | None:
-        """Return the prefix operator of an operand such as ``~a``, ``~(a)`` or ``~(f)[i]``."""
-        while node.type in (*SELECTIONS, "bound_postfix_op"):
-            node = node.children[0]
-        if node.type == "bound_prefix_op":
-            return OPERATORS[node.children[0].type]
-        return self.prefix_operator_parsed_as_call(node)
 
     def reject_ambiguous_binder_syntax(self, *items: Node, may_be_all: bool = False) -> None:
         r"""Reject a leading ``x, y \in S``, which SANY takes for a binder after ``{`` or ``[``."""
@@ -368,7 +334,7 @@ class SyntaxTreeBuilder:
     def parse_nonfix_application(self, node: Node) -> s.Expr:
         """Convert a symbol applied like a named operator: ``-.(x)``, ``+(x, y)``."""
         symbol, *args = self.named_children(node)
-        if node.id in self.moved_prefixes:
+        if node.id in self.grouping.moved_prefixes:
             return self.convert_expression(args[0])
         if self.operator_name(symbol) == "-" and node.parent and node.parent.type != "prefixed_op":
             what = "`-` before a parenthesis is negation, which takes one operand"
@@ -436,7 +402,7 @@ class SyntaxTreeBuilder:
             what = f"`{token[0].decode()}` is one token in TLA+"
             raise TlaError(what, f"put a space after `{name}`", self.span_of(symbol), "TLA101")
         sides = [node.child_by_field_name(side) for side in ("lhs", "rhs")]
-        self.check_precedence(name, *sides)
+        self.grouping.check_precedence(name, *sides)
         args = [self.convert_expression(side) for side in sides if side is not None]
         if name in ("/\\", "\\/") and isinstance(args[0], s.Apply) and args[0].name == name:
             left = sides[0]
@@ -447,24 +413,6 @@ class SyntaxTreeBuilder:
             if left is not None and left.type == "bound_infix_op":
                 args[0:1] = args[0].args
         return s.Apply(name, tuple(args), infix=name in ("/\\", "\\/"), at=self.span_of(node))
-
-    def check_precedence(self, name: str, left: Node | None, right: Node | None) -> None:
-        """Reject operators that need parentheses in TLA+, which the grammar groups anyway."""
-        last = left
-        while last is not None and last.type in ("bound_infix_op", "bound_prefix_op"):
-            last = last.children[-1]
-            if (prefix := self.leading_prefix_operator(last)) and not binds_tighter(prefix, name):
-                raise ambiguous_precedence_error(prefix, name, self.span_of(last))
-        for side, closed in ((left, "bound_postfix_op"), (right, "bound_prefix_op")):
-            if side is None or side.type not in OPERATIONS or side.type == closed:
-                continue
-            symbol = side.child_by_field_name("symbol")
-            assert symbol is not None
-            inner = OPERATORS[symbol.type]
-            if not binds_tighter(inner, name) and not (
-                side is left and is_associative_chain(inner, name)
-            ):
-                raise ambiguous_precedence_error(inner, name, self.span_of(symbol))
 
     def parse_junction_list(self, node: Node) -> s.Expr:
         name = "/\\" if node.type == "conj_list" else "\\/"

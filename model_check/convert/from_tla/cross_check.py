@@ -148,6 +148,9 @@ class _ValidationRun:
         try:
             with machine.translating_errors():
                 module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
+                # TLC counts `N > 1 => []P` as liveness; the import proves it as an invariant.
+                if not (of.omitted or any(x.is_liveness for x in of.marked.values())):
+                    module.refuse_tautology()
             violated, path = _find_violation(module, of.omitted, searched, self.chance) or ("", [])
         except TlaError as error:
             if changed:

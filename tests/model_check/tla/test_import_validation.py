@@ -283,3 +283,18 @@ Next == \E n \in Node : x' = x \cup {n}
 Inv == \E S \in SUBSET Node : S = x"""
     done = run("prove", write(tmp_path, text, "Node = {a, b}"))
     assert "Inv needs more facts about NodeSet than the import keeps" in done.output
+
+
+@pytest.mark.parametrize(
+    ("assumption", "code", "said"),
+    [("N >= 0", 12, "so it is a tautology"), ("N > 1", 0, "proved for every size")],
+)
+def test_a_property_that_tlc_rejects_with_other_constants(assumption, code, said, tmp_path):
+    text = f"""CONSTANT N  VARIABLE x
+ASSUME {assumption}
+Init == x = 0
+Next == x' = 1
+Inv == x >= 0
+Small == N > 1 => [](x <= 1)"""
+    done = run("prove", write(tmp_path, text, "N = 2 PROPERTY Small"), "--jobs", "1")
+    assert (done.exit_code, said in done.output) == (code, True), done.output

@@ -15,6 +15,11 @@ from ballotproof.model_check.tla.parse import parse_expression
         (r"p /\ ~(a) + 1 = b /\ q", r"p /\ (~((a + 1) = b)) /\ q"),
         (r"~ ~(a) \notin S", r"~(~(a \notin S))"),
         (r"\lnot (* why *) (f)[1] \in S", r"~(f[1] \in S)"),
+        ("<> ~(a) = b", "<>(~(a = b))"),
+        (r"p /\ []<>~(f)[1] + 1 \in S /\ q", r"p /\ ([](<>(~((f[1] + 1) \in S)))) /\ q"),
+        ("ENABLED ~(a)' = b", "ENABLED (~(a' = b))"),
+        (r"[]~(a) \/ b", r"([](~a)) \/ b"),
+        (r"~DOMAIN(f) = S", r"~((DOMAIN f) = S)"),
         ("~(a)'", "~(a')"),
         (r"S \cup DOMAIN(f)[1] \cup T", r"S \cup (DOMAIN (f[1])) \cup T"),
         ("UNION(r).a", "UNION (r.a)"),
@@ -29,7 +34,9 @@ def test_the_operand_extends_as_far_as_precedence_says(text: str, meaning: str) 
     assert parse_expression(text) == parse_expression(meaning)
 
 
-@pytest.mark.parametrize("text", ["ENABLED(A) = b", "[](a) = b", r"1 :> ~(a) \in S"])
+@pytest.mark.parametrize(
+    "text", ["ENABLED(A) = b", "[](a) = b", r"1 :> ~(a) \in S", "[]<>(a) = b", "1 :> <>~(a) = b"]
+)
 def test_a_parenthesis_does_not_hide_a_conflict(text: str) -> None:
     with pytest.raises(TlaError, match="are grouped here"):
         parse_expression(text)
