@@ -49,7 +49,7 @@ from .base import LoadedModel, discard_checkpoint
 from .tla_instance_bounds import bounds_of_module
 from .tla_print_output import PrintOutput
 from .tla_violations import describe_violated_formula, list_invariants_and_properties
-from .tla_warnings import advise_on_memory, warn_of_blocking_constraints, warn_of_unused_config
+from .tla_warnings import advise_on_resources, warn_of_blocking_constraints, warn_of_unused_config
 
 __all__ = ["LoadedModule"]
 
@@ -644,7 +644,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         evidence = super().build_search_evidence(found)
         never_enabled = [name for name, count in found.actions.items() if not count.enabled_in]
         dead = [DeadAction(name, found.states - found.frontier, ()) for name in never_enabled]
-        notes = (*evidence.remarks.notes, *advise_on_memory(found, self.plan.resources))
+        notes = (*evidence.remarks.notes, *advise_on_resources(found, self.plan))
         return replace(
             evidence,
             levels=evidence.levels if self.plan.walks is None else (found.initial,),

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..explore.resources import Resources, describe_address_space_limit
+from ..explore.resources import describe_address_space_limit
 from ..explore.search import Exploration, StopReason
 from ..explore.system import UnusedCodeWarning
+from ..search_plan import Plan
+from ..system_loading import Engine
 from ..tla.model import Model
+from ..tla.native.kernel.layout import MOST_THREADS
 
-__all__ = ["advise_on_memory", "warn_of_blocking_constraints", "warn_of_unused_config"]
+__all__ = ["advise_on_resources", "warn_of_blocking_constraints", "warn_of_unused_config"]
 
 NO_SYMMETRY = UnusedCodeWarning(
     "--symmetry has no effect, as the configuration has no SYMMETRY",
@@ -33,7 +36,13 @@ def warn_of_blocking_constraints(model: Model, found: Exploration) -> Iterator[U
             yield UnusedCodeWarning(message, claim.at, "widen it, or no step is checked")
 
 
-def advise_on_memory(found: Exploration, resources: Resources) -> Iterator[str]:
+def advise_on_resources(found: Exploration, plan: Plan) -> Iterator[str]:
+    """Yield notes on a --threads or --memory that was not applied, and on exhausted memory."""
+    resources = plan.resources
+    if plan.engine is Engine.INTERPRET and (resources.threads or resources.memory_bytes):
+        yield "--threads and --memory apply to native code only; leave out --engine interpret"
+    elif (resources.threads or 0) > MOST_THREADS:
+        yield f"a TLA+ search uses at most {MOST_THREADS} threads"
     if found.stopped is StopReason.MEMORY:
         more = ["a higher `ulimit -v`"] if describe_address_space_limit() else []
         more += ["more --memory"] if resources.memory_bytes is not None or not more else []

@@ -186,6 +186,8 @@ def prove(
     from .proving import prove_protocol  # noqa: PLC0415  # keeps the import light
 
     _require_numeric_limits(timeout=timeout)
+    if str(what).endswith(".tla"):
+        raise UsageError(f"a TLA+ module is proved by the command; run `ballotproof prove {what}`")
     if not isinstance(what, Model) and (not is_class(what, Protocol) or what is Protocol):
         raise UsageError(
             f"{what!r} is neither a protocol nor a model; write prove(Lease) for "

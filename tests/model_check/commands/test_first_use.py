@@ -7,7 +7,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+import ballotproof
 from ballotproof.model_check.commands.group import main
+from ballotproof.spec.lang.errors import UsageError
 
 ALGORITHM = """\
 (* --algorithm Flag
@@ -97,3 +99,23 @@ def test_the_shell_completes_commands_and_files(words: str, offered: str) -> Non
         COMP_CWORD=str(len(words.split())),
     )
     assert (result.exit_code, result.output.strip()) == (0, offered)
+
+
+@pytest.mark.parametrize(
+    ("options", "note"),
+    [
+        ("--engine interpret --threads 2", "--threads and --memory apply to native code only"),
+        ("--engine interpret --memory 1G", "--threads and --memory apply to native code only"),
+        ("--threads 64", "at most 16 threads"),
+    ],
+)
+def test_resources_that_are_not_used_are_named(options: str, note: str) -> None:
+    result = run("check", "Flag.tla", *options.split())
+    assert result.exit_code == 0
+    assert note in result.output
+    assert note not in run("check", "Flag.tla").output
+
+
+def test_the_library_points_to_the_command_that_proves_a_module() -> None:
+    with pytest.raises(UsageError, match=r"ballotproof prove Flag\.tla"):
+        ballotproof.prove("Flag.tla")
