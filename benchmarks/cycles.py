@@ -35,7 +35,7 @@ PARTS = {
     "packing and hashing": r"run|expand_group|unpack_group|make_successor_records|canonical",
     "looking up and storing": (
         r"insert_records|probe_table_for_tag_matches|filter_duplicates|store_new_states"
-        r"|store_states|try_admit_batch|admit_one_by_one|compare_with_compressed_states"
+        r"|store_states_as_keys|try_admit_batch|admit_one_by_one|compare_with_compressed_states"
         r"|compressed_key_equals|sort_records_by_source"
     ),
     "renewing the table": r"rehash|decompress_states|clear_table|sort_level",

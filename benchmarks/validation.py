@@ -45,8 +45,8 @@ SEARCH = {"languages.python.LoadedProtocol.cross_check": 1}
 TIMED = {
     "check": SEARCH
     | {
-        "native.search.validation_probes.ActionWitnesses.update": 1,
-        "native.search.liveness._StateGraph.validate": 1,
+        "native.search.validation_probes.EnablingStateFinder.search_newly_expanded_levels": 1,
+        "native.search.liveness._StateGraph.compare_with_interpreter": 1,
         # Validation asks for it first, but check needs it anyway, for the lines never reached.
         "languages.python.LoadedProtocol.measure_coverage": -1,
     },

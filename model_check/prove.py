@@ -17,7 +17,7 @@ from ..spec.lang.errors import Unsupported, UsageError
 from ..spec.lang.proof import Proof
 from ..spec.lang.restriction import dropped_properties
 from .answers.verdict import ExitCode
-from .backends.fol.fragment import LogicFragment, fragment_of
+from .backends.fol.fragment import LogicFragment, classify_logic_fragment
 from .backends.fol.signature import EncodingOptions
 from .backends.fol.terms import Term
 from .induction.cache import CachedProof, ProofCache
@@ -306,4 +306,4 @@ def _logic_fragment(
                 formulas.update((f, None) for _, f in lowering.named_assertions(q))
     except Unsupported:
         return None
-    return fragment_of(formulas)
+    return classify_logic_fragment(formulas)

@@ -55,7 +55,7 @@ from ..ir.sorts import (
     string_for_enum_member,
 )
 
-__all__ = ["Codec", "State", "Value", "all_record_sorts", "referenced_classes"]
+__all__ = ["Codec", "State", "Value", "all_record_sorts", "referenced_record_and_enum_classes"]
 
 Value = Any
 """A value of the interpreter; see the table above."""
@@ -98,7 +98,7 @@ class Codec:
 
     @cached_property
     def _classes_by_name(self) -> dict[str, type[Any]]:
-        return {c.__name__: c for c in referenced_classes(self.protocol)}
+        return {c.__name__: c for c in referenced_record_and_enum_classes(self.protocol)}
 
     @cached_property
     def _enums_by_name(self) -> dict[str, type[Enum]]:
@@ -115,7 +115,7 @@ class Codec:
             case BoolSort():
                 return (False, True)
             case ElementSort() | SubsetSort():
-                return tuple(range(len(self.python_elements(sort))))
+                return tuple(range(len(self.sort_elements_as_objects(sort))))
             case EnumSort():
                 return tuple(range(len(sort.members)))
             case OptionSort():
@@ -125,17 +125,19 @@ class Codec:
             case _:
                 raise InternalError(f"the sort {sort} is not enumerable")
 
-    def python_elements(self, sort: ElementSort | SubsetSort) -> tuple[Any, ...]:
+    def sort_elements_as_objects(self, sort: ElementSort | SubsetSort) -> tuple[Any, ...]:
         """Return the elements of a sort in this universe, as Python objects."""
         if sort.name not in self._elements:
             raise InternalError(f"the model {self.model.name} gives no size to {sort}")
         return self._elements[sort.name]
 
-    def subset_members(self, sort: SubsetSort) -> tuple[tuple[int, ...], ...]:
+    def member_indices_of_all_subsets(self, sort: SubsetSort) -> tuple[tuple[int, ...], ...]:
         """Return the indices of the members of each element of a subset sort."""
-        return tuple(tuple(x.index for x in subset) for subset in self.python_elements(sort))
+        return tuple(
+            tuple(x.index for x in subset) for subset in self.sort_elements_as_objects(sort)
+        )
 
-    def constant_value(self, name: str, sort: Sort) -> Value:
+    def encoded_constant_value(self, name: str, sort: Sort) -> Value:
         """Return the value of a constant in this universe."""
         return self.encode(sort, self.universe.constants[name])
 
@@ -164,7 +166,7 @@ class Codec:
                 parts = (self.encode(s, getattr(x, name)) for name, s in sort.fields)
                 return (self.tags[sort], *parts)
             case UnionSort():
-                return self.encode(self._record_sort_of(sort, x), x)
+                return self.encode(self._union_alternative_for_object(sort, x), x)
             case OptionSort():
                 return None if x is None else self.encode(sort.of, x)
             case TupleSort():
@@ -193,7 +195,7 @@ class Codec:
             case IntSort():
                 return int(v)
             case ElementSort() | SubsetSort():
-                return self.python_elements(sort)[v]
+                return self.sort_elements_as_objects(sort)[v]
             case EnumSort() if sort.name == STRINGS:
                 return string_for_enum_member(sort.members[v])
             case EnumSort():
@@ -231,14 +233,14 @@ class Codec:
             raise InternalError(f"no record class {sort} is known")
         return self._classes_by_name[sort.name]
 
-    def _record_sort_of(self, sort: UnionSort, x: Any) -> RecordSort:
+    def _union_alternative_for_object(self, sort: UnionSort, x: Any) -> RecordSort:
         return next(r for r in sort.records if r.name == type(x).__name__)
 
     def _entries_in_key_order(self, sort: MapSort, x: Map[Any, Any]) -> Iterator[tuple[Any, Any]]:
         entries = dict(x.items())
-        return ((k, entries[k]) for k in self.python_keys(sort))
+        return ((k, entries[k]) for k in self.map_keys_as_objects(sort))
 
-    def python_keys(self, sort: MapSort) -> list[Any]:
+    def map_keys_as_objects(self, sort: MapSort) -> list[Any]:
         """Return the keys of a map as Python objects, in order."""
         return [self.decode(sort.key, k) for k in self.all_values(sort.key)]
 
@@ -261,7 +263,7 @@ class Codec:
             case n.Network.FIFO:
                 assert isinstance(f.sort, MapSort)
                 queues = dict(x[1])
-                waiting = (queues.get(k, ()) for k in self.python_keys(f.sort))
+                waiting = (queues.get(k, ()) for k in self.map_keys_as_objects(f.sort))
                 return tuple(self.encode(f.sort.value, q) for q in waiting)
 
     def decode_state(self, state: State) -> Snapshot:
@@ -280,7 +282,7 @@ class Codec:
                 return (x, frozenset())
             case n.Network.FIFO:
                 assert isinstance(f.sort, MapSort)
-                queues = zip(self.python_keys(f.sort), x, strict=True)
+                queues = zip(self.map_keys_as_objects(f.sort), x, strict=True)
                 return (frozenset(), frozenset((k, q) for k, q in queues if q))
 
     def decode_for_display(self, state: State) -> Mapping[str, Any]:
@@ -308,22 +310,22 @@ class Codec:
         x = self.decode(f.sort, v)
         match f.sort:
             case MapSort():
-                return Map(dict(zip(self.python_keys(f.sort), x, strict=True)))
-            case SetSort() if self._declared_container(f.name) is Set:
+                return Map(dict(zip(self.map_keys_as_objects(f.sort), x, strict=True)))
+            case SetSort() if self._annotated_container_type(f.name) is Set:
                 return Set(x)
             case BagSort():
                 return Bag(y for y, copies in x for _ in range(copies))
             case _:
                 return x
 
-    def _declared_container(self, field: str) -> Any:
+    def _annotated_container_type(self, field: str) -> Any:
         """Return the generic type in a field's annotation: Set or frozenset, which are one sort."""
         annotation, _ = persistence(fields_of(self.protocol).get(field))
         return get_origin(annotation)
 
 
 # ------------------------------------------------------------------------------- Python classes
-def referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
+def referenced_record_and_enum_classes(protocol: type[Protocol]) -> list[type[Any]]:
     """Return the record classes and enumerations that a protocol mentions anywhere."""
     found: dict[type[Any], None] = {}
 
@@ -355,5 +357,5 @@ def referenced_classes(protocol: type[Protocol]) -> list[type[Any]]:
             visit(value)
         abstract = getattr(method, "__abstract__", None)
         if abstract is not None:
-            found.update(dict.fromkeys(referenced_classes(abstract)))
+            found.update(dict.fromkeys(referenced_record_and_enum_classes(abstract)))
     return list(found)

@@ -92,7 +92,7 @@ class InstrumentedInterpreter:
         text = MARK_OF_PART.sub(r"\g<0>, _mark=_reach(\1)", text)
         names_of = execute_generated_source(text, spec, "marked")
         self._reached: list[int] = [0] * len(self.places)
-        names_of.update(reached=self._reached, _reach=self._count_hit)
+        names_of.update(reached=self._reached, _reach=self._record_coverage_hit)
         self._initial, self._successors = names_of["initial"], names_of["successors"]
         self._open = [
             (action.name, names_of[routine.name], _coverage_points_in_action(action, marked))
@@ -155,7 +155,7 @@ class InstrumentedInterpreter:
             self.places.append(place)
         return f"mark_{number}"
 
-    def _count_hit(self, number: int) -> None:
+    def _record_coverage_hit(self, number: int) -> None:
         self._reached[number] += 1
 
     # ------------------------------------------------------------------------------ counting

@@ -74,7 +74,7 @@ class Interpreter:
         self.model = model
         self.protocol = model.protocol if protocol is None else protocol
         self.read = spec
-        self.spec = _inline_effects_checked(spec)
+        self.spec = _inline_effects_and_check_wellformed(spec)
         universe = None if refined_by is None else refined_by.codec.universe
         records = all_record_sorts(spec) if refined_by is None else refined_by.codec.records
         self.codec: Codec = Codec(
@@ -82,12 +82,14 @@ class Interpreter:
         )
         self.cells = StateLayout(self.spec, self.codec)
         self._bounds = BoundsChecker(self.spec, self.cells, model if refined_by is None else None)
-        self._abstract = {r.name: self._abstract_interpreter(r) for r in self.spec.refinements}
+        self._abstract = {
+            r.name: self._build_abstract_spec_interpreter(r) for r in self.spec.refinements
+        }
         premises = _invariant_premises(self.spec)
         cells_of = {name: abstract.cells for name, abstract in self._abstract.items()}
         self._emit = partial(emit_module, self.spec, self.codec, self.cells, premises, cells_of)
         self._emitted: GeneratedModule = self._emit()
-        self._functions = self._load_module(self._emitted)
+        self._functions = self._execute_generated_module(self._emitted)
         self._initial = self._compiled_function(self._emitted.initial)
         self._successors = self._compiled_function(self._emitted.successors)
         self._actions = SuccessorCache(
@@ -125,7 +127,7 @@ class Interpreter:
             for name in self.step_invariants
         ]
         self._refinement_checks = [
-            (name, self._images[name].before, self._refinement_step_test(name))
+            (name, self._images[name].before, self._make_refinement_step_checker(name))
             for name in self.refinements
         ]
         self._abstract_steps: dict[str, dict[State, frozenset[State]]] = {
@@ -148,7 +150,7 @@ class Interpreter:
         """The specification with all helpers inlined, except those that are too large."""
         return inline(self.spec, sparing=True)
 
-    def _load_module(self, emitted: GeneratedModule) -> dict[str, Any]:
+    def _execute_generated_module(self, emitted: GeneratedModule) -> dict[str, Any]:
         """Compile a generated module. A helper depends only on the few cells that it is given, so
         one with a loop gets an LRU cache."""
         result = execute_generated_source(
@@ -164,10 +166,10 @@ class Interpreter:
             self._functions[self._emitted.helpers[name].name] = function
 
     @cached_property
-    def _guard_counting_actions(self) -> dict[str, Callable[..., None]]:
+    def _actions_with_guard_counters(self) -> dict[str, Callable[..., None]]:
         actions = replace(self.spec, properties=(), refinements=())
         emitted = emit_module(actions, self.codec, self.cells, {}, {}, counting=True)
-        result = self._load_module(emitted)
+        result = self._execute_generated_module(emitted)
         return {name: result[routine.name] for name, routine in emitted.counters.items()}
 
     def _make_memo_table(
@@ -184,7 +186,7 @@ class Interpreter:
     def _compiled_function(self, routine: GeneratedFunction) -> Callable[..., Any]:
         return cast("Callable[..., Any]", self._functions[routine.name])
 
-    def _abstract_interpreter(self, r: n.Refinement) -> Interpreter:
+    def _build_abstract_spec_interpreter(self, r: n.Refinement) -> Interpreter:
         """Build the interpreter of a refinement's abstract protocol, with the same universe."""
         method = getattr(self.protocol, r.name)
         abstract: type[Protocol] = method.__abstract__
@@ -198,10 +200,12 @@ class Interpreter:
 
     def decode(self, state: State) -> Snapshot:
         """Convert a state to a snapshot of plain Python."""
-        return self.cells.decode(_as_cells(state))
+        return self.cells.decode(_cast_state_to_cell_tuple(state))
 
     def show(self, state: State) -> Mapping[str, Any]:
-        return self.codec.decode_for_display(self.cells.cells_to_fields(_as_cells(state)))
+        return self.codec.decode_for_display(
+            self.cells.cells_to_fields(_cast_state_to_cell_tuple(state))
+        )
 
     def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
         action = next(a for a in self.spec.actions if a.name == transition.action)
@@ -239,7 +243,7 @@ class Interpreter:
                 error, partial(_compute_successors_in_plain_python, self.decode(state))
             )
         if self._bounds.has_bounds and not all(
-            self._bounds.is_within_bounds(_as_cells(t.target)) for t in steps
+            self._bounds.is_within_bounds(_cast_state_to_cell_tuple(t.target)) for t in steps
         ):
             beyond = InternalError("engines disagree on the bounds of the model")
             self._raise_explained_error(
@@ -255,7 +259,7 @@ class Interpreter:
         except Exception:
             return self.successors(state)  # which explains the error
         if self._bounds.has_bounds and not all(
-            self._bounds.is_within_bounds(_as_cells(t[2])) for t in steps
+            self._bounds.is_within_bounds(_cast_state_to_cell_tuple(t[2])) for t in steps
         ):
             return self.successors(state)
         return steps
@@ -343,7 +347,9 @@ class Interpreter:
         routines = self._emitted.properties | self._emitted.images
         read = {c for name in names for c in (*routines[name].cells, *routines[name].after)}
         return (
-            _cell_selector(tuple(sorted(read))) if len(read) < len(self.cells.all_cells) else None
+            _make_cell_getter(tuple(sorted(read)))
+            if len(read) < len(self.cells.all_cells)
+            else None
         )
 
     def premises(self) -> Sequence[str]:
@@ -418,7 +424,7 @@ class Interpreter:
             self._raise_explained_error(error, lambda plain: [plain.image(name, s) for s in states])
         return broken
 
-    def _refinement_step_test(self, name: str) -> _AdaptiveMemoTable:
+    def _make_refinement_step_checker(self, name: str) -> _AdaptiveMemoTable:
         """Return the memoised test that a step is a step of the abstract system or stutters there.
         It is a function of the cells that the refinement reads, before and after."""
         routine = self._emitted.images[name]
@@ -459,7 +465,7 @@ class Interpreter:
     def guard_statistics_of_action(
         self, action: str, states: Iterable[State]
     ) -> Sequence[GuardStatistics]:
-        count = self._guard_counting_actions[action]
+        count = self._actions_with_guard_counters[action]
         guards = self._emitted.guards[action]
         asked, held = [0] * len(guards), [0] * len(guards)
         for state in states:
@@ -493,13 +499,13 @@ class Interpreter:
                 raise
         if isinstance(error, UnexpectedNoneError):
             raise none_used(Span(*error.args)) from None
-        self.raise_set_order_error()
+        self.raise_if_set_order_matters()
         raise InternalError(
             f"engines disagree: the interpreter fails with {type(error).__name__}: {error}, "
             "and plain Python does not"
         ) from error
 
-    def raise_set_order_error(self) -> None:
+    def raise_if_set_order_matters(self) -> None:
         """Explain an error that only one of two engines raises, if they may differ in the order
         in which they take the elements of a set. **Errors** BP519 in that case."""
         if places := order_dependent_spans(self.inlined_spec):
@@ -550,8 +556,8 @@ class _AdaptiveMemoTable(dict[Hashable, Any]):
         self._limit = INITIAL_MEMO_ENTRIES
         self._pays = True
         self._cells, self._cells_after = len(routine.cells), len(routine.after)
-        self.before = _cell_selector(routine.cells)
-        self.after = _cell_selector(routine.after)
+        self.before = _make_cell_getter(routine.cells)
+        self.after = _make_cell_getter(routine.after)
 
     def __missing__(self, key: Any) -> Any:
         before, after = key if self._of_steps else (key, ())
@@ -573,7 +579,7 @@ class _AdaptiveMemoTable(dict[Hashable, Any]):
             self.clear()
 
 
-def _cell_selector(cells: tuple[int, ...]) -> Callable[[Any], Any]:
+def _make_cell_getter(cells: tuple[int, ...]) -> Callable[[Any], Any]:
     """Return a function that selects these cells from a state: one alone, several as a tuple."""
     return itemgetter(*cells) if cells else _select_no_cells
 
@@ -583,7 +589,7 @@ def _select_no_cells(state: State) -> tuple[()]:
 
 
 # ------------------------------------------------------------------------------------- helpers
-def _as_cells(state: State) -> tuple[Any, ...]:
+def _cast_state_to_cell_tuple(state: State) -> tuple[Any, ...]:
     return cast("tuple[Any, ...]", state)
 
 
@@ -624,7 +630,7 @@ def _compile_cached(text: str, name: str) -> CodeType:
 
 
 @memoise_per_spec
-def _inline_effects_checked(spec: n.Spec) -> n.Spec:
+def _inline_effects_and_check_wellformed(spec: n.Spec) -> n.Spec:
     result = inline_effects(spec)
     check_wellformed(result, LoweringStage.EFFECTS_INLINED)
     return result

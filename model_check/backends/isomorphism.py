@@ -62,7 +62,10 @@ def _anonymise_sort_elements(codec: Codec, sort: s.Sort, value: Value, names: Na
             case s.ElementSort() if not sort.ordered:
                 return names.get((sort, v), -1)
             case s.SubsetSort():
-                return _multiset(anonymise_value(sort.of, x) for x in codec.subset_members(sort)[v])
+                return _multiset(
+                    anonymise_value(sort.of, x)
+                    for x in codec.member_indices_of_all_subsets(sort)[v]
+                )
             case s.RecordSort() | s.UnionSort():
                 return v[0], *map(
                     anonymise_value, (x for _, x in codec.records[v[0]].fields), v[1:]

@@ -69,20 +69,22 @@ class PlainPythonSystem:
         self._make_execution = execution
         self.execution = execution(model)
         self.universe = self.execution.universe
-        self.invariants = self._method_names("invariant")
-        self.step_invariants = self._method_names("step_invariant")
-        self.reachables = self._method_names("reachable")
-        self.refinements = self._method_names("refines")
+        self.invariants = self._method_names_of_kind("invariant")
+        self.step_invariants = self._method_names_of_kind("step_invariant")
+        self.reachables = self._method_names_of_kind("reachable")
+        self.refinements = self._method_names_of_kind("refines")
         self._forms = {
-            name: form for form in TemporalOperator for name in self._method_names(form.value)
+            name: form
+            for form in TemporalOperator
+            for name in self._method_names_of_kind(form.value)
         }
         self.liveness = tuple(self._forms)
-        self._constraints = self._method_names("constraint")
-        self._terminals = self._method_names("terminal")
+        self._constraints = self._method_names_of_kind("constraint")
+        self._terminals = self._method_names_of_kind("terminal")
         self.actions = (*self.execution.actions, *self._fault_action_names())
         self._abstract_steps: dict[tuple[str, Snapshot], frozenset[Snapshot]] = {}
 
-    def _method_names(self, kind: str) -> tuple[str, ...]:
+    def _method_names_of_kind(self, kind: str) -> tuple[str, ...]:
         return tuple(methods_of(self.model.protocol, kind))
 
     def _fault_action_names(self) -> tuple[str, ...]:

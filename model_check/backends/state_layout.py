@@ -28,7 +28,7 @@ class StateCell:
     record: RecordSort | None = None
 
     @property
-    def component(self) -> Component:
+    def dependency_key(self) -> Component:
         """The cell as an element of read and write sets."""
         return self.field, None if self.record is None else self.record.name
 
@@ -62,13 +62,13 @@ class StateLayout:
     def all_cells(self) -> tuple[StateCell, ...]:
         return self.collect_cells()
 
-    def is_split(self, field: str) -> bool:
+    def is_split_by_record_class(self, field: str) -> bool:
         """Return whether a field has one cell for each record class."""
         return self.of_field[field][0].record is not None
 
     # --------------------------------------------------------------------------- conversion
     @cached_property
-    def _split_fields(self) -> list[tuple[int, bool, list[int]]]:
+    def _fields_split_by_record_class(self) -> list[tuple[int, bool, list[int]]]:
         """For each split field: its first cell, whether it is a bag, and the record tags."""
         found = []
         for f in self.spec.fields:
@@ -80,7 +80,7 @@ class StateLayout:
     def fields_to_cells(self, state: State) -> State:
         """Convert a tuple of field values to a tuple of cells."""
         result = list(state)
-        for first, bag, tags in self._split_fields:
+        for first, bag, tags in self._fields_split_by_record_class:
             parts: dict[int, list[Value]] = {tag: [] for tag in tags}
             for x in result[first]:
                 parts[(x[0] if bag else x)[0]].append(x)
@@ -90,7 +90,7 @@ class StateLayout:
     def cells_to_fields(self, state: State) -> State:
         """Convert a tuple of cells to a tuple of field values."""
         result = list(state)
-        for first, _, tags in reversed(self._split_fields):
+        for first, _, tags in reversed(self._fields_split_by_record_class):
             its = slice(first, first + len(tags))
             result[its] = [frozenset().union(*result[its])]
         return tuple(result)

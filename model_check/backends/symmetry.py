@@ -92,7 +92,7 @@ class SymmetryGroup:
         from .isomorphism import are_isomorphic  # noqa: PLC0415  # only for a counterexample
 
         codec = self._codec
-        fixed = [(sort, codec.constant_value(name, sort)) for name, sort in self._constants]
+        fixed = [(sort, codec.encoded_constant_value(name, sort)) for name, sort in self._constants]
         fixed += [(SetSort(s), range(codec.sort_size(s))) for s in self._subsets]
         sort = TupleSort((*(f.sort for f in self._spec.fields), *(s for s, _ in fixed)))
         both = ((*self._cells.cells_to_fields(x), *(v for _, v in fixed)) for x in (a, b))
@@ -122,7 +122,7 @@ class SymmetryGroup:
     def factors(self) -> tuple[GroupFactor, ...]:
         """The group as a direct product. If the permutations of some sorts depend on each other and
         are too many to enumerate, it is only the subgroup that transpositions generate."""
-        blocks = {s: self._interchangeable_blocks(s) for s in self._free}
+        blocks = {s: self._partition_into_interchangeable_elements(s) for s in self._free}
         whole = [s for s in self._free if len(blocks[s]) == 1]
         rest = [s for s in self._free if len(blocks[s]) > 1]
         result = [_group_factor_from_blocks(s, blocks[s]) for s in whole]
@@ -136,12 +136,12 @@ class SymmetryGroup:
                 apart = [GroupFactor(tuple(rest), len(members), members=members)]
         return tuple(f for f in (*result, *apart) if f.order > 1)
 
-    def _interchangeable_blocks(self, sort: ElementSort) -> list[tuple[int, ...]]:
+    def _partition_into_interchangeable_elements(self, sort: ElementSort) -> list[tuple[int, ...]]:
         """Partition a sort into blocks of elements that a transposition alone can exchange."""
         found: list[list[int]] = []
         for x in range(self._codec.sort_size(sort)):
             for block in found:
-                if self.extend_permutation(
+                if self.try_extend_to_symmetry(
                     {sort.name: _transposition(self._codec.sort_size(sort), block[0], x)}
                 ):
                     block.append(x)
@@ -154,29 +154,33 @@ class SymmetryGroup:
         """Yield the members of the group that move only these sorts, the identity first."""
         choices = [list(itertools.permutations(range(self._codec.sort_size(s)))) for s in sorts]
         for chosen in itertools.product(*choices):
-            found = self.extend_permutation({s.name: p for s, p in zip(sorts, chosen, strict=True)})
+            found = self.try_extend_to_symmetry(
+                {s.name: p for s, p in zip(sorts, chosen, strict=True)}
+            )
             if found is not None:
                 yield found
 
-    def extend_permutation(self, given: Permutation) -> Permutation | None:
+    def try_extend_to_symmetry(self, given: Permutation) -> Permutation | None:
         """Extend a permutation to the subset sorts, and by the identity to sorts that are not
         given. Return None if it is not a symmetry of the model."""
         permutation: dict[str, Sequence[int]] = {
             s.name: range(self._codec.sort_size(s)) for s in self._free
         }
         permutation.update(given)
-        if all(self._extend_to_subsets(s, permutation) for s in self._subsets) and all(
+        if all(self._try_induce_subset_permutation(s, permutation) for s in self._subsets) and all(
             self._preserves_constant(name, sort, permutation) for name, sort in self._constants
         ):
             return permutation
         return None
 
-    def _extend_to_subsets(self, sort: SubsetSort, permutation: dict[str, Sequence[int]]) -> bool:
+    def _try_induce_subset_permutation(
+        self, sort: SubsetSort, permutation: dict[str, Sequence[int]]
+    ) -> bool:
         """Extend a permutation to a subset sort. Return False if an image is not in the sort."""
         if sort.of.ordered:
             return True
         move = permutation[sort.of.name]
-        members = [frozenset(q) for q in self._codec.subset_members(sort)]
+        members = [frozenset(q) for q in self._codec.member_indices_of_all_subsets(sort)]
         numbers = {q: i for i, q in enumerate(members)}
         images = [numbers.get(frozenset(move[i] for i in q)) for q in members]
         if None in images:
@@ -186,7 +190,7 @@ class SymmetryGroup:
 
     def _preserves_constant(self, name: str, sort: Sort, permutation: Permutation) -> bool:
         move = self.value_permuter(sort, permutation)
-        value = self._codec.constant_value(name, sort)
+        value = self._codec.encoded_constant_value(name, sort)
         return move is None or move(value) == value
 
     # --------------------------------------------------------------------- permuting values
@@ -223,27 +227,35 @@ class SymmetryGroup:
                     return None
                 return lambda v: v if (f := movers[v[0]]) is None else f(v)
             case OptionSort():
-                return _lift_permuter(self.value_permuter(sort.of, permutation), _option_permuter)
+                return _lift_permuter_to_container(
+                    self.value_permuter(sort.of, permutation), _option_permuter
+                )
             case TupleSort():
                 parts = [self.value_permuter(s, permutation) for s in sort.items]
                 return _tuple_permuter(*parts) if any(parts) else None
             case SeqSort():
-                return _lift_permuter(self.value_permuter(sort.of, permutation), _sequence_permuter)
+                return _lift_permuter_to_container(
+                    self.value_permuter(sort.of, permutation), _sequence_permuter
+                )
             case SetSort():
-                return _lift_permuter(self.value_permuter(sort.of, permutation), _set_permuter)
+                return _lift_permuter_to_container(
+                    self.value_permuter(sort.of, permutation), _set_permuter
+                )
             case BagSort():
-                return _lift_permuter(self.value_permuter(sort.of, permutation), _bag_permuter)
+                return _lift_permuter_to_container(
+                    self.value_permuter(sort.of, permutation), _bag_permuter
+                )
             case MapSort():
-                return self._map_permuter(sort, permutation)
+                return self._make_permuter_for_map(sort, permutation)
             case _:
                 return None
 
-    def _map_permuter(self, sort: MapSort, permutation: Permutation) -> Map | None:
+    def _make_permuter_for_map(self, sort: MapSort, permutation: Permutation) -> Map | None:
         """Return the function that permutes a map, whose entries move with their keys."""
         values = self.value_permuter(sort.value, permutation)
         keys = self.value_permuter(sort.key, permutation)
         if keys is None:
-            return _lift_permuter(values, _sequence_permuter)
+            return _lift_permuter_to_container(values, _sequence_permuter)
         came_from = {
             self._codec.key_index(sort.key, keys(key)): number
             for number, key in enumerate(self._codec.all_values(sort.key))
@@ -268,7 +280,7 @@ def _group_factor_from_blocks(sort: ElementSort, blocks: Iterable[tuple[int, ...
     return GroupFactor((sort,), math.prod(math.factorial(len(b)) for b in some), blocks=some)
 
 
-def _lift_permuter(move: Map | None, over: Callable[[Map], Map]) -> Map | None:
+def _lift_permuter_to_container(move: Map | None, over: Callable[[Map], Map]) -> Map | None:
     """Lift a permutation of elements to a collection, or return None if they do not move."""
     return None if move is None else over(move)
 

@@ -43,7 +43,7 @@ class BoundsChecker:
             return
         for cell in cells.all_cells:
             f = spec.field(cell.field)
-            test = self.predicate_for(f.sort)
+            test = self.bounds_predicate_for_sort(f.sort)
             if test is not None and f in spec.declared_fields:
                 self._tests.append((cell.number, _memoise_predicate(test)))
 
@@ -55,7 +55,7 @@ class BoundsChecker:
     def is_within_bounds(self, state: State) -> bool:
         return all(test(state[number]) for number, test in self._tests)
 
-    def predicate_for(self, sort: Sort) -> Test | None:
+    def bounds_predicate_for_sort(self, sort: Sort) -> Test | None:
         """Return a predicate that a value of this sort is within bounds, or None if it always
         is."""
         match sort:
@@ -63,22 +63,24 @@ class BoundsChecker:
                 low, high = self._integers
                 return lambda v: bool(low <= v <= high)
             case SeqSort():
-                return self._sequence_predicate(self.predicate_for(sort.of))
+                return self._sequence_predicate(self.bounds_predicate_for_sort(sort.of))
             case SetSort():
-                return _elements_predicate(self.predicate_for(sort.of))
+                return _elements_predicate(self.bounds_predicate_for_sort(sort.of))
             case BagSort():
-                return _bag_predicate(self.predicate_for(sort.of))
+                return _bag_predicate(self.bounds_predicate_for_sort(sort.of))
             case MapSort():
-                return _elements_predicate(self.predicate_for(sort.value))
+                return _elements_predicate(self.bounds_predicate_for_sort(sort.value))
             case OptionSort():
-                return _option_predicate(self.predicate_for(sort.of))
+                return _option_predicate(self.bounds_predicate_for_sort(sort.of))
             case TupleSort():
-                return _tuple_predicate([self.predicate_for(s) for s in sort.items])
+                return _tuple_predicate([self.bounds_predicate_for_sort(s) for s in sort.items])
             case RecordSort():
-                return _tuple_predicate([None, *(self.predicate_for(s) for _, s in sort.fields)])
+                return _tuple_predicate(
+                    [None, *(self.bounds_predicate_for_sort(s) for _, s in sort.fields)]
+                )
             case UnionSort():
                 return _union_predicate(
-                    {self._tags[r]: self.predicate_for(r) for r in sort.records}
+                    {self._tags[r]: self.bounds_predicate_for_sort(r) for r in sort.records}
                 )
             case _:
                 return None

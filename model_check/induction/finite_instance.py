@@ -26,7 +26,7 @@ from ...spec.lang.proof import Proof
 from ..backends.codec import Codec, State, Value
 from ..backends.z3.action_encoder import ActionEncoder
 from ..backends.z3.action_encoder import State as Guarded
-from ..backends.z3.circuit import FALSE, TRUE, Circuit, Literal, at_most_one
+from ..backends.z3.circuit import FALSE, TRUE, Circuit, Literal, at_most_one_clauses
 from ..backends.z3.parameter_orbits import NO_SYMMETRY, instance_symmetries
 from ..backends.z3.solver import SatAnswer, SolverName, create_solver
 from ..backends.z3.unconstrained_states import UnconstrainedStateFactory, ValueEnumerator
@@ -178,7 +178,9 @@ class FiniteInstance:
     ) -> Literal:
         """Return the literal that says a property is defined and true in a state or step."""
         value = self.evaluator.encode_property(p.value, state, after)
-        return self.circuit.and_(value, self.circuit.negate(self.evaluator.take_error_literal()))
+        return self.circuit.and_(
+            value, self.circuit.negate(self.evaluator.pop_runtime_error_literal())
+        )
 
     def encoded_action(self, action: n.Action) -> EncodedAction:
         """Return the encoding of an action, building it on first use."""
@@ -194,13 +196,13 @@ class FiniteInstance:
             before = self.before
             group = NO_SYMMETRY if has_order_dependent_loop(action) else self.alike
             outcomes = list(self.evaluator.action_outcomes(action, before, group))
-        mistake = self.evaluator.take_error_literal()
+        mistake = self.evaluator.pop_runtime_error_literal()
         only = len(outcomes) == 1
         chosen = [(o.enabled if only else self.circuit.new_input(), o) for o in outcomes]
         selectors = [s for s, _ in chosen]
         clauses = [[self.circuit.negate(s), o.enabled] for s, o in chosen if not only]
-        self.solver.add_clauses([*clauses, *at_most_one(self.circuit, selectors)])
-        after = self.evaluator.select_next_state(chosen, before)
+        self.solver.add_clauses([*clauses, *at_most_one_clauses(self.circuit, selectors)])
+        after = self.evaluator.multiplex_next_state(chosen, before)
         choices = tuple(EncodedArgumentChoice(o.arguments, s, o.enabled) for s, o in chosen)
         return EncodedAction(action, choices, self.circuit.or_all(selectors), after, mistake)
 
@@ -225,7 +227,7 @@ class FiniteInstance:
                 return made.taken, no(made.mistake), no(self._property_after_step(cell, made))
             case ObligationKind.DEFINED if cell.goal is not None:
                 self.evaluator.encode_property(cell.goal.value, self.before)
-                return (self.evaluator.take_error_literal(),)
+                return (self.evaluator.pop_runtime_error_literal(),)
             case ObligationKind.DEFINED:
                 assert cell.action is not None
                 return (self.encoded_action(cell.action).mistake,)

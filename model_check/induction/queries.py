@@ -68,7 +68,7 @@ class QueryEncoder:
         )
         fields = tuple(map(self.seal, conditions.spec.fields))
         self.evaluator = SymbolicEvaluator(replace(conditions.spec, fields=fields), self.signature)
-        self.before: Fields = self.evaluator.symbolic_state()
+        self.before: Fields = self.evaluator.unconstrained_symbolic_state()
         self.definitions: NamedFormulas | None = None
         if style.named and style.tags:
             known = self.signature
@@ -220,7 +220,9 @@ class QueryEncoder:
             return False
         if self.conditions.assumptions:
             return True
-        return any(not self.signature.unsaid.isdisjoint(t.functions_in(f)) for _, f in problem)
+        return any(
+            not self.signature.unsaid.isdisjoint(t.function_symbols_in(f)) for _, f in problem
+        )
 
     def _definedness_queries(self, cell: ProofObligation) -> list[Query]:
         facts = list(self.assumptions)
@@ -258,7 +260,11 @@ class QueryEncoder:
     def hypothesis_for_solver(self, f: Term) -> Term:
         """Return a hypothesis in the form that the solver receives."""
         names = self.definitions
-        return f if names is None else self._memoised(("lemma", f), names.prepare_hypothesis, f)
+        return (
+            f
+            if names is None
+            else self._memoised(("lemma", f), names.unfold_hypothesis_and_add_triggers, f)
+        )
 
     def named_assertions(self, q: Query, extra: Iterable[Term] = ()) -> list[tuple[str, Term]]:
         """Return the named formulas that are unsatisfiable together if the query's goal follows."""
@@ -267,7 +273,7 @@ class QueryEncoder:
             names = self.definitions
             hypotheses = {x: self.hypothesis_for_solver(f) for x, f in hypotheses.items()}
             facts = tuple(map(names.unfold, facts))
-            goal = self._memoised(("goal", goal), names.prepare_goal, goal)
+            goal = self._memoised(("goal", goal), names.unfold_goal_and_mark_lookups, goal)
         made = [(f"lemma.{name}", f) for name, f in hypotheses.items()]
         made += [(f"fact.{i}", f) for i, f in enumerate(facts)]
         made.append(("goal", goal))

@@ -198,7 +198,7 @@ def discard_checkpoint(plan: Plan, found: Exploration) -> None:
         and found.checkpoint
         and found.stopped in (None, StopReason.CONSTRAINT, StopReason.VIEW)
     ):
-        from ..native.search.checkpoint import discard  # noqa: PLC0415  # loaded by the search
+        from ..native.search.checkpoint import delete_checkpoint  # noqa: PLC0415  # loaded by the search
 
-        discard(folder)
+        delete_checkpoint(folder)
         found.checkpoint = None

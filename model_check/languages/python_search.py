@@ -145,9 +145,9 @@ def _check_liveness(loaded: ProtocolSearchStage, found: Exploration) -> Explorat
 
     plan, names, report = loaded.plan, loaded.claims.liveness, loaded.report
     if found.sifter:
-        from ..native.search.memory_budget import enforce_liveness_memory_limit  # noqa: PLC0415  # loaded by now
+        from ..native.search.memory_budget import add_memory_check_to_progress_callback  # noqa: PLC0415  # loaded by now
 
-        report = enforce_liveness_memory_limit(plan.resources.memory_bytes, report)
+        report = add_memory_check_to_progress_callback(plan.resources.memory_bytes, report)
     properties = PredicateLivenessProperties(loaded.system, fairness_assumptions(loaded.model))
     check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
     find_order_errors = _make_set_order_error_check(loaded)

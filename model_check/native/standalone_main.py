@@ -88,11 +88,11 @@ class SearchMemory:
         meta[BUDGET] = meta[LIMIT] = meta[SETTLED] = meta[ONWARD] = NEVER
         meta[DEADLOCK] = CHECKS_DEADLOCK
         meta[PENDING] = (1 << len(PENDING_NAMES)) - 1
-        self.extend(len(INITIAL))
+        self.add_state_capacity(len(INITIAL))
         self.store_initial_states()
-        self.grow()
+        self.grow_and_rehash()
 
-    def extend(self, states: int) -> None:
+    def add_state_capacity(self, states: int) -> None:
         """Make room for this many more states, and for as many more levels."""
         self.keys += allocate_zeroed_words(states * STRIDE // 8 + 1)
         self.parents.frombytes(bytes(4 * states))
@@ -100,10 +100,10 @@ class SearchMemory:
         self.meta += allocate_zeroed_words(2 * states)
         self.meta[ROOM] += states
 
-    def grow(self) -> None:
+    def grow_and_rehash(self) -> None:
         """At least double the room, and rebuild the hash table."""
         meta = self.meta
-        self.extend(meta[ROOM] + 2 * BATCH_STEPS + BUCKET)
+        self.add_state_capacity(meta[ROOM] + 2 * BATCH_STEPS + BUCKET)
         meta[SIZE] = 2 * meta[ROOM] // BUCKET
         self.table = allocate_zeroed_words(8 * meta[SIZE])
         rehash(self.keys, self.table, 0, meta[COUNT], 0, meta[SIZE], self.tmp)
@@ -133,7 +133,7 @@ class SearchMemory:
             allocate_zeroed_words(2), self.tmp,
         )  # fmt: skip
 
-    def action_path(self) -> list[str]:
+    def actions_leading_to_stop(self) -> list[str]:
         """Return the actions that lead to the state at which the search stopped."""
         meta = self.meta
         starts = [0, self.initial_count, *meta[TRAIL + 1 :: 2]][: meta[BEGUN] + 1]
@@ -177,14 +177,14 @@ def describe_status(status: int, code: int) -> str:
 def main() -> None:
     memory = SearchMemory()
     while (status := memory.run_search_kernel()) == IS_GROW:
-        memory.grow()
+        memory.grow_and_rehash()
     meta, steps = memory.meta, sum(memory.counts[:NA])
     print(f"{meta[INSIDE]:,} states, depth {meta[BEGUN] + 1}, {steps:,} steps")
     for i, name in enumerate(PENDING_NAMES):
         if meta[PENDING] >> i & 1:
             print(f"never true: {name}, or its premise")
     if status != IS_EDGE:
-        path = memory.action_path()
+        path = memory.actions_leading_to_stop()
         reason = describe_status(status, meta[CODE])
         print(f"{reason}, at or after {len(path)} steps: {', '.join(path)}")
         if meta[TARGET]:

@@ -143,11 +143,11 @@ def _annotated_program_lines(source: Source, spec: n.Spec) -> Iterable[str]:
         span = source.span_of_line(number) if line.startswith("    ") else None
         if span is not None and (span.file, span.line) != said and line != "    return o":
             said = (span.file, span.line)
-            yield f"{line[: len(line) - len(line.lstrip())]}# {_quote_source_line(span)}"
+            yield f"{line[: len(line) - len(line.lstrip())]}# {_source_line_with_location(span)}"
         yield line
 
 
-def _quote_source_line(span: Span) -> str:
+def _source_line_with_location(span: Span) -> str:
     text = linecache.getline(span.file, span.line).strip()
     return f"{Path(span.file).name}:{span.line}  {text}"
 
@@ -161,12 +161,14 @@ def _typed_signature(definition: ast.FunctionDef, memories: set[str]) -> str:
 
 def _locals_needing_zero(definition: ast.FunctionDef) -> list[str]:
     """Return the locals that may be read before they are assigned, and so must start at 0."""
-    places, early = _analyse_assignments(definition)
+    places, early = _find_assignments_and_early_reads(definition)
     parameters = {a.arg for a in definition.args.args}
     return [x for x in places if x in early and x not in parameters]
 
 
-def _analyse_assignments(definition: ast.FunctionDef) -> tuple[dict[str, int], set[str]]:
+def _find_assignments_and_early_reads(
+    definition: ast.FunctionDef,
+) -> tuple[dict[str, int], set[str]]:
     """Return how often each local is assigned, and the names that may be read before an
     assignment."""
     places: dict[str, int] = {}

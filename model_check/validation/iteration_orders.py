@@ -54,7 +54,7 @@ def raise_set_order_errors_in_states(
     """Raise an error that some order of a set leads to in one of these states, or in a step from
     it. **Errors** SpecError."""
     for _ in _states_with_order_errors(system, claims, states, symmetric=False):
-        system.raise_set_order_error()
+        system.raise_if_set_order_matters()
 
 
 def make_liveness_order_check(
@@ -77,7 +77,7 @@ def make_liveness_order_check(
                 for instance in instances:
                     strict.evaluate_premise_and_conclusion(instance, state)
         except InternalError:  # plain Python does not raise it in its own order
-            system.raise_set_order_error()
+            system.raise_if_set_order_matters()
             raise
 
     return find_errors

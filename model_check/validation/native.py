@@ -54,7 +54,7 @@ def _check_write_sets(validator: InterpreterValidator, states: Sequence[State]) 
     kept = {}
     for action in system.spec.actions:
         written = components_written(system.spec, action)
-        kept[action.name] = [c for c in system.cells.all_cells if c.component not in written]
+        kept[action.name] = [c for c in system.cells.all_cells if c.dependency_key not in written]
     for state in cast("Sequence[Cells]", states):
         with suppress(SpecError):  # as in _find_difference
             for name, _, target in system.successor_tuples(state):

@@ -55,7 +55,7 @@ def compare_native_on_recombined_states(
         broken: Sequence[str] = []
         with suppress(SpecError, InternalError):  # an unreachable state may raise errors
             broken = system.broken_invariants(mixed, validator.holding)
-        actions = [i for i, written in enumerate(writes) if cell.component in written]
+        actions = [i for i, written in enumerate(writes) if cell.dependency_key in written]
         for number in probe.actions_reporting_no_violation(mixed, actions) if broken else ():
             action = system.actions[number]
             what = f"{broken[0]} is False, but native code does not notice that after {action}"

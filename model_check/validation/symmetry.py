@@ -51,7 +51,7 @@ def _random_permutation(symmetry: SymmetryGroup, chance: random.Random) -> Permu
         for block in factor.blocks:
             for x, image in zip(block, chance.sample(block, len(block)), strict=True):
                 images[x] = image
-    permutation = symmetry.extend_permutation(chosen)
+    permutation = symmetry.try_extend_to_symmetry(chosen)
     assert permutation is not None, "a product of members of the factors is in the group"
     return permutation
 

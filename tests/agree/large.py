@@ -21,7 +21,7 @@ from ballotproof.model_check.explore.search import Limits, StopReason, path_thro
 from ballotproof.model_check.native.machine.object_code import Tier
 from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.search import breadth_first_search, store
-from ballotproof.model_check.native.search.program_search import ProgramSearch
+from ballotproof.model_check.native.search.program_search import GeneratedProgramSearch
 
 from .settings import as_if_large
 from .test_native import counted, outcome, shortest
@@ -40,20 +40,20 @@ class Improving(CompiledProgram):
 
     def _tier_up_if_worthwhile(self):
         if self.rounds // 4 > self.tier and len(self._source) < 100_000:
-            self._load_or_compile(self._compile_request(Tier(self.tier + 1)))
+            self._load_or_compile(self._make_compile_request(Tier(self.tier + 1)))
 
 
 IMPROVING = partial(Improving, cache=False)
 
 
-class Audited(ProgramSearch):
+class Audited(GeneratedProgramSearch):
     def finish(self):
         if self.starts and not any(s.marks or s.base for s in self.shards):
             for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
                 for i in range(0, end - start, (end - start) // 3 + 1):
                     place = i * len(self.shards) + shard.number
                     path_through_states(
-                        self.system, self.stored.behaviour_to(len(self.starts) - 2, place)
+                        self.system, self.stored.reconstruct_trace_to(len(self.starts) - 2, place)
                     )
         super().finish()
 
@@ -87,7 +87,7 @@ def agree(system, seed, states, code):
         return
     with (
         as_if_large(chance),
-        patch.object(breadth_first_search, "ProgramSearch", Audited),
+        patch.object(breadth_first_search, "GeneratedProgramSearch", Audited),
         TemporaryDirectory() as at,
     ):
         if chance.random() < 0.3:

@@ -119,7 +119,7 @@ def _circuit(spec: n.Spec, model: Model, count: int) -> Results:
     plain, codec, circuit = inline(inline_effects(spec)), Interpreter(spec, model).codec, Circuit()
     encoder = ActionEncoder(plain, codec, circuit, stops_early=True)
     options = [(circuit.new_input(), x) for x in encoder.initial_outcomes()][:3]
-    state = encoder.select_next_state(options, None)
+    state = encoder.multiplex_next_state(options, None)
     simulation = BitParallelSimulation(circuit)
     for lane, (selector, _) in enumerate(options):
         simulation.set_input(selector, lane)
@@ -127,13 +127,13 @@ def _circuit(spec: n.Spec, model: Model, count: int) -> Results:
     def results() -> Iterator[list[object]]:
         for number, action in enumerate(plain.actions[1 : count + 1]):
             given = {**state, "enabled": TRUE, "program": encoder.values.constant(INT, number)}
-            encoder.take_error_literal()
+            encoder.pop_runtime_error_literal()
             try:
                 steps = list(encoder.action_outcomes(action, given))
             except Unsupported:
                 yield [UNSUPPORTED]
                 continue
-            error = encoder.take_error_literal()
+            error = encoder.pop_runtime_error_literal()
             yield [
                 RAISES if true(error) else any(true(x.state["out"]) for x in steps)
                 for true in (partial(simulation.is_true, lane) for lane in range(len(options)))

@@ -169,7 +169,7 @@ class InGivenStates:
 
 def by_state(f: Any, state: dict[str, object], evaluator: Any) -> dict[int, object]:
     """The value of a field in each of the states."""
-    cases = evaluator.values.to_cases(f.sort, state[f.name])
+    cases = evaluator.values.expand_to_one_hot_cases(f.sort, state[f.name])
     return {i: value for value, c in cases.items() for i in evaluator.circuit.numbers(c)}
 
 
@@ -559,7 +559,7 @@ def test_every_initial_state_is_considered() -> None:
     plain = inline(inline_effects(read(model.protocol, model)))
     unrolling = Unrolling(plain, Codec(plain, model), Z3Solver(Circuit()))
     assert unrolling.solver.solve() is SatAnswer.SATISFIABLE
-    assert [c.action for c in unrolling.selected_choices()] == ["init"]
+    assert [c.action for c in unrolling.step_choices_in_solver_model()] == ["init"]
 
 
 BEYOND = """

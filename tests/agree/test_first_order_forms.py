@@ -38,7 +38,7 @@ def first_part(g: Any) -> Any:
 FAULTS: dict[str, tuple[object, str, object, int]] = {
     "half is a majority": (thresholds, "_recognise_threshold", with_intersection, 133_561),
     "a stale count": (thresholds, "walk", WITHOUT_WRITES, 13_601),
-    "votes for any value": (cardinality, "_find_unconstrained_component", first_part, 3_341),
+    "votes for any value": (cardinality, "_find_only_unfixed_component", first_part, 3_341),
     "max is min": (extrema.ExtremumEncoder, "encode", least_element, 20_701),
 }
 """Wrong encodings, each with a seed that shows it. The seeds change with the generator."""

@@ -28,7 +28,7 @@ from ballotproof.model_check.native.lower.adaptive_bounds import Bounds, OutOfBo
 from ballotproof.model_check.native.lower.int_flow import find_int_flow_groups
 from ballotproof.model_check.native.lower.permutation_orders import (
     adjacent_swaps_through_all_permutations,
-    generator_walk_through_group,
+    generators_and_tour_of_group,
 )
 from ballotproof.model_check.native.machine.runtime import Code, InterpretedProgram
 from ballotproof.model_check.native.program.builder import generate_program
@@ -275,7 +275,7 @@ def test_a_tour_meets_every_member_of_a_group() -> None:
     name = next(i for i in BY_IDENTITY if i.startswith("paxos.flexible/grid"))
     system = system_of(BY_IDENTITY[name].model)
     (grid,) = [f for f in system.symmetry().factors if f.members]
-    generators, steps = generator_walk_through_group(grid.members)
+    generators, steps = generators_and_tour_of_group(grid.members)
     here: Permutation = grid.members[0]
     met = [here]
     for k in steps:

@@ -5,7 +5,11 @@ import itertools
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check.backends.z3.circuit import GATES_PER_LIMIT_CHECK, Circuit, at_most_one
+from ballotproof.model_check.backends.z3.circuit import (
+    GATES_PER_LIMIT_CHECK,
+    Circuit,
+    at_most_one_clauses,
+)
 from ballotproof.model_check.backends.z3.solver import Z3Solver
 from ballotproof.model_check.commands.group import main
 
@@ -37,6 +41,6 @@ def test_z3_stops_within_a_question():
     pigeons = [[circuit.new_input() for _ in range(29)] for _ in range(30)]
     solver.add_clauses(pigeons)
     for hole in zip(*pigeons, strict=True):
-        solver.add_clauses(at_most_one(circuit, hole))
+        solver.add_clauses(at_most_one_clauses(circuit, hole))
     with pytest.raises(MemoryError):
         solver.solve()

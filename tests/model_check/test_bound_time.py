@@ -9,7 +9,11 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.backends.z3 import circuit as circuits
-from ballotproof.model_check.backends.z3.circuit import GATES_PER_LIMIT_CHECK, Circuit, at_most_one
+from ballotproof.model_check.backends.z3.circuit import (
+    GATES_PER_LIMIT_CHECK,
+    Circuit,
+    at_most_one_clauses,
+)
 from ballotproof.model_check.backends.z3.solver import SolverName, create_solver
 from ballotproof.model_check.backends.z3.unroll import Unrolling
 from ballotproof.model_check.commands.group import main
@@ -69,7 +73,7 @@ def test_the_solver_stops_within_a_query(name, monkeypatch):
     pigeons = [[circuit.new_input() for _ in range(29)] for _ in range(30)]
     solver.add_clauses(pigeons)
     for hole in zip(*pigeons, strict=True):
-        solver.add_clauses(at_most_one(circuit, hole))
+        solver.add_clauses(at_most_one_clauses(circuit, hole))
     circuit.deadline_s = time.monotonic() + 0.2
     with pytest.raises(TimeoutError):
         solver.solve()

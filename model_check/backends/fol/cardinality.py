@@ -12,7 +12,7 @@ from ...ir import walk
 from ...ir.sorts import ElementSort, RecordSort, SeqSort, SetSort, TupleSort
 from . import terms as t
 from .terms import Term
-from .values import ElementFamily, nest_families, values_equal
+from .values import ElementFamily, combine_nested_element_families, values_equal
 
 __all__ = ["encode_cardinality_comparison", "match_set_size", "match_size_of_element_set"]
 
@@ -73,31 +73,33 @@ def match_size_of_element_set(e: n.Expr) -> n.Expr | None:
     parts but one are as many as the values of that part.
     """
     counted = match_set_size(e)
-    return None if counted is None else _reduce_to_element_set(counted)
+    return None if counted is None else _project_to_equally_large_set(counted)
 
 
-def _reduce_to_element_set(counted: n.Expr) -> n.Expr | None:
+def _project_to_equally_large_set(counted: n.Expr) -> n.Expr | None:
     match counted:
         case n.Expr(sort=SetSort(ElementSort())):
             return counted
         case n.LetIn():
-            inner = _reduce_to_element_set(counted.body)
+            inner = _project_to_equally_large_set(counted.body)
             return None if inner is None else replace(counted, body=inner, sort=inner.sort)
         case n.Fold(n.FoldOp.SET, n.Tuple((only,))):
-            return _reduce_to_element_set(replace(counted, body=only, sort=SetSort(only.sort)))
+            return _project_to_equally_large_set(
+                replace(counted, body=only, sort=SetSort(only.sort))
+            )
         case n.Fold(n.FoldOp.SET, n.Var(name), (g,)) if name == g.name:
-            part = _find_unconstrained_component(g)
+            part = _find_only_unfixed_component(g)
             return None if part is None else replace(counted, body=part, sort=SetSort(part.sort))
         case n.Expr(sort=SetSort(of)) if not isinstance(counted, n.Fold):
             g = n.Generator("counted record", of, counted, None)
-            return _reduce_to_element_set(
+            return _project_to_equally_large_set(
                 n.Fold(n.FoldOp.SET, n.Var(g.name, of), (g,), counted.sort)
             )
         case _:
             return None
 
 
-def _find_unconstrained_component(g: n.Generator) -> n.Expr | None:
+def _find_only_unfixed_component(g: n.Generator) -> n.Expr | None:
     """Return the only part of a generator's variable that its filter does not fix, if there is one
     and it is an element."""
     tests = [] if g.where is None else list(_conjuncts(g.where))
@@ -137,6 +139,6 @@ def _encode_distinct_elements_exist(copies: list[list[ElementFamily]]) -> Term:
         apart = t.conjunction(
             t.negate(values_equal(a.value, b.value)) for a, b in combinations(chosen, 2)
         )
-        whole = reduce(nest_families, chosen)
+        whole = reduce(combine_nested_element_families, chosen)
         ways.append(t.exists(whole.binders, whole.guard, apart, whole.patterns))
     return t.disjunction(ways)

@@ -37,7 +37,7 @@ from .cardinality import encode_cardinality_comparison
 from .extrema import ExtremumEncoder
 from .majorities import match_majority_test
 from .named_formulas import NamedFormulas
-from .signature import Signature, UnsupportedEncoding
+from .signature import NoFirstOrderEncodingError, Signature
 from .terms import Term
 from .values import (
     EMPTY_SET,
@@ -51,18 +51,18 @@ from .values import (
     TupleValue,
     Value,
     as_term,
+    combine_nested_element_families,
     element_families,
-    filter_by_class,
+    filter_families_by_record_class,
     filter_set,
+    guarded_record_alternatives,
     ite_value,
     make_concatenation_lookup,
-    merge_record_cases,
-    nest_families,
-    record_cases,
     set_contains,
     set_from_families,
     set_union,
     subset_formula,
+    union_value_from_alternatives,
     values_equal,
 )
 
@@ -109,13 +109,13 @@ class SymbolicEvaluator:
     before: Fields | None = None
     definitions: NamedFormulas | None = None
 
-    def symbolic_state(self) -> dict[str, Value]:
+    def unconstrained_symbolic_state(self) -> dict[str, Value]:
         """Return a state of unconstrained symbols. **Errors** Unsupported."""
         result = {}
         for f in self.spec.fields:
             try:
                 result[f.name] = self.signature.uninterpreted_value(f"${f.name}", f.sort)
-            except UnsupportedEncoding as error:
+            except NoFirstOrderEncodingError as error:
                 self.raise_unsupported(f, str(error))
         return result
 
@@ -128,7 +128,7 @@ class SymbolicEvaluator:
         """Evaluate an expression to a symbolic value. **Errors** Unsupported."""
         try:
             return self._evaluate_node(e, env)
-        except UnsupportedEncoding as error:
+        except NoFirstOrderEncodingError as error:
             self.raise_unsupported(e, str(error))
 
     def _evaluate_node(self, e: n.Expr, env: SymbolicEnvironment) -> Value:
@@ -239,7 +239,7 @@ class SymbolicEvaluator:
 
     def _evaluate_attribute(self, e: n.Attr, env: SymbolicEnvironment) -> Value:
         result: Value | None = None
-        for when, rec in reversed(record_cases(self.evaluate(e.of, env))):
+        for when, rec in reversed(guarded_record_alternatives(self.evaluate(e.of, env))):
             names = [name for name, _ in rec.sort.fields]
             i = names.index(e.name)
             part = rec.parts[i]
@@ -251,10 +251,12 @@ class SymbolicEvaluator:
 
     def _narrow_union(self, v: Value, sort: Sort) -> Value:
         """Narrow a union value that is known to be one of these records."""
-        cases = [(when, r) for when, r in record_cases(v) if r.sort in records_of(sort)]
+        cases = [
+            (when, r) for when, r in guarded_record_alternatives(v) if r.sort in records_of(sort)
+        ]
         if not cases:
             return self._unspecified_value(sort)
-        return merge_record_cases(cases)
+        return union_value_from_alternatives(cases)
 
     def _evaluate_as_option(self, e: n.Expr, env: SymbolicEnvironment) -> OptionValue:
         result = self.evaluate(e, env)
@@ -323,13 +325,13 @@ class SymbolicEvaluator:
                 values_equal(left.at(key.value), right.at(key.value)),
                 key.patterns,
             )
-            for key in self._map_key_families(sort)
+            for key in self._families_of_all_map_keys(sort)
         )
 
-    def _map_key_families(self, sort: MapSort) -> list[ElementFamily]:
+    def _families_of_all_map_keys(self, sort: MapSort) -> list[ElementFamily]:
         parts = getattr(sort.key, "items", None)
         if parts is None:
-            return self.signature.families_of_sort(sort.key, "k")
+            return self.signature.all_values_as_element_families(sort.key, "k")
         result = [ElementFamily((), t.TRUE, TupleValue(()))]
         for part in parts:
             result = [
@@ -339,7 +341,7 @@ class SymbolicEvaluator:
                     _append_key_component(f.value, g),
                 )
                 for f in result
-                for g in self.signature.families_of_sort(part, "k")
+                for g in self.signature.all_values_as_element_families(part, "k")
             ]
         return result
 
@@ -395,10 +397,10 @@ class SymbolicEvaluator:
 
         assert isinstance(e.sort, MapSort)
         if self.collecting:
-            for key in self._map_key_families(e.sort):
+            for key in self._families_of_all_map_keys(e.sort):
                 with self.extend_path_condition(key.guard, key.binders, key.patterns):
                     entry_at(key.value)
-        return MapValue(self.without_obligations(entry_at))
+        return MapValue(self.wrap_to_skip_obligations(entry_at))
 
     # ---------------------------------------------------------------------------------- sets
     def evaluate_set(self, e: n.Expr, env: SymbolicEnvironment) -> SetValue:
@@ -439,7 +441,9 @@ class SymbolicEvaluator:
                             (_record_class_test_formula(v, record), set_contains(collection, v))
                         ),
                         lambda: list(
-                            filter_by_class(element_families(collection, record), (record,))
+                            filter_families_by_record_class(
+                                element_families(collection, record), (record,)
+                            )
                         ),
                     )
                 )
@@ -447,19 +451,21 @@ class SymbolicEvaluator:
                 of = e.of
                 return SetValue(
                     SetMembershipAndElements(
-                        lambda _: t.TRUE, lambda: self.signature.families_of_sort(of)
+                        lambda _: t.TRUE, lambda: self.signature.all_values_as_element_families(of)
                     )
                 )
             case n.SubsetMembers():
-                return SetValue(self._quorum_members(as_term(self.evaluate(e.of, env)), e.of.sort))
+                return SetValue(
+                    self._quorum_as_symbolic_set(as_term(self.evaluate(e.of, env)), e.of.sort)
+                )
             case _:
                 assert_never(e)
 
-    def _quorum_members(self, quorum: Term, sort: Sort) -> SetMembershipAndElements:
+    def _quorum_as_symbolic_set(self, quorum: Term, sort: Sort) -> SetMembershipAndElements:
         assert isinstance(sort, SubsetSort)
 
         def is_in_quorum(x: Term) -> Term:
-            return self.signature.quorum_membership(sort, x, quorum)
+            return self.signature.encode_quorum_membership(sort, x, quorum)
 
         return SetMembershipAndElements(
             lambda v: is_in_quorum(as_term(v)),
@@ -473,11 +479,11 @@ class SymbolicEvaluator:
         """Encode membership in a set, sequence, subset element or range."""
         sort = collection.sort
         if isinstance(collection, n.Range):
-            low, high = self._range_bounds(collection, env)
+            low, high = self._evaluate_range_endpoints(collection, env)
             x = as_term(v)
             return t.conjunction((t.compare("<=", low, x), t.compare("<", x, high)))
         if isinstance(sort, SubsetSort):
-            return self.signature.quorum_membership(
+            return self.signature.encode_quorum_membership(
                 sort, as_term(v), as_term(self.evaluate(collection, env))
             )
         if isinstance(sort, SeqSort):
@@ -486,7 +492,7 @@ class SymbolicEvaluator:
             )
         return set_contains(self.evaluate_set(collection, env), v)
 
-    def _range_bounds(self, e: n.Range, env: SymbolicEnvironment) -> tuple[Term, Term]:
+    def _evaluate_range_endpoints(self, e: n.Range, env: SymbolicEnvironment) -> tuple[Term, Term]:
         return as_term(self.evaluate(e.low, env)), as_term(self.evaluate(e.high, env))
 
     def element_families(
@@ -496,7 +502,7 @@ class SymbolicEvaluator:
         variables."""
         found: Iterable[ElementFamily]
         if isinstance(e, n.Range):
-            low, high = self._range_bounds(e, env)
+            low, high = self._evaluate_range_endpoints(e, env)
             found = [self._integer_range_family(low, high)]
         else:
             result = self.evaluate(e, env)
@@ -507,11 +513,11 @@ class SymbolicEvaluator:
             elif isinstance(result, SetValue):
                 found = element_families(result)
             elif isinstance(e.sort, SubsetSort):
-                found = self._quorum_members(as_term(result), e.sort).families()
+                found = self._quorum_as_symbolic_set(as_term(result), e.sort).families()
             else:
                 self.raise_unsupported(e, f"iteration over {e.sort}")
         if isinstance(sort, RecordSort | UnionSort):
-            found = filter_by_class(found, records_of(sort))
+            found = filter_families_by_record_class(found, records_of(sort))
         return [f for f in found if f.guard is not t.FALSE]
 
     def _integer_range_family(self, low: Term, high: Term) -> ElementFamily:
@@ -561,10 +567,12 @@ class SymbolicEvaluator:
                 assert isinstance(e.sort, SeqSort)
                 return SeqValue(
                     t.int_literal(len(items)),
-                    self.without_obligations(self._make_literal_sequence_getter(items, e.sort.of)),
+                    self.wrap_to_skip_obligations(
+                        self._make_literal_sequence_getter(items, e.sort.of)
+                    ),
                 )
             case n.Range():
-                low, high = self._range_bounds(e, env)
+                low, high = self._evaluate_range_endpoints(e, env)
                 empty = t.compare("<=", high, low)
                 length = t.ite(empty, t.int_literal(0), t.add(high, low, -1))
                 return SeqValue(length, lambda i: t.add(low, i))
@@ -605,7 +613,7 @@ class SymbolicEvaluator:
             case n.FoldOp.ALL:
                 return self.encode_quantifier(e, e.generators, env)
             case n.FoldOp.ANY:
-                return self._abbreviate_existential(
+                return self._replace_existential_by_name(
                     e, self.encode_quantifier(e, e.generators, env), env
                 )
             case n.FoldOp.SET:
@@ -626,7 +634,7 @@ class SymbolicEvaluator:
                 assert_never(e.op)
 
     @cached_property
-    def extrema(self) -> ExtremumEncoder:
+    def extremum_encoder(self) -> ExtremumEncoder:
         """The functions that stand for ``max`` and ``min``."""
         return ExtremumEncoder(self.signature)
 
@@ -636,10 +644,12 @@ class SymbolicEvaluator:
             self.raise_unsupported(e, f"the minimum or maximum of values of {e.body.sort}")
         families = [
             replace(f, value=self.evaluate(e.body, inner))
-            for f, inner in self.symbolic_iterations(e.generators, env)
+            for f, inner in self.symbolic_generator_bindings(e.generators, env)
         ]
         unfold = self.definitions.unfold_everywhere if self.definitions else lambda x: x
-        encode = partial(self.extrema.encode, families, e.body.sort, greatest=e.op is n.FoldOp.MAX)
+        encode = partial(
+            self.extremum_encoder.encode, families, e.body.sort, greatest=e.op is n.FoldOp.MAX
+        )
         if isinstance(e.default, n.Literal) and e.sort == INT:
             return encode(unfold, default=as_term(self.evaluate(e.default, env)))[1]
         some, found = encode(unfold)
@@ -666,14 +676,16 @@ class SymbolicEvaluator:
             result.append(quantifier(f.binders, t.conjunction((f.guard, where)), body, f.patterns))
         return t.conjunction(result) if e.op is n.FoldOp.ALL else t.disjunction(result)
 
-    def _abbreviate_existential(self, e: n.Fold, found: Term, env: SymbolicEnvironment) -> Term:
+    def _replace_existential_by_name(
+        self, e: n.Fold, found: Term, env: SymbolicEnvironment
+    ) -> Term:
         """Replace the formula of an ``any`` by its name, if formulas are being named."""
         if self.definitions is None or self.before is None or found.op != "exists":
             return found
         if env.fields is self.before or env.after is not None:
             return self.definitions.name_formula(found)
         earlier = replace(env, fields=self.before)
-        before = self.without_obligations(
+        before = self.wrap_to_skip_obligations(
             lambda: self.encode_quantifier(e, e.generators, earlier)
         )()
         return self.definitions.name_formula(found, before)
@@ -682,7 +694,7 @@ class SymbolicEvaluator:
         def elements() -> list[ElementFamily]:
             return [
                 replace(f, value=self.evaluate(e.body, inner))
-                for f, inner in self.symbolic_iterations(e.generators, env)
+                for f, inner in self.symbolic_generator_bindings(e.generators, env)
             ]
 
         return self.make_lazy_set(elements)
@@ -691,9 +703,9 @@ class SymbolicEvaluator:
         """Build a set whose elements are evaluated lazily, and once now to collect obligations."""
         if self.collecting:
             elements()
-        return set_from_families(self.without_obligations(elements))
+        return set_from_families(self.wrap_to_skip_obligations(elements))
 
-    def symbolic_iterations(
+    def symbolic_generator_bindings(
         self, generators: Sequence[n.Generator], env: SymbolicEnvironment
     ) -> Iterator[tuple[ElementFamily, SymbolicEnvironment]]:
         """Yield the symbolic iterations of the generators: their variables, guard and
@@ -707,9 +719,11 @@ class SymbolicEvaluator:
             with self.extend_path_condition(f.guard, f.binders, f.patterns):
                 where = t.TRUE if g.where is None else self.evaluate_formula(g.where, inner)
                 with self.extend_path_condition(where):
-                    for h, innermost in self.symbolic_iterations(rest, inner):
+                    for h, innermost in self.symbolic_generator_bindings(rest, inner):
                         yield (
-                            nest_families(replace(f, guard=t.conjunction((f.guard, where))), h),
+                            combine_nested_element_families(
+                                replace(f, guard=t.conjunction((f.guard, where))), h
+                            ),
                             innermost,
                         )
 
@@ -738,7 +752,7 @@ class SymbolicEvaluator:
         if condition is not t.TRUE:
             self.obligations.append((condition, e))
 
-    def without_obligations(self, f: Callable[..., R]) -> Callable[..., R]:
+    def wrap_to_skip_obligations(self, f: Callable[..., R]) -> Callable[..., R]:
         """Wrap ``f`` for lazy evaluation; its obligations have already been collected."""
 
         def call_without_collecting(*args: Value) -> R:
@@ -762,7 +776,7 @@ class SymbolicEvaluator:
 
 # -------------------------------------------------------------------------------------- helpers
 def _record_class_test_formula(v: Value, record: RecordSort) -> Term:
-    return t.disjunction(when for when, r in record_cases(v) if r.sort == record)
+    return t.disjunction(when for when, r in guarded_record_alternatives(v) if r.sort == record)
 
 
 def _append_key_component(parts: Value, f: ElementFamily) -> TupleValue:

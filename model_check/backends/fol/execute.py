@@ -29,14 +29,14 @@ from .values import (
     SetValue,
     TupleValue,
     Value,
+    combine_nested_element_families,
     element_families,
     filter_set,
+    guarded_record_alternatives,
     ite_value,
-    merge_record_cases,
-    nest_families,
-    record_cases,
     set_contains,
     set_union,
+    union_value_from_alternatives,
     values_equal,
 )
 
@@ -120,7 +120,7 @@ class _ExecutionState:
 
 
 @dataclass(frozen=True, slots=True)
-class _BranchCondition:
+class _BranchTakenInLoop:
     """A branch inside a loop is taken where ``condition`` has this value."""
 
     condition: n.Expr
@@ -142,7 +142,7 @@ class _BranchAssignments:
     orelse: tuple[_LocalAssignment | _BranchAssignments, ...]
 
 
-_Step = n.Loop | _BranchCondition | _LocalAssignment | _BranchAssignments
+_Step = n.Loop | _BranchTakenInLoop | _LocalAssignment | _BranchAssignments
 """One step of the path to a statement inside a loop: a loop, a branch test or a local."""
 
 
@@ -158,7 +158,7 @@ class _SymbolicExecutor:
         ):  # restores the path condition, also after Unsupported
             for i, s in enumerate(body):
                 if isinstance(s, n.Choose):
-                    for drawn in self.choose_parameter(s, run):
+                    for drawn in self.fork_on_drawn_parameter(s, run):
                         with self.ev.extend_path_condition(drawn.guard[-1]):
                             yield from self.execute_body(body[i + 1 :], drawn)
                     return
@@ -166,7 +166,9 @@ class _SymbolicExecutor:
         yield run
 
     # ------------------------------------------------------------------------------ drawing
-    def choose_parameter(self, s: n.Choose, run: _ExecutionState) -> Iterator[_ExecutionState]:
+    def fork_on_drawn_parameter(
+        self, s: n.Choose, run: _ExecutionState
+    ) -> Iterator[_ExecutionState]:
         """Draw a parameter from each family of the domain, Skolemising the family's variables."""
         for family in self.ev.element_families(s.domain, run.env, s.sort):
             name = s.name
@@ -241,7 +243,7 @@ class _SymbolicExecutor:
         guard = list(run.guard)
         for steps, x in self.paths_to_effects_in_statement(s, (), env):
             if isinstance(x, n.Require):
-                condition = self.holds_in_every_iteration(steps, x.condition, env)
+                condition = self.encode_guard_for_all_iterations(steps, x.condition, env)
                 guard.append(t.implies(path, condition))
             else:
                 fields[x.field] = self.field_after_loop(steps, x, fields[x.field], env)
@@ -279,7 +281,7 @@ class _SymbolicExecutor:
             else:
                 reads = list(walk.expressions_of(x))
             for e in reads:
-                self.check_reads_of_written_fields(e, changed, written, own)
+                self.reject_reads_of_loop_writes(e, changed, written, own)
             if isinstance(x, n.Assign):
                 written.add(x.field)
 
@@ -290,7 +292,7 @@ class _SymbolicExecutor:
         if len({isinstance(x, n.WithoutElement | n.SetMinus) for x in updates}) > 1:
             self.ev.raise_unsupported(s, "a loop that both adds to a set and removes from it")
 
-    def check_reads_of_written_fields(
+    def reject_reads_of_loop_writes(
         self, e: n.Expr, changed: set[str], written: set[str], own: tuple[str, n.Expr] | None
     ) -> None:
         work = [e]
@@ -317,7 +319,7 @@ class _SymbolicExecutor:
                 for block, holds in ((s.then, True), (s.orelse, False)):
                     if block or holds:
                         yield from self.paths_to_effects_in_block(
-                            block, (*steps, _BranchCondition(s.test, holds)), env
+                            block, (*steps, _BranchTakenInLoop(s.test, holds)), env
                         )
             case n.Loop():
                 yield from self.paths_to_effects_in_block(s.body, (*steps, s), env)
@@ -331,7 +333,7 @@ class _SymbolicExecutor:
     ) -> Iterator[tuple[tuple[_Step, ...], n.Require | n.Assign]]:
         for s in body:
             if isinstance(s, n.Let):
-                steps = (*steps, self.refuse_loop_carried_local(s, steps, env))
+                steps = (*steps, self.validated_iteration_local(s, steps, env))
             else:
                 yield from self.paths_to_effects_in_statement(s, steps, env)
             if isinstance(s, n.Branch):
@@ -340,7 +342,7 @@ class _SymbolicExecutor:
             # Statements without effect can still raise.
             list(self.iterations_reaching_statement(steps, env))
 
-    def refuse_loop_carried_local(
+    def validated_iteration_local(
         self, s: n.Let, steps: Sequence[_Step], env: SymbolicEnvironment
     ) -> _LocalAssignment:
         """Accept a local that belongs to one iteration, and refuse a loop-carried one."""
@@ -361,14 +363,14 @@ class _SymbolicExecutor:
             result: list[_LocalAssignment | _BranchAssignments] = []
             for x in block:
                 if isinstance(x, n.Let):
-                    result.append(self.refuse_loop_carried_local(x, steps, env))
+                    result.append(self.validated_iteration_local(x, steps, env))
                 elif isinstance(x, n.Branch):
                     result.append(self.collect_branch_assignments(x, steps, env))
             return tuple(result)
 
         return _BranchAssignments(s.test, locals_of(s.then), locals_of(s.orelse))
 
-    def apply_assignments(
+    def apply_local_assignments(
         self, step: _LocalAssignment | _BranchAssignments, env: SymbolicEnvironment
     ) -> SymbolicEnvironment:
         """Return the environment after a step that only assigns locals."""
@@ -380,7 +382,7 @@ class _SymbolicExecutor:
             end = env
             with self.ev.extend_path_condition(when):
                 for x in block:
-                    end = self.apply_assignments(x, end)
+                    end = self.apply_local_assignments(x, end)
             ends.append(end)
         then, orelse = ends
         changed = _bound_names(step)
@@ -403,9 +405,9 @@ class _SymbolicExecutor:
         match first:
             case _LocalAssignment() | _BranchAssignments():
                 yield from self.iterations_reaching_statement(
-                    rest, self.apply_assignments(first, env)
+                    rest, self.apply_local_assignments(first, env)
                 )
-            case _BranchCondition():
+            case _BranchTakenInLoop():
                 test = self.ev.evaluate_formula(first.condition, env)
                 when = test if first.holds else t.negate(test)
                 with self.ev.extend_path_condition(when):
@@ -417,11 +419,11 @@ class _SymbolicExecutor:
                         for g, inner in self.iterations_reaching_statement(
                             rest, env.with_binding(first.name, f.value)
                         ):
-                            yield nest_families(f, g), inner
+                            yield combine_nested_element_families(f, g), inner
             case _:
                 assert_never(first)
 
-    def holds_in_every_iteration(
+    def encode_guard_for_all_iterations(
         self, steps: Sequence[_Step], condition: n.Expr, env: SymbolicEnvironment
     ) -> Term:
         result = []
@@ -453,7 +455,7 @@ class _SymbolicExecutor:
 
                 def united_elements() -> list[ElementFamily]:
                     return [
-                        nest_families(f, g)
+                        combine_nested_element_families(f, g)
                         for f, inner in self.iterations_reaching_statement(steps, env)
                         for g in self.ev.element_families(right, inner)
                     ]
@@ -499,13 +501,13 @@ class _SymbolicExecutor:
                     case n.Loop():
                         value = given[place[s.name]]
                         loop_positions.add(place[s.name])
-                        conditions.append(self.in_domain_formula(s, value, inner))
+                        conditions.append(self.encode_loop_domain_membership(s, value, inner))
                         inner = inner.with_binding(s.name, value)
-                    case _BranchCondition():
+                    case _BranchTakenInLoop():
                         test = self.ev.evaluate_formula(s.condition, inner)
                         conditions.append(test if s.holds else t.negate(test))
                     case _LocalAssignment() | _BranchAssignments():
-                        inner = self.apply_assignments(s, inner)
+                        inner = self.apply_local_assignments(s, inner)
                     case _:
                         assert_never(s)
             for i, p in enumerate(parts):
@@ -515,9 +517,11 @@ class _SymbolicExecutor:
                 t.conjunction(conditions), self.ev.evaluate(e.value, inner), old.at(key)
             )
 
-        return MapValue(self.ev.without_obligations(entry_at))
+        return MapValue(self.ev.wrap_to_skip_obligations(entry_at))
 
-    def in_domain_formula(self, s: n.Loop, value: Value, env: SymbolicEnvironment) -> Term:
+    def encode_loop_domain_membership(
+        self, s: n.Loop, value: Value, env: SymbolicEnvironment
+    ) -> Term:
         """Build the formula that a value is in the loop's domain."""
         return (
             t.TRUE
@@ -540,7 +544,7 @@ def _bound_names(step: _Step) -> frozenset[str]:
             return frozenset({step.name})
         case _BranchAssignments():
             return frozenset[str]().union(*map(_bound_names, (*step.then, *step.orelse)))
-        case _BranchCondition():
+        case _BranchTakenInLoop():
             return frozenset()
         case _:
             assert_never(step)
@@ -577,11 +581,11 @@ def _substitute_in_value(v: Value, values: Mapping[Term, Term]) -> Value:
                 )
             case _:
                 result = []
-                for when, r in record_cases(v):
+                for when, r in guarded_record_alternatives(v):
                     rec = substitute_value(r)
                     assert isinstance(rec, RecordValue)
                     result.append((substitute_term(when), rec))
-                return merge_record_cases(result)
+                return union_value_from_alternatives(result)
 
     def substitute_families(v: SetValue) -> list[ElementFamily]:
         return [

@@ -162,7 +162,7 @@ def _free_variables_and_parameters(term: Term) -> list[Term]:
 def _replace_subterms(term: Term, values: Mapping[Term, Term]) -> Term:
     @cache
     def replace_in(x: Term) -> Term:
-        return values.get(x) or (t.map_subterms(x, replace_in) if x.args else x)
+        return values.get(x) or (t.map_direct_subterms(x, replace_in) if x.args else x)
 
     return replace_in(term)
 
@@ -171,4 +171,4 @@ def _replace_subterms(term: Term, values: Mapping[Term, Term]) -> Term:
 def _without_trigger_tags(term: Term) -> Term:
     if term.name.startswith("tag."):
         return t.TRUE
-    return t.map_subterms(term, _without_trigger_tags) if term.args else term
+    return t.map_direct_subterms(term, _without_trigger_tags) if term.args else term

@@ -16,21 +16,21 @@ from .values import (
     RecordValue,
     TupleValue,
     Value,
-    record_cases,
+    guarded_record_alternatives,
 )
 
 __all__ = [
-    "FlatShape",
+    "ValueFlattening",
     "add_field_to_presence_suffix",
+    "flattening_of_record_or_tuple",
     "make_present_option_builder",
     "make_present_option_matcher",
-    "match_none",
-    "product_shape",
+    "match_absent_option",
 ]
 
 
 @dataclass(frozen=True, slots=True)
-class FlatShape:
+class ValueFlattening:
     """One way to flatten a value to terms: which optionals are present, and which record it is.
 
     ``build`` makes the value from the terms. ``match`` returns the condition under which a value
@@ -48,17 +48,17 @@ def add_field_to_presence_suffix(name: str, suffix: str) -> str:
     return suffix[:1] + name + suffix[1:] if suffix[:1] in ("+", "-") else suffix
 
 
-def match_none(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
+def match_absent_option(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
     assert isinstance(v, OptionValue)
     return None if v.some is t.TRUE else (t.negate(v.some), ())
 
 
-def make_present_option_builder(shape: FlatShape) -> Callable[[Sequence[Term]], Value]:
+def make_present_option_builder(shape: ValueFlattening) -> Callable[[Sequence[Term]], Value]:
     return lambda xs: OptionValue(t.TRUE, shape.build(xs))
 
 
 def make_present_option_matcher(
-    shape: FlatShape,
+    shape: ValueFlattening,
 ) -> Callable[[Value], tuple[Term, tuple[Term, ...]] | None]:
     def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
         assert isinstance(v, OptionValue)
@@ -70,7 +70,9 @@ def make_present_option_matcher(
     return match
 
 
-def product_shape(suffix: str, parts: tuple[FlatShape, ...], sort: RecordSort | None) -> FlatShape:
+def flattening_of_record_or_tuple(
+    suffix: str, parts: tuple[ValueFlattening, ...], sort: RecordSort | None
+) -> ValueFlattening:
     def build(xs: Sequence[Term]) -> Value:
         result, at = [], 0
         for s in parts:
@@ -80,7 +82,7 @@ def product_shape(suffix: str, parts: tuple[FlatShape, ...], sort: RecordSort | 
 
     def match(v: Value) -> tuple[Term, tuple[Term, ...]] | None:
         if sort is not None:
-            cases = [(when, r) for when, r in record_cases(v) if r.sort == sort]
+            cases = [(when, r) for when, r in guarded_record_alternatives(v) if r.sort == sort]
             if not cases:
                 return None
             ((when, given),) = cases
@@ -98,4 +100,4 @@ def product_shape(suffix: str, parts: tuple[FlatShape, ...], sort: RecordSort | 
             xs += matched[1]
         return t.conjunction(conditions), tuple(xs)
 
-    return FlatShape(suffix, tuple(x for s in parts for x in s.sorts), build, match)
+    return ValueFlattening(suffix, tuple(x for s in parts for x in s.sorts), build, match)

@@ -17,7 +17,7 @@ from . import terms as t
 from .signature import strip_name_prefixes
 from .terms import Term
 
-__all__ = ["LogicFragment", "fragment_of"]
+__all__ = ["LogicFragment", "classify_logic_fragment"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,13 +38,13 @@ class LogicFragment:
         return f"stratified{beside}: {' -> '.join(order)}" if order else f"no alternation{beside}"
 
 
-def fragment_of(formulas: Iterable[Term]) -> LogicFragment:
+def classify_logic_fragment(formulas: Iterable[Term]) -> LogicFragment:
     """Determine the fragment of the asserted formulas, ignoring tags."""
     edges: dict[str, set[str]] = {}
     integers = False
     for f in formulas:
         _add_alternation_edges(f, True, (), edges, set())
-        for g in t.functions_in(f):
+        for g in t.function_symbols_in(f):
             if g.range != t.BOOL and not g.name.startswith("tag."):
                 for sort in g.domain:
                     edges.setdefault(sort, set()).add(g.range)

@@ -44,7 +44,9 @@ class MajorityEncoding:
     def sort(self) -> SubsetSort:
         return SubsetSort(f"{self.of.name}/majority-of-set", self.of, intersecting=False)
 
-    def enumerate(self, size: int) -> Iterator[tuple[tuple[int, ...], tuple[int, ...]]]:
+    def enumerate_electorates_and_majorities(
+        self, size: int
+    ) -> Iterator[tuple[tuple[int, ...], tuple[int, ...]]]:
         """Yield each electorate among ``size`` elements with each of its smallest majorities."""
         for count in range(1, size + 1):
             for electorate in combinations(range(size), count):
@@ -53,7 +55,7 @@ class MajorityEncoding:
 
     def encode_membership(self, signature: Signature, x: Term, majority: Term) -> Term:
         """Encode that an element is in a majority."""
-        return signature.quorum_membership(self.sort, x, majority)
+        return signature.encode_quorum_membership(self.sort, x, majority)
 
     def encode_in_electorate(self, signature: Signature, x: Term, majority: Term) -> Term:
         """Encode that an element is in the electorate of a majority. This supplies the axiom."""
@@ -122,7 +124,7 @@ def match_majority_test(e: n.Expr) -> MajorityTest | None:
     """Recognise a comparison of ``len(a & b)`` with ``len(a)`` that tests for a majority."""
     if not isinstance(e, n.Lt | n.Le) or e.left.sort != INT:
         return None
-    for count in _size_operands(e):
+    for count in _find_size_subexpressions(e):
         match count.of:
             case n.Intersect(left, right, sort=SetSort(ElementSort() as of)):
                 for electorate, voters in ((left, right), (right, left)):
@@ -137,12 +139,12 @@ def match_majority_test(e: n.Expr) -> MajorityTest | None:
     return None
 
 
-def _size_operands(e: n.Expr) -> Iterator[n.Size]:
+def _find_size_subexpressions(e: n.Expr) -> Iterator[n.Size]:
     match e:
         case n.Size():
             yield e
         case n.Lt() | n.Le() | n.Add() | n.Sub() | n.Mul() | n.Div():
-            yield from _size_operands(e.left)
-            yield from _size_operands(e.right)
+            yield from _find_size_subexpressions(e.left)
+            yield from _find_size_subexpressions(e.right)
         case _:
             return

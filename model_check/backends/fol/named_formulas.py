@@ -55,7 +55,7 @@ class NamedFormulas:
         step."""
         if not _is_exists_forall(found):
             return found
-        key, variables = _canonical_key(found)
+        key, variables = _alpha_key_and_free_variables(found)
         if not variables:
             return found
         f = self._known.get(key)
@@ -98,9 +98,9 @@ class NamedFormulas:
                         unfold_at_polarity(f.args[1], positive),
                     )
                 case "and" | "or" | "forall" | "exists":
-                    return t.map_subterms(f, lambda x: unfold_at_polarity(x, positive))
+                    return t.map_direct_subterms(f, lambda x: unfold_at_polarity(x, positive))
                 case _:
-                    return t.map_subterms(f, lambda x: unfold_at_polarity(x, None))
+                    return t.map_direct_subterms(f, lambda x: unfold_at_polarity(x, None))
 
         return unfold_at_polarity(f, True)
 
@@ -112,14 +112,14 @@ class NamedFormulas:
             variables, meaning = self.meanings[term.function]
             values = dict(zip(variables, term.args, strict=True))
             return self.unfold_everywhere(t.substitute(meaning, values))
-        return t.map_subterms(term, self.unfold_everywhere)
+        return t.map_direct_subterms(term, self.unfold_everywhere)
 
-    def prepare_hypothesis(self, f: Term) -> Term:
+    def unfold_hypothesis_and_add_triggers(self, f: Term) -> Term:
         """Prepare a hypothesis: it is instantiated on demand where a named formula is a premise."""
         kept = self.unfold(f, keep=False)
         return t.conjunction(self._add_instantiation_triggers(part) for part in t.conjuncts(kept))
 
-    def prepare_goal(self, f: Term) -> Term:
+    def unfold_goal_and_mark_lookups(self, f: Term) -> Term:
         """Prepare a negated goal: keep the names that it asserts, and mark its sequence lookups."""
         looked = (
             t.negate(mark_goal_lookups_as_triggers(t.negate(f), self.lookups))
@@ -129,10 +129,10 @@ class NamedFormulas:
         return self.unfold(looked, keep=True)
 
     def _has_named_formula(self, f: Term) -> bool:
-        return any(g in self.meanings for g in t.functions_in(f))
+        return any(g in self.meanings for g in t.function_symbols_in(f))
 
     def _has_sequence_lookup(self, f: Term) -> bool:
-        return any(g in self.lookups for g in t.functions_in(f))
+        return any(g in self.lookups for g in t.function_symbols_in(f))
 
     def _add_instantiation_triggers(self, f: Term) -> Term:
         if not self._has_named_formula(f):
@@ -171,7 +171,7 @@ def _is_exists_forall(f: Term) -> bool:
     return f.op == "exists" and any(x.op == "forall" for x in t.subterms(f))
 
 
-def _canonical_key(f: Term) -> tuple[object, tuple[Term, ...]]:
+def _alpha_key_and_free_variables(f: Term) -> tuple[object, tuple[Term, ...]]:
     """Return a key that identifies a formula up to variable names, and its free variables."""
     variables: dict[Term, int] = {}
 

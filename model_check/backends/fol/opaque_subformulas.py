@@ -68,7 +68,7 @@ def abstract_shared_subformulas(
                 if meanings is not None:
                     meanings[relation] = _placeholder_variables(leaves), _subformula_key(x)
                 return t.apply_function(relation, leaves)
-        return t.map_subterms(x, replace_subformulas) if x.args else x
+        return t.map_direct_subterms(x, replace_subformulas) if x.args else x
 
     return [(name, replace_subformulas(f)) for name, f in formulas]
 
@@ -80,16 +80,16 @@ def _placeholder_variables(leaves: Iterable[Term]) -> tuple[Term, ...]:
 
 def _subformula_key(part: Term) -> Term:
     """Return the subformula with its leaves numbered, so that it is equal for all instances."""
-    return _split_key_and_arguments(part)[0]
+    return _abstract_leaves_of_subformula(part)[0]
 
 
 def _subformula_arguments(part: Term) -> tuple[Term, ...]:
     """Return the free variables and constants of a subformula, in order of occurrence."""
-    return _split_key_and_arguments(part)[1]
+    return _abstract_leaves_of_subformula(part)[1]
 
 
 @cache
-def _split_key_and_arguments(part: Term) -> tuple[Term, tuple[Term, ...]]:
+def _abstract_leaves_of_subformula(part: Term) -> tuple[Term, tuple[Term, ...]]:
     numbered: dict[Term, Term] = {}
 
     def visit(x: Term) -> None:
@@ -100,7 +100,7 @@ def _split_key_and_arguments(part: Term) -> tuple[Term, tuple[Term, ...]]:
 
     @cache
     def replace_leaves(x: Term) -> Term:
-        return numbered.get(x) or (t.map_subterms(x, replace_leaves) if x.args else x)
+        return numbered.get(x) or (t.map_direct_subterms(x, replace_leaves) if x.args else x)
 
     visit(part)
     return t.alpha_normalise(replace_leaves(part)), tuple(numbered)

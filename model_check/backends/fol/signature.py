@@ -51,12 +51,12 @@ from ...ir.sorts import (
 )
 from . import terms as t
 from .flat_shapes import (
-    FlatShape,
+    ValueFlattening,
     add_field_to_presence_suffix,
+    flattening_of_record_or_tuple,
     make_present_option_builder,
     make_present_option_matcher,
-    match_none,
-    product_shape,
+    match_absent_option,
 )
 from .smtlib import (
     format_declarations,
@@ -78,14 +78,14 @@ from .values import (
     UnionValue,
     Value,
     as_term,
-    record_cases,
+    guarded_record_alternatives,
     set_from_families,
 )
 
-__all__ = ["EncodingOptions", "Signature", "UnsupportedEncoding", "strip_name_prefixes"]
+__all__ = ["EncodingOptions", "NoFirstOrderEncodingError", "Signature", "strip_name_prefixes"]
 
 
-class UnsupportedEncoding(Exception):
+class NoFirstOrderEncodingError(Exception):
     """A sort or expression has no first-order encoding. It is caught where its span is known."""
 
 
@@ -141,7 +141,7 @@ class Signature:
     _functions: dict[str, Function] = field(default_factory=dict)
     _counter: Iterator[int] = field(default_factory=itertools.count)
     _ordered: set[str] = field(default_factory=set)
-    _shapes: dict[Sort, tuple[FlatShape, ...]] = field(default_factory=dict)
+    _shapes: dict[Sort, tuple[ValueFlattening, ...]] = field(default_factory=dict)
 
     # ------------------------------------------------------------------------------- sorts
     def sort_name(self, sort: Sort) -> str:
@@ -162,7 +162,9 @@ class Signature:
             case SubsetSort():
                 return _prefixed_sort_name(sort)
             case _:
-                raise UnsupportedEncoding(f"a value of sort {sort} where a single term is needed")
+                raise NoFirstOrderEncodingError(
+                    f"a value of sort {sort} where a single term is needed"
+                )
 
     def fresh_variable(self, name: str, sort: str) -> Term:
         """Return a fresh variable."""
@@ -247,7 +249,7 @@ class Signature:
         return result
 
     # --------------------------------------------------------------------------- quantifiers
-    def families_of_sort(self, sort: Sort, name: str = "x") -> list[ElementFamily]:
+    def all_values_as_element_families(self, sort: Sort, name: str = "x") -> list[ElementFamily]:
         """Return all values of a sort that is finite in every instance, as families."""
         match sort:
             case BoolSort():
@@ -261,13 +263,13 @@ class Signature:
             case OptionSort():
                 inner = [
                     ElementFamily(f.binders, f.guard, OptionValue(t.TRUE, f.value), f.patterns)
-                    for f in self.families_of_sort(sort.of, name)
+                    for f in self.all_values_as_element_families(sort.of, name)
                 ]
                 return [ElementFamily((), t.TRUE, OptionValue(t.FALSE, None)), *inner]
             case ElementSort() | SubsetSort():
                 return [self.make_guarded_element_family(name, sort, lambda _: t.TRUE)]
             case _:
-                raise UnsupportedEncoding(f"all values of {sort}")
+                raise NoFirstOrderEncodingError(f"all values of {sort}")
 
     def enum_member(self, sort: EnumSort, index: int) -> Term:
         """Return the term for a member of an enumeration."""
@@ -348,7 +350,7 @@ class Signature:
         return result
 
     # ------------------------------------------------------------------------------- quorums
-    def quorum_membership(self, sort: SubsetSort, node: Term, quorum: Term) -> Term:
+    def encode_quorum_membership(self, sort: SubsetSort, node: Term, quorum: Term) -> Term:
         """Encode that a node is in a quorum. The quorum's sort supplies the intersection axiom."""
         name = f"{_prefixed_sort_name(sort)}.member"
         self.subsets.add(self.sort_name(sort))
@@ -379,51 +381,61 @@ class Signature:
         return t.apply_function(f, (node, quorum))
 
     # ------------------------------------------------------------------------------- shapes
-    def flat_shapes(self, sort: Sort) -> tuple[FlatShape, ...]:
+    def flattenings_of_sort(self, sort: Sort) -> tuple[ValueFlattening, ...]:
         """Return the ways to flatten a value of this sort to terms. **Errors**
-        UnsupportedEncoding."""
+        NoFirstOrderEncodingError."""
         found = self._shapes.get(sort)
         if found is None:
-            found = self._shapes[sort] = tuple(self._compute_flat_shapes(sort))
+            found = self._shapes[sort] = tuple(self._compute_flattenings(sort))
         return found
 
-    def _compute_flat_shapes(self, sort: Sort) -> Iterator[FlatShape]:
+    def _compute_flattenings(self, sort: Sort) -> Iterator[ValueFlattening]:
         match sort:
             case OptionSort():
-                yield FlatShape("-", (), lambda _: OptionValue(t.FALSE, None), match_none)
-                for s in self.flat_shapes(sort.of):
-                    yield FlatShape(
+                yield ValueFlattening(
+                    "-", (), lambda _: OptionValue(t.FALSE, None), match_absent_option
+                )
+                for s in self.flattenings_of_sort(sort.of):
+                    yield ValueFlattening(
                         "+" + s.suffix,
                         s.sorts,
                         make_present_option_builder(s),
                         make_present_option_matcher(s),
                     )
             case RecordSort():
-                parts = [self.flat_shapes(x) for _, x in sort.fields]
+                parts = [self.flattenings_of_sort(x) for _, x in sort.fields]
                 names = [name for name, _ in sort.fields]
                 for combination in itertools.product(*parts):
                     suffix = "".join(
                         add_field_to_presence_suffix(name, s.suffix)
                         for name, s in zip(names, combination, strict=True)
                     )
-                    yield product_shape(suffix, combination, sort)
+                    yield flattening_of_record_or_tuple(suffix, combination, sort)
             case TupleSort():
-                for combination in itertools.product(*(self.flat_shapes(x) for x in sort.items)):
-                    yield product_shape("".join(s.suffix for s in combination), combination, None)
+                for combination in itertools.product(
+                    *(self.flattenings_of_sort(x) for x in sort.items)
+                ):
+                    yield flattening_of_record_or_tuple(
+                        "".join(s.suffix for s in combination), combination, None
+                    )
             case UnionSort():
                 for record in sort.records:
-                    for s in self.flat_shapes(record):
-                        yield FlatShape(f".{record.name}{s.suffix}", s.sorts, s.build, s.match)
+                    for s in self.flattenings_of_sort(record):
+                        yield ValueFlattening(
+                            f".{record.name}{s.suffix}", s.sorts, s.build, s.match
+                        )
             case SeqSort() | SetSort() | MapSort():
-                raise UnsupportedEncoding(f"{sort} inside an element of a set")
+                raise NoFirstOrderEncodingError(f"{sort} inside an element of a set")
             case _:
                 self.sort_name(sort)
-                yield FlatShape("", (sort,), lambda xs: xs[0], lambda v: (t.TRUE, (as_term(v),)))
+                yield ValueFlattening(
+                    "", (sort,), lambda xs: xs[0], lambda v: (t.TRUE, (as_term(v),))
+                )
 
     def _can_flatten(self, sort: Sort) -> bool:
         try:
-            self.flat_shapes(sort)
-        except UnsupportedEncoding:
+            self.flattenings_of_sort(sort)
+        except NoFirstOrderEncodingError:
             return False
         return True
 
@@ -474,7 +486,7 @@ class Signature:
                     self._add_sequence_lookup_trigger_axiom(f)
                 return t.apply_function(f, args)
             case _:
-                raise UnsupportedEncoding(f"a value of sort {sort}")
+                raise NoFirstOrderEncodingError(f"a value of sort {sort}")
 
     def _uninterpreted_union(
         self, name: str, sort: UnionSort, keys: tuple[tuple[Term, Sort], ...]
@@ -545,7 +557,7 @@ class Signature:
             if not named:
                 return roots[0][1].contains(v)
             by_sort = dict(roots)
-            cases = record_cases(v)
+            cases = guarded_record_alternatives(v)
             found = [
                 t.conjunction((when, by_sort[rec.sort].contains(rec)))
                 for when, rec in cases
@@ -564,12 +576,12 @@ class Signature:
     ) -> SetMembershipAndElements:
         domain, args = [s for _, s in keys], tuple(x for x, _ in keys)
 
-        def relation(s: FlatShape) -> Function:
+        def relation(s: ValueFlattening) -> Function:
             return self.declare_function(name + s.suffix, [*domain, *s.sorts], BOOL, total=False)
 
         def membership_formula(v: Value) -> Term:
             found = []
-            for s in self.flat_shapes(element):
+            for s in self.flattenings_of_sort(element):
                 matched = s.match(v)
                 if matched is not None:
                     when, xs = matched
@@ -577,7 +589,7 @@ class Signature:
             return t.disjunction(found)
 
         def all_families() -> Iterator[ElementFamily]:
-            for s in self.flat_shapes(element):
+            for s in self.flattenings_of_sort(element):
                 xs = tuple(self.fresh_variable("e", self.sort_name(x)) for x in s.sorts)
                 applied = t.apply_function(relation(s), (*args, *xs))
                 yield ElementFamily(xs, applied, s.build(xs), ((applied,),) if xs else ())
@@ -596,12 +608,17 @@ class Signature:
             x = self.fresh_variable("o", self.sort_name(own))
             applied = t.apply_function(there, (*args, x))
             yield ElementFamily(
-                (x,), applied, self._opaque_object_contents(name, element, x, own), ((applied,),)
+                (x,),
+                applied,
+                self._symbolic_value_of_opaque_object(name, element, x, own),
+                ((applied,),),
             )
 
         return set_from_families(object_families).root
 
-    def _opaque_object_contents(self, name: str, element: Sort, x: Term, own: ElementSort) -> Value:
+    def _symbolic_value_of_opaque_object(
+        self, name: str, element: Sort, x: Term, own: ElementSort
+    ) -> Value:
         """Return the contents of an object, as functions of it."""
         return self.uninterpreted_value(f"{name}/of", element, ((x, own),))
 
@@ -612,7 +629,7 @@ class Signature:
         result: dict[Term, None] = {}
         work = list(formulas)
         while work:
-            for f in t.functions_in(work.pop()):
+            for f in t.function_symbols_in(work.pop()):
                 if f in seen:
                     continue
                 seen.add(f)
@@ -629,7 +646,7 @@ class Signature:
         functions: set[Function] = set()
         sorts: dict[str, None] = {}
         for f in formulas:
-            functions.update(t.functions_in(f))
+            functions.update(t.function_symbols_in(f))
             sorts.update(dict.fromkeys(sorts_in(f)))
         for g in functions:
             sorts.update(dict.fromkeys((*g.domain, g.range)))

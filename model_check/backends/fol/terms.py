@@ -46,7 +46,7 @@ __all__ = [
     "exists",
     "forall",
     "fresh_variable",
-    "functions_in",
+    "function_symbols_in",
     "implies",
     "int_literal",
     "ite",
@@ -312,7 +312,7 @@ def _build_quantifier(
     while found:
         found = False
         for part in conjuncts(conjunction((guard, body))):
-            solved = _solve_for_variable(part, left)
+            solved = _match_variable_equation(part, left)
             if solved is not None:
                 x, value = solved
                 left.remove(x)
@@ -349,7 +349,7 @@ def conjuncts(f: Term) -> tuple[Term, ...]:
     return (f,)
 
 
-def _solve_for_variable(part: Term, binders: Sequence[Term]) -> tuple[Term, Term] | None:
+def _match_variable_equation(part: Term, binders: Sequence[Term]) -> tuple[Term, Term] | None:
     """Return a variable and the term that this conjunct equates it with, or None."""
     if part in binders:
         return part, TRUE
@@ -388,7 +388,7 @@ def substitute(t: Term, values: Mapping[Term, Term]) -> Term:
             return t
         found = memo.get(t)
         if found is None:
-            found = memo[t] = map_subterms(t, substitute_in)
+            found = memo[t] = map_direct_subterms(t, substitute_in)
         return found
 
     return substitute_in(t)
@@ -411,7 +411,7 @@ def alpha_normalise(t: Term) -> Term:
 
     def normalise_node(t: Term, names: Mapping[Term, Term], depth: int) -> Term:
         if not t.binders:
-            return map_subterms(t, lambda x: normalise_memoised(x, names, depth))
+            return map_direct_subterms(t, lambda x: normalise_memoised(x, names, depth))
         result = tuple(variable(f"bound!{depth + i}", x.sort) for i, x in enumerate(t.binders))
         inner = {**names, **dict(zip(t.binders, result, strict=True))}
         body = normalise_memoised(t.args[0], inner, depth + len(result))
@@ -420,7 +420,7 @@ def alpha_normalise(t: Term) -> Term:
     return normalise_memoised(t, {}, 0)
 
 
-def map_subterms(t: Term, go: Callable[[Term], Term]) -> Term:
+def map_direct_subterms(t: Term, go: Callable[[Term], Term]) -> Term:
     """Rebuild a term with ``go`` applied to each child."""
     args = tuple(map(go, t.args))
     match t.op:
@@ -469,6 +469,6 @@ def subterms(t: Term) -> Iterator[Term]:
 
 
 @cache
-def functions_in(t: Term) -> tuple[Function, ...]:
+def function_symbols_in(t: Term) -> tuple[Function, ...]:
     """Return the functions that a term mentions, each once, in a deterministic order."""
     return tuple(dict.fromkeys(x.function for x in subterms(t) if x.function is not None))

@@ -74,16 +74,16 @@ class ThresholdToQuorumRewriter:
         return result
 
     def _rewrite(self, e: n.Expr) -> n.Expr:
-        if isinstance(e, n.LetIn) and _is_error_free_count(e.value):
+        if isinstance(e, n.LetIn) and _is_error_free_size_arithmetic(e.value):
             if {e.name, *_free_names(e.value)}.isdisjoint(walk.bound_names(e.body)):
                 return self._rewrite(_substitute(e.name, e.value, e.body))
         e = walk.map_children(self._rewrite, e)
         if not isinstance(e, n.Lt | n.Le | n.Eq) or e.left.sort != INT:
             return e
-        sets = {x: match_size_of_element_set(x) for x in _set_size_operands(e)}
+        sets = {x: match_size_of_element_set(x) for x in _find_set_size_operands(e)}
         totals = [x for x, of in sets.items() if _is_whole_sort(of)]
         counts = [x for x in sets if x not in totals]
-        is_one_count = len(set(map(_number_bound_variables, counts))) == 1
+        is_one_count = len(set(map(_rename_bound_variables_canonically, counts))) == 1
         if not totals or not is_one_count or (counted := sets[counts[0]]) is None:
             return e
         sorts = {x.sort for x in sets.values() if x is not None}
@@ -96,12 +96,12 @@ class ThresholdToQuorumRewriter:
         for is_negated in (False, True):
             if threshold := _recognise_threshold(n.Not(condition) if is_negated else condition, of):
                 self.found.setdefault(threshold.sort, threshold)
-                reached = _make_quorum_subset_test(threshold.sort, counted)
+                reached = _build_contains_some_quorum_test(threshold.sort, counted)
                 return n.Not(reached, span=e.span) if is_negated else reached
         return e
 
 
-def _make_quorum_subset_test(sort: SubsetSort, counted: n.Expr) -> n.Expr:
+def _build_contains_some_quorum_test(sort: SubsetSort, counted: n.Expr) -> n.Expr:
     """Build ``any(all(x in counted for x in q) for q in sort)``. The set is evaluated outside the
     quantifiers, so that it must be defined for all its elements."""
     whole, quorum = n.Var("counted set", counted.sort), n.Var("counted quorum", sort)
@@ -122,18 +122,18 @@ def _is_set_size(e: n.Expr) -> bool:
     )
 
 
-def _number_bound_variables(e: n.Expr) -> n.Expr:
+def _rename_bound_variables_canonically(e: n.Expr) -> n.Expr:
     """Rename the bound variables, so that a count that is written twice is equal to itself."""
     return walk.rename_variables(e, {x: f"bound {i}" for i, x in enumerate(walk.bound_names(e))})
 
 
-def _set_size_operands(e: n.Expr) -> Iterator[n.Expr]:
+def _find_set_size_operands(e: n.Expr) -> Iterator[n.Expr]:
     """Yield the sizes of sets that are operands of an arithmetic expression."""
     if _is_set_size(e):
         yield e
     elif type(e) in OPERATORS or isinstance(e, n.Div):
         for part in walk.children(e):
-            yield from _set_size_operands(part)
+            yield from _find_set_size_operands(part)
 
 
 def _is_whole_sort(counted: n.Expr | None) -> bool:
@@ -144,12 +144,12 @@ def _is_whole_sort(counted: n.Expr | None) -> bool:
             return isinstance(counted, n.WholeSort)
 
 
-def _is_error_free_count(e: n.Expr) -> bool:
+def _is_error_free_size_arithmetic(e: n.Expr) -> bool:
     """Return whether an int is computed from the size of a set, and raises no error."""
-    if e.sort != INT or not any(_set_size_operands(e)):
+    if e.sort != INT or not any(_find_set_size_operands(e)):
         return False
-    return not any(map(walk.may_raise_error, _set_size_operands(e))) and _is_linear(
-        _replace_operands(dict.fromkeys(_set_size_operands(e), COUNT), e)
+    return not any(map(walk.may_raise_error, _find_set_size_operands(e))) and _is_linear(
+        _replace_operands(dict.fromkeys(_find_set_size_operands(e), COUNT), e)
     )
 
 
@@ -179,7 +179,7 @@ def _inline_count_locals(body: Sequence[n.Stmt]) -> list[n.Stmt]:
     made = list(body)
     for i in reversed(range(len(made))):
         let = made[i]
-        if not isinstance(let, n.Let) or not _is_error_free_count(let.value):
+        if not isinstance(let, n.Let) or not _is_error_free_size_arithmetic(let.value):
             continue
         uses = [j for j in range(i + 1, len(made)) if let.name in walk.variable_names([made[j]])]
         reach = made[i + 1 : max(uses, default=i) + 1]

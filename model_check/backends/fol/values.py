@@ -38,18 +38,18 @@ __all__ = [
     "UnionValue",
     "Value",
     "as_term",
+    "combine_nested_element_families",
     "element_families",
-    "filter_by_class",
+    "filter_families_by_record_class",
     "filter_set",
+    "guarded_record_alternatives",
     "ite_value",
     "make_concatenation_lookup",
-    "merge_record_cases",
-    "nest_families",
-    "record_cases",
     "set_contains",
     "set_from_families",
     "set_union",
     "subset_formula",
+    "union_value_from_alternatives",
     "values_equal",
 ]  # fmt: skip
 
@@ -132,7 +132,7 @@ def as_term(v: Value) -> Term:
     return v
 
 
-def record_cases(v: Value) -> tuple[tuple[Term, RecordValue], ...]:
+def guarded_record_alternatives(v: Value) -> tuple[tuple[Term, RecordValue], ...]:
     """Return a record or union value as (condition, record) cases."""
     match v:
         case RecordValue():
@@ -143,7 +143,7 @@ def record_cases(v: Value) -> tuple[tuple[Term, RecordValue], ...]:
             raise InternalError(f"{type(v).__name__} where a record is expected")
 
 
-def merge_record_cases(cases: Sequence[tuple[Term, RecordValue]]) -> Value:
+def union_value_from_alternatives(cases: Sequence[tuple[Term, RecordValue]]) -> Value:
     """Build a record or union value from (condition, record) cases."""
     merged: dict[RecordSort, tuple[Term, RecordValue]] = {}
     for when, rec in cases:
@@ -181,9 +181,11 @@ def ite_value(test: Term, a: Value, b: Value) -> Value:
             pairs = zip(a.parts, b.parts, strict=True)
             return RecordValue(a.sort, tuple(ite_value(test, x, y) for x, y in pairs))
         case RecordValue() | UnionValue(), RecordValue() | UnionValue():
-            cases = [(t.conjunction((test, c)), r) for c, r in record_cases(a)]
-            cases += [(t.conjunction((t.negate(test), c)), r) for c, r in record_cases(b)]
-            return merge_record_cases(cases)
+            cases = [(t.conjunction((test, c)), r) for c, r in guarded_record_alternatives(a)]
+            cases += [
+                (t.conjunction((t.negate(test), c)), r) for c, r in guarded_record_alternatives(b)
+            ]
+            return union_value_from_alternatives(cases)
         case TupleValue(), TupleValue():
             pairs = zip(a.parts, b.parts, strict=True)
             return TupleValue(tuple(ite_value(test, x, y) for x, y in pairs))
@@ -257,8 +259,8 @@ def values_equal(a: Value, b: Value) -> Term:
         case RecordValue() | UnionValue(), RecordValue() | UnionValue():
             return t.disjunction(
                 t.conjunction((c, d, values_equal(r, s)))
-                for c, r in record_cases(a)
-                for d, s in record_cases(b)
+                for c, r in guarded_record_alternatives(a)
+                for d, s in guarded_record_alternatives(b)
                 if r.sort == s.sort
             )
         case TupleValue(), TupleValue():
@@ -284,7 +286,7 @@ def subset_formula(a: SetValue, b: SetValue) -> Term:
     )
 
 
-def nest_families(outer: ElementFamily, inner: ElementFamily) -> ElementFamily:
+def combine_nested_element_families(outer: ElementFamily, inner: ElementFamily) -> ElementFamily:
     """Nest the family ``inner`` in ``outer``. The result has the value of ``inner``."""
     patterns: tuple[t.Pattern, ...] = ()
     if not outer.binders or not inner.binders:
@@ -337,7 +339,7 @@ def filter_set(s: SetValue, keep: Callable[[Value], Term]) -> SetValue:
     )
 
 
-def filter_by_class(
+def filter_families_by_record_class(
     found: Iterable[ElementFamily], records: tuple[RecordSort, ...]
 ) -> Iterator[ElementFamily]:
     """Restrict families to the records of these classes."""
@@ -345,7 +347,9 @@ def filter_by_class(
         if isinstance(f.value, RecordValue) and f.value.sort in records:
             yield f
             continue
-        cases = [(when, r) for when, r in record_cases(f.value) if r.sort in records]
+        cases = [(when, r) for when, r in guarded_record_alternatives(f.value) if r.sort in records]
         if cases:
             there = t.disjunction(when for when, _ in cases)
-            yield replace(f, guard=t.conjunction((f.guard, there)), value=merge_record_cases(cases))
+            yield replace(
+                f, guard=t.conjunction((f.guard, there)), value=union_value_from_alternatives(cases)
+            )

@@ -24,9 +24,9 @@ from .source_text import format_connective, format_test_with_known_result, forma
 
 __all__ = [
     "conjuncts",
-    "emit_add_or_remove",
-    "emit_all_values",
+    "emit_all_values_of_sort",
     "emit_iterable",
+    "emit_memoised_add_or_remove",
     "hoist_filters",
     "is_emptiness_test",
 ]
@@ -44,9 +44,12 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
     if split is not None:
         names = split.cell_variables(records_of(e.of.sort))
         if len(names) == 1:
-            return _format_in_test(x, names[0], bag)
+            return _format_membership_test(x, names[0], bag)
         return f.emit_with_single_evaluation(
-            x, lambda x: format_connective("or", [_format_in_test(x, name, bag) for name in names])
+            x,
+            lambda x: format_connective(
+                "or", [_format_membership_test(x, name, bag) for name in names]
+            ),
         )
     match c:
         case n.ClassFilter(collection=inner, record=record) if records_of(e.of.sort) == (record,):
@@ -62,10 +65,10 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
         case _ if isinstance(c.sort, SubsetSort):
             return f"({x} in {emit_iterable(c, f).text})"
         case _:
-            return _format_in_test(x, emit_expression(c, f), bag)
+            return _format_membership_test(x, emit_expression(c, f), bag)
 
 
-def _format_in_test(x: str, collection: str, bag: bool) -> str:
+def _format_membership_test(x: str, collection: str, bag: bool) -> str:
     return f"(bag_count({collection}, {x}) > 0)" if bag else f"({x} in {collection})"
 
 
@@ -89,7 +92,7 @@ def _emit_size(e: n.Size, f: FunctionBuilder) -> str:
     split = f.cells_of_split_field(e.of)
     if isinstance(e.of.sort, BagSort):
         names = [emit_expression(e.of, f)] if split is None else split.cell_variables()
-        return f"{f.module.memo_table('bag_size')}[{', '.join(names)},]"
+        return f"{f.module.memo_table_name('bag_size')}[{', '.join(names)},]"
     if split is not None:
         return f"({' + '.join(f'len({name})' for name in split.cell_variables())})"
     match e.of:
@@ -101,12 +104,14 @@ def _emit_size(e: n.Size, f: FunctionBuilder) -> str:
 
 # --------------------------------------------------------------------------- sets and bags
 @emit_expression.register
-def _emit_with_or_without_element(e: n.WithElement | n.WithoutElement, f: FunctionBuilder) -> str:
+def _emit_element_addition_or_removal(
+    e: n.WithElement | n.WithoutElement, f: FunctionBuilder
+) -> str:
     text = emit_expression(e.collection, f)
-    return emit_add_or_remove(e, text, emit_expression(e.element, f), f)
+    return emit_memoised_add_or_remove(e, text, emit_expression(e.element, f), f)
 
 
-def emit_add_or_remove(
+def emit_memoised_add_or_remove(
     e: n.WithElement | n.WithoutElement, text: str, x: str, f: FunctionBuilder
 ) -> str:
     """Emit one set or bag with ``x`` added or removed."""
@@ -114,7 +119,7 @@ def emit_add_or_remove(
         operation = "bag_add" if isinstance(e, n.WithElement) else "bag_remove"
     else:
         operation = "add" if isinstance(e, n.WithElement) else "discard"
-    return f"{f.module.memo_table(operation)}[{text}, {x}]"
+    return f"{f.module.memo_table_name(operation)}[{text}, {x}]"
 
 
 @emit_expression.register
@@ -128,13 +133,13 @@ def _emit_set_literal(e: n.SetOf, f: FunctionBuilder) -> str:
 @emit_expression.register
 def _emit_whole_sort(e: n.WholeSort, f: FunctionBuilder) -> str:
     values = f"frozenset({f.codec.all_values(e.of)!r})"
-    return f.module.define_table(("all", e.of), f"ALL_{e.of}".upper(), values)
+    return f.module.intern_module_constant(("all", e.of), f"ALL_{e.of}".upper(), values)
 
 
 @emit_expression.register
 def _emit_subset_members(e: n.SubsetMembers, f: FunctionBuilder) -> str:
     assert isinstance(e.of.sort, SubsetSort)
-    return f"{f.module.subset_member_sets_table(e.of.sort)}[{emit_expression(e.of, f)}]"
+    return f"{f.module.subset_member_sets_table_name(e.of.sort)}[{emit_expression(e.of, f)}]"
 
 
 @emit_expression.register
@@ -175,14 +180,14 @@ def _emit_range(e: n.Range, f: FunctionBuilder) -> str:
 
 
 # ----------------------------------------------------------------------------------- domains
-def emit_all_values(sort: Sort, f: FunctionBuilder) -> str:
+def emit_all_values_of_sort(sort: Sort, f: FunctionBuilder) -> str:
     """Emit all values of a finite sort, in order."""
     values = f.codec.all_values(sort)
     if len(values) <= LITERAL_UP_TO:
         return repr(values)
     if values == tuple(range(len(values))):
         return f"range({len(values)})"
-    return f.module.define_table(("universe", sort), f"ALL_{sort}", repr(values))
+    return f.module.intern_module_constant(("universe", sort), f"ALL_{sort}", repr(values))
 
 
 def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
@@ -194,7 +199,7 @@ def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
         return EmittedIterable(f"({', '.join(f'*{x}' for x in split.cell_variables())},)", bag)
     match e:
         case n.WholeSort():
-            return EmittedIterable(emit_all_values(e.of, f))
+            return EmittedIterable(emit_all_values_of_sort(e.of, f))
         case n.Range():
             return EmittedIterable(
                 f"range({emit_expression(e.low, f)}, {emit_expression(e.high, f)})"
@@ -209,7 +214,7 @@ def emit_iterable(e: n.Expr, f: FunctionBuilder) -> EmittedIterable:
             return EmittedIterable(f"[{emit_comprehension(e, f)}]")
         case _ if isinstance(e.sort, SubsetSort):
             return EmittedIterable(
-                f"{f.module.subset_members_table(e.sort)}[{emit_expression(e, f)}]"
+                f"{f.module.subset_members_table_name(e.sort)}[{emit_expression(e, f)}]"
             )
         case _:
             return EmittedIterable(emit_expression(e, f), bag)
@@ -244,7 +249,7 @@ def _emit_fold(e: n.Fold, f: FunctionBuilder) -> str:
             start, over = emit_expression(first, f), emit_iterable(rounds.domain, f)
             elements = f"[x for {over.loop_target('x')} in {over.text}]"
             with f.scope():
-                parameters = f"{f.bind_local(name)}, {f.bind_local(rounds.name)}"
+                parameters = f"{f.allocate_local_name(name)}, {f.allocate_local_name(rounds.name)}"
                 step = f"lambda {parameters}: {emit_expression(e.body, f)}"
             return f"reduce({step}, {elements}, {start})"
         case n.FoldOp.SUM:
@@ -283,7 +288,9 @@ def emit_comprehension(e: n.Fold, f: FunctionBuilder) -> str:
         loops = []
         for g in hoist_filters(e.generators):
             domain = emit_iterable(g.domain, f)
-            loops.append(f"for {domain.loop_target(f.bind_local(g.name))} in {domain.text}")
+            loops.append(
+                f"for {domain.loop_target(f.allocate_local_name(g.name))} in {domain.text}"
+            )
             if g.where is not None:
                 loops.append(f"if {emit_expression(g.where, f)}")
         return " ".join([emit_expression(e.body, f), *loops])

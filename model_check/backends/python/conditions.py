@@ -30,7 +30,7 @@ def emit_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailureCode) -> None:
         case n.And():
             _emit_conjunction_guard(conjuncts(e), f, fail)
         case _ if not (fail.leaves and _has_quantifier_loop(e)):
-            f.emit_unless(emit_expression(e, f), fail)
+            f.emit_failure_unless_true(emit_expression(e, f), fail)
         case n.Not():
             _emit_negated_guard(e.of, f, fail)
         case n.Or():
@@ -38,20 +38,20 @@ def emit_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailureCode) -> None:
         case n.Implies():
             _emit_disjunction_guard([n.Not(e.left, span=e.span), e.right], f, fail)
         case n.LetIn():
-            f.write_line(f"{f.bind_local(e.name)} = {emit_expression(e.value, f)}")
+            f.write_line(f"{f.allocate_local_name(e.name)} = {emit_expression(e.value, f)}")
             emit_guard(e.body, f, fail)
         case n.Fold(op=n.FoldOp.ALL):
             _emit_forall_guard(e, f, fail)
         case n.Fold():
             _emit_exists_guard(e, f, fail)
         case _:
-            f.emit_unless(emit_expression(e, f), fail)
+            f.emit_failure_unless_true(emit_expression(e, f), fail)
 
 
 def emit_return(e: n.Expr, f: FunctionBuilder) -> None:
     """Emit ``return e``."""
     while isinstance(e, n.LetIn):
-        f.write_line(f"{f.bind_local(e.name)} = {emit_expression(e.value, f)}")
+        f.write_line(f"{f.allocate_local_name(e.name)} = {emit_expression(e.value, f)}")
         e = e.body
     if e.sort == BOOL and _has_quantifier_loop(e):
         emit_guard(e, f, FALSE)
@@ -89,7 +89,7 @@ def _emit_conjunction_guard(
             simple.append(emit_expression(p, f))
             continue
         if simple:
-            f.emit_unless(format_connective("and", simple), fail)
+            f.emit_failure_unless_true(format_connective("and", simple), fail)
             simple = []
         if p is not None:
             emit_guard(p, f, fail)
@@ -119,7 +119,7 @@ def _emit_negated_guard(e: n.Expr, f: FunctionBuilder, fail: GuardFailureCode) -
         case n.Fold():
             emit_guard(push_negation(e), f, fail)
         case _:
-            f.emit_unless(emit_expression(n.Not(e, span=e.span), f), fail)
+            f.emit_failure_unless_true(emit_expression(n.Not(e, span=e.span), f), fail)
 
 
 def _emit_forall_guard(e: n.Fold, f: FunctionBuilder, fail: GuardFailureCode) -> None:
@@ -149,7 +149,7 @@ def _emit_loop_headers(e: n.Fold, f: FunctionBuilder) -> None:
     """Emit the loop headers for the generators of a quantifier."""
     for g in hoist_filters(e.generators):
         domain = emit_iterable(g.domain, f)
-        f.write_line(f"for {domain.loop_target(f.bind_local(g.name))} in {domain.text}:")
+        f.write_line(f"for {domain.loop_target(f.allocate_local_name(g.name))} in {domain.text}:")
         f.depth += 1
         if g.where is not None:
             emit_guard(g.where, f, CONTINUE)

@@ -17,7 +17,7 @@ from ...ir.show import show_stmt
 from ...ir.sorts import RecordSort, records_of
 from ..state_layout import StateCell
 from .source_text import is_name_or_number, to_identifier, unique_name
-from .tables import ModuleTables
+from .tables import ModuleSourceAndConstants
 
 __all__ = [
     "CONTINUE",
@@ -82,7 +82,7 @@ class FieldSplitByClass:
     named: Callable[[StateCell], str]
 
     @property
-    def records(self) -> list[RecordSort | None]:
+    def record_classes(self) -> list[RecordSort | None]:
         return [c.record for c in self.cells]
 
     def cell_variables(self, records: Iterable[RecordSort] | None = None) -> list[str]:
@@ -101,7 +101,7 @@ def emit_expression(e: n.Expr, f: FunctionBuilder) -> str:
 class FunctionBuilder:
     """Builds the source of one generated function."""
 
-    module: ModuleTables
+    module: ModuleSourceAndConstants
     blank: bool = False  # in init: no cell has a value yet
     counting: bool = False
     unguarded: bool = False  # may run on values that the enclosing guards exclude
@@ -142,7 +142,7 @@ class FunctionBuilder:
             self.write_line("pass")
         self.depth -= 1
 
-    def emit_unless(self, text: str, fail: GuardFailureCode) -> None:
+    def emit_failure_unless_true(self, text: str, fail: GuardFailureCode) -> None:
         """Emit ``if not text:`` followed by ``fail``."""
         self.write_line(f"if (not {text}):")
         self.emit_guard_failure(fail)
@@ -176,7 +176,7 @@ class FunctionBuilder:
         self.names.add(result)
         return result
 
-    def bind_local(self, name: str) -> str:
+    def allocate_local_name(self, name: str) -> str:
         """Allocate the Python name of an immutable local: a parameter or a loop variable."""
         result = self.fresh_name(name)
         self.locals[name] = VariableVersion(result, NEVER)
@@ -207,33 +207,37 @@ class FunctionBuilder:
         return name
 
     # ------------------------------------------------------------------------------- cells
-    def read_cell(self, cell: StateCell) -> str:
+    def use_cell_variable(self, cell: StateCell) -> str:
         """Return the variable that currently holds a cell, and mark the cell as read."""
         self.read.add(cell.number)
         return self.now[cell.number].name
 
-    def read_next_state_cell(self, cell: StateCell) -> str:
+    def use_next_state_cell_variable(self, cell: StateCell) -> str:
         self.read_after.add(cell.number)
         return self.after[cell.number]
 
     def emit_state_tuple(self) -> str:
         return f"({', '.join(self.now[c.number].name for c in self.module.cells.all_cells)},)"
 
-    def tag_of_cell_record(self, cell: StateCell) -> int:
+    def class_tag_of_cell(self, cell: StateCell) -> int:
         """Return the record tag of a cell that holds one record class."""
         assert cell.record is not None
         return self.codec.tags[cell.record]
 
     def emit_class_filter(self, text: str, cell: StateCell, bag: bool) -> str:
         """Emit the elements of a collection that belong to a cell's record class."""
-        tag = self.tag_of_cell_record(cell)
+        tag = self.class_tag_of_cell(cell)
         return f"frozenset([x for x in {text} if x{'[0]' * bag}[0] == {tag}])"
 
     def cells_of_split_field(self, e: n.Expr) -> FieldSplitByClass | None:
         """Return the cells of a Set or Bag field that is split by class, and otherwise None."""
-        if not isinstance(e, n.Field | n.NextField) or not self.module.cells.is_split(e.name):
+        if not isinstance(
+            e, n.Field | n.NextField
+        ) or not self.module.cells.is_split_by_record_class(e.name):
             return None
-        named = self.read_cell if isinstance(e, n.Field) else self.read_next_state_cell
+        named = (
+            self.use_cell_variable if isinstance(e, n.Field) else self.use_next_state_cell_variable
+        )
         return FieldSplitByClass(self.module.cells.of_field[e.name], named)
 
     # --------------------------------------------------------------------------- versions

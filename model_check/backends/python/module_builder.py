@@ -13,7 +13,7 @@ from ..codec import Codec
 from ..state_layout import StateLayout
 from .function_builder import FunctionBuilder, GuardFailureCode, emit_expression
 from .statements import emit_action_body, emit_statement
-from .tables import GeneratedFunction, ModuleTables
+from .tables import GeneratedFunction, ModuleSourceAndConstants
 
 __all__ = ["GeneratedFunction", "GeneratedModule", "emit_module"]
 
@@ -57,7 +57,7 @@ def emit_module(
     abstract protocol. Guard counters are emitted only with ``counting``.
     """
     module = ModuleBuilder(spec, codec, cells)
-    initial = module.emit_initial()
+    initial = module.emit_initial_states_function()
     steps = [module.emit_action(a) for a in spec.actions]
     successors = module.emit_successors(steps)
     return GeneratedModule(
@@ -88,7 +88,7 @@ def _has_comprehension(f: n.Function) -> bool:
     return any(isinstance(e, n.Fold) for e in walk.subexpressions(f.body))
 
 
-class ModuleBuilder(ModuleTables):
+class ModuleBuilder(ModuleSourceAndConstants):
     """Emits the functions of one specification."""
 
     unguarded = False  # whether helpers also run on values that guards exclude
@@ -98,28 +98,32 @@ class ModuleBuilder(ModuleTables):
         if name not in self.helpers:
             function = self.spec.function(name)
             builder = FunctionBuilder(self, unguarded=self.unguarded)
-            parameters = [builder.bind_local(x) for x, _ in function.parameters]
+            parameters = [builder.allocate_local_name(x) for x, _ in function.parameters]
             builder.emit_declaration_comment(function)
             for s in function.body:
                 emit_statement(s, builder)
-            self.helpers[name] = self.finish_function(builder, self.functions[name], parameters)
+            self.helpers[name] = self.add_function_with_signature(
+                builder, self.functions[name], parameters
+            )
         return self.helpers[name]
 
     def emit_property(self, p: n.Property) -> GeneratedFunction:
         builder = FunctionBuilder(self)
         builder.emit_declaration_comment(p)
-        parameters = [builder.bind_local(x.name) for x in p.parameters]
+        parameters = [builder.allocate_local_name(x.name) for x in p.parameters]
         for s in p.body:
             emit_statement(s, builder)
-        return self.finish_function(builder, self.properties[p.name], parameters)
+        return self.add_function_with_signature(builder, self.properties[p.name], parameters)
 
     def emit_invariant_premise(self, name: str, e: n.Expr) -> GeneratedFunction:
         builder = FunctionBuilder(self)
         builder.write_line(f"# whether {name} says anything of the state")
         emit_statement(n.Return(e, span=e.span), builder)
-        return self.finish_function(builder, self.fresh_global_name(f"{name}_premise"), [])
+        return self.add_function_with_signature(
+            builder, self.fresh_global_name(f"{name}_premise"), []
+        )
 
-    def finish_function(
+    def add_function_with_signature(
         self, builder: FunctionBuilder, name: str, parameters: Sequence[str]
     ) -> GeneratedFunction:
         """Emit a function's signature, now that its body has determined which cells it reads."""
@@ -132,7 +136,7 @@ class ModuleBuilder(ModuleTables):
             name, tuple(c.number for c in before), tuple(c.number for c in after)
         )
 
-    def emit_initial(self) -> GeneratedFunction:
+    def emit_initial_states_function(self) -> GeneratedFunction:
         builder = FunctionBuilder(
             self, blank=True, fail=GuardFailureCode(("return out",), leaves=True)
         )
@@ -154,7 +158,7 @@ class ModuleBuilder(ModuleTables):
         builder.write_line(
             f"({', '.join(builder.before[c.number].name for c in self.cells.all_cells)},) = state"
         )
-        chosen = {p.name: builder.bind_local(p.name) for p in a.parameters}
+        chosen = {p.name: builder.allocate_local_name(p.name) for p in a.parameters}
 
         written: set[int] = set()
 
@@ -181,7 +185,7 @@ class ModuleBuilder(ModuleTables):
             f"({', '.join(builder.before[c.number].name for c in self.cells.all_cells)},) = state"
         )
         for p in a.parameters:
-            builder.bind_local(p.name)
+            builder.allocate_local_name(p.name)
         emit_action_body(a, builder, lambda: builder.write_line("pass"))
         self.blocks.append([f"def {name}(state, asked, held):", *builder.lines])
         return GeneratedFunction(name)
@@ -208,4 +212,4 @@ class ModuleBuilder(ModuleTables):
                     value if cell.record is None else builder.emit_class_filter(value, cell, bag)
                 )
         builder.write_line(f"return ({', '.join(values)},)")
-        return self.finish_function(builder, self.images[r.name], [])
+        return self.add_function_with_signature(builder, self.images[r.name], [])

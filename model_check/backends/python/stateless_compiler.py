@@ -32,9 +32,8 @@ class StateFreeExpressionCompiler:
         or ZeroDivisionError."""
         builder = FunctionBuilder(self._module, unguarded=True)
         tables, helpers = len(self._module.tables), len(self._module.helpers)
-        text = (
-            f"lambda {', '.join(map(builder.bind_local, variables))}: {emit_expression(e, builder)}"
-        )
+        parameters = ", ".join(map(builder.allocate_local_name, variables))
+        text = f"lambda {parameters}: {emit_expression(e, builder)}"
         while self._module.blocks:
             exec(_compile_cached("\n".join(self._module.blocks.pop()), "exec"), self._globals)
         for helper in list(self._module.helpers.values())[helpers:]:

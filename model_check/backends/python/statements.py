@@ -23,7 +23,12 @@ from ...ir.sorts import (
     UnionSort,
     records_of,
 )
-from .collections import conjuncts, emit_add_or_remove, emit_all_values, emit_iterable
+from .collections import (
+    conjuncts,
+    emit_all_values_of_sort,
+    emit_iterable,
+    emit_memoised_add_or_remove,
+)
 from .conditions import emit_guard, emit_return
 from .function_builder import (
     CONTINUE,
@@ -64,14 +69,16 @@ def _open_parameter_loops(mentioned: Iterable[str], f: FunctionBuilder) -> None:
     wanted = set(mentioned)
     for name in [x for x in f.unbound if x in wanted]:
         p = f.unbound.pop(name)
-        _open_loop(_parameter_variable(name, f), emit_all_values(p.sort, f), f)
+        _emit_parameter_loop_header(
+            _parameter_variable(name, f), emit_all_values_of_sort(p.sort, f), f
+        )
 
 
 def _parameter_variable(name: str, f: FunctionBuilder) -> str:
-    return f.locals[name].name if name in f.locals else f.bind_local(name)
+    return f.locals[name].name if name in f.locals else f.allocate_local_name(name)
 
 
-def _open_loop(target: str, domain: str, f: FunctionBuilder) -> None:
+def _emit_parameter_loop_header(target: str, domain: str, f: FunctionBuilder) -> None:
     f.write_line(f"for {target} in {domain}:")
     f.depth += 1
     f.level += 1
@@ -141,7 +148,7 @@ def _emit_choose(s: n.Choose, f: FunctionBuilder) -> None:
         f.write_line(f"held[{f.guard_number}] += len({listed}) > 0")
         f.guard_number += 1
         domain = replace(domain, text=listed)
-    _open_loop(domain.loop_target(name), domain.text, f)
+    _emit_parameter_loop_header(domain.loop_target(name), domain.text, f)
 
 
 def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
@@ -164,7 +171,7 @@ def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
             domain = replace(domain, text=f"[x for x in {domain.text} if {test}]")
     if _may_contain_none(s.sort) and not isinstance(s.domain.sort, SeqSort):
         if domain.text.isidentifier():  # a set, not a list built from several
-            ordered = f"{f.module.memo_table('in_canonical_order')}[{domain.text},]"
+            ordered = f"{f.module.memo_table_name('in_canonical_order')}[{domain.text},]"
         else:
             ordered = f"in_canonical_order({domain.text})"
         domain = replace(domain, text=ordered)
@@ -201,7 +208,7 @@ def _emit_loop(s: n.Loop, f: FunctionBuilder) -> None:
         failed = f.fresh_name("failed")
         f.write_line(f"{failed} = False")
         f.fail = GuardFailureCode((f"{failed} = True", "break"))
-    f.write_line(f"for {domain.loop_target(f.bind_local(s.name))} in {domain.text}:")
+    f.write_line(f"for {domain.loop_target(f.allocate_local_name(s.name))} in {domain.text}:")
     _emit_block(s.body, f)
     del f.locals[s.name]
     f.fail = outer
@@ -213,7 +220,7 @@ def _emit_loop(s: n.Loop, f: FunctionBuilder) -> None:
 # ------------------------------------------------------------------------------ assignments
 def _emit_assignment(s: n.Assign, f: FunctionBuilder) -> None:
     cells = f.module.cells.of_field[s.field]
-    if not f.module.cells.is_split(s.field):
+    if not f.module.cells.is_split_by_record_class(s.field):
         text = emit_expression(s.value, f)
         f.write_line(f"{f.writable_variable(f.now, cells[0].number)} = {text}")
         return
@@ -228,7 +235,7 @@ def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) ->
     cells = f.module.cells.of_field[field_name]
     bag = isinstance(e.sort, BagSort)
     split = f.cells_of_split_field(e)
-    if split is not None and split.records == [c.record for c in cells]:
+    if split is not None and split.record_classes == [c.record for c in cells]:
         return split.cell_variables()
     match e:
         case n.WithElement() | n.WithoutElement():
@@ -239,9 +246,9 @@ def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) ->
                 x = f.assign_temporary(x, "value")
             for i, cell in enumerate(cells):
                 if cell.record in changed:
-                    new = emit_add_or_remove(e, texts[i], x, f)
+                    new = emit_memoised_add_or_remove(e, texts[i], x, f)
                     if len(changed) > 1:
-                        new = f"({new} if {x}[0] == {f.tag_of_cell_record(cell)} else {texts[i]})"
+                        new = f"({new} if {x}[0] == {f.class_tag_of_cell(cell)} else {texts[i]})"
                     texts[i] = new
             return texts
         case n.SetOf(items=()):

@@ -15,7 +15,7 @@ from ..codec import Codec
 from ..state_layout import StateLayout
 from .source_text import tidy_line, to_identifier, unique_name
 
-__all__ = ["GeneratedFunction", "ModuleTables"]
+__all__ = ["GeneratedFunction", "ModuleSourceAndConstants"]
 
 RESERVED = {
     *keyword.kwlist,
@@ -50,7 +50,7 @@ class GeneratedFunction:
     after: tuple[int, ...] = ()
 
 
-class ModuleTables(ABC):
+class ModuleSourceAndConstants(ABC):
     """The source of the generated module so far, with its names and constant tables."""
 
     def __init__(self, spec: n.Spec, codec: Codec, cells: StateLayout) -> None:
@@ -58,7 +58,7 @@ class ModuleTables(ABC):
         self.codec = codec
         self.cells = cells
         self.names = set(RESERVED)
-        self.in_text = local_names(spec)
+        self.in_text = all_local_names_in_spec(spec)
         self.functions = {f.name: self.fresh_global_name(f.name) for f in spec.functions}
         self.actions = {a.name: self.fresh_global_name(a.name) for a in spec.actions}
         self.properties = {p.name: self.fresh_global_name(p.name) for p in spec.properties}
@@ -89,39 +89,47 @@ class ModuleTables(ABC):
         self.names.add(result)
         return result
 
-    def define_table(self, key: object, wanted: str, value: str) -> str:
+    def intern_module_constant(self, key: object, wanted: str, value: str) -> str:
         """Return the name of a module-level constant, defining it on first use."""
         if key not in self._table_names:
             self._table_names[key] = name = self.fresh_global_name(wanted)
             self.tables[name] = value
         return self._table_names[key]
 
-    def memo_table(self, name: str) -> str:
+    def memo_table_name(self, name: str) -> str:
         """Return the name of the memo table for an operation on cells."""
-        self.define_table("same", "SAME", "{}")
-        return self.define_table(("operation", name), OPERATIONS[name], f"MemoTable({name}, SAME)")
-
-    def subset_members_table(self, sort: SubsetSort) -> str:
-        """Return the name of the table of each subset's members."""
-        return self.define_table(
-            ("members", sort), sort.name.upper(), repr(self.codec.subset_members(sort))
+        self.intern_module_constant("same", "SAME", "{}")
+        return self.intern_module_constant(
+            ("operation", name), OPERATIONS[name], f"MemoTable({name}, SAME)"
         )
 
-    def subset_member_sets_table(self, sort: SubsetSort) -> str:
-        sets = tuple(map(frozenset, self.codec.subset_members(sort)))
-        return self.define_table(("sets", sort), f"{sort.name.upper()}_SETS", repr(sets))
+    def subset_members_table_name(self, sort: SubsetSort) -> str:
+        """Return the name of the table of each subset's members."""
+        return self.intern_module_constant(
+            ("members", sort),
+            sort.name.upper(),
+            repr(self.codec.member_indices_of_all_subsets(sort)),
+        )
+
+    def subset_member_sets_table_name(self, sort: SubsetSort) -> str:
+        sets = tuple(map(frozenset, self.codec.member_indices_of_all_subsets(sort)))
+        return self.intern_module_constant(("sets", sort), f"{sort.name.upper()}_SETS", repr(sets))
 
     def emit_constant(self, name: str, sort: Sort) -> str:
-        value = repr(self.codec.constant_value(name, sort))
+        value = repr(self.codec.encoded_constant_value(name, sort))
         simple = len(value) <= 12 and not value.startswith("frozenset")
-        return value if simple else self.define_table(("constant", name), name.upper(), value)
+        return (
+            value
+            if simple
+            else self.intern_module_constant(("constant", name), name.upper(), value)
+        )
 
     @abstractmethod
     def emit_helper(self, name: str) -> GeneratedFunction:
         """Return the generated function of a helper, emitting it on first use."""
 
 
-def local_names(spec: n.Spec) -> set[str]:
+def all_local_names_in_spec(spec: n.Spec) -> set[str]:
     """Return every name that a local can have, so that no function or table gets it."""
     bodies = [
         *(a.body for a in (spec.init, *spec.actions)),

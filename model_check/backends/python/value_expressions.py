@@ -32,7 +32,11 @@ def _emit_variable(e: n.Var, f: FunctionBuilder) -> str:
 @emit_expression.register
 def _emit_field(e: n.Field | n.NextField, f: FunctionBuilder) -> str:
     cells = f.module.cells.of_field[e.name]
-    names = list(map(f.read_cell if isinstance(e, n.Field) else f.read_next_state_cell, cells))
+    names = list(
+        map(
+            f.use_cell_variable if isinstance(e, n.Field) else f.use_next_state_cell_variable, cells
+        )
+    )
     return f"({' | '.join(names)})" if len(names) > 1 else names[0]
 
 
@@ -45,7 +49,7 @@ def _emit_constant(e: n.Constant, f: FunctionBuilder) -> str:
 def _emit_let_expression(e: n.LetIn, f: FunctionBuilder) -> str:
     value = emit_expression(e.value, f)
     with f.scope():
-        name = f.bind_local(e.name)
+        name = f.allocate_local_name(e.name)
         return f"(lambda {name}: {emit_expression(e.body, f)})({value})"
 
 
@@ -54,8 +58,8 @@ def _emit_helper_call(e: n.Call, f: FunctionBuilder) -> str:
     arguments = [emit_expression(a, f) for a in e.args]
     routine = f.module.emit_helper(e.function)
     cells = f.module.cells.all_cells
-    arguments += [f.read_cell(cells[i]) for i in routine.cells]
-    arguments += [f.read_next_state_cell(cells[i]) for i in routine.after]
+    arguments += [f.use_cell_variable(cells[i]) for i in routine.cells]
+    arguments += [f.use_next_state_cell_variable(cells[i]) for i in routine.after]
     return f"{routine.name}({', '.join(arguments)})"
 
 
@@ -95,7 +99,7 @@ def _emit_conditional(e: n.If, f: FunctionBuilder) -> str:
 @emit_expression.register
 def _emit_equality(e: n.Eq, f: FunctionBuilder) -> str:
     left, right = f.cells_of_split_field(e.left), f.cells_of_split_field(e.right)
-    if left is not None and right is not None and left.records == right.records:
+    if left is not None and right is not None and left.record_classes == right.record_classes:
         pairs = zip(left.cell_variables(), right.cell_variables(), strict=True)
         return format_connective("and", [f"({a} == {b})" for a, b in pairs])
     return f"({emit_expression(e.left, f)} == {emit_expression(e.right, f)})"
@@ -224,7 +228,7 @@ def _emit_map_lookup(e: n.MapGet, f: FunctionBuilder) -> str:
 @emit_expression.register
 def _emit_map_update(e: n.MapPut, f: FunctionBuilder) -> str:
     of, key = emit_expression(e.of, f), emit_key_index(e.key, e.of.sort, f)
-    return f"{f.module.memo_table('put')}[{of}, {key}, {emit_expression(e.value, f)}]"
+    return f"{f.module.memo_table_name('put')}[{of}, {key}, {emit_expression(e.value, f)}]"
 
 
 @emit_expression.register

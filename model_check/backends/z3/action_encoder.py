@@ -48,14 +48,14 @@ class ActionEncoder(ExpressionEncoder):
         blank = {f.name: self._placeholder_value(f.sort) for f in self.spec.fields}
         return list(self.action_outcomes(self.spec.init, blank))
 
-    def take_error_literal(self) -> Literal:
+    def pop_runtime_error_literal(self) -> Literal:
         """Return the literal that something evaluated since the last call raises a run-time
         error."""
         result = self.circuit.or_all(self.mistakes)
         self.mistakes.clear()
         return result
 
-    def select_next_state(
+    def multiplex_next_state(
         self, options: Sequence[tuple[Literal, ActionOutcome]], before: State | None
     ) -> State:
         """Return the state after the outcome whose literal is true, or ``before`` if none is."""
@@ -65,7 +65,7 @@ class ActionEncoder(ExpressionEncoder):
             if before is None:
                 after[f.name] = self.values.mux(values, f.sort)
             else:
-                after[f.name] = self.values.select_updated_value(values, before[f.name], f.sort)
+                after[f.name] = self.values.mux_updates_or_keep_old(values, before[f.name], f.sort)
         return after
 
     def _placeholder_value(self, sort: Sort) -> Guarded:

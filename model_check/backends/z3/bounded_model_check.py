@@ -87,7 +87,7 @@ def bounded_model_check(
         if properties is None or p.name in properties
     ]
     result = BoundedResult(claims=[p.name for p in claims], unrolling=unrolling)
-    unrolling.evaluator.take_error_literal()
+    unrolling.evaluator.pop_runtime_error_literal()
     for step in range(depth + 1):
         if step:
             unrolling.unroll_step()
@@ -103,7 +103,7 @@ def bounded_model_check(
             for f in plain.declared_fields
         ]
         mistake = solver.circuit.or_all(
-            [mistake, unrolling.evaluator.take_error_literal(), *too_far]
+            [mistake, unrolling.evaluator.pop_runtime_error_literal(), *too_far]
         )
         anything = solver.circuit.or_all([mistake, *(b for _, b in bad)])
         answer = solver.solve(anything) if anything != FALSE else SatAnswer.UNSATISFIABLE
@@ -114,7 +114,10 @@ def bounded_model_check(
         if answer is SatAnswer.SATISFIABLE:
             false = [p for p, b in bad if solver.is_true(b)]
             result.finding = _confirm_violation_by_replay(
-                claims, false, _replay_paths(system, unrolling.selected_choices(), after), system
+                claims,
+                false,
+                _replay_paths(system, unrolling.step_choices_in_solver_model(), after),
+                system,
             )
             result.steps = step
             return result
@@ -152,7 +155,7 @@ def _confirm_violation_by_replay(
     if not met:
         raise InternalError("engines disagree: a behaviour of the formula cannot be replayed")
     if not false:
-        system.raise_set_order_error()
+        system.raise_if_set_order_matters()
     what = f"breaks {false[0].name}" if false else "finds an error"
     raise InternalError(f"engines disagree: the formula {what}, and running it does not")
 

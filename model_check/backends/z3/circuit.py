@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-__all__ = ["FALSE", "TRUE", "Circuit", "Literal", "at_most_one"]
+__all__ = ["FALSE", "TRUE", "Circuit", "Literal", "at_most_one_clauses"]
 
 Literal = int
 
@@ -72,7 +72,7 @@ class Circuit:
             found = self._shared[parts] = 2 * len(self._gates)
             self._gates.append(parts)
             if not len(self._shared) % GATES_PER_LIMIT_CHECK:
-                self.remaining_bytes()
+                self.check_limits_and_get_free_bytes()
         return found
 
     def gate_inputs(self, literal: Literal) -> tuple[Literal, ...] | None:
@@ -84,7 +84,7 @@ class Circuit:
         if self.deadline_s is not None and time.monotonic() >= self.deadline_s:
             raise TimeoutError
 
-    def remaining_bytes(self) -> int | None:
+    def check_limits_and_get_free_bytes(self) -> int | None:
         """Check the limits, and return the bytes that are left if memory is limited.
 
         **Errors** MemoryError when none are left; TimeoutError after the deadline.
@@ -147,7 +147,7 @@ class Circuit:
             yield (gate, *[part ^ 1 for part in parts])
 
 
-def at_most_one(circuit: Circuit, literals: Sequence[Literal]) -> list[list[Literal]]:
+def at_most_one_clauses(circuit: Circuit, literals: Sequence[Literal]) -> list[list[Literal]]:
     """Return clauses that allow at most one of the literals to be true.
 
     This is the ladder encoding: ``some`` says that an earlier literal is true, and forbids the

@@ -40,7 +40,7 @@ class InputAnalysis(dict[int, ExpressionInputs]):
         names = [*bound, e.name] if isinstance(e, n.Var) else [*bound]
         fields = [e.name] if isinstance(e, n.Field) else []
         after = [e.name] if isinstance(e, n.NextField) else []
-        form = _node_signature(e)
+        form = _node_key_without_children(e)
         for part in walk.children(e):
             inner = self.inputs_of(part)
             names += [x for x in inner.names if x not in names]
@@ -66,7 +66,7 @@ def _bound_names(e: n.Expr) -> Sequence[str]:
             return ()
 
 
-def _node_signature(e: n.Expr) -> list[object]:
+def _node_key_without_children(e: n.Expr) -> list[object]:
     """Return a node's own attributes, without its children, variable names and span."""
     match e:
         case n.Var() | n.LetIn():

@@ -85,7 +85,7 @@ class ExpressionEncoder:
 
     _after: State | None = None
 
-    def record_error(self, literal: Literal) -> None:
+    def record_error_condition(self, literal: Literal) -> None:
         """Record a run-time error that occurs if ``literal`` and the path condition hold."""
         bad = self.circuit.and_(self.path, literal)
         if bad != FALSE:
@@ -102,7 +102,7 @@ class ExpressionEncoder:
         return result
 
     def encode_as_cases(self, e: n.Expr, names: Names, state: State) -> Cases:
-        return self.values.to_cases(e.sort, self.encode(e, names, state))
+        return self.values.expand_to_one_hot_cases(e.sort, self.encode(e, names, state))
 
     def encode(self, e: n.Expr, names: Names, state: State) -> Guarded:
         """Return the guarded value of an expression, memoised by its form and its inputs. Its
@@ -130,7 +130,7 @@ class ExpressionEncoder:
             known = self._memo[key] = (result, wrong, parts)
             self.path, self.mistakes = before, mistakes
         if known[1] != FALSE:
-            self.record_error(known[1])
+            self.record_error_condition(known[1])
         return known[0]
 
     def _encode_node(self, e: n.Expr, names: Names, state: State) -> Guarded:
@@ -154,7 +154,7 @@ class ExpressionEncoder:
                 bound = {**names, e.name: self.encode(e.value, names, state)}
                 return self.encode(e.body, bound, state)
             case n.Constant():
-                return values.constant(e.sort, self.codec.constant_value(e.name, e.sort))
+                return values.constant(e.sort, self.codec.encoded_constant_value(e.name, e.sort))
             case n.Record():
                 tag = self.codec.tags[e.sort]
                 return self._encode_tuple((tag,), e.args, names, state)
@@ -177,11 +177,15 @@ class ExpressionEncoder:
                 return self.encode_as_cases(e.of, names, state)
             case n.TupleItem():
                 found = self.encode_as_cases(e.of, names, state)
-                return values.from_cases(e.sort, values.map_cases(found, lambda v: v[e.index]))
+                return values.from_one_hot_cases(
+                    e.sort, values.map_cases(found, lambda v: v[e.index])
+                )
             case n.Unwrap():
                 found = self.encode_as_cases(e.of, names, state)
-                self.record_error(found.get(None, FALSE))
-                return values.from_cases(e.sort, {v: c for v, c in found.items() if v is not None})
+                self.record_error_condition(found.get(None, FALSE))
+                return values.from_one_hot_cases(
+                    e.sort, {v: c for v, c in found.items() if v is not None}
+                )
             case n.IsNone():
                 return self.encode_as_cases(e.of, names, state).get(None, FALSE)
             case n.Not():
@@ -220,7 +224,7 @@ class ExpressionEncoder:
                     self.encode_as_cases(e.right, names, state),
                 )
                 if isinstance(e, n.Div | n.Mod):
-                    self.record_error(y.get(0, FALSE))
+                    self.record_error_condition(y.get(0, FALSE))
                     y = {v: c for v, c in y.items() if v != 0}
                 return values.map_case_pairs(x, y, OPERATORS[type(e)])
             case n.MapGet():
@@ -287,9 +291,9 @@ class ExpressionEncoder:
                 return values.map_case_pairs(x, y, lambda v, w: tuple(range(v, w)))
             case n.SubsetMembers():
                 assert isinstance(e.of.sort, SubsetSort)
-                members = self.codec.subset_members(e.of.sort)
+                members = self.codec.member_indices_of_all_subsets(e.of.sort)
                 found = self.encode_as_cases(e.of, names, state)
-                return values.from_cases(
+                return values.from_one_hot_cases(
                     e.sort, values.map_cases(found, lambda v: frozenset(members[v]))
                 )
             case n.ClassFilter():
@@ -309,14 +313,16 @@ class ExpressionEncoder:
         result = self.encode(e, names, state)
         if e.sort == sort or type(e.sort) is type(sort):
             return result
-        return self.values.from_cases(sort, self.values.to_cases(e.sort, result))
+        return self.values.from_one_hot_cases(
+            sort, self.values.expand_to_one_hot_cases(e.sort, result)
+        )
 
     def _encode_attribute(self, e: n.Attr, names: Names, state: State) -> Guarded:
         """Encode a record's field. An earlier test has excluded the classes that lack it."""
         places = self._places[e.name]
         found = self.encode_as_cases(e.of, names, state)
         known = {v: c for v, c in found.items() if v[0] in places}
-        return self.values.from_cases(
+        return self.values.from_one_hot_cases(
             e.sort, self.values.map_cases(known, lambda v: v[places[v[0]]])
         )
 
@@ -432,7 +438,7 @@ class ExpressionEncoder:
         for v, c in x.items():
             old = held.get(v, {0: TRUE})
             if not adds:
-                self.record_error(circuit.and_(c, old.get(0, FALSE)))
+                self.record_error_condition(circuit.and_(c, old.get(0, FALSE)))
             changed = {k + (1 if adds else -1): d for k, d in old.items() if adds or k > 0}
             held[v] = self.values.ite(c, changed, old, INT)
         return held
@@ -449,7 +455,7 @@ class ExpressionEncoder:
             if e.items:
                 raise InternalError("a bag is built by adding to it")
             return {}
-        return self.values.merge_cases(
+        return self.values.merge_cases_of_equal_value(
             way for item in e.items for way in self.encode_as_cases(item, names, state).items()
         )
 
@@ -480,12 +486,14 @@ class ExpressionEncoder:
     def _encode_sequence_lookup(self, e: n.SeqItem, names: Names, state: State) -> Guarded:
         s, i = self.encode_as_cases(e.of, names, state), self.encode_as_cases(e.index, names, state)
         parts: dict[Value, list[Literal]] = {}
-        for v, k, lit in self.values.case_pairs(s, i):
+        for v, k, lit in self.values.cartesian_product_of_cases(s, i):
             if 0 <= k < len(v):
                 parts.setdefault(v[k], []).append(lit)
             else:
-                self.record_error(lit)
-        return self.values.from_cases(e.sort, {v: self.circuit.or_all(c) for v, c in parts.items()})
+                self.record_error_condition(lit)
+        return self.values.from_one_hot_cases(
+            e.sort, {v: self.circuit.or_all(c) for v, c in parts.items()}
+        )
 
     def _encode_slice(self, e: n.Slice, names: Names, state: State) -> Cases:
         result = self.encode_as_cases(e.of, names, state)
@@ -502,7 +510,7 @@ class ExpressionEncoder:
     def _record_error_if_negative(self, x: Cases) -> None:
         for v, c in x.items():
             if v < 0:
-                self.record_error(c)
+                self.record_error_condition(c)
 
     # ------------------------------------------------------------------------ comprehensions
     def guarded_elements(
@@ -522,7 +530,7 @@ class ExpressionEncoder:
                 longest = max((len(s) for s in held), default=0)
                 for place in range(longest):
                     ways = ((s[place], c) for s, c in held.items() if place < len(s))
-                    yield from self.values.merge_cases(ways).items()
+                    yield from self.values.merge_cases_of_equal_value(ways).items()
 
     def guarded_bindings(
         self, generators: tuple[n.Generator, ...], names: Names, state: State
@@ -550,9 +558,9 @@ class ExpressionEncoder:
         circuit = self.circuit
         match e.op:
             case n.FoldOp.ALL:
-                return circuit.negate(self._encode_witness_exists(e, names, state))
+                return circuit.negate(self._encode_deciding_element_exists(e, names, state))
             case n.FoldOp.ANY:
-                return self._encode_witness_exists(e, names, state)
+                return self._encode_deciding_element_exists(e, names, state)
             case n.FoldOp.SET:
                 return self._encode_set_of_body_values(e, names, state)
             case n.FoldOp.LOOP:
@@ -585,13 +593,13 @@ class ExpressionEncoder:
 
     def _encode_set_of_body_values(self, e: n.Fold, names: Names, state: State) -> Cases:
         """Return the set of the values that the body takes."""
-        return self.values.merge_cases(
+        return self.values.merge_cases_of_equal_value(
             (v, self.circuit.and_(c, d))
             for bound, c in self.guarded_bindings(e.generators, names, state)
             for v, d in self.encode_as_cases(e.body, bound, state).items()
         )
 
-    def _encode_witness_exists(self, e: n.Fold, names: Names, state: State) -> Literal:
+    def _encode_deciding_element_exists(self, e: n.Fold, names: Names, state: State) -> Literal:
         """Return the literal that some element makes ``any`` true, or ``all`` false."""
         circuit = self.circuit
         fixed = all(has_fixed_order(g, symmetric=not self.stops_early) for g in e.generators)
@@ -630,7 +638,7 @@ class ExpressionEncoder:
             result[v] = circuit.and_(none_better, present[v])
             none_better = circuit.and_(none_better, circuit.negate(present[v]))
         if e.default is None:
-            self.record_error(none_better)
+            self.record_error_condition(none_better)
             return result
         fallback = self.encode_as_cases(e.default, names, state)
         return self.values.ite(circuit.negate(none_better), result, fallback, INT)

@@ -59,7 +59,7 @@ class GuardedValueAlgebra:
         plain = when == TRUE and type(value) is not bool  # True is the same key as 1
         return self._single.setdefault(value, x) if plain else x
 
-    def to_cases(self, sort: Sort, x: Guarded) -> Cases:
+    def expand_to_one_hot_cases(self, sort: Sort, x: Guarded) -> Cases:
         """Expand a guarded value of any sort to one literal for each possible value."""
         if type(sort) not in NOT_BY_CASES:
             found: Cases = x
@@ -73,14 +73,14 @@ class GuardedValueAlgebra:
                 for element, c in x.items():
                     grown: Cases = {}
                     for s, d in result.items():
-                        _add_case(grown, s | {element}, both(c, d))
-                        _add_case(grown, s, both(no(c), d))
+                        _set_case_unless_false(grown, s | {element}, both(c, d))
+                        _set_case_unless_false(grown, s, both(no(c), d))
                     result = grown
                 return result
             case BagSort():
                 result = {frozenset(): TRUE}
                 for element, counts in x.items():
-                    pairs = self.case_pairs(result, counts)
+                    pairs = self.cartesian_product_of_cases(result, counts)
                     result = {(s | {(element, n)} if n else s): c for s, n, c in pairs}
                 return result
             case _:
@@ -88,17 +88,21 @@ class GuardedValueAlgebra:
                 result = {(): TRUE}
                 for entry in x:
                     result = self.map_case_pairs(
-                        result, self.to_cases(sort.value, entry), lambda s, v: (*s, v)
+                        result,
+                        self.expand_to_one_hot_cases(sort.value, entry),
+                        lambda s, v: (*s, v),
                     )
                 return result
 
-    def from_cases(self, sort: Sort, cases: Cases) -> Guarded:
-        """Convert cases to the representation of a sort; the inverse of :meth:`to_cases`."""
+    def from_one_hot_cases(self, sort: Sort, cases: Cases) -> Guarded:
+        """Convert cases to a value of a sort; the inverse of :meth:`expand_to_one_hot_cases`."""
         match sort:
             case BoolSort():
                 return cases.get(True, FALSE)
             case SetSort():
-                return self.merge_cases((element, c) for s, c in cases.items() for element in s)
+                return self.merge_cases_of_equal_value(
+                    (element, c) for s, c in cases.items() for element in s
+                )
             case BagSort() | MapSort():
                 return self.mux([(c, self.constant(sort, v)) for v, c in cases.items()], sort)
             case _:
@@ -131,7 +135,7 @@ class GuardedValueAlgebra:
             case _:
                 return self._mux_cases(chosen)
 
-    def merge_cases(self, ways: Iterable[tuple[Value, Literal]]) -> Cases:
+    def merge_cases_of_equal_value(self, ways: Iterable[tuple[Value, Literal]]) -> Cases:
         """Merge equal values, each with the disjunction of its conditions."""
         parts: dict[Value, list[Literal]] = {}
         for v, c in ways:
@@ -140,7 +144,7 @@ class GuardedValueAlgebra:
 
     def _mux_cases(self, chosen: list[tuple[Literal, Cases]]) -> Cases:
         ways = [(v, self.circuit.and_(c, d)) for c, x in chosen for v, d in x.items()]
-        return self.merge_cases([way for way in ways if way[1] != FALSE])
+        return self.merge_cases_of_equal_value([way for way in ways if way[1] != FALSE])
 
     def ite(self, test: Literal, then: Guarded, orelse: Guarded, sort: Sort) -> Guarded:
         if test == TRUE or then is orelse:
@@ -154,7 +158,7 @@ class GuardedValueAlgebra:
             return tuple(self.ite(test, a, b, sort.value) for a, b in pairs)
         return self.mux([(test, then), (self.circuit.negate(test), orelse)], sort)
 
-    def select_updated_value(
+    def mux_updates_or_keep_old(
         self, options: list[tuple[Literal, Guarded]], old: Guarded, sort: Sort
     ) -> Guarded:
         """Return the value after a step: that of the selected option, or else the old one."""
@@ -165,32 +169,39 @@ class GuardedValueAlgebra:
         match sort:
             case MapSort():
                 return tuple(
-                    self.select_updated_value([(s, x[i]) for s, x in changed], entry, sort.value)
+                    self.mux_updates_or_keep_old([(s, x[i]) for s, x in changed], entry, sort.value)
                     for i, entry in enumerate(old)
                 )
             case BoolSort():
-                return self._select_updated_bit(changed, old)
+                return self._mux_bit_updates_or_keep_old(changed, old)
             case SetSort():
                 bits = _changes_by_element(changed, old, FALSE)
                 return {
                     **old,
-                    **{e: self._select_updated_bit(x, old.get(e, FALSE)) for e, x in bits.items()},
+                    **{
+                        e: self._mux_bit_updates_or_keep_old(x, old.get(e, FALSE))
+                        for e, x in bits.items()
+                    },
                 }
             case BagSort():
                 zero: Cases = {0: TRUE}
                 counts = _changes_by_element(changed, old, zero)
                 new = {
-                    e: self.select_updated_value(x, old.get(e, zero), INT)
+                    e: self.mux_updates_or_keep_old(x, old.get(e, zero), INT)
                     for e, x in counts.items()
                 }
                 return {**old, **new}
             case _:
                 kept = no(self.circuit.or_all(s for s, _ in changed))
                 options = [(kept, old), *changed]
-                result = self.merge_cases((v, both(s, c)) for s, x in options for v, c in x.items())
+                result = self.merge_cases_of_equal_value(
+                    (v, both(s, c)) for s, x in options for v, c in x.items()
+                )
                 return {v: c for v, c in result.items() if c != FALSE}
 
-    def _select_updated_bit(self, options: list[tuple[Literal, Literal]], old: Literal) -> Literal:
+    def _mux_bit_updates_or_keep_old(
+        self, options: list[tuple[Literal, Literal]], old: Literal
+    ) -> Literal:
         both = self.circuit.and_
         changed = [(s, x) for s, x in options if x != old]
         if not changed:
@@ -200,13 +211,17 @@ class GuardedValueAlgebra:
 
     def map_cases(self, x: Cases, f: Callable[[Value], Value]) -> Cases:
         """Apply a function in each case."""
-        return self.merge_cases(zip(map(f, x), x.values(), strict=True))
+        return self.merge_cases_of_equal_value(zip(map(f, x), x.values(), strict=True))
 
     def map_case_pairs(self, x: Cases, y: Cases, f: Callable[[Value, Value], Value]) -> Cases:
         """Apply a function in each pair of cases."""
-        return self.merge_cases([(f(v, w), c) for v, w, c in self.case_pairs(x, y)])
+        return self.merge_cases_of_equal_value(
+            [(f(v, w), c) for v, w, c in self.cartesian_product_of_cases(x, y)]
+        )
 
-    def case_pairs(self, x: Cases, y: Cases) -> Iterator[tuple[Value, Value, Literal]]:
+    def cartesian_product_of_cases(
+        self, x: Cases, y: Cases
+    ) -> Iterator[tuple[Value, Value, Literal]]:
         for v, c in x.items():
             for w, d in y.items():
                 lit = self.circuit.and_(c, d)
@@ -250,7 +265,7 @@ class GuardedValueAlgebra:
         return self.circuit.or_all(both(c, y[v]) for v, c in x.items() if v in y)
 
 
-def _add_case(cases: Cases, value: Value, literal: Literal) -> None:
+def _set_case_unless_false(cases: Cases, value: Value, literal: Literal) -> None:
     if literal != FALSE:
         cases[value] = literal
 

@@ -21,7 +21,7 @@ def encode_exceeds_bounds(
 
 def _out_of_bounds_literals(bounds: BoundsChecker, sort: Sort, x: Guarded) -> Iterator[Literal]:
     """Yield literals whose disjunction says that the value is out of bounds."""
-    within = bounds.predicate_for(sort)
+    within = bounds.bounds_predicate_for_sort(sort)
     if within is None:
         return
     match sort:

@@ -72,7 +72,7 @@ class SatSolver(ABC):
         self._encoded.add(TRUE >> 1)
         every = chain(lines, self.circuit.tseitin_clauses(mentioned, self._encoded), given)
         while some := list(islice(every, CLAUSES_PER_BATCH)):
-            self.circuit.remaining_bytes()
+            self.circuit.check_limits_and_get_free_bytes()
             self._add_raw_clauses(some)
 
     def solve(self, *assumptions: Literal) -> SatAnswer:
@@ -137,7 +137,7 @@ class Z3Solver(SatSolver):
 
     def _solve_under_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
         self._assumed = assumptions
-        if (room := self.circuit.remaining_bytes()) is not None:
+        if (room := self.circuit.check_limits_and_get_free_bytes()) is not None:
             megabytes = (z3.Z3_get_estimated_alloc_size() + room) >> 20
             self._solver.set("max_memory", min(megabytes, 1 << 31))
         if self.circuit.deadline_s is not None:
@@ -202,11 +202,14 @@ class CadicalSolver(SatSolver):
 
     def _solve_under_assumptions(self, assumptions: Sequence[Literal]) -> SatAnswer:
         given = [-(x // 2 + 1) if x & 1 else x // 2 + 1 for x in assumptions]
-        unlimited = self.circuit.remaining_bytes() is None and self.circuit.deadline_s is None
+        unlimited = (
+            self.circuit.check_limits_and_get_free_bytes() is None
+            and self.circuit.deadline_s is None
+        )
         try:
             found = self._solver.solve(given) if unlimited else None
             while found is None:  # run in slices, to check the limits; learnt clauses are kept
-                self.circuit.remaining_bytes()
+                self.circuit.check_limits_and_get_free_bytes()
                 self._solver.conf_budget(CONFLICTS_PER_LIMIT_CHECK)
                 found = self._solver.solve_limited(given)
         except Exception as error:

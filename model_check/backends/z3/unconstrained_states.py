@@ -36,7 +36,7 @@ from ...ir.sorts import (
 from ..codec import Codec, Value
 from ..codec import State as StateValue
 from .action_encoder import State
-from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one
+from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one_clauses
 from .guarded_values import Cases, Guarded
 
 __all__ = ["MAX_BAG_COPIES", "UnconstrainedStateFactory", "ValueEnumerator", "decode_value"]
@@ -93,7 +93,7 @@ class ValueEnumerator:
                 return list(itertools.product(*map(self.all_values, sort.items)))
             case SeqSort():
                 of = self.all_values(sort.of)
-                lengths = range(self.max_length() + 1)
+                lengths = range(self.max_sequence_length() + 1)
                 return [x for k in lengths for x in itertools.product(of, repeat=k)]
             case SetSort():
                 of = self.all_values(sort.of)
@@ -130,7 +130,10 @@ class ValueEnumerator:
                 return prod(map(self.count_values, sort.items))
             case SeqSort():
                 return int(
-                    sum(self.count_values(sort.of) ** k for k in range(self.max_length() + 1))
+                    sum(
+                        self.count_values(sort.of) ** k
+                        for k in range(self.max_sequence_length() + 1)
+                    )
                 )
             case SetSort():
                 return 1 << self.count_values(sort.of)
@@ -141,7 +144,7 @@ class ValueEnumerator:
             case _:
                 assert_never(sort)
 
-    def max_length(self) -> int:
+    def max_sequence_length(self) -> int:
         """Return the maximum length of a sequence."""
         if self._model.lengths is None:
             raise self._missing_bound_error("lengths=2", "a sequence")
@@ -194,15 +197,17 @@ class UnconstrainedStateFactory:
                     f"at most {MAX_BAG_COPIES} copies of an element in a bag"
                 )
                 copies = range(MAX_BAG_COPIES + 1)
-                return {v: self._one_hot(copies) for v in self.typable.all_values(sort.of)}
+                return {
+                    v: self._new_one_hot_variable(copies) for v in self.typable.all_values(sort.of)
+                }
             case MapSort():
                 return tuple(
                     self._unconstrained_value(sort.value) for _ in self.codec.all_values(sort.key)
                 )
             case _:
-                return self._one_hot(self.typable.all_values(sort))
+                return self._new_one_hot_variable(self.typable.all_values(sort))
 
-    def _one_hot(self, values: Sequence[Value]) -> Cases:
+    def _new_one_hot_variable(self, values: Sequence[Value]) -> Cases:
         if len(values) == 1:
             return {values[0]: TRUE}
         if len(values) == 2:
@@ -210,7 +215,7 @@ class UnconstrainedStateFactory:
             return {values[0]: literal, values[1]: self.circuit.negate(literal)}
         cases: Cases = {v: self.circuit.new_input() for v in values}
         literals = list(cases.values())
-        self.clauses += [literals, *at_most_one(self.circuit, literals)]
+        self.clauses += [literals, *at_most_one_clauses(self.circuit, literals)]
         return cases
 
     # -------------------------------------------------------------------------- reading back

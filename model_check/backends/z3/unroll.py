@@ -14,7 +14,7 @@ from ...ir.sorts import BagSort, BoolSort, MapSort, SetSort
 from ...ir.walk import fields_read
 from ..codec import Codec, Value
 from .action_encoder import ActionEncoder, ActionOutcome, State
-from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one
+from .circuit import FALSE, TRUE, Circuit, Literal, at_most_one_clauses
 from .guarded_values import Cases, Guarded
 from .solver import SatSolver
 
@@ -57,7 +57,9 @@ class Unrolling:
         self.evaluator = ActionEncoder(spec, codec, self.circuit, stops_early=True)
         self._sorts = {f.name: f.sort for f in spec.fields}
         self.layers: list[UnrolledStep] = [
-            self._unroll_initial_step() if start is None else self._start_from_given_state(start)
+            self._unroll_initial_step()
+            if start is None
+            else self._initial_step_for_given_state(start)
         ]
 
     @property
@@ -75,7 +77,7 @@ class Unrolling:
             self.solver.add_clauses([[c.selector for c in layer.choices]])
         return layer
 
-    def _start_from_given_state(self, values: Sequence[Value]) -> UnrolledStep:
+    def _initial_step_for_given_state(self, values: Sequence[Value]) -> UnrolledStep:
         constant = self.evaluator.values.constant
         state = {f.name: constant(f.sort, v) for f, v in zip(self.spec.fields, values, strict=True)}
         return UnrolledStep((), state, FALSE)
@@ -110,14 +112,16 @@ class Unrolling:
                 entries = list(old)
                 for i, entry in enumerate(old):
                     alone = [(v, (*old[:i], {v: TRUE}, *old[i + 1 :])) for v in entry]
-                    entries[i] = self._feasible_cases(constraint, state, name, entry, alone)
+                    entries[i] = self._cases_allowed_by_constraint(
+                        constraint, state, name, entry, alone
+                    )
                 kept[name] = tuple(entries)
             elif not isinstance(sort, NO_CASES):
                 singly: list[tuple[Value, Guarded]] = [(v, {v: TRUE}) for v in old]
-                kept[name] = self._feasible_cases(constraint, state, name, old, singly)
+                kept[name] = self._cases_allowed_by_constraint(constraint, state, name, old, singly)
         return kept
 
-    def _feasible_cases(
+    def _cases_allowed_by_constraint(
         self,
         constraint: n.Expr,
         state: State,
@@ -141,16 +145,18 @@ class Unrolling:
     def _step_from_action_outcomes(
         self, outcomes: list[tuple[str, ActionOutcome]], before: State | None
     ) -> UnrolledStep:
-        mistake = self.evaluator.take_error_literal()
+        mistake = self.evaluator.pop_runtime_error_literal()
         only = before is None and len(outcomes) == 1
         chosen = [(TRUE if only else self.circuit.new_input(), name, o) for name, o in outcomes]
         clauses = [[self.circuit.negate(s), o.enabled] for s, _, o in chosen]
-        self.solver.add_clauses([*clauses, *at_most_one(self.circuit, [s for s, _, _ in chosen])])
-        state = self.evaluator.select_next_state([(s, o) for s, _, o in chosen], before)
+        self.solver.add_clauses(
+            [*clauses, *at_most_one_clauses(self.circuit, [s for s, _, _ in chosen])]
+        )
+        state = self.evaluator.multiplex_next_state([(s, o) for s, _, o in chosen], before)
         choices = tuple(StepChoice(name, o.arguments, s, o.enabled) for s, name, o in chosen)
         return UnrolledStep(choices, state, mistake)
 
-    def selected_choices(self) -> list[StepChoice]:
+    def step_choices_in_solver_model(self) -> list[StepChoice]:
         """Return the choices of the solver's last model: the initial one, if any, then the
         steps."""
         result = []

@@ -88,7 +88,7 @@ class QuantifierInstantiator:
         proof = _ask_z3_for_proof("\n".join(lines), resources, seed, models=models)
         if proof is None:
             return None
-        functions = {f.name: f for x in mentioned for f in t.functions_in(x)}
+        functions = {f.name: f for x in mentioned for f in t.function_symbols_in(x)}
         read = _Z3TermReader(self, functions)
         found = [x for f in formulas for x in self._skolem_witnesses_in_formula(f, True, {})]
         ground = [
@@ -137,7 +137,7 @@ class QuantifierInstantiator:
             if not f.binders:
                 polarities = iter(_argument_polarities(f, polarity))
                 made = (
-                    t.map_subterms(
+                    t.map_direct_subterms(
                         f, lambda x: self._replace_quantifiers_by_atoms(x, next(polarities))
                     )
                     if f.args

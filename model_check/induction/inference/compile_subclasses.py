@@ -10,7 +10,7 @@ from types import ModuleType
 
 from ....spec.lang.model import sorts_of
 from ....spec.lang.protocol import Protocol
-from ...backends.codec import referenced_classes
+from ...backends.codec import referenced_record_and_enum_classes
 
 __all__ = ["load_source_as_module", "protocol_types_by_name"]
 
@@ -19,7 +19,9 @@ _numbers = itertools.count()
 
 def protocol_types_by_name(protocol: type[Protocol]) -> dict[str, type]:
     """Return the sorts, records and enumerations that a protocol uses."""
-    return {c.__name__: c for c in (*sorts_of(protocol), *referenced_classes(protocol))}
+    return {
+        c.__name__: c for c in (*sorts_of(protocol), *referenced_record_and_enum_classes(protocol))
+    }
 
 
 def load_source_as_module(text: str, names: Mapping[str, object]) -> ModuleType:

@@ -158,9 +158,9 @@ class EncodedInstance:
         self.before = self._free.new_state()
         self.admissible = self._encode_assumptions()
         self.initial_steps = self._encode_steps(self.spec.init)
-        self.encoder.take_error_literal()
+        self.encoder.pop_runtime_error_literal()
         self.steps = [x for action in self.spec.actions for x in self._encode_steps(action)]
-        self.error = self.encoder.take_error_literal()
+        self.error = self.encoder.pop_runtime_error_literal()
         self._formulas: dict[Predicate, n.Expr] = {}
         self._atoms: dict[tuple[Predicate, tuple[int, ...]], Literal] = {}
         self._holds: dict[Claim, Literal] = {}
@@ -186,7 +186,7 @@ class EncodedInstance:
 
     def _encode_property(self, name: str, state: State, after: State | None = None) -> Literal:
         value = self.encoder.encode_property(self._properties[name].value, state, after)
-        return self.circuit.and_(value, self.encoder.take_error_literal() ^ 1)
+        return self.circuit.and_(value, self.encoder.pop_runtime_error_literal() ^ 1)
 
     # ------------------------------------------------------------------------------------ steps
     def _encode_steps(self, action: n.Action) -> list[EncodedStep]:

@@ -35,7 +35,7 @@ __all__ = ["SeparatingLemmaFinder", "load_native_separation_code"]
 MAX_ATOMS = 2_048
 MAX_VARIABLES = 8
 MAX_LITERALS = 8
-FUNCTIONS = ("write_target_state_rows", "add_rows_satisfying_cube", "find_cube")
+FUNCTIONS = ("write_target_state_rows", "add_rows_satisfying_cube", "find_separating_cube")
 NO_BOUND = 1 << 30
 
 Memory = Any

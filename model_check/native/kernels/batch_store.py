@@ -332,7 +332,7 @@ def drop_candidates_found_on_disk(
     return sto(meta, COUNT, n)
 
 
-def find_wanted_keys(
+def find_state_numbers_of_keys(
     rows: Memory,
     total: int,
     first: int,

@@ -108,7 +108,7 @@ def block_start(parents: Memory, n: int) -> int:
     return ldu(parents, n >> 6 << 3)
 
 
-def row_start(parents: Memory, n: int) -> int:
+def row_start_bit(parents: Memory, n: int) -> int:
     """Return the bit at which the row of state ``n`` begins."""
     rows = block_start(parents, n) + HEAD
     return 64 * rows + (n & 63) * (block_start(parents, n + 64) - rows)
@@ -123,7 +123,7 @@ def read_column_bits(extra: Memory, at: int, bit: int) -> int:
 def decompress_state(parents: Memory, extra: Memory, n: int, to_keys: Memory, i: int) -> int:
     """Restore the key of the compressed state ``n`` as key ``i``, and return its parent."""
     at = block_start(parents, n)
-    bit = row_start(parents, n)
+    bit = row_start_bit(parents, n)
     c = 0
     while c < COLUMNS:
         stu(to_keys, i * STRIDE + 7 * c, read_column_bits(extra, at + 2 * c, bit))
@@ -146,7 +146,7 @@ def decompress_states(
 def is_compressed_outside_constraint(parents: Memory, extra: Memory, n: int) -> int:
     """Test whether the compressed state ``n`` is outside the constraint."""
     at = block_start(parents, n)
-    end = row_start(parents, n) + block_start(parents, n + 64) - at - HEAD
+    end = row_start_bit(parents, n) + block_start(parents, n + 64) - at - HEAD
     return (
         read_column_bits(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
     )
@@ -155,7 +155,7 @@ def is_compressed_outside_constraint(parents: Memory, extra: Memory, n: int) -> 
 def compressed_key_equals(parents: Memory, extra: Memory, n: int, records: Memory, k: int) -> int:
     """Test whether the compressed state ``n`` has the key of a record."""
     at = block_start(parents, n)
-    bit = row_start(parents, n)
+    bit = row_start_bit(parents, n)
     differs = 0
     c = 0
     while c < KEY_COLUMNS:
@@ -182,8 +182,8 @@ def prefetch_compressed(parents: Memory, extra: Memory, n: int) -> int:
     """Start loading the header and the row of the compressed state ``n``."""
     prefetch(extra, block_start(parents, n))
     prefetch(extra, block_start(parents, n) + 2 * KEY_COLUMNS - 1)
-    prefetch(extra, row_start(parents, n) >> 6)
-    return prefetch(extra, (row_start(parents, n) >> 6) + 2)
+    prefetch(extra, row_start_bit(parents, n) >> 6)
+    return prefetch(extra, (row_start_bit(parents, n) >> 6) + 2)
 
 
 def compare_with_compressed_states(

@@ -50,7 +50,7 @@ def store_key(records: Memory, k: int, keys: Memory, n: int, extra: Memory, fres
     return put_key(records, k, keys, n * STRIDE)
 
 
-def store_states(p: Memory, states: int, keys: Memory, tmp: Memory) -> int:
+def store_states_as_keys(p: Memory, states: int, keys: Memory, tmp: Memory) -> int:
     """Store unpacked states as keys. Return 0, or the error code of a state that does not fit."""
     n = 0
     while n < states:

@@ -124,7 +124,7 @@ def add_rows_satisfying_cube(
     return row
 
 
-def find_cube(
+def find_separating_cube(
     atoms: Memory,
     count: int,
     rows: Memory,
@@ -170,10 +170,10 @@ def find_cube(
     while w < width:
         sto(masks, w, -1)
         w = w + 1
-    return extend_cube(atoms, width, cube, diffs, lists, masks, 0, many, 0, 0)
+    return extend_cube_by_backtracking(atoms, width, cube, diffs, lists, masks, 0, many, 0, 0)
 
 
-def extend_cube(
+def extend_cube_by_backtracking(
     atoms: Memory,
     width: int,
     cube: Memory,
@@ -234,7 +234,9 @@ def extend_cube(
                 sto(lists, stop, ld(lists, i))
                 stop = stop + (ld(diffs, ld(lists, i) + w) & bit == 0)
                 i = i + 1
-            if extend_cube(atoms, width, cube, diffs, lists, masks, end, stop, depth + 1, more):
+            if extend_cube_by_backtracking(
+                atoms, width, cube, diffs, lists, masks, end, stop, depth + 1, more
+            ):
                 return 1
         w = w + 1
     return 0

@@ -72,7 +72,7 @@ if TYPE_CHECKING:
     from .walks import new_state_within_constraint, random_below
 
 
-def states_differ_in(p: Memory, i: int, q: Memory, j: int, masks: Memory, m: int) -> int:
+def states_differ_under_mask(p: Memory, i: int, q: Memory, j: int, masks: Memory, m: int) -> int:
     """Test whether two states differ in one of the bits of ``masks[m:]``."""
     bits = 0
     k = 0
@@ -150,7 +150,7 @@ def add_cell_to_region(
     return sto(regions, 3 * region + 1, size + 1)
 
 
-def record_coverage(
+def keep_state_if_new_cell(
     swarm: Memory,
     tree: Memory,
     cells: Memory,
@@ -274,7 +274,9 @@ def step_to_random_successor(
         left = left - 1
         copy_state(out, x, tmp, NEW)
         copy_state(out, left * W, out, x)
-        if words_equal(tmp, OLD, tmp, NEW, W) or states_differ_in(tmp, OLD, tmp, NEW, masks, W):
+        if words_equal(tmp, OLD, tmp, NEW, W) or states_differ_under_mask(
+            tmp, OLD, tmp, NEW, masks, W
+        ):
             continue
         copy_state(tmp, NEW, trail, (at + 1) * (W + 1))
         sto(meta, TARGET, 1)
@@ -391,8 +393,8 @@ def run_swarm(
                 return status
             if ld(meta, DONE):
                 at = at + 1
-                if states_differ_in(tmp, OLD, tmp, NEW, masks, 0):
-                    record_coverage(
+                if states_differ_under_mask(tmp, OLD, tmp, NEW, masks, 0):
+                    keep_state_if_new_cell(
                         swarm, tree, cells, regions, members, table, lanes, weights, trail, at
                     )
             elif chance > 0:  # the partition blocks every step, so it heals

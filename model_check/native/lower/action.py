@@ -22,21 +22,21 @@ from .domains import (
     write_domain_loop,
     write_loop_over_one_bits,
 )
-from .element_masks import restrict_to_loop_positions
-from .equality_and_selection import are_equal, select_value
+from .element_masks import simplify_for_visited_positions
+from .equality_and_selection import lower_equality, lower_value_selection
 from .expressions import ExpressionWriter
 from .guard_hoisting import Block, hoist_guards
 from .layout import Layout
 from .loops import LoopCarriedValue, collection_capacity, unroll_collection
 from .set_comprehensions import LARGEST_WRITTEN_OUT
-from .shape_inference import loop_variable_shape
-from .shapes import BitSetPart, BitSetShape, MapShape, Shape, SplitSetShape
+from .shape_inference import loop_carried_shape
+from .shapes import BitSetElementDomain, BitSetShape, MapShape, SetSplitByClassShape, Shape
 from .state_function import Env, Fields
 from .static_evaluation import StaticEvaluator
 from .terms import FALSE, TRUE, Const, Name, Term
 from .value_access import (
     entries_of_map,
-    is_record_class,
+    lower_record_class_test,
     narrow_to_record,
     split_set_by_class,
     value_from_lanes,
@@ -96,22 +96,22 @@ class SuccessorWriter(ExpressionWriter):
         if self.program.compact:
             self.write_parameters_as_loops(parameters)
         else:
-            self.write_action_instances(parameters, self.action.body)
+            self.write_all_action_instances(parameters, self.action.body)
 
     def write_parameters_as_loops(self, parameters: list[n.Parameter]) -> None:
         room = STEPS * self.program.bounds.capacity("steps of one action") ** 2
         self.add_line(f"end = o + {room * self.layout.words}")
-        self.write_action_instances(parameters, self.action.body)
+        self.write_all_action_instances(parameters, self.action.body)
         self.successors = min(self.successors, room)
 
-    def write_action_instances(
+    def write_all_action_instances(
         self, parameters: list[n.Parameter], body: tuple[n.Stmt, ...]
     ) -> None:
         """Write the body for all values of these parameters, behind the guards that need none of
         them."""
         if not parameters:
             first, body = self.split_off_hoistable_guards(body, parameters)
-            self.write_action_instance((*first, *body))
+            self.write_one_action_instance((*first, *body))
             return
         domains = [tuple(self.codec.all_values(p.sort)) for p in parameters]
         first, body = (
@@ -124,7 +124,7 @@ class SuccessorWriter(ExpressionWriter):
 
             def bind_parameter(x: Val) -> None:
                 self.env, self.fields = {**env, p.name: x}, fields
-                self.write_action_instances(rest, body)
+                self.write_all_action_instances(rest, body)
 
             if self.program.compact:
                 write_domain_loop(self, StaticValue(SeqSort(p.sort), (domains[0],)), bind_parameter)
@@ -145,7 +145,7 @@ class SuccessorWriter(ExpressionWriter):
             self._hoisted[key] = hoist_guards(body, {p.name for p in parameters})
         return self._hoisted[key]
 
-    def write_action_instance(self, body: tuple[n.Stmt, ...]) -> None:
+    def write_one_action_instance(self, body: tuple[n.Stmt, ...]) -> None:
         """Write the rest of the action for the chosen arguments."""
         self.write_statements(body, self.write_successor)
 
@@ -225,7 +225,7 @@ class SuccessorWriter(ExpressionWriter):
             self.write_statements(rest, done)
             self.env, self.fields = outer_env, outer_fields
 
-        if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SplitSetShape):
+        if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SetSplitByClassShape):
             wanted = s.sort.records if isinstance(s.sort, UnionSort) else (s.sort,)
             for record, piece in split_set_by_class(domain):
                 if record in wanted:
@@ -249,7 +249,7 @@ class SuccessorWriter(ExpressionWriter):
                 for k in range(len(part.sizes)):
                     self.write_choice_from_bit_set_lane(s, rest, domain, part, k, take)
             return
-        listed = self.unrolled_choices(domain)
+        listed = self.try_unroll_distinct_choices(domain)
         if listed is not None:
             for x, condition in listed:
                 is_it = self.lower_sort_test(x, s.sort)
@@ -273,7 +273,7 @@ class SuccessorWriter(ExpressionWriter):
         s: n.Choose,
         rest: tuple[n.Stmt, ...],
         domain: RuntimeValue,
-        part: BitSetPart,
+        part: BitSetElementDomain,
         number: int,
         take: Callable[[Val], None],
     ) -> None:
@@ -298,12 +298,16 @@ class SuccessorWriter(ExpressionWriter):
                 (scan,),
                 partial(_element_at_loop_positions, scan),
             )
-            visit = partial(take, restrict_to_loop_positions(inside, scan, mask))
+            visit = partial(take, simplify_for_visited_positions(inside, scan, mask))
             write_loop_over_one_bits(self, t.bitwise_and(lane, Const(mask)), scan, visit)
             self.facts = facts
 
     def element_masks_by_map_key(
-        self, s: n.Choose, rest: tuple[n.Stmt, ...], part: BitSetPart, scan: LoopIndexOverConstants
+        self,
+        s: n.Choose,
+        rest: tuple[n.Stmt, ...],
+        part: BitSetElementDomain,
+        scan: LoopIndexOverConstants,
     ) -> list[int]:
         """Return masks that group a lane's elements by the fields that the statements use as map
         keys."""
@@ -320,7 +324,7 @@ class SuccessorWriter(ExpressionWriter):
             return [(1 << len(scan.domain)) - 1]
         return list(found.values())
 
-    def unrolled_choices(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
+    def try_unroll_distinct_choices(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
         """Return the elements to choose from without duplicates, or None if they are too many to
         unroll."""
         listed = unroll_domain(self, domain)
@@ -328,7 +332,7 @@ class SuccessorWriter(ExpressionWriter):
             return listed
         once: list[tuple[Val, Term]] = []
         for x, condition in listed:
-            new = [t.negation(t.conjunction((c, are_equal(self, x, y)))) for y, c in once]
+            new = [t.negation(t.conjunction((c, lower_equality(self, x, y)))) for y, c in once]
             once.append((x, t.conjunction((condition, *new))))
         return once
 
@@ -336,9 +340,9 @@ class SuccessorWriter(ExpressionWriter):
         """Return the condition that an element has this sort."""
         match sort:
             case RecordSort():
-                return is_record_class(self, x, sort)
+                return lower_record_class_test(self, x, sort)
             case UnionSort():
-                return t.disjunction(is_record_class(self, x, r) for r in sort.records)
+                return t.disjunction(lower_record_class_test(self, x, r) for r in sort.records)
             case _:
                 return TRUE
 
@@ -425,14 +429,14 @@ class SuccessorWriter(ExpressionWriter):
         return (
             a
             if a is b or a == b
-            else self.assign_large_parts_to_locals(select_value(self, test, a, b), MERGED)
+            else self.assign_large_parts_to_locals(lower_value_selection(self, test, a, b), MERGED)
         )
 
     def write_for_loop(self, s: n.Loop, rest: tuple[n.Stmt, ...], done: Callable[[], None]) -> None:
         """Write a loop's body once for each possible element, guarded by its membership. If there
         are too many, write a run-time loop."""
         domain = lower_domain(self, s.domain)
-        listed = self.unrolled_loop_elements(domain)
+        listed = self.try_unroll_loop_domain(domain)
         if listed is None:
             self.write_runtime_loop(s, domain, partial(self.write_statements, rest, done))
             return
@@ -459,14 +463,14 @@ class SuccessorWriter(ExpressionWriter):
                 self.write_branches_and_merge(
                     condition,
                     write_loop_body,
-                    _write_empty_branch,
+                    _continue_without_writing,
                     blocks,
                     lambda: write_iteration(number + 1),
                 )
 
         write_iteration(0)
 
-    def unrolled_loop_elements(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
+    def try_unroll_loop_domain(self, domain: Val | n.Range) -> list[tuple[Val, Term]] | None:
         if self.program.compact:
             return None
         if isinstance(domain, RuntimeValue) and not isinstance(domain.sort, SeqSort):
@@ -489,7 +493,7 @@ class SuccessorWriter(ExpressionWriter):
                 if sort is not None:  # else the name is left over from a block that has ended
                     sorts[let.name] = sort
         names = {
-            x: LoopCarriedValue(self, coerce(self, env[x], loop_variable_shape(self, sorts[x])))
+            x: LoopCarriedValue(self, coerce(self, env[x], loop_carried_shape(self, sorts[x])))
             for x in sorts
         }
         written = {
@@ -510,13 +514,13 @@ class SuccessorWriter(ExpressionWriter):
         def store_carried_values() -> None:
             for carried, now in ((names, self.env), (written, self.fields)):
                 for x, c in carried.items():
-                    c.write(coerce(self, now[x], c.shape))
+                    c.emit_assignment(coerce(self, now[x], c.shape))
             self.add_line(f"{going.text} = 1")
 
         def write_iteration(x: Val) -> None:
             with self.indented_block(f"if {going.text}:"):
                 self.add_line(f"{going.text} = 0")
-                bind_carried_values(LoopCarriedValue.read)
+                bind_carried_values(LoopCarriedValue.emit_copy)
                 self.env = {**self.env, s.name: x}
                 self.write_statements(s.body, store_carried_values)
 
@@ -530,15 +534,15 @@ class SuccessorWriter(ExpressionWriter):
         self.program.charge_unroll_budget(self.repeats / 2)
         if self.program.compact:
             facts = self.facts
-            self.require_bound("room", "steps of one action", t.less(Name("o"), Name("end")))
+            self.write_bound_check("room", "steps of one action", t.less(Name("o"), Name("end")))
             self.facts = facts  # the check must be repeated for the next successor
-        for i, word in enumerate(self.successor_words(self.word_updates())):
+        for i, word in enumerate(self.successor_words(self.compute_word_updates())):
             place_of = f"o + {i}" if i else "o"
             self.add_line(f"sto(out, {place_of}, {t.to_source(word)})")
         self.add_line(f"o = o + {self.layout.words}")
         self.successors += self.repeats
 
-    def word_updates(self) -> list[WordUpdate]:
+    def compute_word_updates(self) -> list[WordUpdate]:
         """Return the updates of all bits that the assignments so far may have changed."""
         layout = self.layout
         changes: list[WordUpdate] = []
@@ -595,18 +599,18 @@ class TransitionTestWriter(SuccessorWriter):
         self._set: list[dict[int, int]] = []
 
     def write_parameters_as_loops(self, parameters: list[n.Parameter]) -> None:
-        self.write_action_instances(parameters, self.action.body)
+        self.write_all_action_instances(parameters, self.action.body)
 
     def split_off_hoistable_guards(
         self, body: Block, parameters: list[n.Parameter]
     ) -> tuple[Block, Block]:
         return (), body
 
-    def write_action_instance(self, body: tuple[n.Stmt, ...]) -> None:
+    def write_one_action_instance(self, body: tuple[n.Stmt, ...]) -> None:
         words = self.layout.words
         self._kept = [(1 << 63) - 1] * words  # bits that no path through the action changes
         self._set = []  # for each path, the bits that become constants
-        lines, _ = self.capture_lines(partial(super().write_action_instance, body))
+        lines, _ = self.capture_lines(partial(super().write_one_action_instance, body))
         if any(x.startswith("return ") and x != "return 1" for x in flatten_lines(lines)):
             self.lines += lines
             return
@@ -625,7 +629,7 @@ class TransitionTestWriter(SuccessorWriter):
             self.lines += lines
 
     def write_successor(self) -> None:
-        changes = self.word_updates()
+        changes = self.compute_word_updates()
         constant: dict[int, int] = {}
         for c in changes:
             self._kept[c.word] &= ~c.mask
@@ -690,5 +694,5 @@ def _element_at_loop_positions(
     return scan.domain[places[scan]]
 
 
-def _write_empty_branch(arrived: Callable[[], None]) -> None:
+def _continue_without_writing(arrived: Callable[[], None]) -> None:
     arrived()

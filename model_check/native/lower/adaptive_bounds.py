@@ -23,7 +23,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .element_patterns import ElementPatterns
+from .element_patterns import ObservedElementRelations
 from .int_flow import IntFlowGroups
 
 __all__ = [
@@ -34,7 +34,7 @@ __all__ = [
     "USE_INTERPRETER",
     "Bounds",
     "OutOfBounds",
-    "widen_for_value",
+    "widen_bounds_to_fit",
 ]
 
 BRIEF = "lines of a function"
@@ -59,7 +59,7 @@ class Bounds:
 
     def __init__(self, kinds: IntFlowGroups | None = None) -> None:
         self.kinds = IntFlowGroups() if kinds is None else kinds
-        self.patterns = ElementPatterns()
+        self.patterns = ObservedElementRelations()
         self.low: dict[str, int] = {}
         self.high: dict[str, int] = {}
         self.room: dict[str, int] = {}
@@ -68,7 +68,7 @@ class Bounds:
         self._widened: set[int] = set()
         self._met: dict[str, set[Any]] = {}
 
-    def record_and_return_new_elements(self, place: str, elements: Iterable[Any]) -> list[Any]:
+    def remember_and_return_unseen_elements(self, place: str, elements: Iterable[Any]) -> list[Any]:
         """Return the elements not seen at this place before, and remember them."""
         met = self._met.setdefault(place, set())
         new = [x for x in elements if x not in met]
@@ -96,7 +96,7 @@ class Bounds:
         self.keys = [(which, place) for which, place in keys]
         self._numbers = {key: i for i, key in enumerate(self.keys)}
 
-    def bound_sizes_by_place(self) -> dict[str, int]:
+    def bound_sizes_by_name(self) -> dict[str, int]:
         """Return, for each place, a number that grows whenever its bounds are widened."""
         facts = {f"facts {x}": len(seen) for x, seen in self.patterns.seen.items()}
         ints = {f"ints {x}": high - self.low[x] for x, high in self.high.items()}
@@ -114,12 +114,12 @@ class Bounds:
         None."""
         return self._numbers.get(("brief", BRIEF)) if BRIEF in self.room else None
 
-    def add_place_for_computed_values(self, kind: str, sort: Sort) -> str:
+    def add_bound_for_intermediate_values(self, kind: str, sort: Sort) -> str:
         """Give the computed values of a sort their own place, and return its name."""
         self.capacity(f"{kind} {sort}")
-        return self.place_for_computed_values(kind, sort)
+        return self.intermediate_bound_name(kind, sort)
 
-    def place_for_computed_values(self, kind: str, sort: Sort) -> str:
+    def intermediate_bound_name(self, kind: str, sort: Sort) -> str:
         """Return the place of ``temporary`` values of a sort, or of those ``local`` to a loop."""
         return own if (own := f"{kind} {sort}") in self.room else kind
 
@@ -207,42 +207,42 @@ class OutOfBounds(Exception):
         self.place = place
 
 
-def widen_for_value(sort: Sort, value: Any, place: str, bounds: Bounds, codec: Codec) -> None:
+def widen_bounds_to_fit(sort: Sort, value: Any, place: str, bounds: Bounds, codec: Codec) -> None:
     """Widen the bounds so that a value fits at a place."""
     match sort:
         case IntSort():
             bounds.widen_to_include_int(place, value)
         case OptionSort():
             if value is not None:
-                widen_for_value(sort.of, value, place, bounds, codec)
+                widen_bounds_to_fit(sort.of, value, place, bounds, codec)
         case TupleSort():
             for i, (s, x) in enumerate(zip(sort.items, value, strict=True)):
-                widen_for_value(s, x, f"{place}.{i}", bounds, codec)
+                widen_bounds_to_fit(s, x, f"{place}.{i}", bounds, codec)
         case RecordSort():
             for (name, s), x in zip(sort.fields, value[1:], strict=True):
-                widen_for_value(s, x, f"{sort.name}.{name}", bounds, codec)
+                widen_bounds_to_fit(s, x, f"{sort.name}.{name}", bounds, codec)
         case UnionSort():
-            widen_for_value(codec.records[value[0]], value, place, bounds, codec)
+            widen_bounds_to_fit(codec.records[value[0]], value, place, bounds, codec)
         case SeqSort():
             bounds.widen_to_include_length(place, len(value))
             for x in dict.fromkeys(value):
-                widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
+                widen_bounds_to_fit(sort.of, x, f"{place}[]", bounds, codec)
         case SetSort(UnionSort(records)):
             for record in records:
                 tag = codec.tags[record]
                 mine = [x for x in value if x[0] == tag]
-                widen_for_value(SetSort(record), mine, f"{place}.{record}", bounds, codec)
+                widen_bounds_to_fit(SetSort(record), mine, f"{place}.{record}", bounds, codec)
         case SetSort():
             bounds.widen_to_include_length(place, len(value))
-            for x in bounds.record_and_return_new_elements(place, value):
+            for x in bounds.remember_and_return_unseen_elements(place, value):
                 bounds.patterns.record_element(sort.of, x)
-                widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
+                widen_bounds_to_fit(sort.of, x, f"{place}[]", bounds, codec)
         case BagSort():
             bounds.widen_to_include_length(place, sum(copies for _, copies in value))
             for x, _ in value:
-                widen_for_value(sort.of, x, f"{place}[]", bounds, codec)
+                widen_bounds_to_fit(sort.of, x, f"{place}[]", bounds, codec)
         case MapSort():
             for x in value:
-                widen_for_value(sort.value, x, place, bounds, codec)
+                widen_bounds_to_fit(sort.value, x, place, bounds, codec)
         case _:
             pass

@@ -30,8 +30,8 @@ from ...ir.sorts import ElementSort
 from . import terms as t
 from .code_writer import FunctionWriter, GeneratedFunction, ProgramWriter, render_lines
 from .layout import Layout
-from .permutation import Permuter
-from .permutation_orders import generator_walk_through_group, swaps_through_all_block_permutations
+from .permutation import PermutationCodeWriter
+from .permutation_orders import generators_and_tour_of_group, swaps_through_all_block_permutations
 from .symmetry_signatures import SignatureWriter
 from .terms import Name
 
@@ -49,12 +49,12 @@ NONE = "def canonical(st, s, tmp):\n    return 0"
 def has_unique_representatives(symmetry: SymmetryGroup | None) -> bool:
     """Test whether all states of an orbit are certain to yield the same representative."""
     for f in () if symmetry is None else symmetry.factors:
-        if f.blocks and f.order > _max_permutations_tried(sum(len(b) - 1 for b in f.blocks)):
+        if f.blocks and f.order > _permutation_limit_for_ties(sum(len(b) - 1 for b in f.blocks)):
             return False
     return True
 
 
-def _max_permutations_tried(pairs: int) -> int:
+def _permutation_limit_for_ties(pairs: int) -> int:
     return 1 if pairs > MOST_TIED else MOST_TRIED if pairs < 6 else FEWER_TRIED
 
 
@@ -77,8 +77,10 @@ def generate_canonicaliser(
     for i, factor in enumerate(levels):
         following = starts[i + 1] if i + 1 < len(levels) else None
         later = frozenset(s.name for f in levels[i + 1 :] for s in f.sorts)
-        level = _GroupFactorWriter(layout, program, symmetry, i, starts[i], end, following, later)
-        level.write_group_factor_function(factor)
+        level = _GroupFactorCanonicaliserWriter(
+            layout, program, symmetry, i, starts[i], end, following, later
+        )
+        level.write_canonicalising_function(factor)
     lines = ["def canonical(st, s, tmp):"]
     lines += [f"    sto(tmp, {starts[0] + k}, ld(st, s + {k}))" for k in range(words)]
     lines.append("    r = least_0(tmp)")
@@ -86,7 +88,7 @@ def generate_canonicaliser(
     return "\n".join([*lines, "    return 0"])
 
 
-class _GroupFactorWriter:
+class _GroupFactorCanonicaliserWriter:
     """Generates ``least_k(tmp)``, which returns the address of the least state that the
     permutations of level ``k`` and later levels produce from the state at ``start``."""
 
@@ -112,11 +114,11 @@ class _GroupFactorWriter:
         self.words = layout.words
         self.names = [Name(f"w{i}") for i in range(self.words)]
 
-    def write_group_factor_function(self, factor: GroupFactor) -> None:
+    def write_canonicalising_function(self, factor: GroupFactor) -> None:
         if factor.blocks:
-            self.write_signature_sort(factor.sorts[0], factor.blocks)
+            self.write_sorting_by_signature(factor.sorts[0], factor.blocks)
         else:
-            generators, steps = generator_walk_through_group(factor.members)
+            generators, steps = generators_and_tour_of_group(factor.members)
             self.add_permutation_function(generators)
             lines = self.load_state_lines()
             lines += [f"sto(tmp, {self.next + k}, {x.text})" for k, x in enumerate(self.names)]
@@ -130,7 +132,9 @@ class _GroupFactorWriter:
             )
 
     # ------------------------------------------------------------------------------ a sort
-    def write_signature_sort(self, sort: ElementSort, blocks: tuple[tuple[int, ...], ...]) -> None:
+    def write_sorting_by_signature(
+        self, sort: ElementSort, blocks: tuple[tuple[int, ...], ...]
+    ) -> None:
         """Write a level that sorts elements by their signatures."""
         size = self.layout.codec.sort_size(sort)
         f = FunctionWriter(self.program, self.layout)
@@ -165,7 +169,7 @@ class _GroupFactorWriter:
             with f.indented_block(f"if g{x} == g{y}:"):
                 f.add_line(f"tied = tied | {1 << k}")
                 with f.indented_block("if open == 0:"):
-                    new = Permuter(f, self.symmetry, exchanges[x, y]).permute_state(
+                    new = PermutationCodeWriter(f, self.symmetry, exchanges[x, y]).permute_state(
                         self.layout, self.names
                     )
                     same = t.conjunction(map(t.equal, new, self.names))
@@ -178,7 +182,7 @@ class _GroupFactorWriter:
             *_render_unindented(f.lines),
             *self.call_next_factor_lines(),
         ]
-        starts, steps = self.tie_breaking_tables(blocks, len(neighbours))
+        starts, steps = self.swap_sequence_tables_for_ties(blocks, len(neighbours))
         where = self.program.intern_table(starts)
         table = self.program.intern_table(steps)
         lines.append("if open:")
@@ -214,25 +218,27 @@ class _GroupFactorWriter:
         """Return the permutation that swaps two elements."""
         to = list(range(size))
         to[x], to[y] = y, x
-        permutation = self.symmetry.extend_permutation({sort.name: to})
+        permutation = self.symmetry.try_extend_to_symmetry({sort.name: to})
         assert permutation is not None
         return permutation
 
     def write_permutation(self, f: FunctionWriter, permutation: Permutation) -> None:
         """Write code that permutes the state in the word locals."""
-        new = Permuter(f, self.symmetry, permutation).permute_state(self.layout, self.names)
+        new = PermutationCodeWriter(f, self.symmetry, permutation).permute_state(
+            self.layout, self.names
+        )
         changed = [
             (w, f.assign_to_local(x)) for w, x in zip(self.names, new, strict=True) if w != x
         ]
         for word, x in changed:
             f.add_line(f"{word.text} = {x.text}")
 
-    def tie_breaking_tables(
+    def swap_sequence_tables_for_ties(
         self, blocks: tuple[tuple[int, ...], ...], pairs: int
     ) -> tuple[tuple[int, ...], tuple[int, ...]]:
         """Return two tables: for each set of tied neighbours, where its sequence of swaps begins;
         and the sequences, each of which visits all orders and ends with -1."""
-        most = _max_permutations_tried(pairs)
+        most = _permutation_limit_for_ties(pairs)
         first = list(itertools.accumulate((len(b) - 1 for b in blocks), initial=0))
         starts: list[int] = []
         steps: list[int] = []
@@ -270,7 +276,7 @@ class _GroupFactorWriter:
             f = FunctionWriter(self.program, self.layout)
             for k, w in enumerate(self.names):
                 f.add_line(f"{w.text} = ld(tmp, at + {k})")
-            new = Permuter(f, self.symmetry, p).permute_state(self.layout, self.names)
+            new = PermutationCodeWriter(f, self.symmetry, p).permute_state(self.layout, self.names)
             changed = [(k, f.assign_to_local(x)) for k, x in enumerate(new) if x != self.names[k]]
             for k, x in changed:
                 f.add_line(f"sto(tmp, at + {k}, {x.text})")

@@ -162,7 +162,7 @@ class ProgramWriter:
     _left: float = math.inf
     _tables: dict[tuple[int, ...], str] = field(default_factory=dict)
 
-    def generate_function(
+    def generate_unrolled_or_compact(
         self, name: str, write: Callable[[], GeneratedFunction]
     ) -> GeneratedFunction:
         """Call ``write`` to generate a function unrolled, and again in compact form if that is too
@@ -201,7 +201,7 @@ class ProgramWriter:
         """Return a helper function, generating it on first use."""
         key = name, *which
         if key not in self.helpers:
-            self.helpers[key] = self.generate_function(name, write)
+            self.helpers[key] = self.generate_unrolled_or_compact(name, write)
         return self.helpers[key]
 
     def charge_unroll_budget(self, lines: float = 0, *, entries: int = 0) -> None:
@@ -250,9 +250,9 @@ class FunctionWriter:
         self._fresh = 0
 
     def add_line(self, text: str) -> None:
-        self.lines.append(self.make_line(text, self.span))
+        self.lines.append(self.make_source_mapped_line(text, self.span))
 
-    def make_line(self, text: str, span: Span | None) -> SourceMappedLine:
+    def make_source_mapped_line(self, text: str, span: Span | None) -> SourceMappedLine:
         """Return a line with its source span, and charge it to the size limits."""
         size = 1 + len(text) // LONG_LINE
         self.program.charge_unroll_budget(size)
@@ -285,11 +285,11 @@ class FunctionWriter:
         empty."""
         before, before_facts, span = self.lines, self.facts, self.span
         self.lines = []
-        self.assume(*facts)
+        self.add_known_facts(*facts)
         yield
         inner, self.lines, self.facts = self.lines, before, before_facts
         if inner:
-            self.lines += [self.make_line(head, span), inner]
+            self.lines += [self.make_source_mapped_line(head, span), inner]
 
     @contextmanager
     def if_block(self, condition: Term) -> Iterator[None]:
@@ -301,7 +301,7 @@ class FunctionWriter:
                 yield
 
     @contextmanager
-    def with_max_iteration_count(self, times: int) -> Iterator[None]:
+    def scale_repeat_count(self, times: int) -> Iterator[None]:
         """Note that the enclosed code runs at most ``times`` times for each run of the code around
         it."""
         before = self.repeats
@@ -340,7 +340,7 @@ class FunctionWriter:
             case StaticValue():
                 return v
 
-    def assume(self, *facts: Term) -> None:
+    def add_known_facts(self, *facts: Term) -> None:
         """Record that these terms are true from here on."""
         self.facts += facts
 
@@ -348,7 +348,7 @@ class FunctionWriter:
         """Test whether the facts known here imply a term."""
         return term == TRUE or follows_from_facts(term, self.facts)
 
-    def require(self, condition: Term, code: int = SPEC_ERROR, when: Term = TRUE) -> None:
+    def write_check(self, condition: Term, code: int = SPEC_ERROR, when: Term = TRUE) -> None:
         """Write a check that returns ``code`` unless the condition holds."""
         self.checks += condition != TRUE
         if self.is_known_true(condition):
@@ -359,9 +359,9 @@ class FunctionWriter:
         with self.if_block(failing):
             self.add_line(f"return {code}")
         if when == TRUE:
-            self.assume(condition)
+            self.add_known_facts(condition)
 
-    def require_bound(
+    def write_bound_check(
         self, which: str, place: str | None, condition: Term, when: Term = TRUE
     ) -> None:
         """Write a check that returns the number of a bound unless the condition holds."""
@@ -369,9 +369,9 @@ class FunctionWriter:
             self.needed.append(t.disjunction((t.negation(when), condition)))
         elif condition != TRUE:
             number = self.program.bounds.id_of_bound(which, place or "temporary")
-            self.require(condition, -2 - number, when)
+            self.write_check(condition, -2 - number, when)
 
-    def capture_bound_conditions(self, write: Callable[[], R]) -> tuple[R, Term]:
+    def collect_bound_checks_as_condition(self, write: Callable[[], R]) -> tuple[R, Term]:
         """Call ``write`` without writing its bound checks. Return its result, and the condition
         that all those bounds hold."""
         before, self.needed = self.needed, []

@@ -14,21 +14,21 @@ from .adaptive_bounds import OutOfBounds
 from .code_writer import FunctionWriter
 from .element_codes import (
     Code,
-    are_codes_equal,
-    code_or_zeros,
+    code_less_term,
+    codes_equal_term,
     encode_element,
-    is_code_less,
     max_code,
     min_code,
-    sorted_list_slot_codes,
+    select_code_or_zeros,
+    split_list_into_slot_codes,
 )
 from .encoding import encode
 from .loops import LoopCarriedValue, collection_capacity, unroll_collection, write_element_loop
 from .scratch_areas import ScratchArea, has_many_lanes
-from .sequences import sequence_from_codes, sequence_item
+from .sequences import lower_sequence_item, sequence_from_codes
 from .shape_inference import infer_shape
 from .shapes import (
-    BitSetPart,
+    BitSetElementDomain,
     BitSetShape,
     IntShape,
     MapShape,
@@ -36,24 +36,24 @@ from .shapes import (
     ProductShape,
     ScalarShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
     cardinality,
 )
 from .terms import FALSE, TRUE, Const, Term
 from .value_access import (
     entries_of_map,
-    interval_of,
-    is_record_class,
     join_set_classes,
+    lookup_by_loop_positions,
+    lower_record_class_test,
     narrow_to_record,
+    option_presence_and_payload,
     record_or_tuple_parts,
     scalar_term,
-    split_option,
+    scalar_value_range,
     split_set_by_class,
-    table_lookup,
 )
 from .values import CollectionLiteral, RuntimeValue, StaticValue, Val
 
@@ -61,13 +61,13 @@ __all__ = [
     "add_filtered_elements",
     "all_zero_value",
     "coerce",
-    "is_member",
+    "coerce_sequence_to_lanes",
+    "coerce_to_inferred_shape",
+    "lower_element_insertion",
+    "lower_element_removal",
+    "lower_set_or_bag_membership",
     "make_collection_accumulator",
-    "materialise",
-    "materialise_sequence",
     "try_encode_list_element",
-    "with_element",
-    "without_element",
 ]
 
 FEW = 4
@@ -105,7 +105,7 @@ def coerce(f: FunctionWriter, v: Val, shape: Shape, when: Term = TRUE) -> Runtim
             return coerce_union(f, v, shape, when)
         case SeqShape():
             return coerce_sequence(f, v, shape, when)
-        case BitSetShape() | SortedListShape() | SplitSetShape():
+        case BitSetShape() | SortedListShape() | SetSplitByClassShape():
             return coerce_collection(f, v, shape, when)
         case MapShape():
             entries = (coerce(f, x, shape.of, when).lanes for x in entries_of_map(f, v))
@@ -119,11 +119,13 @@ def all_zero_value(shape: Shape) -> RuntimeValue:
 def coerce_static_value(
     f: FunctionWriter, v: StaticValue, shape: Shape, when: Term
 ) -> RuntimeValue:
-    columns = zip(*encode_static_table(f, v, shape, when), strict=True)
-    return RuntimeValue(shape, tuple(table_lookup(f, column, v.scans) for column in columns))
+    columns = zip(*encode_table_with_bound_checks(f, v, shape, when), strict=True)
+    return RuntimeValue(
+        shape, tuple(lookup_by_loop_positions(f, column, v.scans) for column in columns)
+    )
 
 
-def encode_static_table(
+def encode_table_with_bound_checks(
     f: FunctionWriter, v: StaticValue, shape: Shape, when: Term
 ) -> list[list[int]]:
     """Return the lanes of each value in a table. The generated code stops at one that does not
@@ -140,41 +142,41 @@ def encode_static_table(
         except (ValueError, InternalError):
             pass  # a record of another class, which is never used
     for bound in dict.fromkeys(broken.values()):
-        kept = table_lookup(f, [int(broken.get(x) != bound) for x in v.table], v.scans)
-        f.require_bound(*bound, kept, when)
+        kept = lookup_by_loop_positions(f, [int(broken.get(x) != bound) for x in v.table], v.scans)
+        f.write_bound_check(*bound, kept, when)
     return [rows[x] for x in v.table]
 
 
 def coerce_int(f: FunctionWriter, v: Val, shape: IntShape, when: Term) -> RuntimeValue:
-    low, high = interval_of(v)
+    low, high = scalar_value_range(v)
     term = scalar_term(f, v)
     if low < shape.low:
         if shape.place is None:
             raise InternalError("an int outside its interval")
         term = f.assign_to_local_if_large(term)
-        f.require_bound("low", shape.place, t.less_equal(Const(shape.low), term), when)
+        f.write_bound_check("low", shape.place, t.less_equal(Const(shape.low), term), when)
     if high > shape.high:
         if shape.place is None:
             raise InternalError("an int outside its interval")
         term = f.assign_to_local_if_large(term)
-        f.require_bound("high", shape.place, t.less_equal(term, Const(shape.high)), when)
+        f.write_bound_check("high", shape.place, t.less_equal(term, Const(shape.high)), when)
     return RuntimeValue(shape, (term,))
 
 
 def coerce_option(f: FunctionWriter, v: Val, shape: OptionShape, when: Term) -> RuntimeValue:
-    present, of = split_option(f, v)
+    present, of = option_presence_and_payload(f, v)
     if of is None:
         return RuntimeValue(shape, (Const(0),) * len(shape.lanes))
     inner = coerce(f, of, shape.of, t.conjunction((when, present)))
-    lanes = code_or_zeros(present, inner.lanes)
+    lanes = select_code_or_zeros(present, inner.lanes)
     return RuntimeValue(shape, (present, *lanes))
 
 
 def coerce_union(f: FunctionWriter, v: Val, shape: UnionShape, when: Term) -> RuntimeValue:
-    records = [r for r in shape.sort.records if is_record_class(f, v, r) != FALSE]
+    records = [r for r in shape.sort.records if lower_record_class_test(f, v, r) != FALSE]
     lanes: list[Term] = [Const(0)] * len(shape.lanes)
     for record in reversed(records):
-        is_it = is_record_class(f, v, record)
+        is_it = lower_record_class_test(f, v, record)
         number = [r.sort for r in shape.records].index(record)
         product = shape.records[number]
         inner = coerce(f, narrow_to_record(f, v, record), product, t.conjunction((when, is_it)))
@@ -187,7 +189,7 @@ def coerce_union(f: FunctionWriter, v: Val, shape: UnionShape, when: Term) -> Ru
     return RuntimeValue(shape, tuple(lanes))
 
 
-def materialise_sequence(f: FunctionWriter, v: Val) -> RuntimeValue:
+def coerce_sequence_to_lanes(f: FunctionWriter, v: Val) -> RuntimeValue:
     """Convert a sequence to lanes."""
     made = coerce(f, v, infer_shape(f, v))
     assert isinstance(made.shape, SeqShape)
@@ -197,7 +199,7 @@ def materialise_sequence(f: FunctionWriter, v: Val) -> RuntimeValue:
 def coerce_sequence(f: FunctionWriter, v: Val, shape: SeqShape, when: Term) -> RuntimeValue:
     if isinstance(v, CollectionLiteral):
         if len(v.items) > shape.room:
-            f.require_bound("room", shape.place, FALSE, when)
+            f.write_bound_check("room", shape.place, FALSE, when)
             return all_zero_value(shape)
         codes = [encode_element(shape, coerce(f, x, shape.of, when)) for x in v.items]
         return sequence_from_codes(shape, Const(len(codes)), codes)
@@ -206,15 +208,17 @@ def coerce_sequence(f: FunctionWriter, v: Val, shape: SeqShape, when: Term) -> R
     length, *rows = v.lanes
     if v.shape.room > shape.room:
         length = f.assign_to_local_if_large(length)
-        f.require_bound("room", shape.place, t.less_equal(length, Const(shape.room)), when)
+        f.write_bound_check("room", shape.place, t.less_equal(length, Const(shape.room)), when)
     if v.shape.of == shape.of:
         return _pad_or_truncate_lanes(shape, (length, *rows))
     old = RuntimeValue(v.shape, tuple(map(f.assign_to_local_if_large, (length, *rows))))
     codes = []
     for i in range(min(shape.room, v.shape.room)):
         there = t.less(Const(i), old.lanes[0])
-        item = coerce(f, sequence_item(f, old, Const(i)), shape.of, t.conjunction((when, there)))
-        codes.append(code_or_zeros(there, encode_element(shape, item)))
+        item = coerce(
+            f, lower_sequence_item(f, old, Const(i)), shape.of, t.conjunction((when, there))
+        )
+        codes.append(select_code_or_zeros(there, encode_element(shape, item)))
     return sequence_from_codes(shape, old.lanes[0], codes)
 
 
@@ -223,17 +227,20 @@ def _pad_or_truncate_lanes(shape: Shape, lanes: tuple[Term, ...]) -> RuntimeValu
 
 
 def coerce_collection(
-    f: FunctionWriter, v: Val, shape: BitSetShape | SortedListShape | SplitSetShape, when: Term
+    f: FunctionWriter,
+    v: Val,
+    shape: BitSetShape | SortedListShape | SetSplitByClassShape,
+    when: Term,
 ) -> RuntimeValue:
     if isinstance(v, CollectionLiteral):
         made = all_zero_value(shape)
         for x in v.items:
-            made = with_element(f, made, x, when)
+            made = lower_element_insertion(f, made, x, when)
         return made
     assert isinstance(v, RuntimeValue)
     given = dict(split_set_by_class(v))
     match v.shape, shape:
-        case _, SplitSetShape(parts=parts):
+        case _, SetSplitByClassShape(parts=parts):
             return join_set_classes(
                 shape, [coerce(f, given.get(p.sort.of, all_zero_value(p)), p, when) for p in parts]
             )
@@ -243,9 +250,11 @@ def coerce_collection(
             of=same, room=room, place=place
         ) if of == same:
             if more > room:
-                f.require_bound("room", place, t.equal(v.lanes[len(shape.lanes)], Const(0)), when)
+                f.write_bound_check(
+                    "room", place, t.equal(v.lanes[len(shape.lanes)], Const(0)), when
+                )
             return _pad_or_truncate_lanes(shape, v.lanes)
-        case SplitSetShape(), _ if shape.sort.of in given:
+        case SetSplitByClassShape(), _ if shape.sort.of in given:
             return coerce(f, given[shape.sort.of], shape, when)
         case _:
             return add_filtered_elements(f, all_zero_value(shape), v, when=when)
@@ -264,7 +273,7 @@ def add_filtered_elements(
         source = RuntimeValue(source.shape, tuple(map(f.assign_to_local_if_large, source.lanes)))
         for x, there in unroll_collection(f, source, copies=True):
             f.program.charge_unroll_budget(1)
-            start = with_element(f, start, x, t.conjunction((when, there, wanted(x))))
+            start = lower_element_insertion(f, start, x, t.conjunction((when, there, wanted(x))))
         return start
     made, add = make_collection_accumulator(f, start)
     with f.if_block(when):
@@ -280,83 +289,85 @@ def make_collection_accumulator(
     shape = start.shape
     if not (isinstance(shape, SortedListShape) and has_many_lanes(start.lanes)):
         made = LoopCarriedValue(f, start)
-        return made.value, lambda x, when: made.write(with_element(f, made.read(), x, when))
+        return made.value, lambda x, when: made.emit_assignment(
+            lower_element_insertion(f, made.emit_copy(), x, when)
+        )
     area = ScratchArea(f, len(start.lanes), spare=len(shape.lane_ranges_by_word))
-    area.fill(start.lanes)
+    area.emit_fill(start.lanes)
 
     def add_element(x: Val, when: Term) -> None:
         if when != FALSE:
             with f.if_block(when):
                 code = encode_element(shape, coerce(f, x, shape.of))
-                fitted = area.insert(code, once=isinstance(shape.sort, SetSort))
-                f.require_bound("room", shape.place, fitted)
+                fitted = area.emit_sorted_insert(code, once=isinstance(shape.sort, SetSort))
+                f.write_bound_check("room", shape.place, fitted)
 
     return RuntimeValue(shape, area.lanes), add_element
 
 
-def materialise(f: FunctionWriter, v: Val) -> RuntimeValue:
+def coerce_to_inferred_shape(f: FunctionWriter, v: Val) -> RuntimeValue:
     """Convert a value to the lanes of a shape that is large enough for it."""
     return coerce(f, v, infer_shape(f, v))
 
 
-def with_element(
+def lower_element_insertion(
     f: FunctionWriter, collection: RuntimeValue, x: Val, when: Term = TRUE
 ) -> RuntimeValue:
     """Return the set with an element added, or the bag with one more copy, if ``when`` holds."""
     shape = collection.shape
     if when == FALSE:
         return collection
-    if isinstance(shape, SplitSetShape):
+    if isinstance(shape, SetSplitByClassShape):
         made = []
         for record, piece in split_set_by_class(collection):
-            is_it, element = match_record_class(f, x, record)
+            is_it, element = lower_class_test_and_narrow(f, x, record)
             here = t.conjunction((when, is_it))
-            grown = piece if here == FALSE else with_element(f, piece, element, here)
+            grown = piece if here == FALSE else lower_element_insertion(f, piece, element, here)
             made.append(grown)
         return join_set_classes(shape, made)
     if isinstance(shape, SortedListShape):
-        return insert_into_sorted_list(f, collection, shape, x, when)
+        return lower_sorted_list_insertion(f, collection, shape, x, when)
     assert isinstance(shape, BitSetShape)
     lanes = list(collection.lanes)
     for part, is_it, element in bit_set_parts_for_element(f, shape, x):
         condition = t.conjunction((when, is_it))
         if not isinstance(element, StaticValue):
             for which, place, ok in element_bound_conditions(f, part.element, element):
-                f.require_bound(which, place, ok, condition)
+                f.write_bound_check(which, place, ok, condition)
         elif not all(y in part.index_by_element for y in element.table):
-            encode_static_table(f, element, part.element, condition)
+            encode_table_with_bound_checks(f, element, part.element, condition)
         masks, _ = element_bit_masks(f, part, element, condition)
         for lane, mask in masks:
             lanes[lane] = t.bitwise_or(lanes[lane], t.select(condition, mask, Const(0)))
     return RuntimeValue(shape, tuple(lanes))
 
 
-def insert_into_sorted_list(
+def lower_sorted_list_insertion(
     f: FunctionWriter, old: RuntimeValue, shape: SortedListShape, x: Val, when: Term
 ) -> RuntimeValue:
     code = encode_element(shape, coerce(f, x, shape.of, when))
-    codes = sorted_list_slot_codes(shape, old.lanes)
+    codes = split_list_into_slot_codes(shape, old.lanes)
     if isinstance(shape.sort, SetSort):
         code = tuple(map(f.assign_to_local_if_large, code))
-        when = t.conjunction((when, *(t.negation(are_codes_equal(here, code)) for here in codes)))
-    new = tuple(map(f.assign_to_local, code_or_zeros(when, code)))
+        when = t.conjunction((when, *(t.negation(codes_equal_term(here, code)) for here in codes)))
+    new = tuple(map(f.assign_to_local, select_code_or_zeros(when, code)))
     lanes: list[Term] = []
     for i, here in enumerate(codes):
         lanes += max_code(f, here, min_code(f, new, codes[i - 1]) if i else new)
     fits = t.disjunction((t.equal(codes[-1][0], Const(0)), t.equal(new[0], Const(0))))
-    f.require_bound("room", shape.place, fits)
+    f.write_bound_check("room", shape.place, fits)
     return RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, lanes)))
 
 
-def without_element(f: FunctionWriter, collection: RuntimeValue, x: Val) -> RuntimeValue:
+def lower_element_removal(f: FunctionWriter, collection: RuntimeValue, x: Val) -> RuntimeValue:
     """Return the set without an element, or the bag with one copy fewer."""
     shape = collection.shape
-    if isinstance(shape, SplitSetShape):
+    if isinstance(shape, SetSplitByClassShape):
         made = []
         for record, piece in split_set_by_class(collection):
-            is_it, element = match_record_class(f, x, record)
+            is_it, element = lower_class_test_and_narrow(f, x, record)
             if is_it != FALSE:
-                less = without_element(f, piece, element)
+                less = lower_element_removal(f, piece, element)
                 pairs = zip(less.lanes, piece.lanes, strict=True)
                 made.append(
                     RuntimeValue(piece.shape, tuple(t.select(is_it, y, z) for y, z in pairs))
@@ -365,7 +376,7 @@ def without_element(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Runt
                 made.append(piece)
         return join_set_classes(shape, made)
     if isinstance(shape, SortedListShape):
-        return remove_from_sorted_list(f, collection, shape, x)
+        return lower_sorted_list_removal(f, collection, shape, x)
     assert isinstance(shape, BitSetShape)
     lanes = list(collection.lanes)
     for part, is_it, element in bit_set_parts_for_element(f, shape, x):
@@ -377,37 +388,39 @@ def without_element(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Runt
     return RuntimeValue(shape, tuple(lanes))
 
 
-def remove_from_sorted_list(
+def lower_sorted_list_removal(
     f: FunctionWriter, old: RuntimeValue, shape: SortedListShape, x: Val
 ) -> RuntimeValue:
     code, placed = try_encode_list_element(f, shape, x)
-    codes = sorted_list_slot_codes(shape, old.lanes)
-    there = t.conjunction((placed, t.disjunction(are_codes_equal(here, code) for here in codes)))
+    codes = split_list_into_slot_codes(shape, old.lanes)
+    there = t.conjunction((placed, t.disjunction(codes_equal_term(here, code) for here in codes)))
     if isinstance(shape.sort, BagSort):
-        f.require(there)
+        f.write_check(there)
         there = TRUE
     absent = t.negation(f.assign_to_local_if_large(there))
     lanes: list[Term] = []
-    for here, below in zip(codes, (*codes[1:], code_or_zeros(FALSE, code)), strict=True):
-        kept = t.disjunction((is_code_less(code, here), absent))
+    for here, below in zip(codes, (*codes[1:], select_code_or_zeros(FALSE, code)), strict=True):
+        kept = t.disjunction((code_less_term(code, here), absent))
         lanes += [t.select(kept, y, z) for y, z in zip(here, below, strict=True)]
     return RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, lanes)))
 
 
-def is_member(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Term:
+def lower_set_or_bag_membership(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Term:
     """Return the condition that an element is in a set or bag."""
     shape = collection.shape
-    if isinstance(shape, SplitSetShape):
+    if isinstance(shape, SetSplitByClassShape):
         found = []
         for record, piece in split_set_by_class(collection):
-            is_it, element = match_record_class(f, x, record)
+            is_it, element = lower_class_test_and_narrow(f, x, record)
             if is_it != FALSE:
-                found.append(t.conjunction((is_it, is_member(f, piece, element))))
+                found.append(t.conjunction((is_it, lower_set_or_bag_membership(f, piece, element))))
         return t.disjunction(found)
     if isinstance(shape, SortedListShape):
         code, placed = try_encode_list_element(f, shape, x)
-        codes = sorted_list_slot_codes(shape, collection.lanes)
-        return t.conjunction((placed, t.disjunction(are_codes_equal(here, code) for here in codes)))
+        codes = split_list_into_slot_codes(shape, collection.lanes)
+        return t.conjunction(
+            (placed, t.disjunction(codes_equal_term(here, code) for here in codes))
+        )
     assert isinstance(shape, BitSetShape)
     answers = []
     for part, is_it, element in bit_set_parts_for_element(f, shape, x):
@@ -428,10 +441,10 @@ def try_encode_list_element(f: FunctionWriter, shape: SortedListShape, x: Val) -
         shape.sort.of, RecordSort | UnionSort
     ):
         others = (r for r in records_of(x.sort) if r not in records_of(shape.sort.of))
-        belongs = t.negation(t.disjunction(is_record_class(f, x, r) for r in others))
+        belongs = t.negation(t.disjunction(lower_record_class_test(f, x, r) for r in others))
         if belongs == FALSE:
             return (Const(0),) * len(shape.lane_ranges_by_word), FALSE
-    inner, placed = f.capture_bound_conditions(lambda: coerce(f, x, shape.of))
+    inner, placed = f.collect_bound_checks_as_condition(lambda: coerce(f, x, shape.of))
     return tuple(map(f.assign_to_local_if_large, encode_element(shape, inner))), t.conjunction(
         (belongs, placed)
     )
@@ -439,7 +452,7 @@ def try_encode_list_element(f: FunctionWriter, shape: SortedListShape, x: Val) -
 
 def bit_set_parts_for_element(
     f: FunctionWriter, shape: BitSetShape, x: Val
-) -> list[tuple[BitSetPart, Term, Val]]:
+) -> list[tuple[BitSetElementDomain, Term, Val]]:
     """Return each part that an element may belong to, with the condition that it does and the
     narrowed element."""
     if len(shape.parts) == 1 and not isinstance(shape.parts[0].element.sort, RecordSort):
@@ -449,23 +462,23 @@ def bit_set_parts_for_element(
         record = part.element.sort
         assert isinstance(record, RecordSort)
         if record in records_of(x.sort):
-            is_it = is_record_class(f, x, record)
+            is_it = lower_record_class_test(f, x, record)
             if is_it != FALSE:
                 found.append((part, is_it, narrow_to_record(f, x, record)))
     return found
 
 
-def match_record_class(f: FunctionWriter, x: Val, record: Sort) -> tuple[Term, Val]:
+def lower_class_test_and_narrow(f: FunctionWriter, x: Val, record: Sort) -> tuple[Term, Val]:
     """Return the condition that an element is of a record class, and the element narrowed to it."""
     assert isinstance(record, RecordSort)
     if record not in records_of(x.sort):
         return FALSE, x
-    is_it = is_record_class(f, x, record)
+    is_it = lower_record_class_test(f, x, record)
     return is_it, x if is_it == FALSE else narrow_to_record(f, x, record)
 
 
 def element_bit_masks(
-    f: FunctionWriter, part: BitSetPart, x: Val, when: Term
+    f: FunctionWriter, part: BitSetElementDomain, x: Val, when: Term
 ) -> tuple[list[tuple[int, Term]], Term]:
     """Return an element's bit as a mask for each lane that may hold it, and the condition that it
     has a bit at all."""
@@ -478,8 +491,8 @@ def element_bit_masks(
         for lane in range(part.first, part.first + len(part.sizes)):
             table = [1 << r[1] if r is not None and r[0] == lane else 0 for r in rows]
             if any(table):
-                masks.append((lane, table_lookup(f, table, x.scans)))
-        return masks, table_lookup(f, [int(r is not None) for r in rows], x.scans)
+                masks.append((lane, lookup_by_loop_positions(f, table, x.scans)))
+        return masks, lookup_by_loop_positions(f, [int(r is not None) for r in rows], x.scans)
     number, placed = index_among_shape_values(f, part.element, x)
     if placed == FALSE:
         return [], FALSE
@@ -506,7 +519,7 @@ def index_among_shape_values(f: FunctionWriter, shape: Shape, v: Val) -> tuple[T
         case ScalarShape():
             return scalar_term(f, v), TRUE
         case IntShape():
-            low, high = interval_of(v)
+            low, high = scalar_value_range(v)
             term = f.assign_to_local_if_large(scalar_term(f, v))
             inside = []
             if low < shape.low:
@@ -515,7 +528,7 @@ def index_among_shape_values(f: FunctionWriter, shape: Shape, v: Val) -> tuple[T
                 inside.append(t.less_equal(term, Const(shape.high)))
             return t.subtract(term, Const(shape.low)), t.conjunction(inside)
         case OptionShape():
-            present, of = split_option(f, v)
+            present, of = option_presence_and_payload(f, v)
             if of is None:
                 return Const(0), TRUE
             number, placed = index_among_shape_values(f, shape.of, of)
@@ -548,14 +561,14 @@ def element_bound_conditions(
     """Yield the bounds that an element must satisfy to have a bit in a set."""
     match shape:
         case IntShape():
-            low, high = interval_of(x)
+            low, high = scalar_value_range(x)
             term = scalar_term(f, x)
             if low < shape.low:
                 yield "low", shape.place, t.less_equal(Const(shape.low), term)
             if high > shape.high:
                 yield "high", shape.place, t.less_equal(term, Const(shape.high))
         case OptionShape():
-            present, of = split_option(f, x)
+            present, of = option_presence_and_payload(f, x)
             if of is not None:
                 for which, place, term in element_bound_conditions(f, shape.of, of):
                     yield which, place, t.disjunction((t.negation(present), term))

@@ -12,20 +12,20 @@ from .coercion import (
     add_filtered_elements,
     all_zero_value,
     coerce,
-    is_member,
-    materialise,
-    materialise_sequence,
+    coerce_sequence_to_lanes,
+    coerce_to_inferred_shape,
+    lower_element_insertion,
+    lower_element_removal,
+    lower_set_or_bag_membership,
     try_encode_list_element,
-    with_element,
-    without_element,
 )
-from .element_codes import are_codes_equal, sorted_list_slot_codes
+from .element_codes import codes_equal_term, split_list_into_slot_codes
 from .encoding import encode
-from .equality_and_selection import are_equal
+from .equality_and_selection import lower_equality
 from .loops import collection_capacity
 from .scratch_areas import has_many_lanes, lower_sublist_test
-from .sequences import concatenate_sequences, sequence_item, slice_sequence
-from .shape_inference import infer_shape, join_shapes, temporary_shape, unreachable_placeholder
+from .sequences import concatenate_sequences, lower_sequence_item, slice_sequence
+from .shape_inference import infer_shape, join_shapes, shape_for_temporary, unreachable_placeholder
 from .shapes import (
     BitSetShape,
     IntShape,
@@ -33,28 +33,28 @@ from .shapes import (
     ProductShape,
     ScalarShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
 )
 from .state_function import StateFunctionWriter
 from .terms import FALSE, Const, Term
 from .value_access import (
-    checked_int_value,
-    interval_of,
-    is_record_class,
+    apply_to_static_values,
+    int_value_with_overflow_check,
     join_set_classes,
-    map_static_values,
+    lookup_by_loop_positions,
+    lower_record_class_test,
     scalar_term,
+    scalar_value_range,
     split_set_by_class,
-    table_lookup,
 )
 from .values import CollectionLiteral, RuntimeValue, StaticValue, Val
 
 __all__ = [
-    "is_in_collection",
     "lower_bag_count",
     "lower_class_filter",
+    "lower_collection_membership",
     "lower_concatenation",
     "lower_sequence_index",
     "lower_set_operation",
@@ -65,35 +65,37 @@ __all__ = [
 ]
 
 
-def is_in_collection(f: StateFunctionWriter, collection: Val, x: Val) -> Term:
+def lower_collection_membership(f: StateFunctionWriter, collection: Val, x: Val) -> Term:
     match collection:
         case CollectionLiteral():
-            return t.disjunction(are_equal(f, x, y) for y in collection.items)
+            return t.disjunction(lower_equality(f, x, y) for y in collection.items)
         case StaticValue():
-            return is_in_static_collection(f, collection, x)
-        case RuntimeValue(BitSetShape() | SortedListShape() | SplitSetShape()):
-            return is_member(f, collection, x)
+            return lower_static_membership(f, collection, x)
+        case RuntimeValue(BitSetShape() | SortedListShape() | SetSplitByClassShape()):
+            return lower_set_or_bag_membership(f, collection, x)
         case RuntimeValue(SeqShape() as shape):
             found = []
             for i in range(shape.room):
                 there = t.less(Const(i), collection.lanes[0])
                 found.append(
-                    t.conjunction((there, are_equal(f, sequence_item(f, collection, Const(i)), x)))
+                    t.conjunction(
+                        (there, lower_equality(f, lower_sequence_item(f, collection, Const(i)), x))
+                    )
                 )
             return t.disjunction(found)
         case RuntimeValue(ScalarShape(sort=SubsetSort())):
-            return is_member(f, subset_to_member_set(f, collection), x)
+            return lower_set_or_bag_membership(f, subset_to_member_set(f, collection), x)
         case _:
             pass
     raise InternalError(f"{collection.sort} is no collection")
 
 
-def is_in_static_collection(f: StateFunctionWriter, collection: StaticValue, x: Val) -> Term:
+def lower_static_membership(f: StateFunctionWriter, collection: StaticValue, x: Val) -> Term:
     """Return the condition that a value is in a collection known at compile time."""
     element: Sort
     match collection.sort:
         case SubsetSort():
-            members = f.codec.subset_members(collection.sort)
+            members = f.codec.member_indices_of_all_subsets(collection.sort)
             rows = tuple(frozenset(members[i]) for i in collection.table)
             element = collection.sort.of
         case BagSort():
@@ -106,22 +108,24 @@ def is_in_static_collection(f: StateFunctionWriter, collection: StaticValue, x: 
             raise InternalError(f"{collection.sort} is no collection")
     if isinstance(x, StaticValue):
         sets = StaticValue(SetSort(element), rows, collection.scans)
-        return scalar_term(f, map_static_values(f, BOOL, lambda s, y: y in s, sets, x))
+        return scalar_term(f, apply_to_static_values(f, BOOL, lambda s, y: y in s, sets, x))
     if isinstance(element, ElementSort) and f.codec.sort_size(element) < 63:
-        masks = table_lookup(f, [sum(1 << i for i in row) for row in rows], collection.scans)
+        masks = lookup_by_loop_positions(
+            f, [sum(1 << i for i in row) for row in rows], collection.scans
+        )
         return t.bitwise_and(t.shift_right(masks, scalar_term(f, x)), Const(1))
     if element == INT and collection.is_constant:
-        return _is_in_int_ranges(
-            f.assign_to_local_if_large(scalar_term(f, x)), *interval_of(x), rows[0]
+        return _lower_int_set_membership(
+            f.assign_to_local_if_large(scalar_term(f, x)), *scalar_value_range(x), rows[0]
         )
     found = []
     for y in dict.fromkeys(y for row in rows for y in row):
-        here = table_lookup(f, [int(y in row) for row in rows], collection.scans)
-        found.append(t.conjunction((here, are_equal(f, x, StaticValue(element, (y,))))))
+        here = lookup_by_loop_positions(f, [int(y in row) for row in rows], collection.scans)
+        found.append(t.conjunction((here, lower_equality(f, x, StaticValue(element, (y,))))))
     return t.disjunction(found)
 
 
-def _is_in_int_ranges(x: Term, low: int, high: int, numbers: frozenset[int]) -> Term:
+def _lower_int_set_membership(x: Term, low: int, high: int, numbers: frozenset[int]) -> Term:
     """Return the condition that an int is among ``numbers``, with two comparisons for each run of
     consecutive ones."""
     some = {y for y in numbers if low <= y <= high}
@@ -135,29 +139,36 @@ def _is_in_int_ranges(x: Term, low: int, high: int, numbers: frozenset[int]) -> 
 def subset_to_member_set(f: StateFunctionWriter, subset: Val) -> RuntimeValue:
     """Return the members of a subset that is known only at run time."""
     assert isinstance(subset.sort, SubsetSort)
-    shape = temporary_shape(f, SetSort(subset.sort.of))
+    shape = shape_for_temporary(f, SetSort(subset.sort.of))
     if isinstance(shape, SortedListShape):  # of a very large sort
-        shape = replace(shape, room=max(1, *map(len, f.codec.subset_members(subset.sort))))
-    rows = (encode(shape, frozenset(m), f.codec) for m in f.codec.subset_members(subset.sort))
+        shape = replace(
+            shape, room=max(1, *map(len, f.codec.member_indices_of_all_subsets(subset.sort)))
+        )
+    rows = (
+        encode(shape, frozenset(m), f.codec)
+        for m in f.codec.member_indices_of_all_subsets(subset.sort)
+    )
     tables = map(f.program.intern_table, zip(*rows, strict=True))
-    return RuntimeValue(shape, tuple(t.table_entry(x, scalar_term(f, subset)) for x in tables))
+    return RuntimeValue(
+        shape, tuple(t.table_lookup_term(x, scalar_term(f, subset)) for x in tables)
+    )
 
 
 def lower_class_filter(f: StateFunctionWriter, e: n.ClassFilter) -> Val:
     """Lower the selection of the elements of one record class."""
-    collection = materialise(f, f.lower_expression(e.collection))
+    collection = coerce_to_inferred_shape(f, f.lower_expression(e.collection))
     assert isinstance(e.sort, SetSort)
     match collection.shape:
-        case BitSetShape() | SplitSetShape():
+        case BitSetShape() | SetSplitByClassShape():
             return dict(split_set_by_class(collection)).get(e.record) or unreachable_placeholder(
                 f, e.sort
             )
         case SortedListShape(sort=SetSort()):
             return collection
         case SortedListShape():
-            start = all_zero_value(temporary_shape(f, e.sort))
+            start = all_zero_value(shape_for_temporary(f, e.sort))
             return add_filtered_elements(
-                f, start, collection, lambda x: is_record_class(f, x, e.record)
+                f, start, collection, lambda x: lower_record_class_test(f, x, e.record)
             )
         case _:
             pass
@@ -165,16 +176,16 @@ def lower_class_filter(f: StateFunctionWriter, e: n.ClassFilter) -> Val:
 
 
 def lower_bag_count(f: StateFunctionWriter, e: n.BagCount) -> Val:
-    bag = materialise(f, f.lower_expression(e.bag))
+    bag = coerce_to_inferred_shape(f, f.lower_expression(e.bag))
     assert isinstance(bag.shape, SortedListShape)
     code, placed = try_encode_list_element(f, bag.shape, f.lower_expression(e.element))
     placed = f.assign_to_local_if_large(placed)
     total: Term = Const(0)
-    for here in sorted_list_slot_codes(bag.shape, bag.lanes):
+    for here in split_list_into_slot_codes(bag.shape, bag.lanes):
         total = f.assign_to_local_if_large(
-            t.add(total, t.conjunction((placed, are_codes_equal(here, code)))), 100
+            t.add(total, t.conjunction((placed, codes_equal_term(here, code)))), 100
         )
-    return checked_int_value(f, total, 0, bag.shape.room)
+    return int_value_with_overflow_check(f, total, 0, bag.shape.room)
 
 
 def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.SetMinus) -> Val:
@@ -186,11 +197,11 @@ def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.S
     ):
         if isinstance(e, n.UnionOf):
             for x in right.items:
-                left = with_element(f, left, x)
+                left = lower_element_insertion(f, left, x)
             return left
         if isinstance(e, n.SetMinus):
             for x in right.items:
-                left = without_element(f, left, x)
+                left = lower_element_removal(f, left, x)
             return left
     shape = join_shapes(f, (infer_shape(f, left), infer_shape(f, right)))
     if (
@@ -200,15 +211,15 @@ def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.S
     ):
         shape = left.shape
     a, b = coerce(f, left, shape), coerce(f, right, shape)
-    if isinstance(shape, SplitSetShape):
+    if isinstance(shape, SetSplitByClassShape):
         pairs = zip(split_set_by_class(a), split_set_by_class(b), strict=True)
         return join_set_classes(
-            shape, [combine_same_shape_sets(f, e, x, y) for (_, x), (_, y) in pairs]
+            shape, [lower_same_shape_set_operation(f, e, x, y) for (_, x), (_, y) in pairs]
         )
-    return combine_same_shape_sets(f, e, a, b)
+    return lower_same_shape_set_operation(f, e, a, b)
 
 
-def combine_same_shape_sets(
+def lower_same_shape_set_operation(
     f: StateFunctionWriter,
     e: n.UnionOf | n.Intersect | n.SetMinus,
     a: RuntimeValue,
@@ -220,9 +231,11 @@ def combine_same_shape_sets(
         if isinstance(e, n.UnionOf):
             return add_filtered_elements(f, a, b)
         if isinstance(e, n.Intersect):
-            return add_filtered_elements(f, all_zero_value(shape), a, lambda x: is_member(f, b, x))
+            return add_filtered_elements(
+                f, all_zero_value(shape), a, lambda x: lower_set_or_bag_membership(f, b, x)
+            )
         return add_filtered_elements(
-            f, all_zero_value(shape), a, lambda x: t.negation(is_member(f, b, x))
+            f, all_zero_value(shape), a, lambda x: t.negation(lower_set_or_bag_membership(f, b, x))
         )
     lanes: list[Term] = []
     for one, other in zip(a.lanes, b.lanes, strict=True):
@@ -240,7 +253,7 @@ def combine_same_shape_sets(
 def lower_subset_test(f: StateFunctionWriter, e: n.IsSubset) -> Term:
     left, right = f.lower_expression(e.left), f.lower_expression(e.right)
     if isinstance(left, CollectionLiteral):
-        return t.conjunction(is_in_collection(f, right, x) for x in left.items)
+        return t.conjunction(lower_collection_membership(f, right, x) for x in left.items)
     shape = join_shapes(f, (infer_shape(f, left), infer_shape(f, right)))
     a, b = coerce(f, left, shape), coerce(f, right, shape)
     conditions = []
@@ -250,9 +263,10 @@ def lower_subset_test(f: StateFunctionWriter, e: n.IsSubset) -> Term:
                 lower_sublist_test(f, x.lanes, y.lanes, len(x.shape.lane_ranges_by_word))
             )
         elif isinstance(x.shape, SortedListShape):
-            for code in sorted_list_slot_codes(x.shape, x.lanes):
+            for code in split_list_into_slot_codes(x.shape, x.lanes):
                 same = t.disjunction(
-                    are_codes_equal(code, here) for here in sorted_list_slot_codes(x.shape, y.lanes)
+                    codes_equal_term(code, here)
+                    for here in split_list_into_slot_codes(x.shape, y.lanes)
                 )
                 conditions.append(t.disjunction((t.negation(t.nonzero(code[0])), same)))
         else:
@@ -264,9 +278,9 @@ def lower_size(f: StateFunctionWriter, e: n.Size) -> Val:
     match e.of:
         case n.Range():
             low, high = f.lower_expression(e.of.low), f.lower_expression(e.of.high)
-            (a, _), (_, d) = interval_of(low), interval_of(high)
+            (a, _), (_, d) = scalar_value_range(low), scalar_value_range(high)
             length = t.subtract(scalar_term(f, high), scalar_term(f, low))
-            return checked_int_value(f, t.maximum(Const(0), length), 0, max(0, d - a))
+            return int_value_with_overflow_check(f, t.maximum(Const(0), length), 0, max(0, d - a))
         case _:
             pass
     v = f.lower_expression(e.of)
@@ -275,32 +289,32 @@ def lower_size(f: StateFunctionWriter, e: n.Size) -> Val:
     if isinstance(v.sort, SeqSort):
         if isinstance(v, CollectionLiteral):
             return StaticValue(INT, (len(v.items),))
-        made = materialise_sequence(f, v)
+        made = coerce_sequence_to_lanes(f, v)
         assert isinstance(made.shape, SeqShape)
-        return checked_int_value(f, made.lanes[0], 0, made.shape.room)
+        return int_value_with_overflow_check(f, made.lanes[0], 0, made.shape.room)
     total: Term = Const(0)
-    whole = materialise(f, v)
+    whole = coerce_to_inferred_shape(f, v)
     for _, piece in split_set_by_class(whole):
         if isinstance(piece.shape, SortedListShape):
             counts = [
-                t.nonzero(code[0]) for code in sorted_list_slot_codes(piece.shape, piece.lanes)
+                t.nonzero(code[0]) for code in split_list_into_slot_codes(piece.shape, piece.lanes)
             ]
         else:
             counts = [t.popcount(lane) for lane in piece.lanes]
         for count in counts:
             total = f.assign_to_local_if_large(t.add(total, count), 100)
-    return checked_int_value(f, total, 0, collection_capacity(whole))
+    return int_value_with_overflow_check(f, total, 0, collection_capacity(whole))
 
 
 def lower_sequence_index(f: StateFunctionWriter, e: n.SeqItem) -> Val:
     v, i = f.lower_expression(e.of), f.lower_expression(e.index)
-    low, _ = interval_of(i)
+    low, _ = scalar_value_range(i)
     if isinstance(v, CollectionLiteral) and isinstance(i, StaticValue) and i.is_constant:
         if not 0 <= i.value < len(v.items):
-            f.require(FALSE)
+            f.write_check(FALSE)
             return unreachable_placeholder(f, e.sort)
         return v.items[i.value]
-    sequence = materialise_sequence(f, v)
+    sequence = coerce_sequence_to_lanes(f, v)
     if isinstance(e.of, n.Field | n.Var | n.MapGet):
         sequence = RuntimeValue(
             sequence.shape, tuple(map(f.assign_to_local_if_large, sequence.lanes))
@@ -310,14 +324,14 @@ def lower_sequence_index(f: StateFunctionWriter, e: n.SeqItem) -> Val:
     inside = [t.less(index, sequence.lanes[0])]
     if low < 0:
         inside.append(t.less_equal(Const(0), index))
-    f.require(t.conjunction(inside))
+    f.write_check(t.conjunction(inside))
     if isinstance(index, Const) and not 0 <= index.value < sequence.shape.room:
         return unreachable_placeholder(f, e.sort)
-    return sequence_item(f, sequence, index)
+    return lower_sequence_item(f, sequence, index)
 
 
 def lower_slice(f: StateFunctionWriter, e: n.Slice) -> Val:
-    v = materialise_sequence(f, f.lower_expression(e.of))
+    v = coerce_sequence_to_lanes(f, f.lower_expression(e.of))
     v = RuntimeValue(v.shape, tuple(map(f.assign_to_local_if_large, v.lanes)))
     length = v.lanes[0]
     bounds: list[Term] = []
@@ -327,8 +341,8 @@ def lower_slice(f: StateFunctionWriter, e: n.Slice) -> Val:
             continue
         x = f.lower_expression(bound)
         term = f.assign_to_local_if_large(scalar_term(f, x))
-        if interval_of(x)[0] < 0:
-            f.require(t.less_equal(Const(0), term))
+        if scalar_value_range(x)[0] < 0:
+            f.write_check(t.less_equal(Const(0), term))
             term = t.maximum(Const(0), term)  # it is a shift distance even if the result is unused
         bounds.append(t.minimum(term, length))
     low, high = bounds

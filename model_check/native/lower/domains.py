@@ -8,16 +8,21 @@ from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
 from ...ir.sorts import INT, BagSort, SeqSort, SetSort, Sort, SubsetSort
 from . import terms as t
-from .coercion import materialise
+from .coercion import coerce_to_inferred_shape
 from .collections import subset_to_member_set
-from .equality_and_selection import are_equal
+from .equality_and_selection import lower_equality
 from .loops import collection_capacity, unroll_collection, write_counting_loop, write_element_loop
-from .sequences import sequence_item
-from .shapes import BitSetPart, BitSetShape, IntShape, SeqShape, SplitSetShape
+from .sequences import lower_sequence_item
+from .shapes import BitSetElementDomain, BitSetShape, IntShape, SeqShape, SetSplitByClassShape
 from .state_function import StateFunctionWriter
 from .static_evaluation import sorted_elements
 from .terms import FALSE, TRUE, Const, Term
-from .value_access import interval_of, scalar_term, split_set_by_class, table_lookup
+from .value_access import (
+    lookup_by_loop_positions,
+    scalar_term,
+    scalar_value_range,
+    split_set_by_class,
+)
 from .values import (
     CollectionLiteral,
     LoopIndexOverConstants,
@@ -56,7 +61,7 @@ def lower_domain(f: StateFunctionWriter, e: n.Expr) -> Val | n.Range:
             v = f.lower_expression(e)
             if isinstance(v.sort, SubsetSort):
                 if isinstance(v, StaticValue):
-                    members = f.codec.subset_members(v.sort)
+                    members = f.codec.member_indices_of_all_subsets(v.sort)
                     return StaticValue(
                         SetSort(v.sort.of),
                         tuple(frozenset(members[i]) for i in v.table),
@@ -77,22 +82,22 @@ def unroll_domain(f: StateFunctionWriter, domain: Val | n.Range) -> list[tuple[V
         case n.Range():
             return unroll_range(f, domain)
         case StaticValue(SeqSort()) if domain.scans:
-            return unroll_domain(f, materialise(f, domain))
+            return unroll_domain(f, coerce_to_inferred_shape(f, domain))
         case StaticValue():
             assert isinstance(domain.sort, SetSort | BagSort | SeqSort)
             return unroll_static_collection(f, domain, domain.sort.of)
         case CollectionLiteral() if isinstance(domain.sort, SeqSort):
             return [(x, TRUE) for x in domain.items]
         case CollectionLiteral():
-            return unroll_domain(f, materialise(f, domain))
+            return unroll_domain(f, coerce_to_inferred_shape(f, domain))
         case RuntimeValue(SeqShape() as shape):
             return [
-                (sequence_item(f, domain, Const(i)), t.less(Const(i), domain.lanes[0]))
+                (lower_sequence_item(f, domain, Const(i)), t.less(Const(i), domain.lanes[0]))
                 for i in range(shape.room)
             ]
         case RuntimeValue(BitSetShape()) if collection_capacity(domain) <= UNROLLED * 4:
             return unroll_collection(f, domain)
-        case RuntimeValue(SplitSetShape()):
+        case RuntimeValue(SetSplitByClassShape()):
             found: list[tuple[Val, Term]] = []
             for _, piece in split_set_by_class(domain):
                 listed = unroll_domain(f, piece)
@@ -120,14 +125,14 @@ def unroll_static_collection(
         return [(StaticValue(element, (x,)), TRUE) for x in rows[0]]
     made: list[tuple[Val, Term]] = []
     for x in sorted_elements(frozenset(x for row in rows for x in row)):
-        here = table_lookup(f, [int(x in row) for row in rows], domain.scans)
+        here = lookup_by_loop_positions(f, [int(x in row) for row in rows], domain.scans)
         made.append((StaticValue(element, (x,)), here))
     return made
 
 
 def unroll_range(f: StateFunctionWriter, domain: n.Range) -> list[tuple[Val, Term]] | None:
     low, high = f.lower_expression(domain.low), f.lower_expression(domain.high)
-    (a, _), (_, d) = interval_of(low), interval_of(high)
+    (a, _), (_, d) = scalar_value_range(low), scalar_value_range(high)
     if d - a > LONGEST_RANGE:
         return None
     x, y = (
@@ -143,7 +148,7 @@ def unroll_range(f: StateFunctionWriter, domain: n.Range) -> list[tuple[Val, Ter
 
 
 def new_lane_loop_variable(
-    f: StateFunctionWriter, part: BitSetPart, number: int
+    f: StateFunctionWriter, part: BitSetElementDomain, number: int
 ) -> tuple[LoopIndexOverConstants, StaticValue]:
     """Return a loop variable for one lane of a bit set, and the element that it points to."""
     start = sum(part.sizes[:number])
@@ -160,7 +165,7 @@ def write_loop_over_one_bits(
     """Write a loop over the bits that are set in a word."""
     left = f.fresh_name("x")
     f.add_line(f"{left.text} = {t.to_source(word)}")
-    with f.indented_block(f"while {left.text}:"), f.with_max_iteration_count(len(scan.domain)):
+    with f.indented_block(f"while {left.text}:"), f.scale_repeat_count(len(scan.domain)):
         f.add_line(f"{scan.index.text} = ctz({left.text})")
         f.add_line(f"{left.text} = {left.text} & ({left.text} - 1)")
         visit()
@@ -181,7 +186,7 @@ def write_domain_loop(
     match domain:
         case n.Range():
             low, high = f.lower_expression(domain.low), f.lower_expression(domain.high)
-            (a, _), (_, d) = interval_of(low), interval_of(high)
+            (a, _), (_, d) = scalar_value_range(low), scalar_value_range(high)
             with write_counting_loop(f, scalar_term(f, low), scalar_term(f, high), d - a) as i:
                 visit(RuntimeValue(IntShape(min(0, a), max(0, d - 1)), (i,)))
         case StaticValue(SetSort(of) | BagSort(of) | SeqSort(of), scans=()):
@@ -195,7 +200,7 @@ def write_domain_loop(
                 with write_counting_loop(f, Const(0), Const(len(table)), len(table)) as i:
                     visit(
                         f.assign_large_parts_to_locals(
-                            materialise(
+                            coerce_to_inferred_shape(
                                 f, StaticValue(of, table, (LoopIndexOverConstants(i, table),))
                             ),
                             0,
@@ -204,9 +209,11 @@ def write_domain_loop(
         case RuntimeValue(SeqShape() as shape):
             whole = RuntimeValue(shape, tuple(map(f.assign_to_local_if_large, domain.lanes)))
             with write_counting_loop(f, Const(0), whole.lanes[0], shape.room) as i:
-                x = sequence_item(f, whole, i)
+                x = lower_sequence_item(f, whole, i)
                 earlier = [
-                    t.conjunction((t.less(k, i), are_equal(f, x, sequence_item(f, whole, k))))
+                    t.conjunction(
+                        (t.less(k, i), lower_equality(f, x, lower_sequence_item(f, whole, k)))
+                    )
                     for k in map(Const, range(shape.room - 1 if once else 0))
                 ]
                 with f.if_block(t.negation(t.disjunction(earlier))):
@@ -214,4 +221,4 @@ def write_domain_loop(
         case RuntimeValue():
             write_element_loop(f, domain, visit)
         case _:
-            write_domain_loop(f, materialise(f, domain), visit, once=once)
+            write_domain_loop(f, coerce_to_inferred_shape(f, domain), visit, once=once)

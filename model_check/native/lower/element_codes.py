@@ -16,16 +16,16 @@ from .values import RuntimeValue, Val
 
 __all__ = [
     "Code",
-    "are_codes_equal",
     "code_from_lanes",
-    "code_or_zeros",
+    "code_less_term",
+    "codes_equal_term",
     "decode_element",
     "encode_element",
-    "is_code_less",
-    "lanes_of_code",
     "max_code",
     "min_code",
-    "sorted_list_slot_codes",
+    "select_code_or_zeros",
+    "split_code_into_lanes",
+    "split_list_into_slot_codes",
 ]
 
 Code = tuple[Term, ...]
@@ -43,7 +43,7 @@ def code_from_lanes(holder: Holder, lanes: Sequence[Term]) -> Code:
     return tuple(words)
 
 
-def lanes_of_code(holder: Holder, code: Code) -> tuple[Term, ...]:
+def split_code_into_lanes(holder: Holder, code: Code) -> tuple[Term, ...]:
     """Return an element's lanes in stored form. Bits above the code are ignored."""
     return tuple(
         slice_bits(code[word], offset, lane.width)
@@ -59,38 +59,38 @@ def encode_element(holder: Holder, v: RuntimeValue) -> Code:
 
 def decode_element(holder: Holder, code: Code) -> Val:
     """Return the element with this code."""
-    pairs = zip(lanes_of_code(holder, code), holder.of.lanes, strict=True)
+    pairs = zip(split_code_into_lanes(holder, code), holder.of.lanes, strict=True)
     return value_from_lanes(holder.of, tuple(t.add(x, Const(lane.low)) for x, lane in pairs))
 
 
-def sorted_list_slot_codes(shape: SortedListShape, lanes: tuple[Term, ...]) -> list[Code]:
+def split_list_into_slot_codes(shape: SortedListShape, lanes: tuple[Term, ...]) -> list[Code]:
     """Return the codes in all slots of a list. A slot is occupied if its first word is not 0."""
     words = len(shape.lane_ranges_by_word)
     return [lanes[i : i + words] for i in range(0, len(lanes), words)]
 
 
-def code_or_zeros(condition: Term, code: Code) -> Code:
+def select_code_or_zeros(condition: Term, code: Code) -> Code:
     """Return the code if the condition holds, else zeros."""
     return tuple(t.select(condition, x, Const(0)) for x in code)
 
 
-def are_codes_equal(a: Code, b: Code) -> Term:
+def codes_equal_term(a: Code, b: Code) -> Term:
     return t.conjunction(map(t.equal, a, b))
 
 
-def is_code_less(a: Code, b: Code) -> Term:
+def code_less_term(a: Code, b: Code) -> Term:
     first = t.less(a[0], b[0])
     return (
-        first if len(a) == 1 else t.select(t.equal(a[0], b[0]), is_code_less(a[1:], b[1:]), first)
+        first if len(a) == 1 else t.select(t.equal(a[0], b[0]), code_less_term(a[1:], b[1:]), first)
     )
 
 
 def max_code(f: FunctionWriter, a: Code, b: Code) -> Code:
-    return (t.maximum(a[0], b[0]),) if len(a) == 1 else _select_code(f, is_code_less(b, a), a, b)
+    return (t.maximum(a[0], b[0]),) if len(a) == 1 else _select_code(f, code_less_term(b, a), a, b)
 
 
 def min_code(f: FunctionWriter, a: Code, b: Code) -> Code:
-    return (t.minimum(a[0], b[0]),) if len(a) == 1 else _select_code(f, is_code_less(a, b), a, b)
+    return (t.minimum(a[0], b[0]),) if len(a) == 1 else _select_code(f, code_less_term(a, b), a, b)
 
 
 def _select_code(f: FunctionWriter, test: Term, a: Code, b: Code) -> Code:

@@ -14,7 +14,7 @@ from itertools import compress
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT
 from . import terms as t
-from .shapes import BitSetPart, BitSetShape, SplitSetShape
+from .shapes import BitSetElementDomain, BitSetShape, SetSplitByClassShape
 from .state_function import Env, StateFunctionWriter
 from .static_evaluation import EVALUATION_ERRORS, can_fail
 from .terms import Term
@@ -24,7 +24,7 @@ from .values import (
     RuntimeValue,
     StaticValue,
     Val,
-    loop_variables_of,
+    loops_that_values_depend_on,
     static_from_table,
     tabulate_static_value,
 )
@@ -32,15 +32,15 @@ from .values import (
 __all__ = [
     "apply_membership_masks",
     "lower_condition_in_env",
-    "masks_of_unfiltered_elements",
-    "restrict_to_loop_positions",
+    "masks_of_passing_elements",
+    "partially_evaluate_element_filter",
+    "simplify_for_visited_positions",
     "specialise_to_loop_position",
-    "split_static_conditions",
     "union_of_masks",
 ]
 
 
-def split_static_conditions(
+def partially_evaluate_element_filter(
     f: StateFunctionWriter, parts: list[n.Expr], scan: LoopIndexOverConstants
 ) -> tuple[StaticValue, list[tuple[n.Expr, Env]]]:
     """Return which elements satisfy the parts known at compile time, and the remaining parts.
@@ -63,7 +63,7 @@ def try_filter_by_static_condition(
     f: StateFunctionWriter, alive: StaticValue, e: n.Expr, env: Env
 ) -> StaticValue | None:
     """Return ``alive`` and ``e``, or None if ``e`` is not known at compile time."""
-    free = f.static.static_dependencies(e)
+    free = f.static.free_variables_if_static(e)
     if free is None:
         return None
     values: dict[str, StaticValue] = {}
@@ -72,8 +72,8 @@ def try_filter_by_static_condition(
         if not isinstance(v, StaticValue):
             return None
         values[x] = v
-    scans = loop_variables_of((alive, *values.values()))
-    if not f.try_reserve_lookup_table(scans):
+    scans = loops_that_values_depend_on((alive, *values.values()))
+    if not f.try_charge_for_lookup_table(scans):
         return None
     holds = f.static.as_memoised_function(e)
     rows = zip(*[v.value_table_for_loops(scans) for v in (alive, *values.values())], strict=True)
@@ -114,7 +114,7 @@ def conjuncts(f: StateFunctionWriter, parts: Iterable[n.Expr]) -> Iterator[tuple
                 yield e, env
 
 
-def masks_of_unfiltered_elements(alive: StaticValue, scan: LoopIndexOverConstants) -> StaticValue:
+def masks_of_passing_elements(alive: StaticValue, scan: LoopIndexOverConstants) -> StaticValue:
     """Return the mask of the elements that are alive, for each position of the other loops."""
     others = tuple(s for s in alive.scans if s is not scan)
     table, bits = (
@@ -130,7 +130,7 @@ def apply_membership_masks(
     lane: Term,
     left: list[tuple[n.Expr, Env]],
     element: StaticValue,
-    part: BitSetPart,
+    part: BitSetElementDomain,
     number: int,
 ) -> tuple[Term, list[tuple[n.Expr, Env]]]:
     """Apply, as masks, the parts that test whether the element is in another set of the same shape.
@@ -140,7 +140,7 @@ def apply_membership_masks(
         asked = e.of if isinstance(e, n.Not) else e
         other = None
         if not any(can_fail(x) for x, _ in rest) and isinstance(asked, n.In):
-            other = field_lane_aligned_with_element(f, asked, env, element, part, number)
+            other = find_field_lane_with_same_layout(f, asked, env, element, part, number)
         if other is None:
             rest.append((e, env))
             continue
@@ -149,12 +149,12 @@ def apply_membership_masks(
     return f.assign_to_local_if_large(lane), rest
 
 
-def field_lane_aligned_with_element(
+def find_field_lane_with_same_layout(
     f: StateFunctionWriter,
     asked: n.In,
     env: Env,
     element: StaticValue,
-    part: BitSetPart,
+    part: BitSetElementDomain,
     number: int,
 ) -> Term | None:
     """Return the lane of a field that holds the scanned element at the same bit, or None."""
@@ -169,7 +169,7 @@ def field_lane_aligned_with_element(
             return None
     if not isinstance(held, RuntimeValue):
         return None
-    if isinstance(held.shape, SplitSetShape):
+    if isinstance(held.shape, SetSplitByClassShape):
         held = dict(split_set_by_class(held)).get(part.element.sort)
     if held is None or not isinstance(held.shape, BitSetShape) or len(held.shape.parts) != 1:
         return None
@@ -196,7 +196,7 @@ def specialise_to_loop_position(v: Val, scan: LoopIndexOverConstants, place: int
     return tabulate_static_value(v.sort, rest, lambda places: v.value_at({**places, scan: place}))
 
 
-def restrict_to_loop_positions(v: Val, scan: LoopIndexOverConstants, possible: int) -> Val:
+def simplify_for_visited_positions(v: Val, scan: LoopIndexOverConstants, possible: int) -> Val:
     """Simplify a compile-time value for a loop that visits only the ``possible`` positions."""
     if not isinstance(v, StaticValue) or scan not in v.scans:
         return v

@@ -30,7 +30,7 @@ from ...ir.sorts import (
     TupleSort,
 )
 
-__all__ = ["ElementPatterns", "relations_between_element_parts"]
+__all__ = ["ObservedElementRelations", "relations_between_element_parts"]
 
 FEWEST = 4
 """No conclusion is drawn about a class until this many distinct elements have been seen."""
@@ -76,7 +76,7 @@ def _scalar_leaves(sort: Sort, value: Any, path: str) -> Iterator[Leaf]:
             pass
 
 
-class ElementPatterns:
+class ObservedElementRelations:
     """The relations that have been seen, for each class of set elements."""
 
     def __init__(self) -> None:

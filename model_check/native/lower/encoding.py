@@ -18,13 +18,13 @@ from .shapes import (
     ProductShape,
     ScalarShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
 )
 
-__all__ = ["all_values", "bit_position_of", "decode", "encode", "encode_element_words"]
+__all__ = ["all_values", "decode", "encode", "encode_element_words", "locate_element_in_bit_set"]
 
 
 def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
@@ -66,7 +66,7 @@ def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
         case BitSetShape():
             lanes = [0] * len(shape.lanes)
             for x in value:
-                lane, bit = bit_position_of(shape, x)
+                lane, bit = locate_element_in_bit_set(shape, x)
                 lanes[lane] |= 1 << bit
             return lanes
         case SortedListShape():
@@ -77,7 +77,7 @@ def encode(shape: Shape, value: Value, codec: Codec) -> list[int]:
             codes = sorted((encode_element_words(shape, x, codec) for x in value), reverse=True)
             lanes = [word for code in codes for word in code]
             return lanes + [0] * (len(shape.lanes) - len(lanes))
-        case SplitSetShape():
+        case SetSplitByClassShape():
             made = []
             for split in shape.parts:
                 assert isinstance(split.sort.of, RecordSort)
@@ -119,7 +119,9 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
                 )
             return tuple(elements)
         case BitSetShape():
-            return frozenset([x for part in shape.parts for x in part.present_elements(lanes)])
+            return frozenset(
+                [x for part in shape.parts for x in part.decode_elements_from_lanes(lanes)]
+            )
         case SortedListShape():
             words = len(shape.lane_ranges_by_word)
             codes = (lanes[i : i + words] for i in range(0, len(lanes), words))
@@ -127,7 +129,7 @@ def decode(shape: Shape, lanes: list[int], codec: Codec) -> Value:
             if isinstance(shape.sort, BagSort):
                 return frozenset((x, elements.count(x)) for x in elements)
             return frozenset(elements)
-        case SplitSetShape():
+        case SetSplitByClassShape():
             pairs = zip(shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False)
             sets = (
                 decode(split, lanes[i:j], codec)
@@ -174,7 +176,7 @@ def decode_element_words(
     return known[key]
 
 
-def bit_position_of(shape: BitSetShape, x: Value) -> tuple[int, int]:
+def locate_element_in_bit_set(shape: BitSetShape, x: Value) -> tuple[int, int]:
     """Return the lane and the bit of an element in a bit set. **Errors** OutOfBounds."""
     for part in shape.parts:
         if x in part.index_by_element:

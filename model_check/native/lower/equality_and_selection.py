@@ -29,50 +29,56 @@ from .shape_inference import infer_shape, join_shapes
 from .shapes import SeqShape
 from .terms import FALSE, TRUE, Const, Term
 from .value_access import (
+    apply_to_static_values,
     entries_of_map,
-    is_record_class,
-    map_static_values,
+    lookup_by_loop_positions,
+    lower_record_class_test,
     narrow_to_record,
+    option_presence_and_payload,
     record_or_tuple_parts,
     scalar_term,
-    split_option,
-    table_lookup,
     value_from_lanes,
 )
 from .values import MapValue, OptionalValue, ProductValue, RuntimeValue, StaticValue, Val
 
-__all__ = ["are_equal", "map_entry_at", "map_key_index", "select_value", "with_map_entry"]
+__all__ = [
+    "lower_equality",
+    "lower_map_key_index",
+    "lower_map_lookup",
+    "lower_map_update",
+    "lower_value_selection",
+]
 
 FEW_ENTRIES = 16
 """In a map with at most this many entries, a key is compared with each."""
 
 
-def are_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
+def lower_equality(f: FunctionWriter, a: Val, b: Val) -> Term:
     """Return the condition that two values are equal."""
     if a == b:
         return TRUE
     match a, b:
         case StaticValue(), StaticValue():
-            return scalar_term(f, map_static_values(f, BOOL, lambda x, y: bool(x == y), a, b))
+            return scalar_term(f, apply_to_static_values(f, BOOL, lambda x, y: bool(x == y), a, b))
         case _:
             pass
     sort = a.sort if not isinstance(a.sort, OptionSort) else b.sort
     if isinstance(a.sort, OptionSort) or isinstance(b.sort, OptionSort):
-        return are_options_equal(f, a, b)
+        return lower_option_equality(f, a, b)
     match sort:
         case BoolSort() | IntSort() | ElementSort() | SubsetSort() | EnumSort():
             return t.equal(scalar_term(f, a), scalar_term(f, b))
         case RecordSort() | UnionSort():
-            return are_records_equal(f, a, b)
+            return lower_record_equality(f, a, b)
         case TupleSort():
             return t.conjunction(
-                map(partial(are_equal, f), record_or_tuple_parts(a), record_or_tuple_parts(b))
+                map(partial(lower_equality, f), record_or_tuple_parts(a), record_or_tuple_parts(b))
             )
         case SeqSort():
-            return are_sequences_equal(f, a, b)
+            return lower_sequence_equality(f, a, b)
         case MapSort():
             return t.conjunction(
-                map(partial(are_equal, f), entries_of_map(f, a), entries_of_map(f, b))
+                map(partial(lower_equality, f), entries_of_map(f, a), entries_of_map(f, b))
             )
         case SetSort() | BagSort():
             shape = join_shapes(f, (infer_shape(f, a), infer_shape(f, b)))
@@ -82,55 +88,61 @@ def are_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
             raise InternalError("an option of an option")
 
 
-def are_options_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
-    there, x = split_option(f, a)
-    here, y = split_option(f, b)
+def lower_option_equality(f: FunctionWriter, a: Val, b: Val) -> Term:
+    there, x = option_presence_and_payload(f, a)
+    here, y = option_presence_and_payload(f, b)
     if x is None or y is None:
         return t.conjunction((t.negation(there), t.negation(here)))
     if isinstance(a, RuntimeValue) and isinstance(b, RuntimeValue) and a.shape == b.shape:
         return t.conjunction(map(t.equal, a.lanes, b.lanes))
     neither = t.conjunction((t.negation(there), t.negation(here)))
-    return t.disjunction((neither, t.conjunction((there, here, are_equal(f, x, y)))))
+    return t.disjunction((neither, t.conjunction((there, here, lower_equality(f, x, y)))))
 
 
-def are_records_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
+def lower_record_equality(f: FunctionWriter, a: Val, b: Val) -> Term:
     if isinstance(a, RuntimeValue) and isinstance(b, RuntimeValue) and a.shape == b.shape:
         return t.conjunction(map(t.equal, a.lanes, b.lanes))
     same = []
     for record in records_of(a.sort):
         if record in records_of(b.sort):
-            is_it = t.conjunction((is_record_class(f, a, record), is_record_class(f, b, record)))
+            is_it = t.conjunction(
+                (lower_record_class_test(f, a, record), lower_record_class_test(f, b, record))
+            )
             if is_it != FALSE:
                 left, right = narrow_to_record(f, a, record), narrow_to_record(f, b, record)
                 parts = map(
-                    partial(are_equal, f), record_or_tuple_parts(left), record_or_tuple_parts(right)
+                    partial(lower_equality, f),
+                    record_or_tuple_parts(left),
+                    record_or_tuple_parts(right),
                 )
                 same.append(t.conjunction((is_it, *parts)))
     return t.disjunction(same)
 
 
-def are_sequences_equal(f: FunctionWriter, a: Val, b: Val) -> Term:
+def lower_sequence_equality(f: FunctionWriter, a: Val, b: Val) -> Term:
     of = join_shapes(f, (infer_shape(f, a), infer_shape(f, b)))
     assert isinstance(of, SeqShape)
     left, right = coerce(f, a, of), coerce(f, b, of)
     return t.conjunction(map(t.equal, left.lanes, right.lanes))
 
 
-def select_value(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
+def lower_value_selection(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
     """Return ``a`` if the test holds, else ``b``."""
     if test == TRUE or a == b:
         return a
     if test == FALSE:
         return b
     if isinstance(a.sort, OptionSort) or isinstance(b.sort, OptionSort):
-        return select_option(f, test, a, b)
+        return lower_option_selection(f, test, a, b)
     if isinstance(a.sort, RecordSort | TupleSort) and isinstance(b.sort, type(a.sort)):
         if a.sort == b.sort and (isinstance(a, ProductValue) or isinstance(b, ProductValue)):
             parts = zip(record_or_tuple_parts(a), record_or_tuple_parts(b), strict=True)
-            return ProductValue(a.sort, tuple(select_value(f, test, x, y) for x, y in parts))
+            return ProductValue(
+                a.sort, tuple(lower_value_selection(f, test, x, y) for x, y in parts)
+            )
     if isinstance(a.sort, MapSort):
         pairs = zip(entries_of_map(f, a), entries_of_map(f, b), strict=True)
-        return MapValue(a.sort, tuple(select_value(f, test, x, y) for x, y in pairs))
+        return MapValue(a.sort, tuple(lower_value_selection(f, test, x, y) for x, y in pairs))
     shape = join_shapes(f, (infer_shape(f, a), infer_shape(f, b)))
     left = coerce(f, a, shape, test)
     right = coerce(f, b, shape, t.negation(test))
@@ -138,26 +150,26 @@ def select_value(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
     return value_from_lanes(shape, tuple(t.select(test, x, y) for x, y in lanes))
 
 
-def select_option(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
+def lower_option_selection(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
     if isinstance(a, RuntimeValue) and isinstance(b, RuntimeValue) and a.shape == b.shape:
         lanes = zip(a.lanes, b.lanes, strict=True)
         return RuntimeValue(a.shape, tuple(t.select(test, x, y) for x, y in lanes))
-    there, x = split_option(f, a)
-    here, y = split_option(f, b)
+    there, x = option_presence_and_payload(f, a)
+    here, y = option_presence_and_payload(f, b)
     sort = a.sort if isinstance(a.sort, OptionSort) else b.sort
     assert isinstance(sort, OptionSort)
     if x is None and y is None:
         return StaticValue(sort, (None,))
-    of = y if x is None else x if y is None else select_value(f, test, x, y)
+    of = y if x is None else x if y is None else lower_value_selection(f, test, x, y)
     assert of is not None
     return OptionalValue(sort, t.select(test, there, here), of)
 
 
-def map_key_index(f: FunctionWriter, sort: MapSort, key: Val) -> Term:
+def lower_map_key_index(f: FunctionWriter, sort: MapSort, key: Val) -> Term:
     """Return the index of a key in a map."""
     if isinstance(key, StaticValue):
         numbers = [f.codec.key_index(sort.key, x) for x in key.table]
-        return table_lookup(f, numbers, key.scans)
+        return lookup_by_loop_positions(f, numbers, key.scans)
     if isinstance(sort.key, TupleSort):
         made: Term = Const(0)
         for s, x in zip(sort.key.items, record_or_tuple_parts(key), strict=True):
@@ -166,28 +178,30 @@ def map_key_index(f: FunctionWriter, sort: MapSort, key: Val) -> Term:
     return scalar_term(f, key)
 
 
-def map_entry_at(f: FunctionWriter, m: Val, number: Term) -> Val:
+def lower_map_lookup(f: FunctionWriter, m: Val, number: Term) -> Val:
     """Return the entry of a map at an index."""
     entries = entries_of_map(f, m)
     if isinstance(number, Const):
         return entries[number.value]
     number = f.assign_to_local_if_large(number, 1)
-    if (shifted := _entry_by_shift(f, entries, number)) is not None:
+    if (shifted := _try_map_lookup_by_shift(f, entries, number)) is not None:
         return shifted
     if (
         len(entries) > FEW_ENTRIES
-        and (seated := _entry_by_offset_table(f, entries, number)) is not None
+        and (seated := _try_map_lookup_by_offset_table(f, entries, number)) is not None
     ):
         return seated
     made = entries[-1]
     for i in range(len(entries) - 2, -1, -1):
-        made = select_value(f, t.equal(number, Const(i)), entries[i], made)
+        made = lower_value_selection(f, t.equal(number, Const(i)), entries[i], made)
         if i % 32 == 31:  # Python's parser allows at most 200 nested brackets
             made = f.assign_large_parts_to_locals(made)
     return made
 
 
-def _entry_by_shift(f: FunctionWriter, entries: tuple[Val, ...], number: Term) -> Val | None:
+def _try_map_lookup_by_shift(
+    f: FunctionWriter, entries: tuple[Val, ...], number: Term
+) -> Val | None:
     """Read an entry with one shift, if all entries are evenly spaced in one word."""
     rows = [x for x in entries if isinstance(x, RuntimeValue)]
     if len(rows) < max(3, len(entries)) or any(x.shape != rows[0].shape for x in rows):
@@ -223,7 +237,9 @@ def _entry_by_shift(f: FunctionWriter, entries: tuple[Val, ...], number: Term) -
     return RuntimeValue(rows[0].shape, tuple(lanes))
 
 
-def _entry_by_offset_table(f: FunctionWriter, entries: tuple[Val, ...], number: Term) -> Val | None:
+def _try_map_lookup_by_offset_table(
+    f: FunctionWriter, entries: tuple[Val, ...], number: Term
+) -> Val | None:
     """Read an entry through a table of bit offsets, if all entries are bit fields of words."""
     rows = [x for x in entries if isinstance(x, RuntimeValue)]
     if len(rows) < len(entries) or any(x.shape != rows[0].shape for x in rows):
@@ -245,7 +261,7 @@ def _entry_by_offset_table(f: FunctionWriter, entries: tuple[Val, ...], number: 
             used[x.word] = used.get(x.word, 0) | x.mask
         starts = {word: 64 * i for i, word in enumerate(used)}
         table = f.program.intern_table(tuple(starts[x.word] + x.offset for x in column))
-        seat = f.assign_to_local(t.table_entry(table, number))
+        seat = f.assign_to_local(t.table_lookup_term(table, number))
         found: Term = Const(0)
         for word, mask in used.items():
             here = t.equal(t.bitwise_and(seat, Const(-64)), Const(starts[word]))
@@ -255,7 +271,7 @@ def _entry_by_offset_table(f: FunctionWriter, entries: tuple[Val, ...], number: 
     return RuntimeValue(shape, tuple(lanes))
 
 
-def with_map_entry(f: FunctionWriter, m: Val, number: Term, v: Val) -> Val:
+def lower_map_update(f: FunctionWriter, m: Val, number: Term, v: Val) -> Val:
     """Return the map with one entry replaced."""
     entries = list(entries_of_map(f, m))
     assert isinstance(m.sort, MapSort)
@@ -265,5 +281,5 @@ def with_map_entry(f: FunctionWriter, m: Val, number: Term, v: Val) -> Val:
         number = f.assign_to_local_if_large(number, 1)
         v = f.assign_large_parts_to_locals(v)
         for i, old in enumerate(entries):
-            entries[i] = select_value(f, t.equal(number, Const(i)), v, old)
+            entries[i] = lower_value_selection(f, t.equal(number, Const(i)), v, old)
     return MapValue(m.sort, tuple(entries))

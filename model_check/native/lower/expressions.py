@@ -24,11 +24,11 @@ from ...ir.sorts import (
 from . import terms as t
 from .adaptive_bounds import LARGEST_INT
 from .code_writer import make_if_header
-from .coercion import materialise, with_element, without_element
+from .coercion import coerce_to_inferred_shape, lower_element_insertion, lower_element_removal
 from .collections import (
-    is_in_collection,
     lower_bag_count,
     lower_class_filter,
+    lower_collection_membership,
     lower_concatenation,
     lower_sequence_index,
     lower_set_operation,
@@ -38,11 +38,11 @@ from .collections import (
     subset_to_member_set,
 )
 from .equality_and_selection import (
-    are_equal,
-    map_entry_at,
-    map_key_index,
-    select_value,
-    with_map_entry,
+    lower_equality,
+    lower_map_key_index,
+    lower_map_lookup,
+    lower_map_update,
+    lower_value_selection,
 )
 from .folds import (
     lower_accumulator_loop,
@@ -54,22 +54,22 @@ from .folds import (
 )
 from .helper_calls import lower_helper_call
 from .set_comprehensions import lower_set_comprehension
-from .shape_inference import temporary_shape, unreachable_placeholder
+from .shape_inference import shape_for_temporary, unreachable_placeholder
 from .shapes import SeqShape
 from .state_function import StateFunctionWriter
 from .static_evaluation import can_fail
 from .terms import FALSE, TRUE, Const, Term
 from .value_access import (
-    bool_value,
-    checked_int_value,
-    interval_of,
-    is_record_class,
+    condition_to_bool_value,
+    int_value_with_overflow_check,
+    lower_record_class_test,
     narrow_to_record,
+    option_presence_and_payload,
     record_or_tuple_parts,
-    require_int_fits,
     scalar_term,
-    split_option,
+    scalar_value_range,
     value_from_lanes,
+    write_int_overflow_check,
 )
 from .values import CollectionLiteral, MapValue, OptionalValue, ProductValue, StaticValue, Val
 
@@ -118,7 +118,9 @@ class ExpressionWriter(StateFunctionWriter):
             case n.Attr():
                 return lower_attribute(self, e)
             case n.IsRecord():
-                return bool_value(is_record_class(self, self.lower_expression(e.of), e.record))
+                return condition_to_bool_value(
+                    lower_record_class_test(self, self.lower_expression(e.of), e.record)
+                )
             case n.Cast():
                 return lower_downcast(self, e)
             case n.TupleItem():
@@ -129,23 +131,25 @@ class ExpressionWriter(StateFunctionWriter):
             case n.Unwrap():
                 return lower_unwrap(self, e)
             case n.IsNone():
-                return bool_value(t.negation(split_option(self, self.lower_expression(e.of))[0]))
+                return condition_to_bool_value(
+                    t.negation(option_presence_and_payload(self, self.lower_expression(e.of))[0])
+                )
             case n.Not():
-                return bool_value(t.negation(self.lower_condition(e.of)))
+                return condition_to_bool_value(t.negation(self.lower_condition(e.of)))
             case n.And():
-                return bool_value(
+                return condition_to_bool_value(
                     self.lower_short_circuit(
                         [partial(self.lower_condition, p) for p in e.parts], False
                     )
                 )
             case n.Or():
-                return bool_value(
+                return condition_to_bool_value(
                     self.lower_short_circuit(
                         [partial(self.lower_condition, p) for p in e.parts], True
                     )
                 )
             case n.Implies():
-                return bool_value(
+                return condition_to_bool_value(
                     self.lower_short_circuit(
                         [
                             partial(self.lower_negated_condition, e.left),
@@ -157,13 +161,15 @@ class ExpressionWriter(StateFunctionWriter):
             case n.If():
                 return lower_conditional(self, e)
             case n.Eq():
-                return bool_value(
-                    are_equal(self, self.lower_expression(e.left), self.lower_expression(e.right))
+                return condition_to_bool_value(
+                    lower_equality(
+                        self, self.lower_expression(e.left), self.lower_expression(e.right)
+                    )
                 )
             case n.Lt():
-                return bool_value(t.less(*lower_comparison_operands(self, e)))
+                return condition_to_bool_value(t.less(*lower_comparison_operands(self, e)))
             case n.Le():
-                return bool_value(t.less_equal(*lower_comparison_operands(self, e)))
+                return condition_to_bool_value(t.less_equal(*lower_comparison_operands(self, e)))
             case n.Add() | n.Sub() | n.Mul() | n.Min() | n.Max():
                 return lower_arithmetic(self, e)
             case n.Div() | n.Mod():
@@ -171,14 +177,14 @@ class ExpressionWriter(StateFunctionWriter):
             case n.MapGet():
                 assert isinstance(e.of.sort, MapSort)
                 m = self.lower_expression(e.of)
-                return map_entry_at(
-                    self, m, map_key_index(self, e.of.sort, self.lower_expression(e.key))
+                return lower_map_lookup(
+                    self, m, lower_map_key_index(self, e.of.sort, self.lower_expression(e.key))
                 )
             case n.MapPut():
                 assert isinstance(e.sort, MapSort)
                 m = self.lower_expression(e.of)
-                number = map_key_index(self, e.sort, self.lower_expression(e.key))
-                return with_map_entry(self, m, number, self.lower_expression(e.value))
+                number = lower_map_key_index(self, e.sort, self.lower_expression(e.key))
+                return lower_map_update(self, m, number, self.lower_expression(e.value))
             case n.ConstantMap():
                 assert isinstance(e.sort, MapSort)
                 v = self.assign_large_parts_to_locals(self.lower_expression(e.value))
@@ -186,21 +192,21 @@ class ExpressionWriter(StateFunctionWriter):
             case n.MapComprehension():
                 return lower_map_comprehension(self, e)
             case n.In():
-                return bool_value(
+                return condition_to_bool_value(
                     self.memoise_condition(e, partial(lower_membership, self, e.collection, e.of))
                 )
             case n.WithElement():
-                collection = materialise(self, self.lower_expression(e.collection))
-                return with_element(self, collection, self.lower_expression(e.element))
+                collection = coerce_to_inferred_shape(self, self.lower_expression(e.collection))
+                return lower_element_insertion(self, collection, self.lower_expression(e.element))
             case n.WithoutElement():
-                collection = materialise(self, self.lower_expression(e.collection))
-                return without_element(self, collection, self.lower_expression(e.element))
+                collection = coerce_to_inferred_shape(self, self.lower_expression(e.collection))
+                return lower_element_removal(self, collection, self.lower_expression(e.element))
             case n.BagCount():
                 return lower_bag_count(self, e)
             case n.UnionOf() | n.Intersect() | n.SetMinus():
                 return lower_set_operation(self, e)
             case n.IsSubset():
-                return bool_value(lower_subset_test(self, e))
+                return condition_to_bool_value(lower_subset_test(self, e))
             case n.SetOf() | n.Seq():
                 assert isinstance(e.sort, SetSort | BagSort | SeqSort)
                 return CollectionLiteral(e.sort, tuple(map(self.lower_expression, e.items)))
@@ -242,8 +248,8 @@ def lower_membership(f: StateFunctionWriter, collection: n.Expr, of: n.Expr) -> 
         case n.ClassFilter():
             record = collection.record
             x = f.assign_large_parts_to_locals(f.lower_expression(of))
-            inside = is_in_collection(f, f.lower_expression(collection.collection), x)
-            return t.conjunction((is_record_class(f, x, record), inside))
+            inside = lower_collection_membership(f, f.lower_expression(collection.collection), x)
+            return t.conjunction((lower_record_class_test(f, x, record), inside))
         case n.Fold(op=n.FoldOp.SET) if not can_fail(collection):  # as not all of it is evaluated
             name = f"{collection.generators[0].name}!"
             before = f.env
@@ -255,18 +261,18 @@ def lower_membership(f: StateFunctionWriter, collection: n.Expr, of: n.Expr) -> 
             return made
         case _:
             x = f.lower_expression(of)
-            return is_in_collection(f, f.lower_expression(collection), x)
+            return lower_collection_membership(f, f.lower_expression(collection), x)
 
 
 def lower_fold(f: StateFunctionWriter, e: n.Fold) -> Val:
     match e.op:
         case n.FoldOp.ANY:
-            return bool_value(
+            return condition_to_bool_value(
                 f.memoise_condition(e, partial(lower_exists, f, e.generators, e.body))
             )
         case n.FoldOp.ALL:
             body = f.static.interned_negation(e.body)
-            return bool_value(
+            return condition_to_bool_value(
                 t.negation(f.memoise_condition(e, partial(lower_exists, f, e.generators, body)))
             )
         case n.FoldOp.SUM:
@@ -278,7 +284,7 @@ def lower_fold(f: StateFunctionWriter, e: n.Fold) -> Val:
         case n.FoldOp.SET:
             return lower_set_comprehension(f, e)
         case n.FoldOp.SEQ:
-            shape = temporary_shape(f, e.sort)
+            shape = shape_for_temporary(f, e.sort)
             assert isinstance(shape, SeqShape)
             return lower_sequence_comprehension(f, e, shape)
         case _:
@@ -300,12 +306,12 @@ def lower_attribute(f: StateFunctionWriter, e: n.Attr) -> Val:
     made: Val | None = None
     for record in reversed(records):
         assert isinstance(record, RecordSort)
-        is_it = is_record_class(f, of, record)
+        is_it = lower_record_class_test(f, of, record)
         if is_it == FALSE:
             continue
         names = [name for name, _ in record.fields]
         part = record_or_tuple_parts(narrow_to_record(f, of, record))[names.index(e.name)]
-        made = part if made is None else select_value(f, is_it, part, made)
+        made = part if made is None else lower_value_selection(f, is_it, part, made)
     assert made is not None
     return made
 
@@ -316,19 +322,19 @@ def lower_downcast(f: StateFunctionWriter, e: n.Cast) -> Val:
     is_one = []
     for record in records:
         assert isinstance(record, RecordSort)
-        is_one.append(is_record_class(f, of, record))
-    f.require(t.disjunction(is_one))
+        is_one.append(lower_record_class_test(f, of, record))
+    f.write_check(t.disjunction(is_one))
     if all(x == FALSE for x in is_one):
         return unreachable_placeholder(f, e.sort)
     return narrow_to_record(f, of, e.sort) if isinstance(e.sort, RecordSort) else of
 
 
 def lower_unwrap(f: StateFunctionWriter, e: n.Unwrap) -> Val:
-    present, of = split_option(f, f.lower_expression(e.of))
+    present, of = option_presence_and_payload(f, f.lower_expression(e.of))
     if of is None:
-        f.require(FALSE)
+        f.write_check(FALSE)
         return unreachable_placeholder(f, e.sort)
-    f.require(present)
+    f.write_check(present)
     return of
 
 
@@ -344,7 +350,7 @@ def lower_conditional(f: StateFunctionWriter, e: n.If) -> Val:
             f.lines += [make_if_header(test), then_lines]
         if else_lines:
             f.lines += [make_if_header(t.negation(test)), else_lines]
-    return select_value(f, test, then, orelse)
+    return lower_value_selection(f, test, then, orelse)
 
 
 def lower_comparison_operands(f: StateFunctionWriter, e: n.Lt | n.Le) -> list[Term]:
@@ -368,7 +374,7 @@ def lower_comparison_operands(f: StateFunctionWriter, e: n.Lt | n.Le) -> list[Te
 
 def lower_arithmetic(f: StateFunctionWriter, e: n.Add | n.Sub | n.Mul | n.Min | n.Max) -> Val:
     left, right = f.lower_expression(e.left), f.lower_expression(e.right)
-    (a, b), (c, d) = interval_of(left), interval_of(right)
+    (a, b), (c, d) = scalar_value_range(left), scalar_value_range(right)
     x, y = (
         f.assign_to_local_if_large(scalar_term(f, left)),
         f.assign_to_local_if_large(scalar_term(f, right)),
@@ -376,39 +382,39 @@ def lower_arithmetic(f: StateFunctionWriter, e: n.Add | n.Sub | n.Mul | n.Min | 
     f.span = e.span
     match e:
         case n.Add():
-            return checked_int_value(f, t.add(x, y), a + c, b + d)
+            return int_value_with_overflow_check(f, t.add(x, y), a + c, b + d)
         case n.Sub():
-            return checked_int_value(f, t.subtract(x, y), a - d, b - c)
+            return int_value_with_overflow_check(f, t.subtract(x, y), a - d, b - c)
         case n.Mul():
             corners = (a * c, a * d, b * c, b * d)
             if max(map(abs, corners)) >> 63:
                 p, q = (t.maximum(k, t.subtract(Const(0), k)) for k in (x, y))
                 most = t.quotient(Const(LARGEST_INT), t.maximum(q, Const(1)))
-                require_int_fits(f, t.less_equal(p, most))
-            return checked_int_value(f, t.multiply(x, y), min(corners), max(corners))
+                write_int_overflow_check(f, t.less_equal(p, most))
+            return int_value_with_overflow_check(f, t.multiply(x, y), min(corners), max(corners))
         case _:
             pass
     term = t.minimum(x, y) if isinstance(e, n.Min) else t.maximum(x, y)
     if e.sort != INT:
-        return value_from_lanes(temporary_shape(f, e.sort), (term,))
+        return value_from_lanes(shape_for_temporary(f, e.sort), (term,))
     pick = min if isinstance(e, n.Min) else max
-    return checked_int_value(f, term, pick(a, c), pick(b, d))
+    return int_value_with_overflow_check(f, term, pick(a, c), pick(b, d))
 
 
 def lower_division(f: StateFunctionWriter, e: n.Div | n.Mod) -> Val:
     left, right = f.lower_expression(e.left), f.lower_expression(e.right)
-    (a, b), (c, d) = interval_of(left), interval_of(right)
+    (a, b), (c, d) = scalar_value_range(left), scalar_value_range(right)
     x, y = (
         f.assign_to_local_if_large(scalar_term(f, left)),
         f.assign_to_local_if_large(scalar_term(f, right)),
     )
     if c <= 0 <= d:
-        f.require(t.nonzero(y))
+        f.write_check(t.nonzero(y))
     if isinstance(e, n.Mod):
-        return checked_int_value(f, t.remainder(x, y), min(0, c + 1), max(0, d - 1))
+        return int_value_with_overflow_check(f, t.remainder(x, y), min(0, c + 1), max(0, d - 1))
     divisors = [k for k in (c, d, -1, 1) if c <= k <= d and k != 0]
     ends = [0, *(k // divisor for k in (a, b) for divisor in divisors)]
-    return checked_int_value(f, t.quotient(x, y), min(ends), max(ends))
+    return int_value_with_overflow_check(f, t.quotient(x, y), min(ends), max(ends))
 
 
 def lower_map_comprehension(f: StateFunctionWriter, e: n.MapComprehension) -> Val:

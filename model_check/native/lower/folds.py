@@ -23,26 +23,26 @@ from .domains import (
 from .element_masks import (
     apply_membership_masks,
     lower_condition_in_env,
-    masks_of_unfiltered_elements,
-    restrict_to_loop_positions,
+    masks_of_passing_elements,
+    partially_evaluate_element_filter,
+    simplify_for_visited_positions,
     specialise_to_loop_position,
-    split_static_conditions,
     union_of_masks,
 )
-from .equality_and_selection import select_value
+from .equality_and_selection import lower_value_selection
 from .loops import LoopCarriedValue
 from .sequences import concatenate_sequences
-from .shape_inference import loop_variable_shape, temporary_shape
-from .shapes import BitSetPart, BitSetShape, IntShape, SeqShape, SplitSetShape
+from .shape_inference import loop_carried_shape, shape_for_temporary
+from .shapes import BitSetElementDomain, BitSetShape, IntShape, SeqShape, SetSplitByClassShape
 from .state_function import Env, StateFunctionWriter
 from .terms import FALSE, TRUE, Const, Term
 from .value_access import (
-    checked_int_value,
-    interval_of,
+    int_value_with_overflow_check,
+    lookup_by_loop_positions,
+    option_presence_and_payload,
     scalar_term,
-    split_option,
+    scalar_value_range,
     split_set_by_class,
-    table_lookup,
     value_from_lanes,
 )
 from .values import (
@@ -55,13 +55,13 @@ from .values import (
 )
 
 __all__ = [
-    "for_each_binding",
     "lower_accumulator_loop",
     "lower_exists",
     "lower_min_or_max",
     "lower_range",
     "lower_sequence_comprehension",
     "lower_sum",
+    "write_for_each_binding",
 ]
 
 
@@ -90,7 +90,7 @@ def lower_exists(f: StateFunctionWriter, generators: tuple[n.Generator, ...], bo
 
 def lower_exists_for_generator(f: StateFunctionWriter, g: n.Generator, parts: list[n.Expr]) -> Term:
     domain = lower_domain(f, g.domain)
-    if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SplitSetShape):
+    if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SetSplitByClassShape):
         pieces = split_set_by_class(domain)
         return f.lower_short_circuit(
             [partial(lower_exists_in_domain, f, g, parts, p) for _, p in pieces], True
@@ -149,7 +149,7 @@ def lower_exists_in_lane(
     g: n.Generator,
     parts: list[n.Expr],
     domain: RuntimeValue,
-    part: BitSetPart,
+    part: BitSetElementDomain,
     lane_number: int,
     outer: Env,
 ) -> Term:
@@ -159,9 +159,9 @@ def lower_exists_in_lane(
     scan, element = new_lane_loop_variable(f, part, lane_number)
     elements = scan.domain
     f.env = {**outer, g.name: element}
-    alive, left = split_static_conditions(f, parts, scan)
-    masks = masks_of_unfiltered_elements(alive, scan)
-    mask = table_lookup(f, masks.table, masks.scans)
+    alive, left = partially_evaluate_element_filter(f, parts, scan)
+    masks = masks_of_passing_elements(alive, scan)
+    mask = lookup_by_loop_positions(f, masks.table, masks.scans)
     if mask == Const(0):
         return FALSE
     lane, left = apply_membership_masks(f, lane, left, element, part, lane_number)
@@ -171,7 +171,7 @@ def lower_exists_in_lane(
         return t.nonzero(t.bitwise_and(lane, mask))
     possible = union_of_masks(masks)
     narrowed: list[tuple[n.Expr, Env]] = [
-        (e, {x: restrict_to_loop_positions(v, scan, possible) for x, v in env.items()})
+        (e, {x: simplify_for_visited_positions(v, scan, possible) for x, v in env.items()})
         for e, env in left
     ]
     left = narrowed
@@ -203,7 +203,7 @@ def lower_lane_element_test(
     bit: int,
     lane: Term,
     g: n.Generator,
-    part: BitSetPart,
+    part: BitSetElementDomain,
     left: list[tuple[n.Expr, Env]],
     scan: LoopIndexOverConstants,
 ) -> Term:
@@ -217,7 +217,7 @@ def lower_lane_element_test(
     return f.lower_short_circuit(asks, False)
 
 
-def for_each_binding(
+def write_for_each_binding(
     f: StateFunctionWriter,
     generators: tuple[n.Generator, ...],
     body: n.Expr,
@@ -230,14 +230,14 @@ def for_each_binding(
         return
     first, *rest = generators
     domain = lower_domain(f, first.domain)
-    if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SplitSetShape):
+    if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SetSplitByClassShape):
         for _, piece in split_set_by_class(domain):
-            for_each_binding_in_domain(f, first, tuple(rest), body, visit, piece)
+            write_for_each_binding_in_domain(f, first, tuple(rest), body, visit, piece)
     else:
-        for_each_binding_in_domain(f, first, tuple(rest), body, visit, domain)
+        write_for_each_binding_in_domain(f, first, tuple(rest), body, visit, domain)
 
 
-def for_each_binding_in_domain(
+def write_for_each_binding_in_domain(
     f: StateFunctionWriter,
     first: n.Generator,
     rest: tuple[n.Generator, ...],
@@ -253,7 +253,9 @@ def for_each_binding_in_domain(
     ):
         for part in domain.shape.parts:
             for k in range(len(part.sizes)):
-                for_each_binding_in_lane(f, first, tuple(rest), body, visit, domain, part, k, outer)
+                write_for_each_binding_in_lane(
+                    f, first, tuple(rest), body, visit, domain, part, k, outer
+                )
         f.env = outer
         return
 
@@ -263,12 +265,12 @@ def for_each_binding_in_domain(
             if condition == FALSE:
                 return
             if first.where is None:
-                for_each_binding(f, tuple(rest), body, visit)
+                write_for_each_binding(f, tuple(rest), body, visit)
             else:
                 where = f.lower_condition(first.where)
                 if where != FALSE:
                     with f.if_block(where):
-                        for_each_binding(f, tuple(rest), body, visit)
+                        write_for_each_binding(f, tuple(rest), body, visit)
 
     listed = unroll_domain(f, domain)
     if listed is not None:
@@ -280,14 +282,14 @@ def for_each_binding_in_domain(
     f.env = outer
 
 
-def for_each_binding_in_lane(
+def write_for_each_binding_in_lane(
     f: StateFunctionWriter,
     g: n.Generator,
     rest: tuple[n.Generator, ...],
     body: n.Expr,
     visit: Callable[[Val], None],
     domain: RuntimeValue,
-    part: BitSetPart,
+    part: BitSetElementDomain,
     number: int,
     outer: Env,
 ) -> None:
@@ -296,13 +298,13 @@ def for_each_binding_in_lane(
     lane = domain.lanes[part.first + number]
     scan, element = new_lane_loop_variable(f, part, number)
     f.env = {**outer, g.name: element}
-    alive, left = split_static_conditions(f, [] if g.where is None else [g.where], scan)
-    masks = masks_of_unfiltered_elements(alive, scan)
-    mask = table_lookup(f, masks.table, masks.scans)
+    alive, left = partially_evaluate_element_filter(f, [] if g.where is None else [g.where], scan)
+    masks = masks_of_passing_elements(alive, scan)
+    mask = lookup_by_loop_positions(f, masks.table, masks.scans)
     possible = union_of_masks(masks)
     if not possible:
         return
-    here = {x: restrict_to_loop_positions(v, scan, possible) for x, v in f.env.items()}
+    here = {x: simplify_for_visited_positions(v, scan, possible) for x, v in f.env.items()}
 
     def visit_element() -> None:
         asks = [
@@ -310,20 +312,20 @@ def for_each_binding_in_lane(
                 lower_condition_in_env,
                 f,
                 e,
-                {x: restrict_to_loop_positions(v, scan, possible) for x, v in env.items()},
+                {x: simplify_for_visited_positions(v, scan, possible) for x, v in env.items()},
             )
             for e, env in left
         ]
         with f.if_block(f.lower_short_circuit(asks, False)):
             f.env = here
-            for_each_binding(f, rest, body, visit)
+            write_for_each_binding(f, rest, body, visit)
 
     if isinstance(mask, Const) and possible.bit_count() <= UNROLLED and not left:
         for i in range(len(scan.domain)):
             if possible >> i & 1:
                 with f.if_block(t.is_bit_set(lane, i)):
                     f.env = {x: specialise_to_loop_position(v, scan, i) for x, v in here.items()}
-                    for_each_binding(f, rest, body, visit)
+                    write_for_each_binding(f, rest, body, visit)
     else:
         write_loop_over_one_bits(f, t.bitwise_and(lane, mask), scan, visit_element)
 
@@ -335,15 +337,15 @@ def lower_sum(f: StateFunctionWriter, e: n.Fold) -> Val:
 
     def add_summand(v: Val) -> None:
         nonlocal low, high
-        a, b = interval_of(v)
+        a, b = scalar_value_range(v)
         low, high = low + min(0, a) * f.repeats, high + max(0, b) * f.repeats
         f.add_line(f"{sum_.text} = {t.to_source(t.add(sum_, scalar_term(f, v)))}")
-        checked_int_value(f, sum_, low, high)  # stops before the next one can overflow
+        int_value_with_overflow_check(f, sum_, low, high)  # stops before the next one can overflow
 
     before, f.repeats = f.repeats, 1
-    for_each_binding(f, e.generators, e.body, add_summand)
+    write_for_each_binding(f, e.generators, e.body, add_summand)
     f.repeats = before
-    return checked_int_value(f, sum_, low, high)
+    return int_value_with_overflow_check(f, sum_, low, high)
 
 
 def lower_min_or_max(f: StateFunctionWriter, e: n.Fold) -> Val:
@@ -356,14 +358,14 @@ def lower_min_or_max(f: StateFunctionWriter, e: n.Fold) -> Val:
     of = e.sort.of if isinstance(e.sort, OptionSort) else e.sort
 
     def update_best(v: Val) -> None:
-        present, value = split_option(f, v) if optional else (TRUE, v)
+        present, value = option_presence_and_payload(f, v) if optional else (TRUE, v)
         if value is not None:
-            ends.extend(interval_of(value))
+            ends.extend(scalar_value_range(value))
         x = f.assign_to_local_if_large(scalar_term(f, value), 1) if value is not None else Const(0)
         present = f.assign_to_local_if_large(present)
         compared = t.conjunction((present, some)) if optional else TRUE
         facts = f.facts
-        f.require(t.disjunction((t.negation(found), compared)))
+        f.write_check(t.disjunction((t.negation(found), compared)))
         f.facts = facts  # these variables change, so the check must be repeated
         ahead = t.less(x, best) if e.op is n.FoldOp.MIN else t.less(best, x)
         with f.if_block(t.disjunction((t.negation(found), ahead))):
@@ -371,20 +373,22 @@ def lower_min_or_max(f: StateFunctionWriter, e: n.Fold) -> Val:
             f.add_line(f"{some.text} = {t.to_source(present)}")
             f.add_line(f"{found.text} = 1")
 
-    for_each_binding(f, e.generators, e.body, update_best)
+    write_for_each_binding(f, e.generators, e.body, update_best)
     if e.default is None:
-        f.require(found)
+        f.write_check(found)
         default: Val | None = None
     else:
         default = f.lower_expression(e.default)
     if of == INT:
-        value: Val = checked_int_value(f, best, min(ends, default=0), max(ends, default=0))
+        value: Val = int_value_with_overflow_check(
+            f, best, min(ends, default=0), max(ends, default=0)
+        )
     else:
-        value = RuntimeValue(temporary_shape(f, of), (best,))
+        value = RuntimeValue(shape_for_temporary(f, of), (best,))
     if optional:
         assert isinstance(e.body.sort, OptionSort)
         value = OptionalValue(e.body.sort, some, value)
-    return value if default is None else select_value(f, found, value, default)
+    return value if default is None else lower_value_selection(f, found, value, default)
 
 
 def lower_sequence_comprehension(f: StateFunctionWriter, e: n.Fold, shape: SeqShape) -> Val:
@@ -392,12 +396,12 @@ def lower_sequence_comprehension(f: StateFunctionWriter, e: n.Fold, shape: SeqSh
     made = LoopCarriedValue(f, all_zero_value(shape))
 
     def append_element(v: Val) -> None:
-        before = made.read()
-        f.require_bound("room", shape.place, t.less(before.lanes[0], Const(shape.room)))
+        before = made.emit_copy()
+        f.write_bound_check("room", shape.place, t.less(before.lanes[0], Const(shape.room)))
         last = coerce(f, CollectionLiteral(shape.sort, (v,)), replace(shape, room=1))
-        made.write(concatenate_sequences(f, before, last, shape))
+        made.emit_assignment(concatenate_sequences(f, before, last, shape))
 
-    for_each_binding(f, e.generators, e.body, append_element)
+    write_for_each_binding(f, e.generators, e.body, append_element)
     return made.value
 
 
@@ -405,11 +409,11 @@ def lower_accumulator_loop(f: StateFunctionWriter, e: n.Fold) -> Val:
     """Lower a loop with an accumulator, and return its final value."""
     name, first, g = split_loop_fold(e)
     outer = f.env
-    made = LoopCarriedValue(f, coerce(f, f.lower_expression(first), loop_variable_shape(f, e.sort)))
+    made = LoopCarriedValue(f, coerce(f, f.lower_expression(first), loop_carried_shape(f, e.sort)))
 
     def update_accumulator(x: Val) -> None:
-        f.env = {**outer, name: value_from_lanes(made.shape, made.read().lanes), g.name: x}
-        made.write(coerce(f, f.lower_expression(e.body), made.shape))
+        f.env = {**outer, name: value_from_lanes(made.shape, made.emit_copy().lanes), g.name: x}
+        made.emit_assignment(coerce(f, f.lower_expression(e.body), made.shape))
 
     write_domain_loop(f, lower_domain(f, g.domain), update_accumulator)
     f.env = outer
@@ -420,7 +424,7 @@ def lower_range(f: StateFunctionWriter, e: n.Range) -> Val:
     """Lower a range to a sequence."""
     low, high = f.lower_expression(e.low), f.lower_expression(e.high)
     assert isinstance(e.sort, SeqSort)
-    (a, _), (_, d) = interval_of(low), interval_of(high)
+    (a, _), (_, d) = scalar_value_range(low), scalar_value_range(high)
     shape = SeqShape(e.sort, IntShape(min(0, a), max(0, d)), max(0, d - a))
     if shape.room > LONGEST_RANGE:  # large ends are mostly close to each other
         place = "temporary range"

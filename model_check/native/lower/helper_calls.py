@@ -15,7 +15,7 @@ from ...ir import nodes as n
 from ...ir.sorts import INT, BagSort, MapSort, SeqSort, SetSort
 from . import terms as t
 from .code_writer import GeneratedFunction, assemble_function
-from .coercion import coerce, materialise
+from .coercion import coerce, coerce_to_inferred_shape
 from .shapes import WORD_BITS, IntShape, Shape
 from .state_function import StateFunctionWriter
 from .terms import Const, Name, Term
@@ -58,11 +58,11 @@ def _lower_argument(f: StateFunctionWriter, e: n.Expr) -> StaticValue | RuntimeV
     v = f.lower_expression(e)
     if isinstance(v, StaticValue) and v.is_constant:
         many = isinstance(v.sort, SetSort | BagSort | SeqSort | MapSort) and len(v.value) > FEW
-        if many or f.static.static_dependencies(e) == frozenset():
+        if many or f.static.free_variables_if_static(e) == frozenset():
             return v
         if v.sort == INT and v.value >= 0:  # so that a few functions serve all cases of a loop
             return coerce(f, v, IntShape(0, (1 << v.value.bit_length()) - 1 | 3))
-    return materialise(f, v)
+    return coerce_to_inferred_shape(f, v)
 
 
 def _generate_memoised_helper(
@@ -75,7 +75,7 @@ def _generate_memoised_helper(
     (only,) = helper.body
     assert isinstance(only, n.Return)
     assert only.value is not None
-    result = materialise(f, f.lower_expression(only.value))
+    result = coerce_to_inferred_shape(f, f.lower_expression(only.value))
     f.span = helper.span
     f.write_range_checks(result)
     # Arguments are stored inverted, so that none equals an empty entry.
@@ -97,7 +97,7 @@ def _generate_memoised_helper(
     )
 
 
-def _lane_positions(shapes: Iterable[Shape]) -> list[tuple[int, int]]:
+def _assign_lanes_to_words(shapes: Iterable[Shape]) -> list[tuple[int, int]]:
     """Return the word and the bit offset of each lane."""
     made, word, used = [], 0, 0
     for lane in (lane for shape in shapes for lane in shape.lanes):
@@ -112,14 +112,16 @@ def _pack_values(given: Iterable[RuntimeValue]) -> list[Term]:
     values = list(given)
     lanes = (pair for v in values for pair in zip(v.lanes, v.shape.lanes, strict=True))
     words: dict[int, list[tuple[Term, int]]] = {0: []}
-    for (x, lane), (word, at) in zip(lanes, _lane_positions(v.shape for v in values), strict=True):
+    for (x, lane), (word, at) in zip(
+        lanes, _assign_lanes_to_words(v.shape for v in values), strict=True
+    ):
         words.setdefault(word, []).append((t.subtract(x, Const(lane.low)), at))
     return [t.concatenate_bit_fields(parts) for parts in words.values()]
 
 
 def _unpack_values(f: StateFunctionWriter, shapes: Sequence[Shape]) -> tuple[list[Name], list[Val]]:
     """Return fresh locals for the words of packed values, and the values in terms of them."""
-    seats = _lane_positions(shapes)
+    seats = _assign_lanes_to_words(shapes)
     names = [f.fresh_name("q") for _ in range(seats[-1][0] + 1 if seats else 1)]
     left, values = iter(seats), []
     for shape in shapes:

@@ -61,13 +61,15 @@ def find_int_flow_groups(spec: n.Spec) -> IntFlowGroups:
                 meaning.setdefault(e.name, e.value)
         for s in walk.statements_in(action.body):
             if isinstance(s, n.Assign):
-                for place, value in _ints_stored_by_assignment(s.field, s.value):
+                for place, value in _int_expressions_stored_by_assignment(s.field, s.value):
                     for other in _find_int_source_places(value, meaning):
                         kinds.join(place, other)
     return kinds
 
 
-def _ints_stored_by_assignment(place: str, value: n.Expr) -> Iterator[tuple[str, n.Expr]]:
+def _int_expressions_stored_by_assignment(
+    place: str, value: n.Expr
+) -> Iterator[tuple[str, n.Expr]]:
     """Yield the ints that an assignment stores, each with its place."""
     for e in walk.subexpressions(value):
         if isinstance(e, n.Record):
@@ -101,7 +103,9 @@ def _find_int_source_places(e: n.Expr, meaning: dict[str, n.Expr], depth: int = 
             yield from _find_int_source_places(e.of, meaning, depth)
         case n.Size():
             for x in walk.subexpressions(_resolve_variable(e.of, meaning)):
-                if isinstance(x, n.Field) and isinstance(_innermost_value_sort(x.sort), SeqSort):
+                if isinstance(x, n.Field) and isinstance(
+                    _innermost_map_value_sort(x.sort), SeqSort
+                ):
                     yield f"len {x.name}"
         case n.Var() if e.name in meaning and depth < 8:
             yield from _find_int_source_places(meaning[e.name], meaning, depth + 1)
@@ -129,7 +133,7 @@ def _resolve_variable(e: n.Expr, meaning: dict[str, n.Expr]) -> n.Expr:
     return e
 
 
-def _innermost_value_sort(sort: Sort) -> Sort:
+def _innermost_map_value_sort(sort: Sort) -> Sort:
     while isinstance(sort, MapSort):
         sort = sort.value
     return sort

@@ -10,9 +10,9 @@ from .shapes import (
     ProductShape,
     ScalarShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
 )
 
@@ -41,7 +41,7 @@ def max_lane_values(shape: Shape) -> tuple[int, ...]:
             return (shape.room, *_all_ones_per_lane(shape)[1:])
         case BitSetShape() | SortedListShape():
             return _all_ones_per_lane(shape)
-        case SplitSetShape():
+        case SetSplitByClassShape():
             return tuple(most for part in shape.parts for most in max_lane_values(part))
         case MapShape():
             return max_lane_values(shape.of) * shape.keys

@@ -28,11 +28,11 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from .adaptive_bounds import DENSE, USE_INTERPRETER, Bounds, widen_for_value
+from .adaptive_bounds import DENSE, USE_INTERPRETER, Bounds, widen_bounds_to_fit
 from .encoding import all_values, decode, encode, encode_element_words
 from .shapes import (
     WORD_BITS,
-    BitSetPart,
+    BitSetElementDomain,
     BitSetShape,
     IntShape,
     Lane,
@@ -41,9 +41,9 @@ from .shapes import (
     ProductShape,
     ScalarShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
     cardinality,
 )
@@ -91,7 +91,7 @@ class Layout:
         self.fields = {f.name: self._field_shape(f) for f in self.spec.fields}
         self._assign_lane_positions()
         # Initial states share most of their values.
-        self._bits = lru_cache(1 << 12)(self._encode_field)
+        self._bits = lru_cache(1 << 12)(self._field_to_positioned_bits)
 
     def _field_shape(self, f: n.FieldDecl) -> Shape:
         try:
@@ -131,16 +131,16 @@ class Layout:
                 parts = (self.shape_for_sort(s, f"{place}.{i}") for i, s in enumerate(sort.items))
                 return ProductShape(sort, tuple(parts))
             case RecordSort():
-                return self.record_shape(sort)
+                return self.shape_for_record(sort)
             case UnionSort():
-                return UnionShape(sort, tuple(map(self.record_shape, sort.records)))
+                return UnionShape(sort, tuple(map(self.shape_for_record, sort.records)))
             case SeqSort():
                 of = self.shape_for_sort(sort.of, f"{place}[]")
                 return self._check_lane_count(
                     SeqShape(sort, of, self.bounds.capacity(place), place)
                 )
             case SetSort():
-                return self.set_shape(sort, place)
+                return self.shape_for_set(sort, place)
             case BagSort():
                 return self._list_shape(sort, place)
             case MapSort():
@@ -148,19 +148,21 @@ class Layout:
                     sort, self.codec.sort_size(sort.key), self.shape_for_sort(sort.value, place)
                 )
 
-    def record_shape(self, sort: RecordSort) -> ProductShape:
+    def shape_for_record(self, sort: RecordSort) -> ProductShape:
         """Return the shape of a record, which is the same wherever it occurs."""
         if sort not in self._records:
             parts = tuple(self.shape_for_sort(s, f"{sort.name}.{name}") for name, s in sort.fields)
             self._records[sort] = ProductShape(sort, parts)
         return self._records[sort]
 
-    def set_shape(self, sort: SetSort, place: str) -> BitSetShape | SortedListShape | SplitSetShape:
+    def shape_for_set(
+        self, sort: SetSort, place: str
+    ) -> BitSetShape | SortedListShape | SetSplitByClassShape:
         """Return the shape of a set, split by record class if there are several."""
         if not isinstance(sort.of, UnionSort):
             return self._single_class_set_shape(sort, place)
         parts = (self._single_class_set_shape(SetSort(r), f"{place}.{r}") for r in sort.of.records)
-        return SplitSetShape(sort, tuple(parts))
+        return SetSplitByClassShape(sort, tuple(parts))
 
     def _single_class_set_shape(self, sort: SetSort, place: str) -> BitSetShape | SortedListShape:
         """Return a bit set if the possible elements are few enough, else a list."""
@@ -175,7 +177,9 @@ class Layout:
             domain = tuple(all_values(shape, self.codec))
             full, rest = divmod(len(domain), WORD_BITS)
             sizes = (WORD_BITS,) * full + (rest,) * (rest > 0)
-            self._sets[sort, shape] = BitSetShape(sort, (BitSetPart(shape, domain, 0, sizes),))
+            self._sets[sort, shape] = BitSetShape(
+                sort, (BitSetElementDomain(shape, domain, 0, sizes),)
+            )
         return self._sets[sort, shape]
 
     def _list_shape(self, sort: SetSort | BagSort, place: str) -> SortedListShape:
@@ -211,12 +215,12 @@ class Layout:
         """Convert many states, given field by field, to words. **Errors** OutOfBounds."""
         parts = []
         for name, column in columns.items():
-            bits = {x: self._encode_field(name, x) for x in dict.fromkeys(column)}
+            bits = {x: self._field_to_positioned_bits(name, x) for x in dict.fromkeys(column)}
             parts.append(map(bits.__getitem__, column))
         size = 8 * self.words
         return b"".join([sum(row).to_bytes(size, "little") for row in zip(*parts, strict=True)])
 
-    def _encode_field(self, name: str, value: Value) -> int:
+    def _field_to_positioned_bits(self, name: str, value: Value) -> int:
         """Encode a field at its position in the concatenation of all words."""
         pairs = zip(self.places[name], encode(self.fields[name], value, self.codec), strict=True)
         return sum(x - p.lane.low << 64 * p.word + p.offset for p, x in pairs)
@@ -281,7 +285,7 @@ class Layout:
                         made.append((whole & (1 << size) - 1, str(shape.sort.of)))
                         whole >>= size
                 return made
-            case SplitSetShape():
+            case SetSplitByClassShape():
                 return [x for part in shape.parts for x in self._lane_bits_expected_to_occur(part)]
             case MapShape():
                 return self._lane_bits_expected_to_occur(shape.of) * shape.keys
@@ -295,4 +299,4 @@ class Layout:
     def widen_for_state(self, state: State) -> None:
         """Widen the bounds so that a state fits."""
         for f, value in zip(self.spec.fields, state, strict=True):
-            widen_for_value(f.sort, value, self.prefix + f.name, self.bounds, self.codec)
+            widen_bounds_to_fit(f.sort, value, self.prefix + f.name, self.bounds, self.codec)

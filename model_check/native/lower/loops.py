@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from ...ir.sorts import BagSort
 from . import terms as t
 from .code_writer import FunctionWriter
-from .element_codes import are_codes_equal, decode_element, sorted_list_slot_codes
+from .element_codes import codes_equal_term, decode_element, split_list_into_slot_codes
 from .scratch_areas import ScratchArea, has_many_lanes
 from .shapes import WORD_BITS, BitSetShape, SortedListShape
 from .terms import Const, Name, Term
@@ -37,14 +37,14 @@ class LoopCarriedValue:
         self._area = ScratchArea(f, len(first.lanes)) if has_many_lanes(first.lanes) else None
         lanes = self._area.lanes if self._area else tuple(f.fresh_name("a") for _ in first.lanes)
         self.value = RuntimeValue(first.shape, lanes)
-        self.write(first)
+        self.emit_assignment(first)
 
-    def read(self) -> RuntimeValue:
+    def emit_copy(self) -> RuntimeValue:
         return LoopCarriedValue(self._f, self.value).value
 
-    def write(self, v: RuntimeValue) -> None:
+    def emit_assignment(self, v: RuntimeValue) -> None:
         if self._area:
-            self._area.fill(v.lanes)
+            self._area.emit_fill(v.lanes)
             return
         for name, x in zip(self.value.lanes, v.lanes, strict=True):
             self._f.add_line(f"{t.to_source(name)} = {t.to_source(x)}")
@@ -57,7 +57,7 @@ def write_counting_loop(f: FunctionWriter, low: Term, end: Term, most: int) -> I
     f.add_line(f"{i.text} = {t.to_source(t.subtract(low, Const(1)))}")
     with (
         f.indented_block(f"while {i.text} + 1 < {t.to_source(end)}:"),
-        f.with_max_iteration_count(most),
+        f.scale_repeat_count(most),
     ):
         f.add_line(f"{i.text} = {i.text} + 1")
         yield i
@@ -88,11 +88,11 @@ def unroll_collection(
                     )
             continue
         assert isinstance(shape, SortedListShape)
-        codes = sorted_list_slot_codes(shape, tuple(map(f.assign_to_local, piece.lanes)))
+        codes = split_list_into_slot_codes(shape, tuple(map(f.assign_to_local, piece.lanes)))
         for i, code in enumerate(codes):
             there = t.nonzero(code[0])
             if i and isinstance(shape.sort, BagSort) and not copies:
-                there = t.conjunction((there, t.negation(are_codes_equal(code, codes[i - 1]))))
+                there = t.conjunction((there, t.negation(codes_equal_term(code, codes[i - 1]))))
             made.append((decode_element(shape, code), there))
     return made
 
@@ -124,7 +124,7 @@ def _write_bit_set_loop(
     at = _spill_to_scratch(f, lanes[1:])
     with (
         f.indented_block(f"while {left} or {lane} < {len(lanes) - 1}:"),
-        f.with_max_iteration_count(len(part.domain)),
+        f.scale_repeat_count(len(part.domain)),
     ):
         if len(lanes) > 1:
             following = [f"{left} = ld(tmp, {at} + {lane})", f"{lane} = {lane} + 1", "continue"]
@@ -132,7 +132,8 @@ def _write_bit_set_loop(
         f.add_line(f"{number.text} = {WORD_BITS} * {lane} + ctz({left})")
         f.add_line(f"{left} = {left} & ({left} - 1)")
         code = tuple(
-            f.assign_to_local(t.table_entry(f.program.intern_table(x), number)) for x in columns
+            f.assign_to_local(t.table_lookup_term(f.program.intern_table(x), number))
+            for x in columns
         )
         visit(decode_element(holder, code))
 
@@ -147,20 +148,20 @@ def _write_list_loop(
     # Unrolled code stores a list of the state word by word, without the calls that fill an area.
     of_state = isinstance(lanes[0], t.Bits) and lanes[0].word.text[0] == "w"
     if has_many_lanes(lanes) and (f.program.compact or not of_state):
-        at = ScratchArea.address_of_list(f, lanes)
+        at = ScratchArea.find_or_spill_list(f, lanes)
     else:
         at = _spill_to_scratch(f, (*lanes, Const(0)))
     place = f.fresh_name("u").text
     once = isinstance(shape.sort, BagSort) and not copies
     last = tuple(f.assign_to_local(Const(0), "c") for _ in shape.lane_ranges_by_word if once)
     f.add_line(f"{place} = {at}")
-    with f.indented_block(f"while ld(tmp, {place}):"), f.with_max_iteration_count(shape.room):
+    with f.indented_block(f"while ld(tmp, {place}):"), f.scale_repeat_count(shape.room):
         code = tuple(f.fresh_name("c") for _ in shape.lane_ranges_by_word)
         for word in code:
             f.add_line(f"{word.text} = ld(tmp, {place})")
             f.add_line(f"{place} = {place} + 1")
         if once:
-            f.lines += [f"if {t.to_source(are_codes_equal(code, last))}:", ["continue"]]
+            f.lines += [f"if {t.to_source(codes_equal_term(code, last))}:", ["continue"]]
             for old, word in zip(last, code, strict=True):
                 f.add_line(f"{old.text} = {word.text}")
         visit(decode_element(shape, code))

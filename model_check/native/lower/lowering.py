@@ -31,7 +31,7 @@ def _with_compact_fallback(
         self: Lowering, /, *args: P.args, **named: P.kwargs
     ) -> GeneratedFunction:
         name = f"{self.prefix}{write.__name__} {args[0]}"
-        return self.program.generate_function(name, lambda: write(self, *args, **named))
+        return self.program.generate_unrolled_or_compact(name, lambda: write(self, *args, **named))
 
     return write_with_fallback
 
@@ -56,7 +56,7 @@ class Lowering:
         name = f"{self.prefix}act_{number}"
         function = SuccessorWriter(self.program, self.layout, self.static, action)
         function.span = action.span
-        function.load_state("st", "s", "w")
+        function.write_state_loads("st", "s", "w")
         function.write_action()
         function.span = action.span
         function.add_line("return o")
@@ -67,7 +67,7 @@ class Lowering:
         """Generate ``name(st, s, tmp)``, which tests a property in a state."""
         function = ExpressionWriter(self.program, self.layout, self.static)
         function.span = value.span
-        function.load_state("st", "s", "w")
+        function.write_state_loads("st", "s", "w")
         return self._finish_predicate(name, "st, s, tmp", function, value)
 
     @_with_compact_fallback
@@ -78,11 +78,11 @@ class Lowering:
         generate ``name(st, s, tmp)`` for a stuttering step."""
         function = ExpressionWriter(self.program, self.layout, self.static)
         function.span = value.span
-        function.load_state("st", "s", "w")
+        function.write_state_loads("st", "s", "w")
         if still:
             function.after = dict(function.fields)
             return self._finish_predicate(name, "st, s, tmp", function, value)
-        function.load_state("out", "t", "v", after=True)
+        function.write_state_loads("out", "t", "v", after=True)
         return self._finish_predicate(name, "st, s, out, t, tmp", function, value)
 
     @_with_compact_fallback
@@ -97,11 +97,11 @@ class Lowering:
         function = ExpressionWriter(self.program, self.layout, self.static)
         function.span = r.span
         for source, index, prefix in (("st", "s", "w"), ("out", "t", "v")):
-            function.load_state(source, index, prefix)
+            function.write_state_loads(source, index, prefix)
             images.append(
                 [
                     function.assign_to_local(x)
-                    for x in function.abstract_state_words(r, abstract.layout)
+                    for x in function.lower_refinement_mapping(r, abstract.layout)
                 ]
             )
         before, after = images
@@ -125,8 +125,8 @@ class Lowering:
         action = self.spec.actions[number]
         function = TransitionTestWriter(self.program, self.layout, self.static, action)
         function.span = action.span
-        function.load_state("st", "s", "w")
-        function.load_state("out", "t", "v", after=True)
+        function.write_state_loads("st", "s", "w")
+        function.write_state_loads("out", "t", "v", after=True)
         function.write_action()
         function.span = action.span
         function.add_line("return 0")

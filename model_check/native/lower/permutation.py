@@ -13,11 +13,11 @@ from . import terms as t
 from .code_writer import FunctionWriter
 from .element_codes import (
     Code,
-    code_or_zeros,
-    lanes_of_code,
     max_code,
     min_code,
-    sorted_list_slot_codes,
+    select_code_or_zeros,
+    split_code_into_lanes,
+    split_list_into_slot_codes,
 )
 from .layout import LanePosition, Layout
 from .sequences import element_code_at, sequence_from_codes
@@ -29,22 +29,22 @@ from .shapes import (
     ProductShape,
     ScalarShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
 )
 from .terms import TRUE, Const, Name, Term
 from .values import RuntimeValue
 
-__all__ = ["Permuter", "bit_field", "small_table_lookup"]
+__all__ = ["PermutationCodeWriter", "bit_field", "small_table_lookup"]
 
 LONGEST_LOOKUP = 62
 Move = Callable[[Value], Value]
 
 
 @dataclass
-class PermutedWords:
+class PermutedWordsBuilder:
     """Collects the words of a permuted state: bits that are only shifted, and lanes that are
     computed."""
 
@@ -79,7 +79,7 @@ class PermutedWords:
         return made
 
 
-class Permuter:
+class PermutationCodeWriter:
     """Writes code that applies one permutation to values in lanes."""
 
     def __init__(
@@ -103,18 +103,18 @@ class Permuter:
 
     def permute_state(self, layout: Layout, names: Sequence[Name]) -> list[Term]:
         """Return the words of the permuted state."""
-        made = PermutedWords(len(names))
+        made = PermutedWordsBuilder(len(names))
         for name, shape in layout.fields.items():
             places = layout.places[name]
-            self.permute_into(shape, places, places, made, names)
+            self.permute_into_target_lanes(shape, places, places, made, names)
         return made.to_terms(names)
 
-    def permute_into(
+    def permute_into_target_lanes(
         self,
         shape: Shape,
         source: tuple[LanePosition, ...],
         target: tuple[LanePosition, ...],
-        made: PermutedWords,
+        made: PermutedWordsBuilder,
         names: Sequence[Name],
     ) -> None:
         """Permute a value from the lanes ``source`` into the lanes ``target``."""
@@ -127,19 +127,19 @@ class Permuter:
                 for i, j in enumerate(self.permuted_key_indices(shape)):
                     entry = source[i * width : (i + 1) * width]
                     new_entry = target[j * width : (j + 1) * width]
-                    self.permute_into(shape.of, entry, new_entry, made, names)
+                    self.permute_into_target_lanes(shape.of, entry, new_entry, made, names)
             case ProductShape():
                 for part, i, j in zip(
                     shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
                 ):
-                    self.permute_into(part, source[i:j], target[i:j], made, names)
-            case SplitSetShape():
+                    self.permute_into_target_lanes(part, source[i:j], target[i:j], made, names)
+            case SetSplitByClassShape():
                 for split, i, j in zip(
                     shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
                 ):
-                    self.permute_into(split, source[i:j], target[i:j], made, names)
+                    self.permute_into_target_lanes(split, source[i:j], target[i:j], made, names)
             case BitSetShape():
-                for (lane, to, by), bits in self.bit_set_shifts(shape).items():
+                for (lane, to, by), bits in self.group_set_bits_by_shift(shape).items():
                     made.copy_bits(source[lane], target[to], bits, by)
             case _:
                 lanes = tuple(bit_field(names[x.word], x.offset, x.lane.width) for x in source)
@@ -159,7 +159,7 @@ class Permuter:
         keys = self.codec.all_values(shape.sort.key)
         return [self.codec.key_index(shape.sort.key, move(k)) for k in keys]
 
-    def bit_set_shifts(self, shape: BitSetShape) -> dict[tuple[int, int, int], int]:
+    def group_set_bits_by_shift(self, shape: BitSetShape) -> dict[tuple[int, int, int], int]:
         """Return the bits of a set that move together, by source lane, target lane and left
         shift."""
         made: dict[tuple[int, int, int], int] = {}
@@ -187,7 +187,7 @@ class Permuter:
                     lanes[0],
                     *self.permute_lanes(shape.of, lanes[1:], t.conjunction((when, lanes[0]))),
                 )
-            case ProductShape() | SplitSetShape():
+            case ProductShape() | SetSplitByClassShape():
                 pairs = zip(
                     shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
                 )
@@ -198,7 +198,7 @@ class Permuter:
                 return self.permute_union(shape, lanes, when)
             case BitSetShape():
                 made: list[Term] = [Const(0)] * len(lanes)
-                for (x, y, by), bits in self.bit_set_shifts(shape).items():
+                for (x, y, by), bits in self.group_set_bits_by_shift(shape).items():
                     part = t.bitwise_and(lanes[x], Const(bits))
                     moved = (
                         t.shift_left(part, Const(by))
@@ -245,7 +245,7 @@ class Permuter:
         self, holder: SeqShape | SortedListShape, code: Code, when: Term
     ) -> Code:
         """Return the code of the permuted element, or zeros. Bits above the code are preserved."""
-        lanes = lanes_of_code(holder, code)
+        lanes = split_code_into_lanes(holder, code)
         kept = [(1 << 63) - 1] * len(code)
         added: list[Term] = [Const(0)] * len(code)
         moved = self.permute_lanes(holder.of, lanes, when)
@@ -255,7 +255,7 @@ class Permuter:
             if new != old:
                 kept[k] ^= ((1 << lane.width) - 1) << at
                 added[k] = t.bitwise_or(added[k], t.shift_left(new, Const(at)))
-        return code_or_zeros(
+        return select_code_or_zeros(
             when, tuple(map(t.bitwise_or, map(t.bitwise_and, code, map(Const, kept)), added))
         )
 
@@ -268,7 +268,7 @@ class Permuter:
             tuple(
                 map(f.assign_to_local, self.permute_element_code(shape, code, t.nonzero(code[0])))
             )
-            for code in sorted_list_slot_codes(shape, tuple(map(f.assign_to_local, lanes)))
+            for code in split_list_into_slot_codes(shape, tuple(map(f.assign_to_local, lanes)))
         ]
         for end in range(len(made), 1, -1):
             for i in range(end - 1):
@@ -303,4 +303,4 @@ def small_table_lookup(
         packed = sum(x << i * width for i, x in enumerate(table))
         shifted = t.shift_right(Const(packed), t.multiply(at, Const(width)))
         return t.bitwise_and(shifted, Const((1 << width) - 1))
-    return t.table_entry(function.program.intern_table(tuple(table)), at)
+    return t.table_lookup_term(function.program.intern_table(tuple(table)), at)

@@ -9,7 +9,7 @@ from ...backends.symmetry import Permutation
 
 __all__ = [
     "adjacent_swaps_through_all_permutations",
-    "generator_walk_through_group",
+    "generators_and_tour_of_group",
     "swaps_through_all_block_permutations",
 ]
 
@@ -47,7 +47,7 @@ def swaps_through_all_block_permutations(groups: Sequence[tuple[int, int]]) -> I
     yield from inner
 
 
-def generator_walk_through_group(
+def generators_and_tour_of_group(
     members: Sequence[Permutation],
 ) -> tuple[list[Permutation], list[int]]:
     """Return generators of a permutation group, and a sequence of them that visits every member."""

@@ -13,7 +13,7 @@ from functools import partial
 from ..kernels import read_kernel_sources
 from . import terms as t
 from .code_writer import FunctionWriter, GeneratedFunction, Lines, assemble_function
-from .element_codes import Code, are_codes_equal, is_code_less
+from .element_codes import Code, code_less_term, codes_equal_term
 from .terms import Const, Name, Term
 
 __all__ = ["ScratchArea", "has_many_lanes", "lower_sublist_test"]
@@ -38,20 +38,26 @@ class ScratchArea:
         self.lanes = tuple(Name(f"ld(tmp, {i})") for i in range(self.start, self.end))
         f.areas[self.lanes] = self.start
 
-    def fill(self, lanes: Sequence[Term]) -> None:
+    def emit_fill(self, lanes: Sequence[Term]) -> None:
         """Write code that fills the area with these lanes, none of which may read the area
         itself."""
         f, lanes = self._f, _without_trailing_zeros(lanes)
         source = f.areas.get(lanes)
         copied = 0 if source is None else len(lanes)
-        f.add_line(_kernel_call_text(f, "fill_area", self.start, self.end, source or 0, copied))
+        f.add_line(
+            _include_kernel_and_format_call(
+                f, "fill_area", self.start, self.end, source or 0, copied
+            )
+        )
         i = copied
         while i < len(lanes):
             x, count = lanes[i], _count_adjacent_lanes(lanes, i)
             if isinstance(x, t.Bits) and count > 2:
                 whole = t.to_source(t.Bits(x.word, x.offset, count * x.width))
                 f.add_line(
-                    _kernel_call_text(f, "unpack_word_into_area", self.start + i, whole, x.width)
+                    _include_kernel_and_format_call(
+                        f, "unpack_word_into_area", self.start + i, whole, x.width
+                    )
                 )
                 i += count
                 continue
@@ -60,20 +66,20 @@ class ScratchArea:
             i += 1
 
     @classmethod
-    def address_of_list(cls, f: FunctionWriter, lanes: Sequence[Term]) -> int:
+    def find_or_spill_list(cls, f: FunctionWriter, lanes: Sequence[Term]) -> int:
         """Return the address of a zero-terminated list, copying it to a new area if necessary."""
         if (start := f.areas.get(_without_trailing_zeros(lanes))) is not None:
             return start
         area = cls(f, len(lanes))
-        area.fill(lanes)
+        area.emit_fill(lanes)
         return area.start
 
-    def insert(self, code: Code, *, once: bool) -> Term:
+    def emit_sorted_insert(self, code: Code, *, once: bool) -> Term:
         """Write code that inserts an element into the sorted list, which has one spare code. Return
         the condition that it fitted."""
         f, fitted = self._f, self._f.fresh_name("b")
         given = self.start, self.end, int(once), *map(t.to_source, code)
-        call = _generated_helper_call_text(
+        call = _include_helper_and_format_call(
             f, f"area_inserted_{len(code)}", _generate_sorted_insert(len(code)), *given
         )
         f.add_line(f"{fitted.text} = {call}")
@@ -85,10 +91,10 @@ def lower_sublist_test(
 ) -> Term:
     """Return the condition that all codes of one sorted list are in another, found in one pass."""
     given, answer = (
-        (ScratchArea.address_of_list(f, some), ScratchArea.address_of_list(f, whole)),
+        (ScratchArea.find_or_spill_list(f, some), ScratchArea.find_or_spill_list(f, whole)),
         f.fresh_name("b"),
     )
-    call = _generated_helper_call_text(
+    call = _include_helper_and_format_call(
         f, f"area_part_{words}", _generate_sublist_test(words), *given
     )
     f.add_line(f"{answer.text} = {call}")
@@ -113,14 +119,14 @@ def _count_adjacent_lanes(lanes: Sequence[Term], first: int) -> int:
     return count
 
 
-def _generated_helper_call_text(
+def _include_helper_and_format_call(
     f: FunctionWriter, name: str, function: tuple[str, Lines], *given: object
 ) -> str:
     f.program.get_or_generate_helper(name, partial(assemble_function, name, *function))
     return f"{name}({', '.join(map(str, given))}, tmp)"
 
 
-def _kernel_call_text(f: FunctionWriter, name: str, *given: object) -> str:
+def _include_kernel_and_format_call(f: FunctionWriter, name: str, *given: object) -> str:
     f.program.get_or_generate_helper(
         name, partial(GeneratedFunction, name, read_kernel_sources("scratch_areas")[name])
     )
@@ -134,8 +140,8 @@ def _generate_sorted_insert(words: int) -> tuple[str, Lines]:
     for k in range(words):
         exchange += [f"old = ld(tmp, p + {k})", f"sto(tmp, p + {k}, c{k})", f"c{k} = old"]
     return f"p, end, once, {', '.join(x.text for x in new)}, tmp", [
-        f"while {t.to_source(is_code_less(new, here))}:", [f"p = p + {words}"],
-        f"if once and {t.to_source(are_codes_equal(new, here))}:", ["return 1"],
+        f"while {t.to_source(code_less_term(new, here))}:", [f"p = p + {words}"],
+        f"if once and {t.to_source(codes_equal_term(new, here))}:", ["return 1"],
         f"if ld(tmp, end - {words}):", ["return 0"],
         "while c0:", [*exchange, f"p = p + {words}"],
         "return 1",
@@ -146,7 +152,7 @@ def _generate_sublist_test(words: int) -> tuple[str, Lines]:
     mine, other = (tuple(Name(f"ld(tmp, {p} + {k})") for k in range(words)) for p in "pq")
     return "p, q, tmp", [
         "while ld(tmp, p) and ld(tmp, q):",
-        [f"if {t.to_source(are_codes_equal(mine, other))}:", [f"p = p + {words}"],
+        [f"if {t.to_source(codes_equal_term(mine, other))}:", [f"p = p + {words}"],
          f"q = q + {words}"],
         "return ld(tmp, p) == 0",
     ]  # fmt: skip

@@ -20,8 +20,8 @@ from .values import RuntimeValue, Val
 __all__ = [
     "concatenate_sequences",
     "element_code_at",
+    "lower_sequence_item",
     "sequence_from_codes",
-    "sequence_item",
     "slice_sequence",
 ]
 
@@ -36,7 +36,7 @@ def element_code_at(f: FunctionWriter, v: RuntimeValue, i: Term) -> Code:
     row, place = _row_and_position(f, shape, i)
     code = []
     for bits, column in _split_codes_into_word_columns(v):
-        word = _word_in_row(column, row)
+        word = _select_word_by_row(column, row)
         if isinstance(place, Const):
             code.append(slice_bits(word, place.value * bits, bits))
         else:
@@ -44,7 +44,7 @@ def element_code_at(f: FunctionWriter, v: RuntimeValue, i: Term) -> Code:
     return tuple(code)
 
 
-def sequence_item(f: FunctionWriter, v: RuntimeValue, i: Term) -> Val:
+def lower_sequence_item(f: FunctionWriter, v: RuntimeValue, i: Term) -> Val:
     """Return element ``i`` of a sequence, which must exist."""
     return decode_element(_sequence_shape(v), element_code_at(f, v, i))
 
@@ -108,7 +108,7 @@ def concatenate_sequences(
             ]
         behind = _shift_rows(f, moved, row, shape.row_count, -1)
         columns.append(
-            [t.bitwise_or(_word_in_row(first, Const(k)), x) for k, x in enumerate(behind)]
+            [t.bitwise_or(_select_word_by_row(first, Const(k)), x) for k, x in enumerate(behind)]
         )
     return _sequence_from_columns(shape, t.add(a.lanes[0], b.lanes[0]), columns)
 
@@ -147,13 +147,15 @@ def _shift_rows(
     to ``rows``. A long column is moved once for each bit of ``by`` (a barrel shifter)."""
     if len(column) <= FEW_ROWS or isinstance(by, Const):
         step = t.add if way > 0 else t.subtract
-        return [_word_in_row(column, step(Const(k), by)) for k in range(rows)]
+        return [_select_word_by_row(column, step(Const(k), by)) for k in range(rows)]
     for bit in range(rows.bit_length()):
         moves, far = t.is_bit_set(by, bit), way << bit
         column = [
             f.assign_to_local_if_large(
                 t.select(
-                    moves, _word_in_row(column, Const(k + far)), _word_in_row(column, Const(k))
+                    moves,
+                    _select_word_by_row(column, Const(k + far)),
+                    _select_word_by_row(column, Const(k)),
                 ),
                 0,
             )
@@ -162,7 +164,7 @@ def _shift_rows(
     return list(column)
 
 
-def _word_in_row(column: Sequence[Term], row: Term) -> Term:
+def _select_word_by_row(column: Sequence[Term], row: Term) -> Term:
     """Return a column's word in a row, or 0 beyond its ends."""
     if isinstance(row, Const):
         return column[row.value] if 0 <= row.value < len(column) else ZERO

@@ -9,17 +9,17 @@ from ...ir import nodes as n
 from ...ir.sorts import SetSort
 from . import terms as t
 from .adaptive_bounds import OutOfBounds
-from .coercion import all_zero_value, make_collection_accumulator, with_element
+from .coercion import all_zero_value, lower_element_insertion, make_collection_accumulator
 from .domains import lower_domain, new_lane_loop_variable
-from .element_masks import masks_of_unfiltered_elements, split_static_conditions
-from .encoding import bit_position_of
-from .folds import for_each_binding
+from .element_masks import masks_of_passing_elements, partially_evaluate_element_filter
+from .encoding import locate_element_in_bit_set
+from .folds import write_for_each_binding
 from .scratch_areas import has_many_lanes
-from .shapes import BitSetPart, BitSetShape, SortedListShape, SplitSetShape
+from .shapes import BitSetElementDomain, BitSetShape, SetSplitByClassShape, SortedListShape
 from .state_function import StateFunctionWriter
 from .static_evaluation import StaticEvaluationError
 from .terms import Const, Name, Term
-from .value_access import join_set_classes, split_set_by_class, table_lookup
+from .value_access import join_set_classes, lookup_by_loop_positions, split_set_by_class
 from .values import LoopIndexOverConstants, RuntimeValue, StaticValue, Val
 
 __all__ = ["LARGEST_WRITTEN_OUT", "lower_set_comprehension"]
@@ -37,10 +37,10 @@ def lower_set_comprehension(f: StateFunctionWriter, e: n.Fold) -> Val:
     by_masks = None if f.program.compact else try_filter_by_mask(f, e) or try_map_by_shifts(f, e)
     if by_masks is not None:
         return by_masks
-    shape = f.layout.set_shape(
-        e.sort, f.layout.bounds.place_for_computed_values("temporary", e.sort)
+    shape = f.layout.shape_for_set(
+        e.sort, f.layout.bounds.intermediate_bound_name("temporary", e.sort)
     )
-    if isinstance(shape, SplitSetShape):
+    if isinstance(shape, SetSplitByClassShape):
         shape = replace(
             shape, parts=tuple(with_capacity_for_bindings(f, p, e.generators) for p in shape.parts)
         )
@@ -48,7 +48,7 @@ def lower_set_comprehension(f: StateFunctionWriter, e: n.Fold) -> Val:
         shape = with_capacity_for_bindings(f, shape, e.generators)
     if isinstance(shape, SortedListShape) and has_many_lanes(shape.lanes):
         made, add = make_collection_accumulator(f, all_zero_value(shape))
-        for_each_binding(f, e.generators, e.body, lambda x: add(x, t.TRUE))
+        write_for_each_binding(f, e.generators, e.body, lambda x: add(x, t.TRUE))
         return made
     names = tuple(f.fresh_name("a") for _ in shape.lanes)
     for name in names:
@@ -56,7 +56,7 @@ def lower_set_comprehension(f: StateFunctionWriter, e: n.Fold) -> Val:
     current = RuntimeValue(shape, names)
 
     def add_element(v: Val) -> None:
-        grown = with_element(f, current, v)
+        grown = lower_element_insertion(f, current, v)
         pairs = zip(names, grown.lanes, strict=True)
         changed = [(name, new) for name, new in pairs if new != name]
         if len(changed) > 1:  # a new lane may depend on several old ones
@@ -64,7 +64,7 @@ def lower_set_comprehension(f: StateFunctionWriter, e: n.Fold) -> Val:
         for name, new in changed:
             f.add_line(f"{name.text} = {t.to_source(new)}")
 
-    for_each_binding(f, e.generators, e.body, add_element)
+    write_for_each_binding(f, e.generators, e.body, add_element)
     return current
 
 
@@ -94,7 +94,7 @@ def try_filter_by_mask(f: StateFunctionWriter, e: n.Fold) -> Val | None:
     domain = lower_domain(f, first.domain)
     if not isinstance(domain, RuntimeValue):
         return None
-    if isinstance(domain.shape, SplitSetShape):
+    if isinstance(domain.shape, SetSplitByClassShape):
         pieces = [
             try_filter_class_by_mask(f, first, piece) for _, piece in split_set_by_class(domain)
         ]
@@ -119,11 +119,11 @@ def try_filter_class_by_mask(
                 elements = part.domain[start : start + size]
                 scan = LoopIndexOverConstants(Name("?"), elements)
                 f.env = {**outer, first.name: StaticValue(part.element.sort, elements, (scan,))}
-                alive, left = split_static_conditions(f, [first.where], scan)
+                alive, left = partially_evaluate_element_filter(f, [first.where], scan)
                 if left:
                     return None
-                masks = masks_of_unfiltered_elements(alive, scan)
-                mask = table_lookup(f, masks.table, masks.scans)
+                masks = masks_of_passing_elements(alive, scan)
+                mask = lookup_by_loop_positions(f, masks.table, masks.scans)
                 lanes[part.first + k] = t.bitwise_and(lanes[part.first + k], mask)
     finally:
         f.env = outer
@@ -135,9 +135,9 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
     None."""
     assert isinstance(e.sort, SetSort)
     (first, *rest) = e.generators
-    free = f.static.static_dependencies(e.body)
-    shape = f.layout.set_shape(
-        e.sort, f.layout.bounds.place_for_computed_values("temporary", e.sort)
+    free = f.static.free_variables_if_static(e.body)
+    shape = f.layout.shape_for_set(
+        e.sort, f.layout.bounds.intermediate_bound_name("temporary", e.sort)
     )
     if rest or free is None or not isinstance(shape, BitSetShape):
         return None
@@ -150,7 +150,7 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
         return None
     pieces = (
         dict(split_set_by_class(domain)).values()
-        if isinstance(domain.shape, SplitSetShape)
+        if isinstance(domain.shape, SetSplitByClassShape)
         else (domain,)
     )
     moved: dict[tuple[Term, int, int], int] = {}
@@ -177,7 +177,7 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
 def group_lane_bits_by_shift(
     f: StateFunctionWriter,
     e: n.Fold,
-    part: BitSetPart,
+    part: BitSetElementDomain,
     number: int,
     shape: BitSetShape,
     known_of: Mapping[str, object],
@@ -189,10 +189,12 @@ def group_lane_bits_by_shift(
     outer = f.env
     f.env = {**outer, first.name: element}
     try:
-        alive, left = split_static_conditions(f, [] if first.where is None else [first.where], scan)
+        alive, left = partially_evaluate_element_filter(
+            f, [] if first.where is None else [first.where], scan
+        )
     finally:
         f.env = outer
-    masks = masks_of_unfiltered_elements(alive, scan)
+    masks = masks_of_passing_elements(alive, scan)
     if left or masks.scans:
         return None
     found: dict[tuple[int, int], int] = {}
@@ -201,7 +203,7 @@ def group_lane_bits_by_shift(
             continue
         try:
             made = f.static.evaluate_cached(e.body, {**known_of, first.name: x})
-            target, bit = bit_position_of(shape, made)
+            target, bit = locate_element_in_bit_set(shape, made)
         except (StaticEvaluationError, OutOfBounds):
             return None
         found[target, bit - i] = found.get((target, bit - i), 0) | 1 << i

@@ -25,9 +25,9 @@ from .shapes import (
     OptionShape,
     ProductShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
 )
 from .terms import Const
@@ -45,8 +45,8 @@ from .values import (
 __all__ = [
     "infer_shape",
     "join_shapes",
-    "loop_variable_shape",
-    "temporary_shape",
+    "loop_carried_shape",
+    "shape_for_temporary",
     "unreachable_placeholder",
 ]
 
@@ -58,7 +58,7 @@ def infer_shape(f: FunctionWriter, v: Val) -> Shape:
             return v.shape
         case ProductValue():
             if isinstance(v.sort, RecordSort):
-                return f.layout.record_shape(v.sort)
+                return f.layout.shape_for_record(v.sort)
             return ProductShape(v.sort, tuple(map(partial(infer_shape, f), v.parts)))
         case OptionalValue():
             return OptionShape(v.sort, infer_shape(f, v.of))
@@ -69,10 +69,10 @@ def infer_shape(f: FunctionWriter, v: Val) -> Shape:
         case CollectionLiteral():
             if isinstance(v.sort, SeqSort):
                 if not v.items:
-                    return SeqShape(v.sort, temporary_shape(f, v.sort.of), 0)
+                    return SeqShape(v.sort, shape_for_temporary(f, v.sort.of), 0)
                 of = join_shapes(f, map(partial(infer_shape, f), v.items))
                 return SeqShape(v.sort, of, len(v.items))
-            return temporary_shape(f, v.sort)
+            return shape_for_temporary(f, v.sort)
         case StaticValue():
             return infer_static_shape(f, v)
 
@@ -88,7 +88,7 @@ def infer_static_shape(f: FunctionWriter, v: StaticValue) -> Shape:
             items = tuple(x for row in v.table for x in row)
             room = max(len(row) for row in v.table)
             if not items:
-                return SeqShape(v.sort, temporary_shape(f, v.sort.of), room)
+                return SeqShape(v.sort, shape_for_temporary(f, v.sort.of), room)
             return SeqShape(v.sort, infer_static_shape(f, StaticValue(v.sort.of, items)), room)
         case TupleSort():
             columns = zip(*v.table, strict=True)
@@ -98,25 +98,23 @@ def infer_static_shape(f: FunctionWriter, v: StaticValue) -> Shape:
             )
             return ProductShape(v.sort, parts)
         case _:
-            return temporary_shape(f, v.sort)
+            return shape_for_temporary(f, v.sort)
 
 
-def temporary_shape(f: FunctionWriter, sort: Sort) -> Shape:
+def shape_for_temporary(f: FunctionWriter, sort: Sort) -> Shape:
     """Return the shape of intermediate values of a sort."""
-    return f.layout.shape_for_sort(
-        sort, f.layout.bounds.place_for_computed_values("temporary", sort)
-    )
+    return f.layout.shape_for_sort(sort, f.layout.bounds.intermediate_bound_name("temporary", sort))
 
 
-def loop_variable_shape(f: FunctionWriter, sort: Sort) -> Shape:
+def loop_carried_shape(f: FunctionWriter, sort: Sort) -> Shape:
     """Return the shape of a local that a loop changes. Its range is not known at compile time, so
     it has its own bounds, which are widened like those of a field."""
-    return f.layout.shape_for_sort(sort, f.layout.bounds.place_for_computed_values("local", sort))
+    return f.layout.shape_for_sort(sort, f.layout.bounds.intermediate_bound_name("local", sort))
 
 
 def unreachable_placeholder(f: FunctionWriter, sort: Sort) -> Val:
     """Return a placeholder for a value behind a check that always fails."""
-    shape = temporary_shape(f, sort)
+    shape = shape_for_temporary(f, sort)
     return value_from_lanes(shape, (Const(0),) * len(shape.lanes))
 
 
@@ -146,22 +144,22 @@ def join_two_shapes(f: FunctionWriter, a: Shape, b: Shape) -> Shape:
             return ProductShape(a.sort, parts)
         case SortedListShape(), SortedListShape() if a.of == b.of:
             return SortedListShape(a.sort, a.of, max(a.room, b.room), a.place)
-        case SplitSetShape(), SplitSetShape() if a.sort == b.sort:
+        case SetSplitByClassShape(), SetSplitByClassShape() if a.sort == b.sort:
             both_ = map(partial(join_two_shapes, f), a.parts, b.parts)
             split = tuple(p for p in both_ if isinstance(p, BitSetShape | SortedListShape))
-            return SplitSetShape(a.sort, split)
+            return SetSplitByClassShape(a.sort, split)
         case (
-            (BitSetShape() | SortedListShape() | SplitSetShape()),
-            (BitSetShape() | SortedListShape() | SplitSetShape()),
+            (BitSetShape() | SortedListShape() | SetSplitByClassShape()),
+            (BitSetShape() | SortedListShape() | SetSplitByClassShape()),
         ):
             if isinstance(a.sort.of, RecordSort | UnionSort) and a.sort != b.sort:
                 classes = (*records_of(a.sort.of), *records_of(b.sort.of))
-                return temporary_shape(f, SetSort(UnionSort(tuple(dict.fromkeys(classes)))))
+                return shape_for_temporary(f, SetSort(UnionSort(tuple(dict.fromkeys(classes)))))
         case MapShape(), MapShape():
             return MapShape(a.sort, a.keys, join_two_shapes(f, a.of, b.of))
         case ((ProductShape() | UnionShape()), (ProductShape() | UnionShape())):
             records = dict.fromkeys((*records_of(a.sort), *records_of(b.sort)))
-            return temporary_shape(f, UnionSort(tuple(records)))
+            return shape_for_temporary(f, UnionSort(tuple(records)))
         case _:
             pass
-    return temporary_shape(f, a.sort)
+    return shape_for_temporary(f, a.sort)

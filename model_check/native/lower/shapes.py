@@ -44,7 +44,7 @@ from .adaptive_bounds import LARGEST_INT, TOO_LARGE
 
 __all__ = [
     "WORD_BITS",
-    "BitSetPart",
+    "BitSetElementDomain",
     "BitSetShape",
     "IntShape",
     "Lane",
@@ -53,9 +53,9 @@ __all__ = [
     "ProductShape",
     "ScalarShape",
     "SeqShape",
+    "SetSplitByClassShape",
     "Shape",
     "SortedListShape",
-    "SplitSetShape",
     "UnionShape",
     "cardinality",
 ]
@@ -192,7 +192,7 @@ class UnionShape:
         return tuple(tuple(s[i] for i in range(len(s))) for s in seats), lanes
 
 
-class CodedElementsShape:
+class PackedElementsShapeBase:
     """The base of shapes that store elements as codes. A code's first word leaves ``SPARE`` bits
     free."""
 
@@ -233,7 +233,7 @@ class CodedElementsShape:
 
 
 @dataclass(frozen=True)
-class SeqShape(CodedElementsShape):
+class SeqShape(PackedElementsShapeBase):
     """The shape of a sequence of at most ``room`` elements, each stored as its code."""
 
     sort: SeqSort
@@ -261,7 +261,7 @@ class SeqShape(CodedElementsShape):
 
 
 @dataclass(frozen=True)
-class BitSetPart:
+class BitSetElementDomain:
     """The possible elements of one record class (or all elements) of a bit set, one bit each.
 
     ``first`` is the part's first lane within the set. ``sizes`` are the bits in each lane.
@@ -276,7 +276,7 @@ class BitSetPart:
     def index_by_element(self) -> dict[Value, int]:
         return {x: i for i, x in enumerate(self.domain)}
 
-    def present_elements(self, lanes: list[int]) -> list[Value]:
+    def decode_elements_from_lanes(self, lanes: list[int]) -> list[Value]:
         """Return the elements whose bits are set in the lanes of a set."""
         found, start = [], 0
         for lane, size in enumerate(self.sizes, self.first):
@@ -303,7 +303,7 @@ class BitSetShape:
     """The shape of a set with one bit for each possible element, in a single part."""
 
     sort: SetSort
-    parts: tuple[BitSetPart, ...]
+    parts: tuple[BitSetElementDomain, ...]
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:
@@ -311,7 +311,7 @@ class BitSetShape:
 
 
 @dataclass(frozen=True)
-class SortedListShape(CodedElementsShape):
+class SortedListShape(PackedElementsShapeBase):
     """The shape of a set or bag as a list of at most ``room`` codes, largest first. Each code has
     one extra bit that is always set, which marks its slot as occupied."""
 
@@ -333,7 +333,7 @@ class SortedListShape(CodedElementsShape):
 
 
 @dataclass(frozen=True)
-class SplitSetShape:
+class SetSplitByClassShape:
     """The shape of a set of several record classes: one set for each class, concatenated."""
 
     sort: SetSort
@@ -371,7 +371,7 @@ Shape = (
     | SeqShape
     | BitSetShape
     | SortedListShape
-    | SplitSetShape
+    | SetSplitByClassShape
     | MapShape
 )
 

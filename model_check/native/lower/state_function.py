@@ -22,7 +22,7 @@ from .values import (
     RuntimeValue,
     StaticValue,
     Val,
-    loop_variables_of,
+    loops_that_values_depend_on,
     static_from_table,
 )
 
@@ -47,7 +47,9 @@ class StateFunctionWriter(FunctionWriter, ABC):
         self.loaded = 0
         self._answers: dict[Hashable, tuple[Term, object]] = {}
 
-    def load_state(self, memory: str, index: str, prefix: str, *, after: bool = False) -> None:
+    def write_state_loads(
+        self, memory: str, index: str, prefix: str, *, after: bool = False
+    ) -> None:
         """Write loads of a state's words, and bind each field to its bits."""
         for i in range(self.layout.words):
             at = f"{index} + {i}" if i else index
@@ -75,7 +77,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
                 kept.append(x)
         return kept
 
-    def abstract_state_words(self, r: n.Refinement, layout: Layout) -> list[Term]:
+    def lower_refinement_mapping(self, r: n.Refinement, layout: Layout) -> list[Term]:
         """Return the words of the abstract state to which a refinement maps this state."""
         self.env = {}
         for let in r.bindings:
@@ -83,9 +85,11 @@ class StateFunctionWriter(FunctionWriter, ABC):
                 **self.env,
                 let.name: self.assign_large_parts_to_locals(self.lower_expression(let.value)),
             }
-        return self.pack_fields(r.mapping, layout)
+        return self.lower_fields_to_words(r.mapping, layout)
 
-    def pack_fields(self, fields: Iterable[tuple[str, n.Expr]], layout: Layout) -> list[Term]:
+    def lower_fields_to_words(
+        self, fields: Iterable[tuple[str, n.Expr]], layout: Layout
+    ) -> list[Term]:
         """Return the words of the state whose fields have these values."""
         words: list[Term] = [Const(0)] * layout.words
         for name, e in fields:
@@ -110,7 +114,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
 
     def try_evaluate_statically(self, e: n.Expr) -> StaticValue | None:
         """Evaluate an expression at compile time, or return None if that is not possible."""
-        free = self.static.static_dependencies(e)
+        free = self.static.free_variables_if_static(e)
         if free is None:
             return None
         values: list[StaticValue] = []
@@ -126,8 +130,8 @@ class StateFunctionWriter(FunctionWriter, ABC):
         try:
             if not scanned:
                 return StaticValue(e.sort, (function(*[v.table[0] for v in values]),))
-            scans = loop_variables_of(values)
-            if not self.try_reserve_lookup_table(scans):
+            scans = loops_that_values_depend_on(values)
+            if not self.try_charge_for_lookup_table(scans):
                 return None
             return static_from_table(
                 e.sort, scans, map(function, *[v.value_table_for_loops(scans) for v in values])
@@ -135,7 +139,7 @@ class StateFunctionWriter(FunctionWriter, ABC):
         except EVALUATION_ERRORS:
             return None
 
-    def try_reserve_lookup_table(self, scans: tuple[LoopIndexOverConstants, ...]) -> bool:
+    def try_charge_for_lookup_table(self, scans: tuple[LoopIndexOverConstants, ...]) -> bool:
         """Test whether a lookup table over these loops is small enough, and if so charge for its
         size."""
         size = prod([len(s.domain) for s in scans])

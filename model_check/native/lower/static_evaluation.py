@@ -44,12 +44,12 @@ class StaticEvaluator:
         self._variables: dict[int, tuple[n.Expr, set[str]]] = {}
         self._derived: dict[tuple[int, ...], tuple[object, n.Expr]] = {}
 
-    def static_dependencies(self, e: n.Expr) -> frozenset[str] | None:
+    def free_variables_if_static(self, e: n.Expr) -> frozenset[str] | None:
         """Return the variables on which an expression depends, or None if it depends on the
         state."""
         known = self._free.get(id(e))
         if known is None:
-            known = self._free[id(e)] = (e, self._compute_dependencies(e))
+            known = self._free[id(e)] = (e, self._compute_free_variables(e))
         return known[1]
 
     def mentioned_variables(self, e: n.Expr) -> set[str]:
@@ -71,47 +71,50 @@ class StaticEvaluator:
     def interned_negation(self, e: n.Expr) -> n.Expr:
         return self.intern_derived_expression((e,), lambda: n.Not(e, span=e.span))
 
-    def _compute_dependencies(self, e: n.Expr) -> frozenset[str] | None:
+    def _compute_free_variables(self, e: n.Expr) -> frozenset[str] | None:
         match e:
             case n.Field() | n.NextField():
                 return None
             case n.Var():
                 return frozenset({e.name})
             case n.Not():
-                return self.static_dependencies(e.of)  # the same object, so in the same order
+                return self.free_variables_if_static(e.of)  # the same object, so in the same order
             case n.Fold():
-                return self._dependencies_of_fold(e)
+                return self._free_variables_of_fold(e)
             case n.MapComprehension():
-                inner = self.static_dependencies(e.value)
+                inner = self.free_variables_if_static(e.value)
                 return None if inner is None else inner - set(e.names)
             case n.LetIn():
-                value, body = self.static_dependencies(e.value), self.static_dependencies(e.body)
+                value, body = (
+                    self.free_variables_if_static(e.value),
+                    self.free_variables_if_static(e.body),
+                )
                 return None if value is None or body is None else value | (body - {e.name})
             case _:
                 found: frozenset[str] = frozenset()
                 for part in walk.children(e):
-                    inner = self.static_dependencies(part)
+                    inner = self.free_variables_if_static(part)
                     if inner is None:
                         return None
                     found |= inner
                 return found
 
-    def _dependencies_of_fold(self, e: n.Fold) -> frozenset[str] | None:
+    def _free_variables_of_fold(self, e: n.Fold) -> frozenset[str] | None:
         found: frozenset[str] = frozenset()
         bound: set[str] = set()
         for g in e.generators:
-            domain = self.static_dependencies(g.domain)
+            domain = self.free_variables_if_static(g.domain)
             if domain is None:
                 return None
             found |= domain - bound
             bound.add(g.name)
             if g.where is not None:
-                where = self.static_dependencies(g.where)
+                where = self.free_variables_if_static(g.where)
                 if where is None:
                     return None
                 found |= where - bound
-        body = self.static_dependencies(e.body)
-        default = frozenset() if e.default is None else self.static_dependencies(e.default)
+        body = self.free_variables_if_static(e.body)
+        default = frozenset() if e.default is None else self.free_variables_if_static(e.default)
         if body is None or default is None:
             return None
         return found | (body - bound) | default
@@ -120,19 +123,19 @@ class StaticEvaluator:
     def evaluate_cached(self, e: n.Expr, env: Env) -> Value:
         """Evaluate an expression, with memoisation. **Errors** StaticEvaluationError."""
         function = self.as_memoised_function(e)
-        given = [env[x] for x in self.static_dependencies(e) or ()]
+        given = [env[x] for x in self.free_variables_if_static(e) or ()]
         try:
             return function(*given)
         except EVALUATION_ERRORS:
             raise StaticEvaluationError from None
 
     def as_memoised_function(self, e: n.Expr) -> Callable[..., Value]:
-        """Return an expression as a memoised function of its :meth:`static_dependencies`, in that
-        set's iteration order. The function raises one of ``EVALUATION_ERRORS`` where there is no
-        value."""
+        """Return an expression as a memoised function of its :meth:`free_variables_if_static`, in
+        that set's iteration order. The function raises one of ``EVALUATION_ERRORS`` where there is
+        no value."""
         found = self._functions.get(id(e))  # the id stays unique: _free keeps the expression alive
         if found is None:
-            free = self.static_dependencies(e)
+            free = self.free_variables_if_static(e)
             assert free is not None
             found = self._functions[id(e)] = self._compile_function(e, list(free))
         return found

@@ -24,12 +24,12 @@ from ...ir.sorts import (
 )
 from . import terms as t
 from .code_writer import FunctionWriter
-from .element_codes import Code, lanes_of_code, sorted_list_slot_codes
+from .element_codes import Code, split_code_into_lanes, split_list_into_slot_codes
 from .layout import Layout
 from .permutation import bit_field, small_table_lookup
 from .sequences import element_code_at
 from .shapes import (
-    BitSetPart,
+    BitSetElementDomain,
     BitSetShape,
     IntShape,
     MapShape,
@@ -37,9 +37,9 @@ from .shapes import (
     ProductShape,
     ScalarShape,
     SeqShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
 )
 from .terms import TRUE, Const, Name, Term
@@ -96,9 +96,9 @@ class SignatureWriter:
                 bit_field(names[p.word], p.offset, p.lane.width) for p in layout.places[name]
             )
             found += self.value_features(shape, lanes, x, own=False)
-        return self.combine_features(found)
+        return self.concatenate_or_hash_features(found)
 
-    def combine_features(self, features: Iterable[Feature]) -> Name:
+    def concatenate_or_hash_features(self, features: Iterable[Feature]) -> Name:
         """Concatenate features into one number, hashing them if they are too wide together."""
         f = self.function
         made: Term = Const(0)
@@ -125,7 +125,7 @@ class SignatureWriter:
         )
         return name
 
-    def combine_unordered(
+    def hash_features_commutatively(
         self, parts: Sequence[Sequence[Feature]], when: Sequence[Term]
     ) -> Feature:
         """Combine parts into a feature that does not depend on their order. Absent parts count as
@@ -134,7 +134,8 @@ class SignatureWriter:
         total: Term = Const(0)
         for features, there in zip(parts, when, strict=True):
             name = self.write_hash_step(
-                None, t.add(t.multiply(self.combine_features(features), Const(2)), Const(1))
+                None,
+                t.add(t.multiply(self.concatenate_or_hash_features(features), Const(2)), Const(1)),
             )
             one = t.bitwise_and(name, Const(SUMMED))
             total = t.add(total, t.select(there, one, Const(0)))
@@ -160,7 +161,7 @@ class SignatureWriter:
                 inner = t.conjunction((when, lanes[0]))
                 features = self.value_features(shape.of, lanes[1:], x, own=own, when=inner)
                 return [(lanes[0], 1), *features] if own else features
-            case ProductShape() | SplitSetShape():
+            case ProductShape() | SetSplitByClassShape():
                 pairs = zip(
                     shape.parts, shape.part_lane_offsets, shape.part_lane_offsets[1:], strict=False
                 )
@@ -188,7 +189,7 @@ class SignatureWriter:
             case ElementSort() if shape.sort == self.sort:
                 return [(t.conjunction((when, t.equal(lane, Const(x)))), 1)]
             case SubsetSort(of=of) if of == self.sort:
-                inside = [int(x in m) for m in self.codec.subset_members(shape.sort)]
+                inside = [int(x in m) for m in self.codec.member_indices_of_all_subsets(shape.sort)]
                 return [
                     (
                         t.conjunction(
@@ -211,7 +212,7 @@ class SignatureWriter:
             of = tuple(lanes[i] for i in seats)
             features = self.value_features(record, of, x, own=own, when=is_it)
             if features:
-                made = t.select(is_it, self.combine_features(features), made)
+                made = t.select(is_it, self.concatenate_or_hash_features(features), made)
         tag = [(lanes[0], shape.lanes[0].width)] if own else []
         return [*tag, (self.function.assign_to_local(made), 64)]
 
@@ -220,17 +221,19 @@ class SignatureWriter:
     ) -> Feature:
         """Combine the elements that mention ``x``, independently of their order."""
         parts, there = [], []
-        for code in sorted_list_slot_codes(shape, tuple(map(self.function.assign_to_local, lanes))):
+        for code in split_list_into_slot_codes(
+            shape, tuple(map(self.function.assign_to_local, lanes))
+        ):
             speaks, features = self.element_code_features(shape, code, x, own)
             parts.append(features)
             there.append(t.conjunction((t.nonzero(code[0]), speaks)))
-        return self.combine_unordered(parts, there)
+        return self.hash_features_commutatively(parts, there)
 
     def element_code_features(
         self, holder: SeqShape | SortedListShape, code: Code, x: int, own: bool
     ) -> tuple[Term, list[Feature]]:
         """Return the condition that an element mentions ``x``, and its features."""
-        shape, lanes = holder.of, lanes_of_code(holder, code)
+        shape, lanes = holder.of, split_code_into_lanes(holder, code)
         features = self.value_features(shape, lanes, x, own=True)
         if own:
             return TRUE, features
@@ -251,7 +254,7 @@ class SignatureWriter:
             speaks, features = self.element_code_features(shape, code, x, own)
             parts.append([(Const(i), 8), *features])
             there.append(t.conjunction((t.less(Const(i), length), speaks)))
-        return self.combine_unordered(parts, there)
+        return self.hash_features_commutatively(parts, there)
 
     def map_features(
         self, shape: MapShape, lanes: tuple[Term, ...], x: int, own: bool, when: Term
@@ -261,9 +264,9 @@ class SignatureWriter:
         width = len(shape.of.lanes)
         alike: dict[Any, list[list[Feature]]] = {}
         for i, key in enumerate(self.codec.all_values(shape.sort.key)):
-            look = self.anonymise_value(shape.sort.key, key, x)
+            look = self.anonymise_other_elements(shape.sort.key, key, x)
             entry = lanes[i * width : (i + 1) * width]
-            mine = own or _contains_own_element(look)
+            mine = own or _mentions_distinguished_element(look)
             features = self.value_features(shape.of, entry, x, own=mine, when=when)
             if features:
                 alike.setdefault(look, []).append(features)
@@ -272,18 +275,18 @@ class SignatureWriter:
             if len(entries) == 1:
                 made += entries[0]
             else:
-                made.append(self.combine_unordered(entries, [TRUE] * len(entries)))
+                made.append(self.hash_features_commutatively(entries, [TRUE] * len(entries)))
         return made
 
     def bit_set_features(
-        self, part: BitSetPart, lanes: tuple[Term, ...], x: int, own: bool
+        self, part: BitSetElementDomain, lanes: tuple[Term, ...], x: int, own: bool
     ) -> list[Feature]:
         """Return the bit of each possible element that looks unique to ``x``, and a count for each
         group of elements that look alike."""
         alike: dict[Any, list[tuple[int, int]]] = {}
         for i, value in enumerate(part.domain):
-            look = self.anonymise_value(part.element.sort, value, x)
-            if own or _contains_own_element(look):
+            look = self.anonymise_other_elements(part.element.sort, value, x)
+            if own or _mentions_distinguished_element(look):
                 alike.setdefault(look, []).append(part.bit_position(i))
         ordered = [seats for _, seats in sorted(alike.items(), key=lambda item: repr(item[0]))]
         made = self.gather_bits([seats[0] for seats in ordered if len(seats) == 1], lanes)
@@ -319,7 +322,7 @@ class SignatureWriter:
             made.append((self.function.assign_to_local(term), len(some)))
         return made
 
-    def anonymise_value(self, sort: Sort, v: Value, x: int) -> Any:
+    def anonymise_other_elements(self, sort: Sort, v: Value, x: int) -> Any:
         """Return a constant as ``x`` sees it: it distinguishes only itself, other elements of its
         sort, and elements of later sorts."""
         if not mentions_sorts(sort, self.moving):
@@ -328,30 +331,34 @@ class SignatureWriter:
             case ElementSort():
                 return ("x" if v == x else "y") if sort == self.sort else "?"
             case SubsetSort():
-                members = self.codec.subset_members(sort)[v]
+                members = self.codec.member_indices_of_all_subsets(sort)[v]
                 return (x in members, len(members)) if sort.of == self.sort else "?"
             case RecordSort():
                 return tuple(
-                    self.anonymise_value(s, y, x)
+                    self.anonymise_other_elements(s, y, x)
                     for (_, s), y in zip(sort.fields, v[1:], strict=True)
                 )
             case UnionSort():
-                return (v[0], self.anonymise_value(self.codec.records[v[0]], v, x))
+                return (v[0], self.anonymise_other_elements(self.codec.records[v[0]], v, x))
             case OptionSort():
-                return None if v is None else (self.anonymise_value(sort.of, v, x),)
+                return None if v is None else (self.anonymise_other_elements(sort.of, v, x),)
             case TupleSort():
                 return tuple(
-                    self.anonymise_value(s, y, x) for s, y in zip(sort.items, v, strict=True)
+                    self.anonymise_other_elements(s, y, x)
+                    for s, y in zip(sort.items, v, strict=True)
                 )
             case SetSort():
-                return tuple(sorted(repr(self.anonymise_value(sort.of, y, x)) for y in v)), any(
-                    _contains_own_element(self.anonymise_value(sort.of, y, x)) for y in v
+                return tuple(
+                    sorted(repr(self.anonymise_other_elements(sort.of, y, x)) for y in v)
+                ), any(
+                    _mentions_distinguished_element(self.anonymise_other_elements(sort.of, y, x))
+                    for y in v
                 ) and "x"
             case _:
                 return "?"
 
 
-def _contains_own_element(look: Any) -> bool:
+def _mentions_distinguished_element(look: Any) -> bool:
     """Test whether an anonymised value contains the element itself."""
     match look:
         case "x":
@@ -361,7 +368,7 @@ def _contains_own_element(look: Any) -> bool:
         case (bool(inside), int()):
             return inside
         case tuple():
-            return any(map(_contains_own_element, look))
+            return any(map(_mentions_distinguished_element, look))
         case _:
             return False
 

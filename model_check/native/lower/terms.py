@@ -44,7 +44,7 @@ __all__ = [
     "shift_left",
     "shift_right",
     "subtract",
-    "table_entry",
+    "table_lookup_term",
     "term_size",
     "to_source",
 ]  # fmt: skip
@@ -449,7 +449,7 @@ def select(test: Term, then: Term, orelse: Term) -> Term:
     return Op("if", (test, then, orelse))
 
 
-def table_entry(table: Name, at: Term) -> Term:
+def table_lookup_term(table: Name, at: Term) -> Term:
     return Op("index", (table, at))
 
 

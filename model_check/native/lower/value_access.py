@@ -28,9 +28,9 @@ from .shapes import (
     OptionShape,
     ProductShape,
     ScalarShape,
+    SetSplitByClassShape,
     Shape,
     SortedListShape,
-    SplitSetShape,
     UnionShape,
 )
 from .terms import FALSE, TRUE, Const, Name, Term
@@ -42,37 +42,37 @@ from .values import (
     RuntimeValue,
     StaticValue,
     Val,
-    loop_variables_of,
+    loops_that_values_depend_on,
     tabulate_static_value,
 )
 
 __all__ = [
-    "bool_value",
-    "checked_int_value",
+    "apply_to_static_values",
+    "condition_to_bool_value",
     "entries_of_map",
-    "interval_of",
-    "is_record_class",
+    "int_value_with_overflow_check",
     "join_set_classes",
-    "map_static_values",
+    "lookup_by_loop_positions",
+    "lower_record_class_test",
     "narrow_to_record",
+    "option_presence_and_payload",
     "record_or_tuple_parts",
-    "require_int_fits",
     "scalar_term",
+    "scalar_value_range",
     "slice_bits",
-    "split_option",
     "split_set_by_class",
-    "table_lookup",
     "value_from_lanes",
+    "write_int_overflow_check",
 ]
 
 LARGEST_TABLE = 1 << 14
 
 
-def map_static_values(
+def apply_to_static_values(
     f: FunctionWriter, sort: Sort, make: Callable[..., Any], *values: StaticValue
 ) -> StaticValue:
     """Apply a function to compile-time values, for every position of their loops."""
-    scans = loop_variables_of(values)
+    scans = loops_that_values_depend_on(values)
     size = 1
     for s in scans:
         size *= len(s.domain)
@@ -83,7 +83,7 @@ def map_static_values(
     )
 
 
-def table_lookup(
+def lookup_by_loop_positions(
     f: FunctionWriter, table: Sequence[int], scans: tuple[LoopIndexOverConstants, ...]
 ) -> Term:
     """Return a term that looks up a number by the positions of these loops."""
@@ -92,7 +92,7 @@ def table_lookup(
     at: Term = Const(0)
     for scan in scans:
         at = t.add(t.multiply(at, Const(len(scan.domain))), scan.index)
-    return t.table_entry(f.program.intern_table(tuple(table)), at)
+    return t.table_lookup_term(f.program.intern_table(tuple(table)), at)
 
 
 def scalar_term(f: FunctionWriter, v: Val) -> Term:
@@ -101,11 +101,14 @@ def scalar_term(f: FunctionWriter, v: Val) -> Term:
         case StaticValue():
             numbers = list(map(int, v.table))
             if max(map(abs, numbers)) > LARGEST_INT:
-                require_int_fits(
-                    f, table_lookup(f, [int(x == _clamp_int(x)) for x in numbers], v.scans)
+                write_int_overflow_check(
+                    f,
+                    lookup_by_loop_positions(
+                        f, [int(x == _clamp_int(x)) for x in numbers], v.scans
+                    ),
                 )
                 numbers = list(map(_clamp_int, numbers))
-            return table_lookup(f, numbers, v.scans)
+            return lookup_by_loop_positions(f, numbers, v.scans)
         case RuntimeValue():
             (lane,) = v.lanes
             return lane
@@ -117,14 +120,14 @@ def scalar_term(f: FunctionWriter, v: Val) -> Term:
 TRUTH = ScalarShape(BOOL, 2)
 
 
-def bool_value(term: Term) -> Val:
+def condition_to_bool_value(term: Term) -> Val:
     """Wrap a condition as a Boolean value."""
     if isinstance(term, Const):
         return StaticValue(BOOL, (bool(term.value),))
     return RuntimeValue(TRUTH, (term,))
 
 
-def interval_of(v: Val) -> tuple[int, int]:
+def scalar_value_range(v: Val) -> tuple[int, int]:
     """Return the least and the greatest number that a scalar can be."""
     match v:
         case StaticValue():
@@ -138,7 +141,7 @@ def interval_of(v: Val) -> tuple[int, int]:
     raise InternalError(f"{v.sort} has no interval")
 
 
-def checked_int_value(f: FunctionWriter, term: Term, low: int, high: int) -> Val:
+def int_value_with_overflow_check(f: FunctionWriter, term: Term, low: int, high: int) -> Val:
     """Wrap a term that has not overflowed its word as an int between ``low`` and ``high``. Write an
     overflow check if that range is too large for a lane."""
     if isinstance(term, Const):
@@ -146,15 +149,17 @@ def checked_int_value(f: FunctionWriter, term: Term, low: int, high: int) -> Val
     if low < -LARGEST_INT or high > LARGEST_INT:
         term = f.assign_to_local(term)
         above, below = Const(LARGEST_INT), Const(-LARGEST_INT)
-        require_int_fits(f, t.conjunction((t.less_equal(below, term), t.less_equal(term, above))))
+        write_int_overflow_check(
+            f, t.conjunction((t.less_equal(below, term), t.less_equal(term, above)))
+        )
     return RuntimeValue(IntShape(_clamp_int(min(low, 0)), _clamp_int(max(high, 0))), (term,))
 
 
-def require_int_fits(f: FunctionWriter, fits: Term) -> None:
+def write_int_overflow_check(f: FunctionWriter, fits: Term) -> None:
     """Write a check that ends the search, naming the source position, unless an int is small
     enough."""
     facts = f.facts
-    f.require(fits, -2 - f.program.bounds.id_of_bound("size", str(f.span)))
+    f.write_check(fits, -2 - f.program.bounds.id_of_bound("size", str(f.span)))
     f.facts = facts  # a sum is checked again after it has changed
 
 
@@ -162,7 +167,7 @@ def _clamp_int(x: int) -> int:
     return max(-LARGEST_INT, min(x, LARGEST_INT))
 
 
-def split_option(f: FunctionWriter, v: Val) -> tuple[Term, Val | None]:
+def option_presence_and_payload(f: FunctionWriter, v: Val) -> tuple[Term, Val | None]:
     """Return the condition that an optional value is present, and its content."""
     match v:
         case OptionalValue():
@@ -173,7 +178,7 @@ def split_option(f: FunctionWriter, v: Val) -> tuple[Term, Val | None]:
             there = [x for x in v.table if x is not None]
             if not there:
                 return FALSE, None
-            present = table_lookup(f, [int(x is not None) for x in v.table], v.scans)
+            present = lookup_by_loop_positions(f, [int(x is not None) for x in v.table], v.scans)
             of = tuple(there[0] if x is None else x for x in v.table)
             return present, StaticValue(sort.of, of, v.scans)
         case _:
@@ -181,14 +186,14 @@ def split_option(f: FunctionWriter, v: Val) -> tuple[Term, Val | None]:
     return TRUE, v  # a value where an option is wanted
 
 
-def is_record_class(f: FunctionWriter, v: Val, record: RecordSort) -> Term:
+def lower_record_class_test(f: FunctionWriter, v: Val, record: RecordSort) -> Term:
     """Return the condition that a record is of this class."""
     match v:
         case ProductValue():
             return TRUE if v.sort == record else FALSE
         case StaticValue():
             tag = f.codec.tags[record]
-            return table_lookup(f, [int(x[0] == tag) for x in v.table], v.scans)
+            return lookup_by_loop_positions(f, [int(x[0] == tag) for x in v.table], v.scans)
         case RuntimeValue(ProductShape() as shape):
             return TRUE if shape.sort == record else FALSE
         case RuntimeValue(UnionShape() as shape):
@@ -284,7 +289,7 @@ def value_from_lanes(shape: Shape, lanes: tuple[Term, ...]) -> Val:
 def split_set_by_class(v: RuntimeValue) -> list[tuple[Sort, RuntimeValue]]:
     """Split a set by record class, and return each piece with the sort of its elements."""
     shape = v.shape
-    if isinstance(shape, SplitSetShape):
+    if isinstance(shape, SetSplitByClassShape):
         ends = shape.part_lane_offsets[1:]
         return [
             (part.sort.of, RuntimeValue(part, v.lanes[i:j]))
@@ -294,7 +299,7 @@ def split_set_by_class(v: RuntimeValue) -> list[tuple[Sort, RuntimeValue]]:
     return [(shape.sort.of, v)]
 
 
-def join_set_classes(shape: SplitSetShape, pieces: Iterable[RuntimeValue]) -> RuntimeValue:
+def join_set_classes(shape: SetSplitByClassShape, pieces: Iterable[RuntimeValue]) -> RuntimeValue:
     """Join the pieces of each record class into one set."""
     return RuntimeValue(shape, tuple(x for piece in pieces for x in piece.lanes))
 

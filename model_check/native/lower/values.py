@@ -124,7 +124,7 @@ class MapValue(Struct, frozen=True):
 Val = StaticValue | RuntimeValue | ProductValue | OptionalValue | CollectionLiteral | MapValue
 
 
-def loop_variables_of(values: Iterable[Val]) -> tuple[LoopIndexOverConstants, ...]:
+def loops_that_values_depend_on(values: Iterable[Val]) -> tuple[LoopIndexOverConstants, ...]:
     """Return all loops on which these compile-time values depend."""
     return tuple(dict.fromkeys(s for v in values if isinstance(v, StaticValue) for s in v.scans))
 

@@ -71,7 +71,7 @@ class FunctionBuilder:
         self._known[name] = value
         self._learnt.append(name)
 
-    def reset_local(self, name: str) -> None:
+    def zero_local_at_loop_start(self, name: str) -> None:
         """Set a local to 0 at the start of a loop iteration. A reset in an inner loop replaces one
         in the outer loop."""
         if name in self._renewed:

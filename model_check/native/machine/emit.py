@@ -234,7 +234,7 @@ class _ModuleTranslator:
 
     def define_constant(self, text: str) -> None:
         name, value = text.strip().split(" = ")
-        numbers = [_signed_literal(int(x, 0)) for x in value.strip("(,)").split(",")]
+        numbers = [_format_signed_64_bit_literal(int(x, 0)) for x in value.strip("(,)").split(",")]
         if "," in value:
             self.tables[name] = len(numbers)
             held = ", i64 ".join(numbers)
@@ -328,7 +328,7 @@ class _FunctionTranslator:
         for name in dict.fromkeys(assigned):
             first, last = self.local_line_ranges.get(name, (0, 0))
             if s.lineno < first and last <= (s.end_lineno or 0):
-                out.reset_local(name)
+                out.zero_local_at_loop_start(name)
         if self.module.checked:  # after a failed check, a loop might never end
             on, stop = out.new_label(), out.new_label()
             out.branch_if(
@@ -425,13 +425,13 @@ class _FunctionTranslator:
     def emit_expression(self, e: ast.expr) -> str:
         out = self.out
         if type(e) is ast.Constant and isinstance(e.value, int):  # these three are nearly all
-            return _signed_literal(e.value)
+            return _format_signed_64_bit_literal(e.value)
         if type(e) is ast.Name and e.id in self.locals:
             return out.read_local(e.id)
         if type(e) is ast.BinOp and (op := ARITHMETIC.get(type(e.op))):
             left, right = self.emit_expression(e.left), self.emit_expression(e.right)
             if op in ("shl", "ashr"):
-                right = self.emit_shift_distance(right, e)
+                right = self.emit_shift_distance_limit(right, e)
             return out.emit_pure(f"{op} i64 {left}, {right}")
         match e:
             case ast.IfExp():
@@ -450,7 +450,11 @@ class _FunctionTranslator:
                 return self.constants.setdefault(e.id, self.module.constants[e.id])
             case ast.UnaryOp(op=ast.USub()):
                 x = self.emit_expression(e.operand)
-                return out.emit_pure(f"sub i64 0, {x}") if x[0] == "%" else _signed_literal(-int(x))
+                return (
+                    out.emit_pure(f"sub i64 0, {x}")
+                    if x[0] == "%"
+                    else _format_signed_64_bit_literal(-int(x))
+                )
             case ast.UnaryOp(op=ast.Invert()):
                 return out.emit_pure(f"xor i64 {self.emit_expression(e.operand)}, -1")
             case ast.Compare() | ast.UnaryOp(op=ast.Not()) | ast.BoolOp():
@@ -482,7 +486,7 @@ class _FunctionTranslator:
             case "div" | "mod":
                 return self.emit_floor_division(name == "mod", *args)
             case "lshr":
-                return pure(f"lshr i64 {args[0]}, {self.emit_shift_distance(args[1], e)}")
+                return pure(f"lshr i64 {args[0]}, {self.emit_shift_distance_limit(args[1], e)}")
             case "check_fits":
                 if self.module.checked:
                     self.emit_bounds_check("ule", args[0], args[1], e, BoundsCheckKind.VALUE)
@@ -537,12 +541,14 @@ class _FunctionTranslator:
         pure = self.out.emit_pure
         runs = [found.span() for found in re.finditer("1+", f"{mask:b}"[::-1])]
         if len(runs) > MOST_RUNS and self.module.gathers:
-            return pure(f"call i64 {MOVES[together]}(i64 {x}, i64 {_signed_literal(mask)})")
+            return pure(
+                f"call i64 {MOVES[together]}(i64 {x}, i64 {_format_signed_64_bit_literal(mask)})"
+            )
         made, at = "0", 0
         for low, high in runs:
             start, end = (low, at) if together else (at, low)
             part = pure(f"lshr i64 {x}, {start}")
-            part = pure(f"and i64 {part}, {_signed_literal((1 << high - low) - 1)}")
+            part = pure(f"and i64 {part}, {_format_signed_64_bit_literal((1 << high - low) - 1)}")
             made = pure(f"or i64 {made}, " + pure(f"shl i64 {part}, {end}"))
             at += high - low
         return made
@@ -619,7 +625,7 @@ class _FunctionTranslator:
             else index
         )
 
-    def emit_shift_distance(self, by: str, e: ast.expr) -> str:
+    def emit_shift_distance_limit(self, by: str, e: ast.expr) -> str:
         """Return a shift distance below 64, because LLVM leaves larger shifts undefined."""
         if by.isdigit() and int(by) < 64:
             return by
@@ -649,6 +655,6 @@ class _FunctionTranslator:
         return InternalError(f"generated {name}, line {line}: {ast.unparse(node)}")
 
 
-def _signed_literal(x: int) -> str:
+def _format_signed_64_bit_literal(x: int) -> str:
     x &= (1 << 64) - 1
     return str(x - (1 << 64) if x >> 63 else x)

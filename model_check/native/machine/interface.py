@@ -61,7 +61,7 @@ EXPORTED = (
     "clear_table",
     "sort_level",
     "widen_states",
-    "store_states",
+    "store_states_as_keys",
     "max_rank",
 )
 """The entry points of the programs for search, liveness and widening."""

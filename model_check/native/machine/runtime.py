@@ -69,11 +69,11 @@ class InterpretedProgram:
         for part in source.replace("\ndef ", "\n\0def ").split("\0"):
             if part.startswith("def ") and not UNINDENTED.search(part):
                 name = part[4 : part.index("(")]
-                self._names[name] = partial(self._compile_on_first_call, name, part)
+                self._names[name] = partial(self._compile_lazily_and_call, name, part)
             else:
                 exec(_compile_to_bytecode(part), self._names)  # made by kernel, of the IR alone
 
-    def _compile_on_first_call(self, name: str, text: str, *given: Any) -> int:
+    def _compile_lazily_and_call(self, name: str, text: str, *given: Any) -> int:
         """Compile a function when it is first called: a small search calls few of them."""
         if isinstance(self._names[name], partial):
             exec(_compile_to_bytecode(text), self._names)
@@ -112,10 +112,10 @@ ASSIGNED = re.compile(r"^ +(\w+) = ", re.MULTILINE)
 @lru_cache(maxsize=512)
 def _compile_to_bytecode(part: str) -> CodeType:
     """Compile a piece of a program for CPython. Cached, because programs share the kernels."""
-    return compile(_with_zeroed_locals(part), "<native>", "exec")
+    return compile(_insert_zero_initialisation_of_locals(part), "<native>", "exec")
 
 
-def _with_zeroed_locals(source: str) -> str:
+def _insert_zero_initialisation_of_locals(source: str) -> str:
     """Initialise every local to 0 at the start of its function, as native code does."""
     first, *functions = re.split(r"^(?=def )", source, flags=re.MULTILINE)
     made = [first]
@@ -265,17 +265,17 @@ class CompiledProgram:
         self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
         self.tier, self._again = Tier.QUICK, False
         for tier in reversed(Tier) if quick else [Tier.BEST]:
-            order = self._compile_request(tier)
+            order = self._make_compile_request(tier)
             if (kept := self._cache.get(self._cache_key(order))) is not None:
                 self._again = tier is Tier.FAIR
                 self._install_object_code(order, kept)
                 break
         else:
-            self._load_or_compile(self._compile_request(Tier.QUICK if quick else Tier.BEST))
+            self._load_or_compile(self._make_compile_request(Tier.QUICK if quick else Tier.BEST))
         if not quick:  # LLVM is not needed again, and a memory limit should not count its pages
             self.free_compiler_memory()
 
-    def _compile_request(self, tier: Tier, *functions: str) -> CompileRequest:
+    def _make_compile_request(self, tier: Tier, *functions: str) -> CompileRequest:
         if not functions:
             whole = tier is Tier.BEST or "run" not in self._sizes
             wanted = self._exported if whole else FIRST + SHARED * (tier is Tier.FAIR)
@@ -312,16 +312,16 @@ class CompiledProgram:
         quick = self.tier is Tier.QUICK
         sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # waiting costs little by now
         if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
-            self._load_or_compile(self._compile_request(Tier.BEST))
+            self._load_or_compile(self._make_compile_request(Tier.BEST))
         elif quick and coming_s > fair_s:
-            self._load_or_compile(self._compile_request(Tier.FAIR))
+            self._load_or_compile(self._make_compile_request(Tier.FAIR))
 
     def _ensure_compiled(self, name: str) -> None:
         with self._lock:
             if self.tier is not Tier.BEST:
                 self._tier_up_if_worthwhile()
             if name not in self._calls:
-                self._load_or_compile(self._compile_request(self.tier, name))
+                self._load_or_compile(self._make_compile_request(self.tier, name))
 
     def function(self, name: str) -> Function:
         if name not in self._sizes:
@@ -350,11 +350,11 @@ class CompiledProgram:
 
         return call_native
 
-    def optimise(self) -> None:
+    def switch_to_best_tier(self) -> None:
         """Switch to the best tier now."""
         with self._lock:
             if self.tier is not Tier.BEST:
-                self._load_or_compile(self._compile_request(Tier.BEST))
+                self._load_or_compile(self._make_compile_request(Tier.BEST))
 
     def set_remaining_work_estimate(self, times: float) -> None:
         self._ahead = min(times, MOST_AHEAD)

@@ -34,7 +34,8 @@ MOST_VERDICTS = 1 << 17
 
 STORE_FUNCTIONS = (
     "add_step_counts", "admit_checked_candidates", "checksum_keys", "compress_blocks",
-    "decompress_states", "drop_candidates_found_on_disk", "expand_thin_levels", "find_wanted_keys",
+    "decompress_states", "drop_candidates_found_on_disk", "expand_thin_levels",
+    "find_state_numbers_of_keys",
     "hash_records", "insert_batch", "look_up_state_numbers", "add_candidates_to_bloom_filter",
     "copy_stored_rows_of_records", "mark_duplicates_of_disk_states", "rehash",
 )  # fmt: skip
@@ -42,7 +43,7 @@ STORE_FUNCTIONS = (
 
 ONLY_FOR_KEYS = (
     "drop_candidates_found_on_disk", "expand_thin_levels", "copy_stored_rows_of_records",
-    "find_wanted_keys",
+    "find_state_numbers_of_keys",
 )  # fmt: skip
 COMPRESSING = (
     "column_mask", "column_value", "compress_blocks", "compressed_key_equals", "decompress_state",
@@ -51,7 +52,7 @@ COMPRESSING = (
 """These, and the functions for the disk, are absent if fingerprints are stored."""
 READING_BLOCKS = (
     "block_start", "is_compressed_outside_constraint", "prefetch_compressed", "read_column_bits",
-    "row_start",
+    "row_start_bit",
 )  # fmt: skip
 
 

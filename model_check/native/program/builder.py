@@ -144,7 +144,7 @@ class _ProgramBuilder:
         self.add_invariant_check()
         self.add_constraint_check()
         self.add_terminal_check()
-        pending = self.add_reachability_check()
+        pending = self.add_witness_detection_function()
         stepping, still = self.add_step_checks()
         self.function_texts.append(generate_canonicaliser(self.layout, self.out, self.symmetry))
         batch = max(1, min(MOST_BATCHED, MOST_SUCCESSORS // successors))
@@ -249,13 +249,13 @@ class _ProgramBuilder:
             for i, e in enumerate(self.conjuncts(p)):
                 written = self.lowering.generate_state_predicate(f"inv_{p.name}_{i}", e)
                 parts.append(_PropertyConjunct(written, frozenset(components_read(e))))
-        self.add_property_dispatch("check_invariants", "st, s, a, tmp", "st, s, tmp", parts)
+        self.add_per_action_property_check("check_invariants", "st, s, a, tmp", "st, s, tmp", parts)
         if self.bulk_initial:
             asks = self.conjunct_check_lines(parts, "st, s, tmp")
             lines = ["def check_all_invariants(st, s, tmp):", *asks, "    return 1"]
             self.function_texts.append("\n".join([*lines, join_kernel_sources("initial_states")]))
 
-    def add_property_dispatch(
+    def add_per_action_property_check(
         self, name: str, parameters: str, arguments: str, parts: list[_PropertyConjunct]
     ) -> None:
         """Add a function that checks, for each action, the parts that read what it writes."""
@@ -278,7 +278,7 @@ class _ProgramBuilder:
             if few:
                 self.memoised |= {x: m | self.memoised.get(x, 0) for x, m in key.items()}
                 first = self.conjunct_check_lines([c for c in group if c.written in few], arguments)
-                asks = property_memo.memo_lookup_lines(self.out, key, first) + asks
+                asks = property_memo.wrap_checks_in_memo_lookup(self.out, key, first) + asks
             if asks:
                 lines.append(f"    if {' or '.join(actions)}:")
                 lines += ["    " + x for x in [*asks, "    return 1"]]
@@ -331,7 +331,7 @@ class _ProgramBuilder:
                 lines.append("    return 1")
         self.function_texts.append("\n".join([*lines, "    return 0"]))
 
-    def add_reachability_check(self) -> tuple[str, ...]:
+    def add_witness_detection_function(self) -> tuple[str, ...]:
         """Add ``update_pending(st, s, left, tmp)``, which clears the bit of each reachability
         property and invariant premise that holds in a state. Return the names of the bits."""
         asked: list[tuple[str, n.Expr]] = []
@@ -403,7 +403,7 @@ class _ProgramBuilder:
             alike = plain and all(others.get(f.name, f) == f for f in self.spec.functions)
             both = (i for i, a in enumerate(self.spec.actions) if alike and a in r.abstract.actions)
             parts.append(_PropertyConjunct(written, reads, kept_by=frozenset(both)))
-        self.add_property_dispatch(
+        self.add_per_action_property_check(
             "check_step", "st, s, out, t, a, tmp", "st, s, out, t, tmp", parts
         )
         lines = [

@@ -73,11 +73,13 @@ class LivenessProgram:
             lines += ["    if o >= 0:", f"        o = {act.name}(st, s, out, o, tmp)"]
         lines += ["    return o", "def within_constraint(st, s, tmp):", "    r = 1"]
         for i, p in enumerate(spec.properties_of_kind(n.PropertyKind.CONSTRAINT)):
-            asked = _call_text(lowering.generate_state_predicate(f"within_{i}", p.value))
+            asked = _predicate_call_or_constant_text(
+                lowering.generate_state_predicate(f"within_{i}", p.value)
+            )
             lines += ["    if r == 1:", f"        r = {asked}"]
         lines += ["    return r", "def evaluate_property(claim, st, s, tmp):"]
         for i, p in enumerate(properties):
-            asked = _call_text(
+            asked = _predicate_call_or_constant_text(
                 lowering.generate_state_predicate(
                     f"truth_{i}", _premise_and_conclusion_bits(p, self._ghost_fields[p.name])
                 )
@@ -141,7 +143,7 @@ def _premise_and_conclusion_bits(p: n.Property, ghosts: Ghosts) -> n.Expr:
     return made
 
 
-def _call_text(f: GeneratedFunction) -> str:
+def _predicate_call_or_constant_text(f: GeneratedFunction) -> str:
     return f"{f.name}(st, s, tmp)" if f.constant is None else str(f.constant)
 
 

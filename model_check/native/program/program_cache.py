@@ -59,7 +59,7 @@ class SavedBounds(msgspec.Struct):
     tried: list[str]
 
     @classmethod
-    def of(cls, bounds: Bounds) -> SavedBounds:
+    def from_bounds(cls, bounds: Bounds) -> SavedBounds:
         patterns = bounds.patterns
         return cls(
             bounds.low,
@@ -116,7 +116,9 @@ class ProgramCache:
 
     def save_sampled_bounds(self, bounds: Bounds) -> None:
         if self._kept.folder is not None:
-            self._kept.put(self._cache_key("room"), msgspec.json.encode(SavedBounds.of(bounds)))
+            self._kept.put(
+                self._cache_key("room"), msgspec.json.encode(SavedBounds.from_bounds(bounds))
+            )
 
     def load_or_build_program(
         self,
@@ -132,7 +134,7 @@ class ProgramCache:
         if self._kept.folder is None or checked:  # a cached program has no source spans
             return build_program(self._system, claims, bounds, symmetry, checked=checked, mark=mark)
         options = f"{symmetry is not None} {mark} {selected_property_names(claims)}"
-        before = msgspec.json.encode(SavedBounds.of(bounds)).decode()
+        before = msgspec.json.encode(SavedBounds.from_bounds(bounds)).decode()
         name = self._cache_key("program", options, before)
         found = self._kept.get(name)
         if found is not None:
@@ -170,7 +172,7 @@ class ProgramCache:
 def _make_cache_entry(source: Source) -> CachedProgram:
     return CachedProgram(
         source.text,
-        SavedBounds.of(source.bounds),
+        SavedBounds.from_bounds(source.bounds),
         source.packing.masks,
         source.packing.never,
         source.words,
@@ -198,15 +200,15 @@ def model_cache_key_parts(system: Interpreter) -> Iterator[str]:
         yield f"{element.__name__} {members}"
     for one in (codec, *abstract_spec_codecs(system).values()):
         for name, sort in one.spec.constants:
-            yield f"{name} {_with_stable_repr(one.constant_value(name, sort))!r}"
+            yield f"{name} {_sets_to_sorted_lists(one.encoded_constant_value(name, sort))!r}"
 
 
-def _with_stable_repr(value: Any) -> Any:
+def _sets_to_sorted_lists(value: Any) -> Any:
     """Convert an interpreter value to one whose text is the same in every process, which that of a
     set is not."""
     if isinstance(value, frozenset):
-        return sorted(map(repr, map(_with_stable_repr, value)))
-    return tuple(map(_with_stable_repr, value)) if isinstance(value, tuple) else value
+        return sorted(map(repr, map(_sets_to_sorted_lists, value)))
+    return tuple(map(_sets_to_sorted_lists, value)) if isinstance(value, tuple) else value
 
 
 @cache

@@ -18,9 +18,9 @@ __all__ = [
     "BitsRead",
     "choose_functions_to_memoise",
     "find_state_bits_read",
-    "memo_lookup_lines",
     "state_word_load_text",
     "to_packed_key_mask",
+    "wrap_checks_in_memo_lookup",
 ]
 
 PLACES_BITS = 12
@@ -72,16 +72,21 @@ def choose_functions_to_memoise(
     for function, its in sorted(functions, key=lambda pair: _count_bits(pair[1].values())):
         both = {x: read.get(x, 0) | its.get(x, 0) for x in sorted({*read, *its})}
         sides = (_count_bits(m for x, m in both.items() if side in x) for side in ("(st", "(out"))
-        if max(sides) <= MOST_SHARE * state_bits and len(_memo_key_words(both)) <= MOST_WORDS:
+        if (
+            max(sides) <= MOST_SHARE * state_bits
+            and len(_memo_key_word_expressions(both)) <= MOST_WORDS
+        ):
             chosen.append(function)
             read = both
     return (chosen, read) if read and sum(len(c.text) for c in chosen) >= LEAST_TEXT else ([], {})
 
 
-def memo_lookup_lines(program: ProgramWriter, read: BitsRead, checks: list[str]) -> list[str]:
+def wrap_checks_in_memo_lookup(
+    program: ProgramWriter, read: BitsRead, checks: list[str]
+) -> list[str]:
     """Wrap the lines ``checks``, which return unless all properties hold, in a cache lookup. Key
     words are stored inverted, so that no key equals an empty entry."""
-    key = _memo_key_words(read)
+    key = _memo_key_word_expressions(read)
     start = program.allocate_scratch(len(key) << PLACES_BITS)
     mixed = "0"
     for i in range(len(key)):
@@ -111,7 +116,7 @@ def _count_bits(masks: Iterable[int]) -> int:
     return sum(mask.bit_count() for mask in masks)
 
 
-def _memo_key_words(read: BitsRead) -> list[str]:
+def _memo_key_word_expressions(read: BitsRead) -> list[str]:
     """Return expressions that put the bits side by side, in words of 63 bits."""
     words: list[list[str]] = []
     used = 0

@@ -18,9 +18,9 @@ from ...ir import nodes as n
 from ...ir import walk
 from ..kernels import join_kernel_sources
 from ..lower.layout import Layout
-from ..lower.shapes import BitSetShape, SplitSetShape
+from ..lower.shapes import BitSetShape, SetSplitByClassShape
 
-__all__ = ["choose_rank_masks", "generate_rank_functions", "rank_of"]
+__all__ = ["choose_rank_masks", "compute_state_rank", "generate_rank_functions"]
 
 
 def choose_rank_masks(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
@@ -28,7 +28,7 @@ def choose_rank_masks(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
     set."""
     written = [walk.fields_written(a.body) for a in spec.actions]
     for name, shape in layout.fields.items():
-        parts = shape.parts if isinstance(shape, SplitSetShape) else (shape,)
+        parts = shape.parts if isinstance(shape, SetSplitByClassShape) else (shape,)
         if all(isinstance(p, BitSetShape) for p in parts) and all(name in w for w in written if w):
             masks = [0] * layout.words
             for place in layout.places[name]:
@@ -37,7 +37,7 @@ def choose_rank_masks(spec: n.Spec, layout: Layout) -> tuple[int, ...]:
     return ()
 
 
-def rank_of(words: Sequence[int], masks: tuple[int, ...]) -> int:
+def compute_state_rank(words: Sequence[int], masks: tuple[int, ...]) -> int:
     """Return the rank of an unpacked state."""
     return sum((word & mask).bit_count() for word, mask in zip(words, masks, strict=True))
 

@@ -19,10 +19,10 @@ def generate_widening_program(old: Source, new: Source) -> tuple[str, int]:
 
     def write_widen_state() -> GeneratedFunction:
         function = ExpressionWriter(out, old.layout, StaticEvaluator(layout.spec, layout.codec))
-        function.load_state("st", "s", "w")
+        function.write_state_loads("st", "s", "w")
         function.layout = layout
         fields = [(f.name, n.Field(f.name, f.sort)) for f in layout.spec.fields]
-        for i, word in enumerate(function.pack_fields(fields, layout)):
+        for i, word in enumerate(function.lower_fields_to_words(fields, layout)):
             function.add_line(f"sto(out, o + {i}, {t.to_source(word)})")
         lines = [
             "def widen_state(st, s, out, o, tmp):",
@@ -31,7 +31,7 @@ def generate_widening_program(old: Source, new: Source) -> tuple[str, int]:
         ]
         return GeneratedFunction("widen_state", "\n".join(lines))
 
-    out.functions.append(out.generate_function("widen", write_widen_state))
+    out.functions.append(out.generate_unrolled_or_compact("widen", write_widen_state))
     head = (
         f"W = {new.words}\nSTRIDE = {old.stride}\nKEY = {out.allocate_scratch(old.packing.words)}"
     )

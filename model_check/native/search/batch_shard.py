@@ -138,8 +138,8 @@ class BatchStore(Shard):
         self._fetched = code.allocate(1)
         self.meta[Meta.SETTLED] = 0
 
-    def _set_level_start(self) -> None:
-        super()._set_level_start()
+    def _write_level_offsets(self) -> None:
+        super()._write_level_offsets()
         self.meta[Meta.SETTLED] = self.resident_count
 
     def free_states_written_to_disk(self, files: StateFiles) -> None:
@@ -156,13 +156,13 @@ class BatchStore(Shard):
         """Store the new states of a batch as candidates, and replace the hash of each record by the
         number of its state in memory. There must be room for all records."""
         if self.resident_count > WORTH_OPTIMISING:
-            self.code.optimise()
+            self.code.switch_to_best_tier()
         self._insert_batch(
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
             batch.size, hashed, self.extra_state_memory, self.scratch,
         )  # fmt: skip
 
-    def fetch_stored_states_of_batch(self, batch: Batch, first: int) -> int:
+    def copy_stored_rows_for_batch(self, batch: Batch, first: int) -> int:
         """Return the address of one row for each record of an inserted batch: that of its state, if
         the number of that is at least ``first``. The rows are valid until the next call."""
         words = batch.size * self.source.packing.words + 1
@@ -232,7 +232,7 @@ class BatchStore(Shard):
         wanted.insert(batch)
         read, first = array("q", [-1]) * wanted.resident_count, 0
         for keys, _, start, stop in self.read_chunks(0, unlisted):
-            self.code.function("find_wanted_keys")(
+            self.code.function("find_state_numbers_of_keys")(
                 keys.address + start * source.stride, stop - start, first, read.buffer_info()[0],
                 wanted.keys, wanted.parents, wanted.table, wanted.meta, wanted.extra_state_memory,
                 wanted.scratch,
@@ -300,16 +300,16 @@ class BatchShard(BatchStore):
         """Compress the states and free the table, if there are many, because another store takes
         over. They can still be read and looked up; call :meth:`reserve` before an insertion."""
         end = self._compressible_count
-        if self.freezes and self.freezer.prepare_compression(end, 1, is_idle=True):
+        if self.freezes and self.freezer.reserve_if_worth_it(end, 1, is_idle=True):
             self.freezer.compress(self.keys, self.parents, end)
             self.release_table()
 
-    def _next_batch_buffers(self) -> tuple[Any, Any]:
+    def _load_next_batch(self) -> tuple[Any, Any]:
         """Compressed states are expanded from a window that has a whole batch. Where a batch ends
         decides the order of states, so it must not depend on when they were compressed."""
         at, level_end, (start, end) = self.expanded_count, self.first + self.size, self._window
         if at >= self.freezer.count:
-            return super()._next_batch_buffers()
+            return super()._load_next_batch()
         buffers = self._decompressed = self._decompressed or self.freezer.allocate_buffers()
         if at < start or end < min(at + self.batch_states, level_end):
             count = self.freezer.decompress_into_buffers(
@@ -321,17 +321,17 @@ class BatchShard(BatchStore):
 
     def _frontier_addresses(self) -> tuple[int, int]:
         """Return the addresses that the row and the parent at position 0 would have."""
-        keys, parents = self._next_batch_buffers()
+        keys, parents = self._load_next_batch()
         offset = self.meta[Meta.FROM]
         return keys.address + offset * self.source.packing.size, parents.address + 4 * offset
 
     def _expand_with_reference_evaluator(self) -> None:
         batch = self._reference.expand_state(self.expanded_count)
         if self.has_room_for(batch.size):
-            self.commit(batch, hashed=False)
+            self.insert_batch_and_count_steps(batch, hashed=False)
             self.blocked, self._round_start = False, batch.end
 
-    def commit(self, batch: Batch, *, hashed: bool) -> None:
+    def insert_batch_and_count_steps(self, batch: Batch, *, hashed: bool) -> None:
         """Insert the next batch of the frontier, and count its steps."""
         self.insert(batch, hashed=hashed)
         self._add_step_counts(self.counts, batch.counts, self.generator.action_count, 1)
@@ -475,7 +475,7 @@ class _ParallelExpansionRound:
         if not shard.has_room_for(batch.size):
             return False
         shard.most_new = max(shard.most_new, self.threads * batch.size)
-        shard.commit(batch, hashed=self.threads > 1)
+        shard.insert_batch_and_count_steps(batch, hashed=self.threads > 1)
         if batch.end < end:  # narrow down the state at which the generator fails
             shard.blocked = end - batch.end == 1
             shard.batch_states = max(1, min(end - batch.end, LEAST_BATCH) >> 3)

@@ -14,7 +14,7 @@ from typing import Any, cast
 from ....spec.lang.errors import SpecError
 from ...backends.interpret import Interpreter
 from ...explore.system import State
-from ..lower.adaptive_bounds import Bounds, widen_for_value
+from ..lower.adaptive_bounds import Bounds, widen_bounds_to_fit
 from .intermediate_bounds import estimate_intermediate_bounds
 
 __all__ = [
@@ -25,7 +25,7 @@ __all__ = [
     "estimate_bounds",
     "successor_states",
     "values_by_field",
-    "widen_around_state",
+    "widen_bounds_by_sampling_near_state",
     "widen_for_state",
 ]
 
@@ -60,7 +60,7 @@ def choose_unroll_limit_to_raise(bounds: Bounds, levels: list[int], states: int)
     return number if lasts else None
 
 
-def widen_around_state(system: Interpreter, bounds: Bounds, state: State) -> None:
+def widen_bounds_by_sampling_near_state(system: Interpreter, bounds: Bounds, state: State) -> None:
     """Widen the bounds for the values that occur near a state which exceeded one."""
     _widen_by_random_walks(system, bounds, [state], set())
     estimate_intermediate_bounds(
@@ -77,7 +77,7 @@ def estimate_bounds(system: Interpreter, bounds: Bounds) -> None:
             for name, column in values_by_field(system, waiting).items():
                 sort = system.spec.field(name).sort
                 for value in dict.fromkeys(column):
-                    widen_for_value(sort, value, name, bounds, system.codec)
+                    widen_bounds_to_fit(sort, value, name, bounds, system.codec)
             waiting = random.Random(0).sample(waiting, 10 * SAMPLE)
         seen = set(waiting)
         for state in waiting:  # grows while it is read
@@ -105,7 +105,7 @@ def _widen_by_random_walks(
     chance, taken = random.Random(0), dict.fromkeys(system.actions, 1)
     seen: dict[State, None] = {}
     leading: dict[str, list[State]] = {}  # for each bound, the path on which it last grew
-    extent, steps, idle = bounds.bound_sizes_by_place(), 0, 0
+    extent, steps, idle = bounds.bound_sizes_by_name(), 0, 0
     starts = [x for x in starts[:SAMPLE] if system.within(x)]
     for number in range(WALKS if starts else 0):
         if number % 3 and leading:
@@ -124,7 +124,7 @@ def _widen_by_random_walks(
                 if system.within(target):
                     path.append(target)
                     break
-        wider = bounds.bound_sizes_by_place()
+        wider = bounds.bound_sizes_by_name()
         for place in wider:
             if wider[place] != extent.get(place):
                 leading.pop(place, None)
@@ -150,13 +150,13 @@ def widen_for_state(
     for f, value in zip(system.spec.fields, whole, strict=True):
         if (f.name, value) not in met:
             met.add((f.name, value))
-            widen_for_value(f.sort, value, f.name, bounds, system.codec)
+            widen_bounds_to_fit(f.sort, value, f.name, bounds, system.codec)
 
 
 def values_by_field(system: Interpreter, states: Sequence[State]) -> dict[str, list[Any]]:
     """Return the values of each field in these states."""
     rows = cast("Sequence[tuple[Any, ...]]", states)
-    if any(system.cells.is_split(f.name) for f in system.spec.fields):
+    if any(system.cells.is_split_by_record_class(f.name) for f in system.spec.fields):
         rows = list(map(system.cells.cells_to_fields, rows))
     return {f.name: list(map(itemgetter(i), rows)) for i, f in enumerate(system.spec.fields)}
 

@@ -32,9 +32,9 @@ from ..program.program_cache import NO_CACHE, ProgramCache, selected_property_na
 from .bound_estimation import BoundExceeded, estimate_bounds
 from .checkpoint import read_header
 from .disk_store import prepare_directories
-from .memory_budget import peak_bytes
-from .program_search import ProgramSearch
-from .widening_transfer import SearchSnapshot
+from .memory_budget import peak_resident_bytes
+from .program_search import GeneratedProgramSearch
+from .widening_transfer import SearchSnapshotForWidening
 
 __all__ = ["explore_natively"]
 
@@ -57,7 +57,7 @@ def explore_natively(
     symmetry: SymmetryGroup | None = None,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,
-    make: Callable[..., ProgramSearch] | None = None,
+    make: Callable[..., GeneratedProgramSearch] | None = None,
     kept: Cache = NO_CACHE,
 ) -> Exploration:
     """Explore until all states are seen, a property is violated or a limit is reached.
@@ -85,7 +85,7 @@ def explore_natively(
         bounds.patterns.restore(header.patterns)
     if folder is None and make is None and resources.disk is None:  # else it will be a long search
         bounds.capacity(BRIEF)
-    start_s, peak_before = time.monotonic(), peak_bytes()
+    start_s, peak_before = time.monotonic(), peak_resident_bytes()
     found: list[Finding] = []
     while True:
         left_s = limits.seconds
@@ -99,7 +99,7 @@ def explore_natively(
         if not keep_going or not result.halted:
             result.findings, result.earlier_s = found, earlier_s
             if (
-                result.memory_bytes and (peak := peak_bytes()) > peak_before
+                result.memory_bytes and (peak := peak_resident_bytes()) > peak_before
             ):  # so this search caused it
                 result.memory_bytes = max(result.memory_bytes, peak)
             result.sifter = partial(
@@ -138,19 +138,19 @@ def search_with_widening(
     programs: ProgramCache,
     resources: Resources = NO_RESOURCES,
     checked: bool = False,
-    make: Callable[..., ProgramSearch] | None = None,
+    make: Callable[..., GeneratedProgramSearch] | None = None,
 ) -> Exploration:
     """Search, and continue with wider bounds whenever one is exceeded.
 
     A program watches only a limited number of premises and ``@reachable`` properties. If others
     remain without a witness, they get another search.
     """
-    reached: SearchSnapshot | None = None
+    reached: SearchSnapshotForWidening | None = None
     clock: tuple[float, Limits] | None = None
     result = furthest = Exploration()
     try:
         while True:
-            search = (make or ProgramSearch)(
+            search = (make or GeneratedProgramSearch)(
                 system,
                 claims,
                 limits,

@@ -30,7 +30,7 @@ __all__ = [
     "CheckpointFiles",
     "Header",
     "StateChunk",
-    "discard",
+    "delete_checkpoint",
     "has_checkpoint",
     "read_header",
     "read_value_table",
@@ -173,18 +173,20 @@ class CheckpointFiles:
         self.segments: list[ValueTableChunk] = []
 
     # ---------------------------------------------------------------------------- writing
-    def begin_generation(self, shards: int) -> None:
+    def create_new_file_generation(self, shards: int) -> None:
         """Start a new, empty generation of files."""
         self.close()
         self.folder.mkdir(parents=True, exist_ok=True)
         taken = [int(path.name.split("-")[0]) for path in _list_state_files(self.folder)]
         self.generation = max([0, self.generation, *taken]) + 1
         self.pieces, self.segments = [[] for _ in range(shards)], []
-        self.files = [self._open(i, "x+b") for i in range(shards)]
+        self.files = [self._open_shard_files(i, "x+b") for i in range(shards)]
         if self.passing and os.name == "posix":  # open files outlive their names
             self._remove_directory()
 
-    def _open(self, shard: int, mode: Literal["x+b", "r+b"]) -> tuple[BinaryIO, BinaryIO]:
+    def _open_shard_files(
+        self, shard: int, mode: Literal["x+b", "r+b"]
+    ) -> tuple[BinaryIO, BinaryIO]:
         made: list[BinaryIO] = []
         try:
             for path in self._key_and_parent_paths(shard):
@@ -248,12 +250,12 @@ class CheckpointFiles:
 
     def read_keys(self, shard: int, first: int, view: memoryview) -> None:
         """Read the keys of states from number ``first`` on. **Errors** CheckpointError, OSError."""
-        self._read(shard, 0, first * self.stride, view)
+        self._read_exact_bytes(shard, 0, first * self.stride, view)
 
     def read_parents(self, shard: int, first: int, view: memoryview) -> None:
-        self._read(shard, 1, first * 4, view)
+        self._read_exact_bytes(shard, 1, first * 4, view)
 
-    def _read(self, shard: int, which: int, start: int, view: memoryview) -> None:
+    def _read_exact_bytes(self, shard: int, which: int, start: int, view: memoryview) -> None:
         file = self.files[shard][which]
         file.seek(start)
         at = 0
@@ -287,7 +289,7 @@ class CheckpointFiles:
         """The total size of the files of keys and parents."""
         return sum(p.states for row in self.pieces for p in row) * (self.stride + 4)
 
-    def write_new_states(
+    def write_shards_and_build_headers(
         self, shards: Sequence[Shard], fresh: Sequence[int], done: Sequence[tuple[int, list[int]]]
     ) -> list[ShardHeader]:
         """Write the new states of all shards, and return the shards' entries for the header.
@@ -341,10 +343,10 @@ class CheckpointFiles:
         needed |= {self._action_file_path(i, self.serial) for i in range(len(header.shards))}
         _remove_unneeded_files(self.folder, {*needed, _values_path(self.folder, self.generation)})
 
-    def finish(self) -> None:
+    def close_and_delete_checkpoint(self) -> None:
         """Delete the checkpoint, because the search has ended."""
         self.close()
-        discard(self.folder)
+        delete_checkpoint(self.folder)
 
     def close(self) -> None:
         for pair in self.files:
@@ -374,7 +376,7 @@ class CheckpointFiles:
                 shard.set_count_and_reserve(self.count_written_states(shard.number))
             paths = self._key_and_parent_paths(shard.number)
             try:
-                keys, parents = self._open(shard.number, "r+b")
+                keys, parents = self._open_shard_files(shard.number, "r+b")
             except FileNotFoundError as error:
                 raise damaged_file_error(Path(error.filename)) from None
             self.files.append((keys, parents))
@@ -426,7 +428,7 @@ def _values_path(folder: Path, generation: int) -> Path:
     return folder / f"{generation}-all.values"
 
 
-def discard(folder: Path) -> None:
+def delete_checkpoint(folder: Path) -> None:
     """Remove a checkpoint, its header first."""
     if not folder.is_dir():  # the search ended before its first checkpoint
         return

@@ -39,10 +39,15 @@ from ..program.program_cache import (
 )
 from ..program.source import Source
 from .checkpoint import CheckpointFiles, Header
-from .decoded_states import DecodedStates
+from .decoded_states import StoredStateDecoder
 from .store import OUTSIDE, WINDOW, Shard
 
-__all__ = ["is_same_search", "model_digest", "program_digest", "verify_loaded_states"]
+__all__ = [
+    "check_header_and_match_program",
+    "model_digest",
+    "program_digest",
+    "verify_loaded_states",
+]
 
 SEARCHED = 1_000_000
 """About this many states are searched again."""
@@ -72,7 +77,7 @@ def program_digest(source: Source) -> str:
     return hashlib.sha256(source.text.encode()).hexdigest()
 
 
-def is_same_search(
+def check_header_and_match_program(
     header: Header,
     archive: CheckpointFiles,
     system: Interpreter,
@@ -120,7 +125,7 @@ def verify_loaded_states(
     archive: CheckpointFiles,
     system: Interpreter,
     claims: PropertyChecker,
-    states: DecodedStates,
+    states: StoredStateDecoder,
 ) -> None:
     """Compare the loaded states of another program with those that this one finds.
 
@@ -130,11 +135,13 @@ def verify_loaded_states(
     initial: dict[tuple[int, ...], tuple[list[int], bool]] = {}
     try:
         for state in system.initial():
-            words = states.representative(source.layout.state_to_words(states.field_values(state)))
+            words = states.representative(
+                source.layout.state_to_words(states.cells_to_field_values(state))
+            )
             initial.setdefault(tuple(words), (words, system.within(state)))
     except OutOfBounds:
         raise _checkpoint_mismatch_error(header, archive) from None
-    stored = CheckpointStateReader(header, archive, code, source)
+    stored = CheckpointStateVerifier(header, archive, code, source)
     searched_again = search_first_levels(code, source, initial.values(), deadlock=claims.deadlock)
     compared = (
         stored.count_matching_levels(searched_again)
@@ -148,7 +155,7 @@ def verify_loaded_states(
 
 
 def _are_sampled_steps_valid(
-    level: int, system: Interpreter, claims: PropertyChecker, states: DecodedStates
+    level: int, system: Interpreter, claims: PropertyChecker, states: StoredStateDecoder
 ) -> bool:
     """Whether sampled states from this level on follow from their parents."""
     beyond = states.starts[level:]
@@ -158,14 +165,16 @@ def _are_sampled_steps_valid(
     for shard, first in zip(states.shards, beyond[0], strict=True):
         begin = [start[shard.number] for start in states.starts]
         for number in range(first, shard.count, step):
-            source = states.state_at(bisect_right(begin, number) - 2, shard.parent(number))
+            source = states.decode_at_level_position(
+                bisect_right(begin, number) - 2, shard.parent(number)
+            )
             target = states.state(shard, number)
             if not is_valid_step(system, claims, source, target, states.in_same_orbit):
                 return False
     return True
 
 
-class CheckpointStateReader:
+class CheckpointStateVerifier:
     """Reads the states of a checkpoint in chunks. **Errors** OSError; CheckpointError for
     damage."""
 
@@ -178,7 +187,7 @@ class CheckpointStateReader:
         self._keys = code.allocate(WINDOW * self._size // 8 + 2)
         self._scratch = code.allocate(source.scratch_words)
 
-    def _read(self, shard: int, first: int, end: int) -> Iterator[tuple[int, int]]:
+    def _read_key_chunks(self, shard: int, first: int, end: int) -> Iterator[tuple[int, int]]:
         """Read a range of keys, and yield the first number and the size of each chunk."""
         for at in range(first, end, WINDOW):
             states = min(WINDOW, end - at)
@@ -189,7 +198,7 @@ class CheckpointStateReader:
     def checksum_keys(self, shard: int, first: int, end: int) -> int:
         """Return the checksum of a range of keys, which does not depend on their order."""
         summed = self._code.function("checksum_keys")
-        parts = self._read(shard, first, end)
+        parts = self._read_key_chunks(shard, first, end)
         return reduce(xor, (summed(self._keys, 0, n, self._scratch) for _, n in parts), 0)
 
     def checksums_match(self) -> bool:
@@ -227,7 +236,7 @@ class CheckpointStateReader:
         parents, meta = memory(WINDOW, half=True), memory(Meta.WITNESS + 64)
         recount, counts = code.function("recount_steps"), memory(5 * source.action_count)
         for shard, end in enumerate(ends):
-            for first, states in self._read(shard, 0, end):
+            for first, states in self._read_key_chunks(shard, 0, end):
                 with code.view(parents, 0, states * 4) as view:
                     self._archive.read_parents(shard, first, view)
                 recount(self._keys, parents, meta, counts, self._scratch, states)

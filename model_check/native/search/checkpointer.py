@@ -50,7 +50,7 @@ class Checkpointer:
         """Start a generation of files, for shards that are not those of the last checkpoint."""
         if self._archive is not None:
             with self._disk.stop_on_os_error():
-                self._archive.begin_generation(len(self._stored.shards))
+                self._archive.create_new_file_generation(len(self._stored.shards))
             self._schedule_next()
 
     def mark_resume_point(self) -> None:
@@ -77,7 +77,9 @@ class Checkpointer:
                 **describe(),
                 actions=list(self._search.system.actions),
                 options=self._resources.options,
-                shards=archive.write_new_states(stored.shards, stored.starts[-1], self.progress),
+                shards=archive.write_shards_and_build_headers(
+                    stored.shards, stored.starts[-1], self.progress
+                ),
                 generation=archive.generation,
                 serial=archive.serial,
                 stride=archive.stride,

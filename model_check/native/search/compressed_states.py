@@ -33,7 +33,7 @@ class CompressedStates:
         """Return how much memory compression has saved."""
         return self.count * (self._size + 4) - 8 * (int(self.memory[1]) + self.count // BLOCK)
 
-    def prepare_compression(self, end: int, shards: int, *, is_idle: bool = False) -> bool:
+    def reserve_if_worth_it(self, end: int, shards: int, *, is_idle: bool = False) -> bool:
         """Return whether the states before ``end`` are worth compressing; if so, reserve the
         memory. If the store ``is_idle``, no lookup becomes slower, so it need not be as large."""
         least_bytes = FROM_BYTES // IDLE_DIVISOR if is_idle else FROM_BYTES
@@ -47,7 +47,7 @@ class CompressedStates:
         return True
 
     def compress(self, keys: Any, parents: Any, end: int) -> None:
-        """Compress the states before ``end``. Call :meth:`prepare_compression` first."""
+        """Compress the states before ``end``. Call :meth:`reserve_if_worth_it` first."""
         code, size = self._code, self._size
         end -= end % BLOCK
         while self.count < end:

@@ -16,7 +16,14 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import ElementSort, MapSort, Sort, SubsetSort, TupleSort
 from ..lower.layout import LanePosition, Layout
-from ..lower.shapes import BitSetShape, MapShape, OptionShape, ScalarShape, Shape, SplitSetShape
+from ..lower.shapes import (
+    BitSetShape,
+    MapShape,
+    OptionShape,
+    ScalarShape,
+    SetSplitByClassShape,
+    Shape,
+)
 
 __all__ = ["ProjectedLane", "Projection", "ProjectionSampler", "find_node_sort"]
 
@@ -84,12 +91,14 @@ class ProjectionSampler:
         """Return the bits that belong to each node, word by word."""
         masks = [[0] * self._layout.words for _ in range(self.nodes + 1)]
         for f in self._layout.spec.fields:
-            for node, _, _, places in self._field_entries(f.name) if f.network is None else ():
+            for node, _, _, places in (
+                self._split_field_by_node(f.name) if f.network is None else ()
+            ):
                 for p in places:
                     masks[node][p.word] |= (1 << p.lane.width) - 1 << p.offset
         return masks[:-1]
 
-    def _field_entries(
+    def _split_field_by_node(
         self, name: str
     ) -> Iterator[tuple[int, int, Shape, tuple[LanePosition, ...]]]:
         """Yield the node, the column, the shape and the lanes of each entry of a field.
@@ -112,8 +121,8 @@ class ProjectionSampler:
     ) -> Iterator[ProjectedLane]:
         factors: dict[tuple[int, int], int] = {}
         sizes_only = chance.random() < 0.3
-        for node, column, shape, places in self._field_entries(name):
-            counted = sizes_only and isinstance(shape, BitSetShape | SplitSetShape)
+        for node, column, shape, places in self._split_field_by_node(name):
+            counted = sizes_only and isinstance(shape, BitSetShape | SetSplitByClassShape)
             kept = places
             if symmetric:  # hide which nodes a value names
                 counted |= isinstance(shape, BitSetShape) and shape.sort.of == self._node_sort

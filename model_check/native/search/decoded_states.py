@@ -18,7 +18,7 @@ from .bound_estimation import as_cell_tuple
 from .store import Shard
 from .stored_levels import Location, StoredLevels
 
-__all__ = ["DecodedStates"]
+__all__ = ["StoredStateDecoder"]
 
 SHOWN = 1000
 """The approximate size of a sample of all states."""
@@ -46,7 +46,7 @@ class LazyStateSample(Sequence[State]):
         return self._state(self._numbers[at])
 
 
-class DecodedStates(StoredLevels):
+class StoredStateDecoder(StoredLevels):
     """The stored states of a generated program, decoded for the interpreter."""
 
     def __init__(
@@ -68,7 +68,7 @@ class DecodedStates(StoredLevels):
         self._words = code.allocate(source.words)
         self._scratch = code.allocate(source.scratch_words)
 
-    def field_values(self, state: State) -> tuple[Any, ...]:
+    def cells_to_field_values(self, state: State) -> tuple[Any, ...]:
         """Return the values of all fields of an interpreter state."""
         return self._system.cells.cells_to_fields(as_cell_tuple(state))
 
@@ -79,7 +79,7 @@ class DecodedStates(StoredLevels):
     def decode_words(self, words: list[int]) -> State:
         return self._system.cells.fields_to_cells(self.source.layout.words_to_state(words))
 
-    def state_at(self, level: int, place: int) -> State:
+    def decode_at_level_position(self, level: int, place: int) -> State:
         """Decode the state at this position of a level."""
         return self.state(*self.locate(level, place))
 
@@ -105,10 +105,10 @@ class DecodedStates(StoredLevels):
             state, stored
         )
 
-    def behaviour_to(self, level: int, place: int) -> list[State]:
+    def reconstruct_trace_to(self, level: int, place: int) -> list[State]:
         """Return the states of a behaviour that ends in the orbit of a stored state."""
         if self._marks is not None:
-            stored = self._replay_fingerprints(level, place)
+            stored = self._reconstruct_trace_from_fingerprints(level, place)
         else:
             stored = [self.state(shard, number) for shard, number in self.path_to(level, place)]
         if self.symmetry is None:
@@ -126,7 +126,7 @@ class DecodedStates(StoredLevels):
         return made
 
     # ------------------------------------------------------------------- where marks are kept
-    def _replay_fingerprints(self, level: int, place: int) -> list[State]:
+    def _reconstruct_trace_from_fingerprints(self, level: int, place: int) -> list[State]:
         """Reconstruct the path to a state from its fingerprints, with backtracking on collisions.
 
         Each state is the representative of a successor of the one before.
@@ -182,14 +182,14 @@ class DecodedStates(StoredLevels):
     def key(self, state: State) -> bytes | None:
         """Return the key of a state's representative, or None if it exceeds a bound."""
         try:
-            words = self.source.layout.state_to_words(self.field_values(state))
+            words = self.source.layout.state_to_words(self.cells_to_field_values(state))
         except OutOfBounds:
             return None
         words = self.representative(words)
         packing = self.source.packing
         return None if packing.violated_bound_id(words) is not None else packing.pack(words)
 
-    def sample_last_level(self) -> None:
+    def keep_level_sample_if_fingerprinting(self) -> None:
         """Keep some states of the level just expanded, if only fingerprints are stored."""
         if self._marks is None:
             return
@@ -201,7 +201,7 @@ class DecodedStates(StoredLevels):
                 if not shard.is_outside_constraint(number)
             ]
 
-    def last_expanded(self) -> list[State]:
+    def last_expanded_state(self) -> list[State]:
         """Return the last expanded state, which is among the deepest; none if it is unavailable."""
         if self._marks is not None:
             return self._kept[-1:]
@@ -218,7 +218,7 @@ class DecodedStates(StoredLevels):
     def sample_expanded(self) -> Sequence[State]:
         """Return a sample of the expanded states."""
         if self._marks is not None:
-            self.sample_last_level()
+            self.keep_level_sample_if_fingerprinting()
             return self._kept
         step = max(1, sum(s.within_constraint_count for s in self.shards) // SHOWN)
         all_inside = all(s.within_constraint_count == s.count for s in self.shards)

@@ -98,7 +98,7 @@ class DiskStore:
 
             folder = Path(tempfile.mkdtemp(prefix="ballotproof-", dir=self._beside))
             self._passing = self._open_files(folder, passing=True)
-            self._passing.begin_generation(shards)
+            self._passing.create_new_file_generation(shards)
         return self._passing
 
     def drop_candidates_already_on_disk(self, shard: Shard) -> None:

@@ -34,7 +34,7 @@ from ..lower.adaptive_bounds import Bounds
 from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Code
 from ..program.program_cache import ProgramCache
-from .program_search import ProgramSearch
+from .program_search import GeneratedProgramSearch
 from .ray_connection import ClusterOptions, WorkerLost, connect_to_ray, translate_ray_error
 from .ray_worker import ShardWorker, WorkerConfig, words_from_bytes
 from .repartitioning import repartition_shards
@@ -67,7 +67,7 @@ class RemoteCounters:
     def __setitem__(self, at: int, value: int) -> None:
         self.orders[at] = value
 
-    def take_updates(self) -> bytes:
+    def pop_pending_writes(self) -> bytes:
         """Return the pending updates as pairs of words, and clear them."""
         orders = array("q", [x for pair in self.orders.items() for x in pair]).tobytes()
         self.orders = {}
@@ -87,7 +87,7 @@ class RemoteShard(Shard):
         self.meta: Any = RemoteCounters()
         self.counts: Any = [0] * (3 * search.source.action_count)
 
-    def update_counters(self, said: bytes) -> Status:
+    def apply_worker_reply(self, said: bytes) -> Status:
         status, *words = words_from_bytes(said)
         self.meta.words = words[: Meta.WITNESS + 64]
         self.counts = words[Meta.WITNESS + 64 :]
@@ -112,10 +112,10 @@ class RemoteShard(Shard):
     def begin_level(self, start: int, end: int | None = None, done: int = 0) -> None:
         assert (end, done) == (None, 0)
         self.first, self.size = start, self.count - start
-        self.update_counters(self.call_worker("begin_level", start))
+        self.apply_worker_reply(self.call_worker("begin_level", start))
 
     def recount_steps(self, end: int) -> None:
-        self.update_counters(self.call_worker("recount", end))
+        self.apply_worker_reply(self.call_worker("recount", end))
 
     def action_counts(self) -> list[int]:
         return list(self.counts[: 3 * self.source.action_count])
@@ -166,7 +166,7 @@ class RecoverySnapshot:
             yield keys.read(number * self.size), parents.read(number * 4)
 
 
-class DistributedSearch(ProgramSearch):
+class DistributedSearch(GeneratedProgramSearch):
     """A search whose shards are held by Ray workers."""
 
     def __init__(
@@ -283,7 +283,7 @@ class DistributedSearch(ProgramSearch):
         """Return whether the search ended without the loss of a worker. **Errors** LimitReached."""
         try:
             super()._search_levels()
-            self._fetch_state_sample()
+            self._sample_states_if_action_never_enabled()
         except WorkerLost as lost:
             self._stop_workers()
             self._tries += 1
@@ -337,10 +337,12 @@ class DistributedSearch(ProgramSearch):
         for shard in self.remote_shards():
             number = shard.number
             for keys, parents in copy.read_chunks(number):
-                shard.call_worker("load", keys, parents)
+                shard.call_worker("append_snapshot_states", keys, parents)
             counts = array("q", copy.counts[number]).tobytes()
-            shard.update_counters(shard.call_worker("finish_loading", counts, copy.inside[number]))
-        self._configure_shards(copy.pending)
+            shard.apply_worker_reply(
+                shard.call_worker("finish_loading", counts, copy.inside[number])
+            )
+        self._set_shard_search_options(copy.pending)
         for each in self.shards:
             each.meta[Meta.BUDGET] = ROUND
             each.meta[Meta.LIMIT] = NEVER
@@ -356,10 +358,10 @@ class DistributedSearch(ProgramSearch):
         self._record_snapshot_counters(self.shards, self.confirmation.missing_witness_mask())
 
     def _begin_level(self) -> None:
-        self._fetch_state_sample()
+        self._sample_states_if_action_never_enabled()
         super()._begin_level()
 
-    def _fetch_state_sample(self) -> None:
+    def _sample_states_if_action_never_enabled(self) -> None:
         """Fetch some states, if they are needed to explain why an action was never enabled."""
         if all(count.enabled_in for count in self.result.actions.values()):
             return
@@ -380,7 +382,7 @@ class DistributedSearch(ProgramSearch):
     def _on_search_end(self, stop: BaseException | None) -> None:
         """Do nothing: the workers have stopped, and the sample was fetched level by level."""
 
-    def _make_room(self) -> None:
+    def _reserve_memory_or_spill(self) -> None:
         """Enforce the state limit; workers grow their own stores. **Errors** LimitReached."""
         self.budget.update_peak(0)
         limit = self.limits.states
@@ -391,12 +393,12 @@ class DistributedSearch(ProgramSearch):
         shards = self.remote_shards()
         number = len(shards)
         asked = [
-            s.actor.expand.options(num_returns=number + 1).remote(s.meta.take_updates())
+            s.actor.expand.options(num_returns=number + 1).remote(s.meta.pop_pending_writes())
             for s in shards
         ]
         self.spread.on_round([s.actor for s in shards])
         said = self.await_results([x[0] for x in asked])
-        statuses = [s.update_counters(x) for s, x in zip(shards, said, strict=True)]
+        statuses = [s.apply_worker_reply(x) for s, x in zip(shards, said, strict=True)]
         for shard, status in zip(shards, statuses, strict=True):
             if status not in (Status.EDGE, Status.GROW):
                 return shard, status
@@ -408,7 +410,7 @@ class DistributedSearch(ProgramSearch):
                 for s in shards
             ]
             for shard, answer in zip(shards, self.await_results(took), strict=True):
-                status = shard.update_counters(answer)
+                status = shard.apply_worker_reply(answer)
                 if status is not Status.EDGE:
                     return shard, status
         return None

@@ -68,7 +68,7 @@ class FairCycleFinder:
         height = search(bisect_left(range(listed), True, key=lambda horizon: search(horizon) > 0))
         return [self._stack[i] for i in range(self.meta[GraphCounter.AT], height)]
 
-    def with_shortest_path_ancestors(self, nodes: Iterable[int], roots: int) -> list[int]:
+    def close_under_ancestors(self, nodes: Iterable[int], roots: int) -> list[int]:
         """Return these nodes and those on a shortest path to each, in ascending order. The first
         ``roots`` nodes have no parent."""
         found: set[int] = set()

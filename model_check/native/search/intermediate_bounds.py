@@ -32,7 +32,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
-from ..lower.adaptive_bounds import Bounds, widen_for_value
+from ..lower.adaptive_bounds import Bounds, widen_bounds_to_fit
 
 __all__ = ["estimate_intermediate_bounds"]
 
@@ -84,7 +84,7 @@ def estimate_intermediate_bounds(
                 return replace(
                     e,
                     body=wrap_in_probe(
-                        bounds.add_place_for_computed_values("local", e.sort), e.body, e.sort
+                        bounds.add_bound_for_intermediate_values("local", e.sort), e.body, e.sort
                     ),
                 )
             case (
@@ -93,7 +93,7 @@ def estimate_intermediate_bounds(
                 | n.UnionOf()
             ):
                 return wrap_in_probe(
-                    bounds.add_place_for_computed_values("temporary", e.sort), e, e.sort
+                    bounds.add_bound_for_intermediate_values("temporary", e.sort), e, e.sort
                 )
             case _:
                 return e
@@ -105,7 +105,7 @@ def estimate_intermediate_bounds(
         return replace(r, mapping=tuple(fields))
 
     def widen_for_probe(place: str, sort: Sort, value: Any) -> Any:
-        widen_for_value(sort, value, place, bounds, system.codec)
+        widen_bounds_to_fit(sort, value, place, bounds, system.codec)
         return value
 
     spec = replace(

@@ -26,7 +26,7 @@ from ..machine import interface
 from ..machine.interface import Meta, Status
 from . import bound_estimation
 from .bound_estimation import BoundExceeded, successor_states, widen_for_state
-from .decoded_states import DecodedStates
+from .decoded_states import StoredStateDecoder
 from .store import OUTSIDE, Shard
 
 __all__ = ["InterpreterChecks"]
@@ -41,7 +41,7 @@ LARGEST_ORBIT = 5_040
 class InterpreterChecks:
     """Checks stored states with the interpreter. ``here`` returns the path to the current one."""
 
-    def __init__(self, search: Search, system: Interpreter, stored: DecodedStates) -> None:
+    def __init__(self, search: Search, system: Interpreter, stored: StoredStateDecoder) -> None:
         self._search, self.system, self.stored = search, system, stored
         self.claims, self.source = search.claims, stored.source
         self.here: Callable[[], Path | None] = lambda: None
@@ -57,11 +57,11 @@ class InterpreterChecks:
         met: dict[bytes, int] = {}
         counted = 0
         try:
-            for state, key, inside, plain in self._initial_keys():
+            for state, key, inside, plain in self._encode_initial_states():
                 if key in met:
                     continue
                 if inside:
-                    self._enforce_limits(counted)
+                    self._enforce_limits_on_initial_states(counted)
                 broken = [] if plain else self.claims.check_initial_state(state)
                 met[key], counted = 0 if inside else -OUTSIDE, counted + inside
                 if broken:
@@ -74,32 +74,34 @@ class InterpreterChecks:
             self._search.result.levels = [counted] if counted else []
         return map(self.source.packing.unpack, met)
 
-    def _initial_keys(self) -> Iterator[tuple[State, bytes, int, bool]]:
+    def _encode_initial_states(self) -> Iterator[tuple[State, bytes, int, bool]]:
         """Yield each initial state with its key, whether it satisfies the constraint, and whether
         native code has found that it is neither a violation nor a witness."""
         states = self.system.initial()
         try:
             if len(states) < interface.MANY_INITIAL_STATES:
-                yield from map(self._encode_in_interpreter, states)
+                yield from map(self._encode_initial_state_in_python, states)
             else:
                 for start in range(0, len(states), SOWN):
                     self.stored.code.set_remaining_work_estimate(len(states) / (start + 1))
-                    yield from self._encode_natively(states[start : start + SOWN])
+                    yield from self._encode_initial_states_natively(states[start : start + SOWN])
         except OutOfBounds as error:
             raise BoundExceeded(self.source.bounds.id_of_bound(error.which, error.place)) from None
         self.here = lambda: None
 
-    def _encode_in_interpreter(self, state: State) -> tuple[State, bytes, int, bool]:
+    def _encode_initial_state_in_python(self, state: State) -> tuple[State, bytes, int, bool]:
         self.here = partial(Path, state)
         inside = self.system.within(state)
         words = self.stored.representative(
-            self.source.layout.state_to_words(self.stored.field_values(state))
+            self.source.layout.state_to_words(self.stored.cells_to_field_values(state))
         )
         if (broken_bound := self.source.packing.violated_bound_id(words)) is not None:
             raise BoundExceeded(broken_bound)
         return state, self.source.packing.pack(words), inside, False
 
-    def _encode_natively(self, states: Sequence[State]) -> Iterator[tuple[State, bytes, int, bool]]:
+    def _encode_initial_states_natively(
+        self, states: Sequence[State]
+    ) -> Iterator[tuple[State, bytes, int, bool]]:
         code, size, end = self.stored.code, self.source.packing.size, len(states)
         data = self.source.layout.state_batch_to_words(
             bound_estimation.values_by_field(self.system, states)
@@ -111,30 +113,36 @@ class InterpreterChecks:
         while first < end:
             stop = sow(words, first, end, self.missing_witness_mask(), keys, flags, scratch)
             for i in range(first, stop):
-                plain = not self.claims.refinements or self._refines_initially(states[i])
+                plain = not self.claims.refinements or self._satisfies_initial_refinements(
+                    states[i]
+                )
                 yield states[i], stored[i * size : (i + 1) * size].tobytes(), inside[i], plain
             if stop < end:
-                yield self._encode_in_interpreter(states[stop])
+                yield self._encode_initial_state_in_python(states[stop])
             first = stop + 1
 
-    def _refines_initially(self, state: State) -> bool:
+    def _satisfies_initial_refinements(self, state: State) -> bool:
         self.here = partial(Path, state)
         return not self.system.broken_initial_refinements(state)
 
-    def _enforce_limits(self, stored: int) -> None:
+    def _enforce_limits_on_initial_states(self, stored: int) -> None:
         if self._search.limits.depth is not None and self._search.limits.depth <= 0:
             raise LimitReached(StopReason.DEPTH)
         if self._search.limits.states is not None and stored >= self._search.limits.states:
             raise LimitReached(StopReason.STATES)
 
-    def restore_witnesses(self, witnesses: list[State]) -> None:
+    def recheck_earlier_witness_states(self, witnesses: list[State]) -> None:
         """Check the initial states and the witnesses of an earlier search again, to record them."""
-        for state, _, _, plain in self._initial_keys() if self.missing_witness_mask() else ():
+        for state, _, _, plain in (
+            self._encode_initial_states() if self.missing_witness_mask() else ()
+        ):
             if not plain:
                 self.claims.check_state(state)
         for state in witnesses:
             self.claims.check_state(state)
-            self.seen.append(self.source.layout.state_to_words(self.stored.field_values(state)))
+            self.seen.append(
+                self.source.layout.state_to_words(self.stored.cells_to_field_values(state))
+            )
 
     def missing_witness_mask(self) -> int:
         """Return one bit for each premise or ``@reachable`` property without a witness yet."""
@@ -165,7 +173,7 @@ class InterpreterChecks:
         """
         meta = shard.meta
         source_at, code = meta[Meta.SOURCE], meta[Meta.CODE]
-        before = self.stored.behaviour_to(len(self.stored.starts) - 2, source_at)
+        before = self.stored.reconstruct_trace_to(len(self.stored.starts) - 2, source_at)
         source = before[-1]
         self.here = partial(path_through_states, self.system, before)
         steps = self.system.successors(source)
@@ -182,12 +190,12 @@ class InterpreterChecks:
                     f"engine has found after {len(before) - 1} steps"
                 )
             for step in {t.target: t for t in reversed(like)}.values():
-                self.here = partial(self._extend_path, before, step)
+                self.here = partial(self._path_through_states_and_step, before, step)
                 self._check_step(before, step)
         # With symmetry, native code ran on permuted states, to which that path does not lead.
         self.here = lambda: None
         words = self.stored.representative(
-            self.source.layout.state_to_words(self.stored.field_values(source))
+            self.source.layout.state_to_words(self.stored.cells_to_field_values(source))
         )
         self.claims.evaluate_for_runtime_errors(self.stored.decode_words(words))
         if meta[Meta.TARGET]:
@@ -235,7 +243,7 @@ class InterpreterChecks:
             broken, lambda: path_through_states(self.system, before).extended_by(step)
         )
 
-    def _extend_path(self, before: Sequence[State], step: Transition) -> Path:
+    def _path_through_states_and_step(self, before: Sequence[State], step: Transition) -> Path:
         """Return the path through these states, extended by one step."""
         return path_through_states(self.system, before).extended_by(step)
 
@@ -246,10 +254,12 @@ class InterpreterChecks:
             if self.narrow_at is not None:
                 for target in successor_states(self.system, self.narrow_at):
                     widen_for_state(self.system, self.source.bounds, target, met)
-                bound_estimation.widen_around_state(self.system, self.source.bounds, self.narrow_at)
+                bound_estimation.widen_bounds_by_sampling_near_state(
+                    self.system, self.source.bounds, self.narrow_at
+                )
             for shard in self.stored.shards:
                 for number in range(
-                    max(shard.first_uncompressed, shard.count - bound_estimation.SAMPLE),
+                    max(shard.first_full_key_number, shard.count - bound_estimation.SAMPLE),
                     shard.count,
                 ):
                     for target in successor_states(self.system, self.stored.state(shard, number)):

@@ -40,11 +40,12 @@ SHED_BYTES = 16 << 20
 
 
 class LevelSearch(Search, Generic[S]):
-    """A breadth-first search over shards. A subclass calls :meth:`_open_store` before it runs."""
+    """A breadth-first search over shards. A subclass calls :meth:`_set_up_storage_and_threads`
+    before it runs."""
 
     stored: S
 
-    def _open_store(
+    def _set_up_storage_and_threads(
         self, code: Code, stored: S, marks: Fingerprinter | None, resources: Resources
     ) -> None:
         self.code, self.stored, self.marks, self.resources = code, stored, marks, resources
@@ -81,11 +82,11 @@ class LevelSearch(Search, Generic[S]):
         """Return the fields of a checkpoint header that depend on the successor generator."""
 
     @abstractmethod
-    def _configure_shards(self) -> None:
+    def _set_shard_search_options(self) -> None:
         """Tell new shards what to check, and how many states to expand in a round."""
 
     @abstractmethod
-    def _report_failure(self, shard: Shard, status: Status) -> None:
+    def _handle_violation_or_error(self, shard: Shard, status: Status) -> None:
         """Explain why native code stopped, other than for a limit."""
 
     def _adopt_states_of_earlier_attempt(self) -> bool:
@@ -105,13 +106,13 @@ class LevelSearch(Search, Generic[S]):
     def _close_store(self) -> None:
         self.disk.close()
 
-    def _bytes_outside_store(self) -> int:
+    def _successor_generator_memory_bytes(self) -> int:
         """Return the memory that the successor generator uses besides the shards."""
         return 0
 
     # --------------------------------------------------------------------------- the search
     def explore(self) -> None:
-        with deferred_interrupts(self._interrupt):
+        with deferred_interrupts(self._set_interrupt_flag):
             try:
                 self._search_and_checkpoint()
             except BaseException as stop:
@@ -167,7 +168,7 @@ class LevelSearch(Search, Generic[S]):
                 self.checkpointer.mark_resume_point()
             self._update_statistics()
             self.report_progress()
-            self._make_room()
+            self._reserve_memory_or_spill()
             if self.checkpointer.is_due:
                 self._deduplicate_against_disk()
                 self.checkpointer.mark_resume_point()
@@ -191,7 +192,7 @@ class LevelSearch(Search, Generic[S]):
 
     def _end_search_for_status(self, shard: Shard, status: Status) -> None:
         """End the search where native code stopped. **Errors** LimitReached, and those of
-        :meth:`_report_failure`."""
+        :meth:`_handle_violation_or_error`."""
         if status in (Status.STATES, Status.DEPTH, Status.BROKEN):
             self._recount_steps_up_to_state(shard, shard.meta[Meta.SOURCE])
         self._update_statistics()
@@ -199,7 +200,7 @@ class LevelSearch(Search, Generic[S]):
             raise LimitReached(StopReason.STATES)
         if status is Status.DEPTH:
             raise LimitReached(StopReason.DEPTH)
-        self._report_failure(shard, status)
+        self._handle_violation_or_error(shard, status)
 
     def _recount_steps_up_to_state(self, shard: Shard, position: int) -> None:
         """Count the steps of the frontier up to one state, and not those of the rest of its batch,
@@ -207,7 +208,7 @@ class LevelSearch(Search, Generic[S]):
         if len(self.shards) == 1 and not shard.base:
             shard.recount_steps(position + 1)
 
-    def _interrupt(self) -> None:
+    def _set_interrupt_flag(self) -> None:
         self._interrupted = True
 
     def report_progress(self) -> None:
@@ -232,15 +233,18 @@ class LevelSearch(Search, Generic[S]):
         nothing_left = result.halted or not self.claims.liveness
         if self.archive is not None and result.stopped is None and nothing_left:
             result.checkpoint = None
-            self.archive.finish()
+            self.archive.close_and_delete_checkpoint()
 
     # ---------------------------------------------------------------------- memory and disk
-    def _make_room(self) -> None:
+    def _reserve_memory_or_spill(self) -> None:
         """Make room for one more batch in each shard, if necessary by moving all states to disk.
         **Errors** LimitReached."""
         used = rounds.used_bytes(self.shards)
         self.budget.update_peak(used)
-        if used + self._bytes_outside_store() > SHED_BYTES and self.code.free_compiler_memory():
+        if (
+            used + self._successor_generator_memory_bytes() > SHED_BYTES
+            and self.code.free_compiler_memory()
+        ):
             self.budget.measure_process_overhead(used)
         if self._try_reserve_next_batch():
             return
@@ -251,8 +255,8 @@ class LevelSearch(Search, Generic[S]):
         raise LimitReached(StopReason.MEMORY)
 
     def _try_reserve_next_batch(self) -> bool:
-        return rounds.reserve_next_batch(
-            self.shards, self.team, self.budget, self._bytes_outside_store()
+        return rounds.try_reserve_memory_for_batch(
+            self.shards, self.team, self.budget, self._successor_generator_memory_bytes()
         )
 
     def _move_to_disk(self) -> None:
@@ -296,7 +300,7 @@ class LevelSearch(Search, Generic[S]):
         result = self.result
         for shard, start, end in zip(self.shards, *self.starts[-2:], strict=True):
             shard.begin_level(start, end, int(shard.meta[Meta.NEXT]))
-        self._configure_shards()
+        self._set_shard_search_options()
         result.initial, result.levels = sum(levels[:1]), list(levels)
         result.depth = len(self.starts) - 1  # as it was when the level began
         self._inside = sum(levels[: result.depth])

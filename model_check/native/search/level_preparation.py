@@ -6,13 +6,13 @@ from collections.abc import Iterable, Sequence
 
 from ..machine.interface import Meta
 from ..program.level_sort_key import SHORT_KEY
-from ..program.sweep_line import rank_of
+from ..program.sweep_line import compute_state_rank
 from .checkpoint import CheckpointFiles
 from .size_estimation import estimate_remaining_states
 from .store import Shard
 from .thread_pool import ShardThreads
 
-__all__ = ["LevelPreparer", "forecast_growth", "is_large_search"]
+__all__ = ["LevelPreparer", "forecast_remaining_work_ratio", "is_large_search"]
 
 WIDE = 10_000
 """A level is prepared only if some shard has at least this many of its states."""
@@ -24,12 +24,15 @@ HORIZON = 10
 """How many levels ahead the size of the search is extrapolated from the last three."""
 
 
-def forecast_growth(levels: Sequence[int], found: int, most: int | None) -> float:
+def forecast_remaining_work_ratio(levels: Sequence[int], found: int, most: int | None) -> float:
     """Estimate the coming work, as a multiple of the states expanded so far.
 
     ``most`` is the state limit, if there is one.
 
-    >>> forecast_growth([10] * 23, 230, None), forecast_growth([10] * 23, 230, 242)
+    >>> (
+    ...     forecast_remaining_work_ratio([10] * 23, 230, None),
+    ...     forecast_remaining_work_ratio([10] * 23, 230, 242),
+    ... )
     (0.5, 0.1)
     """
     *_, first, second, third = 0, 0, 0, *levels[-3:]
@@ -51,7 +54,10 @@ def is_large_search(levels: Sequence[int], found: int, most: int | None, states:
     """
     if not levels or 100 * levels[-1] < states:
         return False
-    if 4 * found >= states and found * forecast_growth(levels, found, most) >= 8 * states:
+    if (
+        4 * found >= states
+        and found * forecast_remaining_work_ratio(levels, found, most) >= 8 * states
+    ):
         return True
     return found >= states * (2 if max(levels[-HORIZON:]) > levels[-1] else 1)
 
@@ -81,7 +87,9 @@ class LevelPreparer:
     def __init__(
         self, counted: tuple[int, ...] = (), initial: Iterable[Sequence[int]] | None = None
     ) -> None:
-        ranks = {rank_of(words, counted) for words in initial or ()} if counted else set()
+        ranks = (
+            {compute_state_rank(words, counted) for words in initial or ()} if counted else set()
+        )
         self._rank = ranks.pop() if len(ranks) == 1 else None
         self._unasked = bool(counted) and initial is None
 

@@ -71,7 +71,7 @@ class NativeCycleSearch:
                     size = self._found.states, self._found.transitions
                     require_liveness_memory(self._graph.needed_bytes(*size), self._memory_bytes)
                     self._graph.build(*size, self._demands)
-                return self._graph.find_cycle_states(claim)
+                return self._graph.find_liveness_counterexample_states(claim)
             except BoundExceeded as narrow:
                 self._graph = None
                 self._bounds.widen(narrow.number)
@@ -152,7 +152,7 @@ class _StateGraph:
         wide = self.meta[GraphCounter.WIDE] = len(bits) // 64 + 1
         return self.copy_to_native(b"".join(x.to_bytes(8 * wide, "little") for x in rows))
 
-    def find_cycle_states(self, claim: LivenessInstance) -> NativeLivenessResult:
+    def find_liveness_counterexample_states(self, claim: LivenessInstance) -> NativeLivenessResult:
         states, spoken = self.meta[GraphCounter.STATES], 0
         which = (
             self.program.names.index(claim.name),
@@ -172,7 +172,7 @@ class _StateGraph:
             )
             if spoken < 0:  # a run-time error, which the interpreter will report
                 return NativeLivenessResult(
-                    True, self.with_shortest_path_ancestors([self.meta[GraphCounter.AT]])
+                    True, self.decode_with_ancestors([self.meta[GraphCounter.AT]])
                 )
         self.compare_with_interpreter(claim)
         anywhere = claim.form is TemporalOperator.EVENTUALLY_ALWAYS
@@ -189,7 +189,7 @@ class _StateGraph:
             while v not in ways:
                 ways.add(v)
                 v = self.finder.read_node_field(v, Node.BEFORE)
-        return NativeLivenessResult(bool(spoken), self.with_shortest_path_ancestors(ways))
+        return NativeLivenessResult(bool(spoken), self.decode_with_ancestors(ways))
 
     def compare_with_interpreter(self, claim: LivenessInstance) -> None:
         """Compare some nodes with the interpreter. **Errors** InternalError.
@@ -203,11 +203,13 @@ class _StateGraph:
             premise, conclusion = system.evaluate_premise_and_conclusion(claim, state)
             if self.finder.read_node_field(v, Node.TRUTH) != premise + 2 * conclusion:
                 raise self.disagreement_error(f"{claim.name} has another value", claim.name, state)
-            if v not in self.validated and self.edges(v) != self.edges_from_interpreter(state):
+            if v not in self.validated and self.decode_outgoing_edges(
+                v
+            ) != self.edges_from_interpreter(state):
                 raise self.disagreement_error("a state has other steps", claim.name, state)
             self.validated.add(v)
 
-    def edges(self, v: int) -> set[tuple[State | None, frozenset[Concern]]]:
+    def decode_outgoing_edges(self, v: int) -> set[tuple[State | None, frozenset[Concern]]]:
         """Return each edge's target (None outside the constraint) and its fairness conditions."""
         _, first, edge = self.links
         pairs = ((edge[2 * e], edge[2 * e + 1]) for e in range(first[v], first[v + 1]))
@@ -232,6 +234,6 @@ class _StateGraph:
         values = self.program.layout.words_to_state(self.read_state_words(self.states, v))
         return self.system.cells.fields_to_cells(values[: len(self.system.spec.fields)])
 
-    def with_shortest_path_ancestors(self, ends: Iterable[int]) -> list[State]:
+    def decode_with_ancestors(self, ends: Iterable[int]) -> list[State]:
         """Return these states, and those on a shortest path to each."""
-        return [self.state(v) for v in self.finder.with_shortest_path_ancestors(ends, self.initial)]
+        return [self.state(v) for v in self.finder.close_under_ancestors(ends, self.initial)]

@@ -9,8 +9,8 @@ from ...explore.search import Exploration, LimitReached, Report, StopReason
 
 __all__ = [
     "MemoryBudget",
-    "enforce_liveness_memory_limit",
-    "peak_bytes",
+    "add_memory_check_to_progress_callback",
+    "peak_resident_bytes",
     "require_liveness_memory",
     "resident_memory_bytes",
     "total_memory_bytes",
@@ -39,7 +39,7 @@ def resident_memory_bytes() -> int:
         return 100 << 20
 
 
-def peak_bytes() -> int:
+def peak_resident_bytes() -> int:
     """Return the peak resident memory of this process, or 0 on systems without ``/proc``."""
     try:
         with open("/proc/self/status", "rb") as file:
@@ -96,7 +96,7 @@ def require_liveness_memory(needed: int, limit: int | None) -> None:
         raise LimitReached(StopReason.MEMORY, f"for the liveness check; try {more}, {INSTEAD}")
 
 
-def enforce_liveness_memory_limit(limit: int | None, report: Report | None) -> Report:
+def add_memory_check_to_progress_callback(limit: int | None, report: Report | None) -> Report:
     """Wrap a progress callback so that it records the peak and raises LimitReached at the limit."""
     allowed = _cap_at_container_limit(limit)
     more = "more --memory" if allowed == limit else "a container with more memory"

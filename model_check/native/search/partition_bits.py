@@ -23,7 +23,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from ..machine.interface import NEVER, Meta
-from .decoded_states import DecodedStates
+from .decoded_states import StoredStateDecoder
 from .store import Shard
 
 __all__ = ["choose_hash_and_parity_masks", "choose_partition_mask", "sample_keys"]
@@ -53,7 +53,7 @@ class BitStatistics(NamedTuple):
 
 
 def sample_keys(
-    states: DecodedStates, key: Callable[[Shard, int], bytes] = Shard.key, level: int = -1
+    states: StoredStateDecoder, key: Callable[[Shard, int], bytes] = Shard.key, level: int = -1
 ) -> list[bytes]:
     """Return sampled keys of states within the constraint; ``level`` counts from the end."""
     edges = [*states.starts, [s.count for s in states.shards]]
@@ -68,7 +68,7 @@ def sample_keys(
     return keys
 
 
-def choose_partition_mask(states: DecodedStates, shards: int, keys: Sequence[bytes]) -> int:
+def choose_partition_mask(states: StoredStateDecoder, shards: int, keys: Sequence[bytes]) -> int:
     """Return the partition mask for a sample of keys, or 0 if a hash of all bits decides."""
     numbers = [int.from_bytes(key, "little") for key in keys]
     changes = [numbers[source] ^ target for source, target in _sample_steps(states, keys)]
@@ -76,7 +76,7 @@ def choose_partition_mask(states: DecodedStates, shards: int, keys: Sequence[byt
     return sum(mask << 64 * states.source.packing.words * i for i, mask in enumerate(masks))
 
 
-def _sample_steps(states: DecodedStates, keys: Sequence[bytes]) -> Iterator[tuple[int, int]]:
+def _sample_steps(states: StoredStateDecoder, keys: Sequence[bytes]) -> Iterator[tuple[int, int]]:
     """Yield the source index and the target key of steps from the first of these states.
 
     They are expanded by a shard that owns no state, so all successors end up in its outboxes.

@@ -29,20 +29,25 @@ from ..program.source import Source
 from . import bound_estimation, rounds, thin_levels
 from .bound_estimation import BoundExceeded
 from .checkpoint import Header
-from .checkpoint_matching import is_same_search, model_digest, program_digest, verify_loaded_states
-from .decoded_states import DecodedStates
+from .checkpoint_matching import (
+    check_header_and_match_program,
+    model_digest,
+    program_digest,
+    verify_loaded_states,
+)
+from .decoded_states import StoredStateDecoder
 from .interpreter_checks import InterpreterChecks
 from .level_loop import LevelSearch
-from .level_preparation import LevelPreparer, forecast_growth, is_large_search
+from .level_preparation import LevelPreparer, forecast_remaining_work_ratio, is_large_search
 from .partition_bits import choose_partition_mask, sample_keys
 from .repartitioning import repartition_shards
 from .sharding import create_shards
 from .store import Shard
 from .thread_pool import ShardThreads
-from .validation_probes import ActionWitnesses, SearchProbe
-from .widening_transfer import KeyWidener, SearchSnapshot
+from .validation_probes import EnablingStateFinder, SearchValidationProbe
+from .widening_transfer import KeyWidener, SearchSnapshotForWidening
 
-__all__ = ["ProgramSearch"]
+__all__ = ["GeneratedProgramSearch"]
 
 BUDGET = 1 << 16
 """The number of states to expand between two checks of the clock."""
@@ -55,7 +60,7 @@ STATES_TO_DIVIDE = 300_000
 """The size from which several threads pay; see :func:`.level_preparation.is_large_search`."""
 
 
-class ProgramSearch(LevelSearch[DecodedStates]):
+class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
     """One search with fixed bounds. It raises BoundExceeded if they are too narrow."""
 
     system: Interpreter
@@ -84,17 +89,18 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         compiled, marks = code(self.source.text), None
         if seed is not None and self.source.hash_multiplier_offset is not None:
             marks = Fingerprinter(self.source.packing, seed, mark)
-        stored = DecodedStates(system, self.source, compiled, symmetry, marks)
+        stored = StoredStateDecoder(system, self.source, compiled, symmetry, marks)
         stored.shards = [Shard(compiled, self.source, marks=marks)]
-        self._open_store(compiled, stored, marks, resources)
+        self._set_up_storage_and_threads(compiled, stored, marks, resources)
         self._divided = False
         self._home = 0
         self._ahead = LevelPreparer()
         self._compile = code
-        self.reached: SearchSnapshot | None = None  # from a narrower search, then from this one
+        # From a narrower search, then from this one.
+        self.reached: SearchSnapshotForWidening | None = None
         self.confirmation = InterpreterChecks(weakref.proxy(self), system, stored)
         self._some: Sequence[State] = ()
-        self._witnesses = ActionWitnesses(stored)
+        self._witnesses = EnablingStateFinder(stored)
 
     def widen_for_last_states(self) -> None:
         self.confirmation.widen_for_last_states()
@@ -111,14 +117,14 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         shard.reserve(shard.count)
         shard.rebuild_table()
         self.stored.starts = [[0]]
-        self._configure_shards()
+        self._set_shard_search_options()
         self.checkpointer.start_new_files()
 
     def _begin_level(self) -> None:
         result = self.result
-        self.stored.sample_last_level()
+        self.stored.keep_level_sample_if_fingerprinting()
         self.code.set_remaining_work_estimate(
-            forecast_growth(result.levels, result.states, self.limits.states)
+            forecast_remaining_work_ratio(result.levels, result.states, self.limits.states)
         )
         self._partition_among_threads()
         super()._begin_level()
@@ -127,7 +133,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self._prepare_level_or_raise_unroll_limit()
 
     def _capture_search_snapshot(self) -> None:
-        self.reached = SearchSnapshot.capture(
+        self.reached = SearchSnapshotForWidening.capture(
             self.stored, self.disk, self.result.levels, self.confirmation.seen
         )
 
@@ -164,7 +170,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     def _after_level(self) -> None:
         with self.disk.stop_on_os_error():
-            self._witnesses.update()
+            self._witnesses.search_newly_expanded_levels()
 
     def _adopt_states_of_earlier_attempt(self) -> bool:
         """Take over the states of a search with narrower bounds, if they can be re-encoded."""
@@ -192,7 +198,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         self.reached = None
         if rewriter is None:
             return False
-        self.confirmation.restore_witnesses(
+        self.confirmation.recheck_earlier_witness_states(
             [reached.stored.decode_words(words) for words in reached.witnesses]
         )
         self.team.run_each(Shard.rebuild_table, self.shards)
@@ -217,7 +223,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         barrier."""
         return 4 * BOX if self._divided and self.resources.memory_bytes is None else BOX
 
-    def _configure_shards(self, pending: int | None = None) -> None:
+    def _set_shard_search_options(self, pending: int | None = None) -> None:
         for shard in self.shards:
             meta = shard.meta
             meta[Meta.BUDGET] = self._states_per_round
@@ -227,14 +233,14 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             )
 
     # ------------------------------------------------------------------------------- memory
-    def _make_room(self) -> None:
+    def _reserve_memory_or_spill(self) -> None:
         self._ahead.disable_sweep_line_if_violated(self.shards)
         if len(self.shards) > 1 and self.resources.memory_bytes is None:
             used = rounds.used_bytes(self.shards)
             rounds.balance_next_round_size(
                 self.shards, self._states_per_round, self.budget.remaining_bytes(used)
             )
-        super()._make_room()
+        super()._reserve_memory_or_spill()
 
     def _move_to_disk(self) -> None:
         super()._move_to_disk()
@@ -262,7 +268,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         pending = self.shards[0].meta[Meta.PENDING]
         self.team = ShardThreads(threads)
         self._repartition(threads)
-        self._configure_shards(pending)
+        self._set_shard_search_options(pending)
         self.checkpointer.start_new_files()
 
     def _repartition(self, threads: int, *, halfway: bool = False) -> None:
@@ -296,7 +302,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
     def _load_checkpoint(self, header: Header) -> None:
         archive, stored = self.archive, self.stored
         assert archive is not None
-        known = is_same_search(
+        known = check_header_and_match_program(
             header, archive, self.system, self.claims, self.symmetry, self.source
         )
         number = len(header.shards)
@@ -308,7 +314,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         into_memory = self.checkpointer.load(header, self.budget)
         if not known:
             verify_loaded_states(header, archive, self.system, self.claims, stored)
-        self.confirmation.restore_witnesses(
+        self.confirmation.recheck_earlier_witness_states(
             [stored.decode_words(words) for words in header.witnesses]
         )
         wanted = self.resources.threads
@@ -320,11 +326,11 @@ class ProgramSearch(LevelSearch[DecodedStates]):
             self.team.run_each(Shard.rebuild_table, self.shards)
 
     # ------------------------------------------------------------------------------- findings
-    def _report_failure(self, shard: Shard, status: Status) -> None:
+    def _handle_violation_or_error(self, shard: Shard, status: Status) -> None:
         """Raise BoundExceeded for a value that does not fit, or else confirm the finding."""
         code = shard.meta[Meta.CODE]
         if status is Status.FAILED and code <= -2:
-            self.confirmation.narrow_at = self.stored.state_at(
+            self.confirmation.narrow_at = self.stored.decode_at_level_position(
                 len(self.starts) - 2, shard.meta[Meta.SOURCE]
             )
             raise BoundExceeded(-2 - code)
@@ -335,7 +341,7 @@ class ProgramSearch(LevelSearch[DecodedStates]):
 
     def _on_search_end(self, stop: BaseException | None) -> None:
         self._some = self.stored.sample_expanded()
-        self.result.deepest = self.stored.last_expanded()
+        self.result.deepest = self.stored.last_expanded_state()
 
     def _close_store(self) -> None:
         if self.reached is None or self.reached.disk is not self.disk:
@@ -346,4 +352,4 @@ class ProgramSearch(LevelSearch[DecodedStates]):
         result, actions = self.result, self.system.actions
         result.expanded = self._some
         result.enabling = {actions[i]: state for i, state in self._witnesses.found.items()}
-        result.probe = SearchProbe(self.stored, self.marks, actions)
+        result.probe = SearchValidationProbe(self.stored, self.marks, actions)

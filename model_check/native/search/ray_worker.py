@@ -77,7 +77,8 @@ def words_from_bytes(data: bytes) -> list[int]:
 class ShardWorker:
     """A Ray actor that holds one shard.
 
-    Most requests return :meth:`counters`: a status, the ``Meta`` words and the counts of actions.
+    Most requests return :meth:`serialise_status_and_counters`: a status, the ``Meta`` words and the
+    counts of actions.
     """
 
     def __init__(self, plan: bytes) -> None:
@@ -94,7 +95,7 @@ class ShardWorker:
         self._unsent = self.code.function("drop_already_sent")
         self._accept = self.code.function("receive_records")
 
-    def counters(self, status: Status = Status.EDGE) -> bytes:
+    def serialise_status_and_counters(self, status: Status = Status.EDGE) -> bytes:
         shard = self.shard
         meta = (int(shard.meta[i]) for i in range(Meta.WITNESS + 64))
         counts = (int(shard.counts[i]) for i in range(3 * self.plan.actions))
@@ -107,7 +108,7 @@ class ShardWorker:
             self.shard.meta[place] = value
 
     # ------------------------------------------------------------------------ states as a whole
-    def load(self, keys: bytes, parents: bytes) -> bytes:
+    def append_snapshot_states(self, keys: bytes, parents: bytes) -> bytes:
         """Add states from the snapshot."""
         shard, first = self.shard, self.shard.count
         states = len(keys) // self.size
@@ -117,7 +118,7 @@ class ShardWorker:
         with self.code.view(shard.parents, first * 4, len(parents)) as view:
             view[:] = parents
         shard.meta[Meta.COUNT] = first + states
-        return self.counters()
+        return self.serialise_status_and_counters()
 
     def finish_loading(self, counts: bytes, inside: int) -> bytes:
         """Restore the counters and build the hash table, after all states have been loaded."""
@@ -125,7 +126,7 @@ class ShardWorker:
             self.shard.counts[i] = count
         self.shard.meta[Meta.INSIDE] = inside
         self.shard.rebuild_table()
-        return self.counters()
+        return self.serialise_status_and_counters()
 
     def read_states(self, first: int, end: int) -> tuple[bytes, bytes]:
         """Return the keys and the parents of a range of states."""
@@ -151,7 +152,7 @@ class ShardWorker:
     # ---------------------------------------------------------------------------- the search
     def begin_level(self, start: int) -> bytes:
         self.shard.begin_level(start)
-        return self.counters()
+        return self.serialise_status_and_counters()
 
     def expand(self, orders: bytes) -> tuple[bytes, ...]:
         """Expand states. Return the counters, followed by the successors that each shard owns."""
@@ -169,7 +170,7 @@ class ShardWorker:
             each = 8 * self.plan.record
             with self.code.view(shard.boxes, first * each, sent * each) as view:
                 boxes.append(bytes(view))
-        return (self.counters(status), *boxes)
+        return (self.serialise_status_and_counters(status), *boxes)
 
     def insert_received(self, *boxes: bytes) -> bytes:
         """Insert the new states among the successors that the other workers sent."""
@@ -185,8 +186,8 @@ class ShardWorker:
                         shard.extra_state_memory, shard.scratch,
                     )
                 )  # fmt: skip
-        return self.counters(status)
+        return self.serialise_status_and_counters(status)
 
     def recount(self, end: int) -> bytes:
         self.shard.recount_steps(end)
-        return self.counters()
+        return self.serialise_status_and_counters()

@@ -104,13 +104,13 @@ class Repartitioner:
         for old in self._old:
             at = first[old.number]
             for part in self._parts(old, at, end[old.number]):
-                self._distribute_chunk(old, part, at - self._level[old.number])
+                self._copy_chunk_to_new_shards(old, part, at - self._level[old.number])
                 at += part[3] - part[2]
                 if expanded:
                     self.expanded = [s.count for s in self._new]
                 self._tidy(self)
 
-    def _distribute_chunk(self, old: Shard, part: Part, position: int) -> None:
+    def _copy_chunk_to_new_shards(self, old: Shard, part: Part, position: int) -> None:
         keys, parents, first, end = part
         code, start = self._code, first - position
 

@@ -18,7 +18,7 @@ __all__ = [
     "balance_next_round_size",
     "expand_round",
     "record_state_and_action_counts",
-    "reserve_next_batch",
+    "try_reserve_memory_for_batch",
     "update_statistics",
     "used_bytes",
 ]
@@ -131,7 +131,7 @@ def _is_far_from_state_limit(shards: Sequence[Shard], limit: int | None) -> bool
     return limit - sum(s.within_constraint_count for s in shards) > reach
 
 
-def reserve_next_batch(
+def try_reserve_memory_for_batch(
     shards: Sequence[Shard], team: ShardThreads, budget: MemoryBudget, other_bytes: int = 0
 ) -> bool:
     """Make room for one more batch in each shard, and return whether the budget allows it.

@@ -8,14 +8,14 @@ from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, Meta
 from ..machine.runtime import Code
 from .store import Shard
-from .store_interfaces import ShardLayout
+from .store_interfaces import ProgramBufferSizes
 
 __all__ = ["create_shards"]
 
 
 def create_shards(
     code: Code,
-    source: ShardLayout,
+    source: ProgramBufferSizes,
     number: int,
     box: int,
     marks: Fingerprinter | None = None,

@@ -25,7 +25,7 @@ from .size_estimation import estimate_remaining_states
 
 if TYPE_CHECKING:
     from ..program.source import Source
-    from .store_interfaces import ShardLayout, StateFiles
+    from .store_interfaces import ProgramBufferSizes, StateFiles
 
 __all__ = ["NEVER", "OUTSIDE", "Part", "Shard"]
 
@@ -70,7 +70,7 @@ class Shard:
     def __init__(
         self,
         code: Code,
-        source: ShardLayout,
+        source: ProgramBufferSizes,
         number: int = 0,
         shards: int = 1,
         box: int = 0,
@@ -133,7 +133,7 @@ class Shard:
             multipliers = marks.signed_hash_multipliers()
             for i, factor in enumerate(multipliers, start=source.hash_multiplier_offset):
                 self.scratch[i] = factor
-        self._update_capacity()
+        self._write_capacity_to_meta()
 
     # ---------------------------------------------------------------------------- figures
     @property
@@ -241,7 +241,7 @@ class Shard:
         if places > self.places or self._stale:
             self.places = places
             self.rebuild_table()
-        self._update_capacity()
+        self._write_capacity_to_meta()
         return True
 
     @property
@@ -259,7 +259,7 @@ class Shard:
             self.rebuild_table()
         else:
             self.code.function("clear_table")(self.table, self._bucket_count)
-        self._update_capacity()
+        self._write_capacity_to_meta()
 
     def sort_level(self) -> None:
         """Sort the level, which must be in memory. The next level's space is the buffer."""
@@ -311,7 +311,7 @@ class Shard:
         if needed > FULL * self.places:
             self.places = int(max(self._growth_factor * self.places, needed / FULL + 1))
             self.rebuild_table()
-        self._update_capacity()
+        self._write_capacity_to_meta()
 
     def set_count_and_reserve(self, states: int, more: int = 0) -> None:
         """Set the count to ``states``, which are not yet in the table, with room for ``more``."""
@@ -332,7 +332,7 @@ class Shard:
         self.freezer = CompressedStates(self.code, self.source.stride)
         self.keys = self.code.allocate(self._words_for_keys(self.room))
         self.parents = self.code.allocate(self.room + 1, half=True)
-        self._set_level_start()
+        self._write_level_offsets()
         self.rebuild_table()
 
     def release_table(self) -> None:
@@ -351,16 +351,16 @@ class Shard:
                 keys, self.table, first, end, done - first, self._bucket_count, self.scratch
             )
             done += end - first
-        self._update_capacity()
+        self._write_capacity_to_meta()
 
     def _grow_state_arrays(self, states: int) -> None:
         self.keys = self.code.grow(self.keys, self._words_for_keys(states))
         self.parents = self.code.grow(self.parents, states + 1, half=True)
         self.room = states
-        self._grow_action_labels()
+        self._grow_action_array()
         self._grow_next_level_key_buffer()
 
-    def _grow_action_labels(self) -> None:
+    def _grow_action_array(self) -> None:
         words = (self.meta[Meta.BEFORE] + self.room) * self.ACTION_BYTES // 8 + 1
         if words > len(self.acts):
             self.acts = self.code.grow(self.acts, words)
@@ -373,7 +373,7 @@ class Shard:
         """Return the words for the keys of the level being built, at the current capacity."""
         return max(0, self.room - self.first - self.size) * self.source.packing.size // 8 + 2
 
-    def _update_capacity(self) -> None:
+    def _write_capacity_to_meta(self) -> None:
         meta = self.meta
         meta[Meta.SIZE] = self._bucket_count
         # What the other shards send must always fit.
@@ -455,7 +455,7 @@ class Shard:
                 return bytes(view)
         if number < self.base:
             key = bytearray(size)
-            self._require_files().read_keys(self.number, number, memoryview(key))
+            self._disk_files_or_raise().read_keys(self.number, number, memoryview(key))
             return bytes(key)
         return self.key(number)
 
@@ -468,11 +468,11 @@ class Shard:
             return bytes(view)
 
     @property
-    def first_uncompressed(self) -> int:
+    def first_full_key_number(self) -> int:
         """The number of the first state whose full key is in memory."""
         return self.base if self.marks is None else self.first
 
-    def _require_files(self) -> StateFiles:
+    def _disk_files_or_raise(self) -> StateFiles:
         if self.files is None:
             raise InternalError("a state that is neither in memory nor on disk")
         return self.files
@@ -484,7 +484,7 @@ class Shard:
             _, parents, at, _ = next(self.read_chunks(number, number + 1))
             return int(parents[at])
         data = bytearray(4)
-        self._require_files().read_parents(self.number, number, memoryview(data))
+        self._disk_files_or_raise().read_parents(self.number, number, memoryview(data))
         return int.from_bytes(data, sys.byteorder, signed=True)
 
     def state_at_stop(self) -> list[int]:
@@ -509,10 +509,10 @@ class Shard:
         self.size = (self.count if end is None else end) - start
         self.meta[Meta.NEXT] = done
         if self.marks is not None:
-            self._advance_frontier()
-        self._set_level_start()
+            self._swap_frontier_keys()
+        self._write_level_offsets()
 
-    def _advance_frontier(self) -> None:
+    def _swap_frontier_keys(self) -> None:
         """Make the full keys of the level being built those of the frontier."""
         code = self.code
         self.front = self.reached
@@ -534,7 +534,7 @@ class Shard:
         """
         return self.front, self.parents if self.front_parents is None else self.front_parents
 
-    def _set_level_start(self) -> None:
+    def _write_level_offsets(self) -> None:
         """Tell native code where in memory the level being built begins."""
         meta = self.meta
         reached = self.first + self.size - self.base
@@ -544,9 +544,9 @@ class Shard:
         meta[Meta.BEFORE] = max(0, -reached)
         meta[Meta.SETTLED] = self.resident_count if self.base else NEVER
         self._window = (0, 0)
-        self._grow_action_labels()
+        self._grow_action_array()
 
-    def _next_batch_buffers(self) -> tuple[Any, Any]:
+    def _load_next_batch(self) -> tuple[Any, Any]:
         """Return the keys and parents of the states to expand next."""
         meta, at = self.meta, self.expanded_count
         if self.marks is not None:
@@ -574,7 +574,7 @@ class Shard:
                 code.allocate(self.window, half=True),
             )
         self._window = (start, end) if parents else (0, 0)
-        files = self._require_files()
+        files = self._disk_files_or_raise()
         with code.view(self._read[0], 0, (end - start) * size) as view:
             files.read_keys(self.number, start, view)
         if parents:
@@ -588,7 +588,7 @@ class Shard:
         this shard expands.
         """
         end = self._compressible_count
-        due = self.freezes and not self.base and self.freezer.prepare_compression(end, self.shards)
+        due = self.freezes and not self.base and self.freezer.reserve_if_worth_it(end, self.shards)
         return partial(self.freezer.compress, self.keys, self.parents, end if due else 0)
 
     @property
@@ -602,7 +602,7 @@ class Shard:
             return Status.EDGE
         if freezing:
             self.compression_task()()
-        keys, parents = self._next_batch_buffers()
+        keys, parents = self._load_next_batch()
         return Status(
             self.code.function("run")(
                 keys, parents, self.keys, self.parents, self.acts, self.table, self.meta,
@@ -618,7 +618,7 @@ class Shard:
     def attach_outboxes(self, boxes: Any, box: int) -> None:
         """Use other outboxes, of ``box`` records each. The store may then have to grow."""
         self.boxes, self.box, self.meta[Meta.BOX] = boxes, box, box
-        self._update_capacity()
+        self._write_capacity_to_meta()
 
     def clear_outboxes(self) -> None:
         row = self.meta[Meta.ROW] * (self.shards + APART)
@@ -681,7 +681,7 @@ class Shard:
             total ^= self._summed(keys, start, stop, self.scratch)
         return total
 
-    def discard_batch_counts(self) -> None:
+    def roll_back_step_counts(self) -> None:
         """Undo the step counts of the batch in which native code has stopped."""
         actions = self.source.action_count
         for i in range(2 * actions):
@@ -689,7 +689,7 @@ class Shard:
 
     def recount_steps(self, end: int) -> None:
         """Count the steps of the batch again, only for the states before position ``end``."""
-        self.discard_batch_counts()
+        self.roll_back_step_counts()
         keys, parents = (
             (self.keys, self.parents) if self.marks is None else self._frontier_buffers()
         )

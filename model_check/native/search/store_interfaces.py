@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Protocol
 if TYPE_CHECKING:
     from ..lower.packing import Packing
 
-__all__ = ["ShardLayout", "StateFiles"]
+__all__ = ["ProgramBufferSizes", "StateFiles"]
 
 
 class StateFiles(Protocol):
@@ -17,7 +17,7 @@ class StateFiles(Protocol):
     def read_parents(self, shard: int, first: int, view: memoryview) -> None: ...
 
 
-class ShardLayout(Protocol):
+class ProgramBufferSizes(Protocol):
     """The sizes that a shard needs to know of its program: a :class:`..program.source.Source`, or a
     :class:`..program.batch_store.StateStoreProgram`."""
 

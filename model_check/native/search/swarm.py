@@ -38,7 +38,7 @@ from ..program.program_cache import build_program
 from ..program.source import Source
 from .bound_estimation import BoundExceeded, estimate_bounds
 from .coverage_projection import ProjectionSampler
-from .validation_probes import WalkProbe
+from .validation_probes import WalkValidationProbe
 from .walks import STEPS, SinglePathSearch
 
 __all__ = ["SwarmSearch", "compile_swarm"]
@@ -110,7 +110,7 @@ class SwarmSearch:
         """
         start_s, goal = time.monotonic(), sum(self.taken) + steps
         while True:
-            program = self._current_program()
+            program = self._get_or_recompile_program()
             left_s = None if seconds is None else max(0.0, start_s + seconds - time.monotonic())
             search = _SwarmRound(self, Limits(seconds=left_s), program, round_steps)
             try:
@@ -118,7 +118,7 @@ class SwarmSearch:
             except BoundExceeded as narrow:  # by an initial state
                 self._too_narrow = [narrow.number]
                 continue
-            self._too_narrow = search.exceeded_bounds()
+            self._too_narrow = search.bounds_to_widen()
             is_stuck = not result.transitions and not self._too_narrow
             if result.stopped is not StopReason.SAMPLED or is_stuck or sum(self.taken) >= goal:
                 break
@@ -136,7 +136,7 @@ class SwarmSearch:
             again=False,
         )
 
-    def _current_program(self) -> _CompiledSwarmProgram:
+    def _get_or_recompile_program(self) -> _CompiledSwarmProgram:
         if self._program is None or self._too_narrow:
             for number in self._too_narrow:
                 self._bounds.widen(number)
@@ -181,7 +181,7 @@ class _SwarmRound(SinglePathSearch):
         self.walk[Walk.CHANCE] = chance.getrandbits(62) | 1
         self.walk[Walk.LENGTH] = chance.choice(WALK_LENGTHS)
         self.meta[Meta.DEADLOCK] = int(self.claims.deadlock)
-        self._set_projection(projector, chance)
+        self._draw_and_install_projection(projector, chance)
 
     def _copy_to_native_memory(self, values: Iterable[int]) -> Any:
         words = list(values)
@@ -190,7 +190,9 @@ class _SwarmRound(SinglePathSearch):
             memory[i] = word
         return memory
 
-    def _set_projection(self, projector: ProjectionSampler, chance: random.Random) -> None:
+    def _draw_and_install_projection(
+        self, projector: ProjectionSampler, chance: random.Random
+    ) -> None:
         lanes, region_lanes, symmetric = projector.draw(chance)
         projected, nodes = [0] * self.source.words, projector.nodes
         for lane in lanes:
@@ -209,7 +211,7 @@ class _SwarmRound(SinglePathSearch):
     def _add_initial_states_as_roots(self) -> int:
         """Check a sample of the initial states, and make those within the constraint the roots of
         the tree. Return their number."""
-        initial, words, roots = self._initial_states(), self.source.words, 0
+        initial, words, roots = self._load_initial_states_into_memory(), self.source.words, 0
         self.result.initial = len(initial)
         for number in self._owner.chance.sample(range(len(initial)), min(len(initial), 256)):
             path = self._path = Path(initial[number])
@@ -225,8 +227,8 @@ class _SwarmRound(SinglePathSearch):
     def explore(self) -> None:
         run_swarm, swarm = self.code.function("run_swarm"), self.swarm
         left = self._steps if self._add_initial_states_as_roots() else 0
-        with deferred_interrupts(self._interrupt):
-            while left > 0 and swarm[Swarm.IDLE_WALKS] < PATIENCE and not self.exceeded_bounds():
+        with deferred_interrupts(self._set_interrupt_flag):
+            while left > 0 and swarm[Swarm.IDLE_WALKS] < PATIENCE and not self.bounds_to_widen():
                 self.report_progress()
                 self.walk[Walk.STEPS] = min(left, STEPS // 4)
                 left -= self.walk[Walk.STEPS]
@@ -239,10 +241,10 @@ class _SwarmRound(SinglePathSearch):
                     break
                 if status != Status.EDGE:
                     self._extend_trail_to_root()
-                    self._handle_status(Status(status))
+                    self._replay_and_report_failure(Status(status))
         raise LimitReached(StopReason.SAMPLED)
 
-    def exceeded_bounds(self) -> list[int]:
+    def bounds_to_widen(self) -> list[int]:
         """Return the bounds that have ended walks, if they have ended enough to be widened."""
         if self.swarm[Swarm.CUT_WALKS] * CUT_SHARE <= self.walk[Walk.WALK]:
             return []
@@ -286,4 +288,4 @@ class _SwarmRound(SinglePathSearch):
             )
             for entry in entries
         ]
-        self.result.probe = WalkProbe(self.system, self.source, self.code)
+        self.result.probe = WalkValidationProbe(self.system, self.source, self.code)

@@ -14,18 +14,18 @@ from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Code
 from ..program.source import Source
 from .bound_estimation import as_cell_tuple
-from .decoded_states import DecodedStates
+from .decoded_states import StoredStateDecoder
 from .store import Shard
 
-__all__ = ["ActionWitnesses", "SearchProbe", "WalkProbe"]
+__all__ = ["EnablingStateFinder", "SearchValidationProbe", "WalkValidationProbe"]
 
 
-class SearchProbe:
+class SearchValidationProbe:
     """A :class:`...explore.native_probe.NativeCodeProbe`. It runs one level of a search in an empty
     store, so the very functions that made the verdict are tested: packing and symmetry included."""
 
     def __init__(
-        self, stored: DecodedStates, marks: Fingerprinter | None, actions: Sequence[str]
+        self, stored: StoredStateDecoder, marks: Fingerprinter | None, actions: Sequence[str]
     ) -> None:
         self._stored, self._marks, self._actions = stored, marks, actions
 
@@ -75,7 +75,7 @@ class SearchProbe:
         )
 
 
-class WalkProbe:
+class WalkValidationProbe:
     """A :class:`...explore.native_probe.NativeCodeProbe` for the native code of random walks."""
 
     def __init__(self, system: Interpreter, source: Source, code: Code) -> None:
@@ -110,20 +110,20 @@ class WalkProbe:
         return state
 
 
-class ActionWitnesses:
+class EnablingStateFinder:
     """For each action, a stored state in which it is enabled, however rare these are.
 
     The search counts the steps of each action. After a level in which a count has left zero, native
     code bisects that level for the first state that adds to it.
     """
 
-    def __init__(self, stored: DecodedStates) -> None:
+    def __init__(self, stored: StoredStateDecoder) -> None:
         self._stored = stored
         self.found: dict[int, State] = {}
         """By the number of the action."""
         self._level = 0
 
-    def update(self) -> None:
+    def search_newly_expanded_levels(self) -> None:
         """Look for the missing ones in the levels that were expanded since the last call."""
         stored = self._stored
         missing = (a for a in range(stored.source.action_count) if a not in self.found)

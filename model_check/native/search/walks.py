@@ -32,7 +32,7 @@ from ...explore.search import (
 )
 from ...explore.system import State, Transition
 from ...validation.iteration_orders import raise_set_order_errors_in_states
-from ..lower.adaptive_bounds import Bounds, OutOfBounds, widen_for_value
+from ..lower.adaptive_bounds import Bounds, OutOfBounds, widen_bounds_to_fit
 from ..lower.int_flow import find_int_flow_groups
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
@@ -40,7 +40,7 @@ from ..machine.runtime import Code, CompiledProgram
 from ..program.program_cache import build_program, selected_property_names
 from ..program.source import Source
 from .bound_estimation import BoundExceeded, as_cell_tuple, estimate_bounds
-from .validation_probes import WalkProbe
+from .validation_probes import WalkValidationProbe
 
 __all__ = ["SinglePathSearch", "WalkPlan", "run_native_walks"]
 
@@ -148,7 +148,7 @@ class SinglePathSearch(Search):
         self.out = code.allocate(source.max_successors * source.words)
         self.scratch = code.allocate(source.scratch_words)
 
-    def _initial_states(self) -> Sequence[State]:
+    def _load_initial_states_into_memory(self) -> Sequence[State]:
         """Return the initial states, after writing their words to native memory."""
         initial = self.system.initial()
         words = self.source.words
@@ -168,7 +168,7 @@ class SinglePathSearch(Search):
                 self.start[i * words + k] = word
         return initial
 
-    def _interrupt(self) -> None:
+    def _set_interrupt_flag(self) -> None:
         self._interrupted = True
 
     def report_progress(self) -> None:
@@ -184,7 +184,7 @@ class SinglePathSearch(Search):
         given = [self.trail[first + i] for i in range(words)]
         return self.system.cells.fields_to_cells(self.source.layout.words_to_state(given))
 
-    def _step_taken(self, source: State, at: int) -> Transition:
+    def _reconstruct_transition_at(self, source: State, at: int) -> Transition:
         """Return step number ``at`` of the current walk, which leaves ``source``."""
         words = self.source.words
         action = self.system.actions[self.trail[at * (words + 1) + words]]
@@ -197,23 +197,23 @@ class SinglePathSearch(Search):
             f"taken one, after {at} steps"
         )
 
-    def _current_path(self) -> Path:
+    def _reconstruct_path_from_trail(self) -> Path:
         """Return the current walk as a path."""
         path = Path(self._decode_state_at(0))
         for at in range(self.walk[Walk.AT]):
-            path = path.extended_by(self._step_taken(path.last, at))
+            path = path.extended_by(self._reconstruct_transition_at(path.last, at))
         return path
 
-    def _handle_status(self, status: Status) -> None:
+    def _replay_and_report_failure(self, status: Status) -> None:
         """Confirm why native code stopped. **Errors** LimitReached, BoundExceeded, SpecError."""
         code = int(self.meta[Meta.CODE])
-        path = self._path = self._current_path()
+        path = self._path = self._reconstruct_path_from_trail()
         if status is Status.FAILED and code <= -2:
             raise BoundExceeded(-2 - code)
         steps = self.system.successors(path.last)
         self.record_violations(self.claims.check_deadlock(path.last, len(steps)), lambda: path)
         if self.meta[Meta.TARGET]:
-            step = self._step_taken(path.last, len(path.steps))
+            step = self._reconstruct_transition_at(path.last, len(path.steps))
             further = self._path = path.extended_by(step)
             broken = self.claims.check_step(path.last, step.target) if self.claims.of_steps else []
             self.record_violations(broken, lambda: further)
@@ -283,13 +283,13 @@ class NativeWalks(SinglePathSearch):
 
     # ------------------------------------------------------------------------- the walks
     def explore(self) -> None:
-        initial = self._initial_states()
+        initial = self._load_initial_states_into_memory()
         self.result.initial = len(initial)
         if not initial:
             raise LimitReached(StopReason.SAMPLED)
         self._configure_walks(len(initial))
         meta, walk = self.meta, self.walk
-        with deferred_interrupts(self._interrupt):
+        with deferred_interrupts(self._set_interrupt_flag):
             while walk[Walk.WALK] < walk[Walk.LAST]:
                 self._update_statistics()
                 self.report_progress()
@@ -312,7 +312,7 @@ class NativeWalks(SinglePathSearch):
                     case Status.STATES:
                         raise LimitReached(StopReason.STATES)
                     case _:
-                        self._handle_status(status)
+                        self._replay_and_report_failure(status)
         raise LimitReached(StopReason.SAMPLED)
 
     def _configure_walks(self, initial: int) -> None:
@@ -374,7 +374,9 @@ class NativeWalks(SinglePathSearch):
             for step in self.system.successors(self._path.last):
                 whole = self.system.cells.cells_to_fields(as_cell_tuple(step.target))
                 for f, value in zip(self.system.spec.fields, whole, strict=True):
-                    widen_for_value(f.sort, value, f.name, self.source.bounds, self.system.codec)
+                    widen_bounds_to_fit(
+                        f.sort, value, f.name, self.source.bounds, self.system.codec
+                    )
         self.source.bounds.equalise_related_int_bounds()
 
     def finish(self) -> None:
@@ -388,7 +390,7 @@ class NativeWalks(SinglePathSearch):
                     words = self.source.packing.unpack(bytes(view))
                 made.append(self.system.cells.fields_to_cells(layout.words_to_state(words)))
         self.result.expanded = made
-        self.result.probe = WalkProbe(self.system, self.source, self.code)
+        self.result.probe = WalkValidationProbe(self.system, self.source, self.code)
         if made and self.result.stopped in (StopReason.SAMPLED, StopReason.TIME):
             self.result.deepest = self._deepest_expanded_state()
 

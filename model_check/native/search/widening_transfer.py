@@ -14,14 +14,14 @@ from ....spec.lang.errors import InternalError, Unsupported
 from ..machine.interface import Meta
 from ..machine.runtime import Code
 from .bound_estimation import BoundExceeded
-from .decoded_states import DecodedStates
+from .decoded_states import StoredStateDecoder
 from .disk_store import DiskStore
 from .memory_budget import MemoryBudget
 from .repartitioning import Repartitioner
 from .store import Part, Shard
 from .thread_pool import ShardThreads
 
-__all__ = ["KeyWidener", "SearchSnapshot"]
+__all__ = ["KeyWidener", "SearchSnapshotForWidening"]
 
 WORTH = 100_000
 """With fewer states, searching again is faster than compiling a program that re-encodes them."""
@@ -30,10 +30,10 @@ WINDOW = 1 << 13
 
 
 @dataclass(frozen=True)
-class SearchSnapshot:
+class SearchSnapshotForWidening:
     """A search as it was when a level began or was resumed."""
 
-    stored: DecodedStates
+    stored: StoredStateDecoder
     disk: DiskStore
     sizes: list[int]
     """The sizes of the levels, a list that the search keeps extending. ``begun`` levels had been
@@ -50,11 +50,11 @@ class SearchSnapshot:
     @classmethod
     def capture(
         cls,
-        stored: DecodedStates,
+        stored: StoredStateDecoder,
         disk: DiskStore,
         levels: list[int],
         seen: list[list[int]],
-    ) -> SearchSnapshot | None:
+    ) -> SearchSnapshotForWidening | None:
         """Capture the search; None if it has too few states to be worth keeping."""
         shards, view = stored.shards, stored.code.view
         if sum(s.within_constraint_count for s in shards) < WORTH:
@@ -82,7 +82,7 @@ class SearchSnapshot:
 
     def transfer_states(
         self,
-        to: DecodedStates,
+        to: StoredStateDecoder,
         rewriter: KeyWidener,
         disk: DiskStore,
         budget: MemoryBudget,
@@ -99,7 +99,7 @@ class SearchSnapshot:
 
         def compress_expanded(dealer: Repartitioner) -> None:
             for shard, end in zip(new, dealer.expanded, strict=True):
-                if not shard.base and shard.freezer.prepare_compression(end, len(new)):
+                if not shard.base and shard.freezer.reserve_if_worth_it(end, len(new)):
                     shard.freezer.compress(shard.keys, shard.parents, end)
             used = sum(s.used_bytes() for s in new) + dealer.used_bytes()
             budget.update_peak(used)
@@ -129,7 +129,7 @@ class KeyWidener:
     """Re-encodes the keys of one search for a search with wider bounds. **Errors**
     BoundExceeded."""
 
-    def __init__(self, program: Code, scratch_words: int, to: DecodedStates) -> None:
+    def __init__(self, program: Code, scratch_words: int, to: StoredStateDecoder) -> None:
         self._to, self._widen = to, program.function("widen_states")
         memory, source = to.code.allocate, to.source
         self._words = memory(WINDOW * source.words + 1)
@@ -141,7 +141,7 @@ class KeyWidener:
 
     @classmethod
     def create(
-        cls, old: DecodedStates, to: DecodedStates, code: Callable[[str], Code]
+        cls, old: StoredStateDecoder, to: StoredStateDecoder, code: Callable[[str], Code]
     ) -> KeyWidener | None:
         """Return a widener, or None if only fingerprints are stored.
 
@@ -160,7 +160,7 @@ class KeyWidener:
 
     def widen_chunks(self, old: Shard, first: int, end: int) -> Iterator[Part]:
         """Like :meth:`.Shard.read_chunks`, but with the keys re-encoded."""
-        adopt, view = self._to.code.function("store_states"), self._to.code.view
+        adopt, view = self._to.code.function("store_states_as_keys"), self._to.code.view
         while first < end:
             keys, parents, start, stop = next(old.read_chunks(first, min(end, first + WINDOW)))
             some = stop - start

@@ -93,7 +93,7 @@ class ProductSearch(ABC):
         """Return the memories for a product. Those of the last one are used again if they suffice,
         because the system takes as long to provide fresh pages as the kernel takes to fill them."""
         if nodes > WORTH_OPTIMISING:
-            self._compiled_cycle_finder.optimise()
+            self._compiled_cycle_finder.switch_to_best_tier()
         finder, self._finder = self._finder, None
         if finder is None or len(finder.order) < nodes or len(finder.edges) < 2 * arcs + 2:
             del finder
@@ -187,8 +187,7 @@ class ProductSearch(ABC):
             raise NotCompilable("so little memory")
         component = finder.find_nearest_fair_component(ld(address, at.NODE_COUNT))
         return {
-            node_pairs[node] >> shift
-            for node in finder.with_shortest_path_ancestors(component, roots)
+            node_pairs[node] >> shift for node in finder.close_under_ancestors(component, roots)
         }
 
     # ----------------------------------------------------------------- translation validation

@@ -225,6 +225,6 @@ class PackingSearch(TlaSearch):
         if batch is None:
             raise engine_disagreement_error("the key of a packed state")
         self.shard.has_room_for(batch.size)
-        self._make_room()
+        self._reserve_memory_or_spill()
         self.shard.insert(batch)
         self.shard.admit_all_candidates(bytes([verdict]) * self.shard.candidate_count)

@@ -133,11 +133,11 @@ class TlaSearch(LevelSearch[StoredStates]):
             marks = Fingerprinter(program.key_packing, seed, size)
         code = CompiledProgram(program.text, exported=STORE_FUNCTIONS)
         if resources.memory_bytes is not None:
-            code.optimise()  # later, the compiler's memory would count as that of the search
+            code.switch_to_best_tier()  # later, the compiler's memory would count as the search's
             code.free_compiler_memory()
         kernel.allocate_buffers(program.record_words)
         shard = BatchShard(code, program, marks, kernel, self)
-        self._open_store(code, StoredStates(kernel, shard), marks, resources)
+        self._set_up_storage_and_threads(code, StoredStates(kernel, shard), marks, resources)
         return shard
 
     def _poll(self) -> None:
@@ -170,7 +170,7 @@ class TlaSearch(LevelSearch[StoredStates]):
             (self._first,) = kernel.buffered_rows(0, 1)
             kernel.compile_state_keys(self._first)
         shard.meta[Meta.DEEPER] = self.limits.depth is None or self.limits.depth > 0
-        self._configure_shards()
+        self._set_shard_search_options()
         for first in range(0, total, BUFFERED):
             self._insert_initial_states(first, min(BUFFERED, total - first))
         self._deduplicate_against_disk()
@@ -182,7 +182,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.shard.has_room_for(count)
         self._update_statistics()
         self.report_progress()
-        self._make_room()
+        self._reserve_memory_or_spill()
         batch = self.kernel.buffered_steps_as_batch(first, count)
         if batch is None:
             self.fallback.raise_view_key_error([*self.kernel.buffered_rows(first, count)], 1, list)
@@ -192,7 +192,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if not self.shard.base and (status := self.shard.admit_candidates()) is not Status.EDGE:
             self._end_search_for_status(self.shard, status)
 
-    def _configure_shards(self) -> None:
+    def _set_shard_search_options(self) -> None:
         limit = self.limits.states
         self.shard.meta[Meta.LIMIT] = NEVER if limit is None else limit
 
@@ -201,7 +201,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         if self.rivals is not None:
             self.rivals.begin_level()
         self.kernel.set_tlcget_levels(self.result.depth, self.result.depth + 1)
-        self._configure_shards()
+        self._set_shard_search_options()
         return super()._expand_level()
 
     def _expand_round(self) -> tuple[Shard, Status] | None:
@@ -233,7 +233,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.expanded_end = self.starts[-1][0]
         self.stored.keep_sample_of_frontier()
 
-    def _report_failure(self, shard: Shard, status: Status) -> None:
+    def _handle_violation_or_error(self, shard: Shard, status: Status) -> None:
         raise engine_disagreement_error(f"why the search stops ({status.name.lower()})")
 
     # -------------------------------------------------------------- what the shard asks for
@@ -275,7 +275,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self.fallback.drop_violated_properties(broken)
 
     # ---------------------------------------------------------------------- memory and disk
-    def _bytes_outside_store(self) -> int:
+    def _successor_generator_memory_bytes(self) -> int:
         """Under a memory limit the process is measured, since the kernel's tables grow unseen."""
         kernel_bytes = self.kernel.heap.used_bytes
         if self.resources.memory_bytes is None:

@@ -86,7 +86,7 @@ class ViewMergeDetector:
         """Look at a batch that has just been inserted."""
         if not self.is_still_checking:
             return
-        rows = self.shard.fetch_stored_states_of_batch(batch, self._first)
+        rows = self.shard.copy_stored_rows_for_batch(batch, self._first)
         given = batch.records, batch.size, rows, self._first
         if any(self.kernel.runner.call(name, *given, x) for name, x in self._checks.items()):
             self.assume_distinct_states_merged()

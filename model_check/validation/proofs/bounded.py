@@ -377,7 +377,9 @@ def _is_within_limits(limits: ValueEnumerator, sort: s.Sort, value: Value) -> bo
         case s.TupleSort():
             return all(map(within, sort.items, value))
         case s.SeqSort():
-            return len(value) <= limits.max_length() and all(within(sort.of, x) for x in value)
+            return len(value) <= limits.max_sequence_length() and all(
+                within(sort.of, x) for x in value
+            )
         case s.SetSort():
             return all(within(sort.of, x) for x in value)
         case s.BagSort():

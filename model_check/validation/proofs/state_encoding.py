@@ -15,7 +15,7 @@ from ...backends.fol import terms as t
 from ...backends.fol import values as v
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.majorities import MajorityEncoding
-from ...backends.fol.signature import UnsupportedEncoding
+from ...backends.fol.signature import NoFirstOrderEncodingError
 from ...backends.fol.terms import Term
 from ...induction.queries import QueryEncoder
 from ...ir import nodes as n
@@ -46,7 +46,9 @@ class StateEncoding:
             for tag in self._signature.trigger_tag_facts([(t.int_literal(0), sort)])
         }
         definitions = {} if lowering.definitions is None else lowering.definitions.meanings
-        self.structure = FiniteStructure(definitions, carriers, lowering.evaluator.extrema.meanings)
+        self.structure = FiniteStructure(
+            definitions, carriers, lowering.evaluator.extremum_encoder.meanings
+        )
         self.structure.members = _EnumMemberValues(self._signature.enums)
         self.structure.universe = _SortDomains(self.structure.universe, self._signature.enums)
         self._elements = elements
@@ -80,10 +82,10 @@ class StateEncoding:
             if signature.sort_name(sort) != t.INT:
                 self.structure.universe[signature.sort_name(sort)] = values
             if isinstance(sort, s.SubsetSort):
-                for subset, members in enumerate(codec.subset_members(sort)):
+                for subset, members in enumerate(codec.member_indices_of_all_subsets(sort)):
                     for x in members:
                         terms = v.as_term(literal(sort.of, x)), v.as_term(literal(sort, subset))
-                        yield signature.quorum_membership(sort, *terms), s.BOOL, True
+                        yield signature.encode_quorum_membership(sort, *terms), s.BOOL, True
             elif sort.ordered:
                 yield signature.least_element(sort), sort, 0
                 for a, b in itertools.combinations_with_replacement(values, 2):
@@ -97,22 +99,24 @@ class StateEncoding:
             self.structure.universe[signature.sort_name(sort)] = range(len(sets))
             for subset, x in ((i, x) for i, members in enumerate(sets) for x in members):
                 terms = v.as_term(literal(sort.of, x)), v.as_term(literal(sort, subset))
-                yield signature.quorum_membership(sort, *terms), s.BOOL, True
+                yield signature.encode_quorum_membership(sort, *terms), s.BOOL, True
         for majorities in self._lowering.conditions.majorities:
             yield from self._majority_symbols(majorities)
         for name, declared in codec.spec.constants:
             try:
                 constant = signature.uninterpreted_value(f"const.${name}", declared)
-            except UnsupportedEncoding:
+            except NoFirstOrderEncodingError:
                 continue
-            yield constant, declared, codec.constant_value(name, declared)
+            yield constant, declared, codec.encoded_constant_value(name, declared)
         yield from self._abstracted_record_symbols()
 
     def _majority_symbols(
         self, majorities: MajorityEncoding
     ) -> Iterator[tuple[v.Value, s.Sort, Value]]:
         """Yield the electorate and the members of every majority of every set."""
-        every = list(majorities.enumerate(self._codec.sort_size(majorities.of)))
+        every = list(
+            majorities.enumerate_electorates_and_majorities(self._codec.sort_size(majorities.of))
+        )
         self.structure.universe[self._signature.sort_name(majorities.sort)] = range(len(every))
         relations = majorities.encode_in_electorate, majorities.encode_membership
         for number, sets in enumerate(every):
@@ -166,7 +170,7 @@ class StateEncoding:
                 for x in value:
                     self._add_set_element(root, sort.of, x, given)
             case _:
-                cases = v.record_cases(symbolic)
+                cases = v.guarded_record_alternatives(symbolic)
                 when, record = next(c for c in cases if self._tags[c[1].sort.name] == value[0])
                 for atom in t.conjuncts(when):
                     if atom.op == "app":  # the negated atoms are true by default
@@ -184,8 +188,8 @@ class StateEncoding:
             sort = self._record_sort_of(sort, element)
         root = (root.classes or {}).get(sort, root)
         try:
-            self._signature.flat_shapes(sort)
-        except UnsupportedEncoding:
+            self._signature.flattenings_of_sort(sort)
+        except NoFirstOrderEncodingError:
             (family,) = self._memoise(root, None, lambda: list(root.families()))
             (binder,) = family.binders
             objects = self._objects.setdefault(binder.sort, [0])
@@ -225,7 +229,7 @@ class StateEncoding:
                 sorts = (of for _, of in record.fields)
                 return v.RecordValue(record, tuple(map(self.to_symbolic, sorts, value[1:])))
             case s.SeqSort() | s.SetSort() | s.BagSort() | s.MapSort():
-                raise UnsupportedEncoding(f"a literal of sort {sort}")
+                raise NoFirstOrderEncodingError(f"a literal of sort {sort}")
             case _:
                 name = self._signature.sort_name(sort)
                 if name == t.INT:
@@ -313,7 +317,11 @@ class StateEncoding:
             case v.SetValue(), s.SetSort():
                 return self._read_set(symbolic, sort.of, given, old or frozenset())
             case _:
-                true = [record for when, record in v.record_cases(symbolic) if value(when, given)]
+                true = [
+                    record
+                    for when, record in v.guarded_record_alternatives(symbolic)
+                    if value(when, given)
+                ]
                 if len(true) != 1:
                     raise InconsistentEncoding(
                         f"a value of {sort} is of {len(true)} record classes"
@@ -349,7 +357,7 @@ class StateEncoding:
         for x in found ^ old:
             try:
                 test = membership_formula(x)
-            except UnsupportedEncoding:
+            except NoFirstOrderEncodingError:
                 continue
             if self.structure.evaluate(test, given) != (x in found):
                 raise InconsistentEncoding("membership in a set contradicts its elements")

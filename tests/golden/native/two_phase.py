@@ -1204,7 +1204,7 @@ def store_key(records, k, keys, n, extra, fresh):
     """Store the key of a record as state ``n``."""
     return put_key(records, k, keys, n * STRIDE)
 
-def store_states(p, states, keys, tmp):
+def store_states_as_keys(p, states, keys, tmp):
     """Store unpacked states as keys. Return 0, or the error code of a state that does not fit."""
     n = 0
     while n < states:
@@ -1288,7 +1288,7 @@ def block_start(parents, n):
     """Return the word at which the block of state ``n`` begins."""
     return ldu(parents, n >> 6 << 3)
 
-def row_start(parents, n):
+def row_start_bit(parents, n):
     """Return the bit at which the row of state ``n`` begins."""
     rows = block_start(parents, n) + HEAD
     return 64 * rows + (n & 63) * (block_start(parents, n + 64) - rows)
@@ -1301,7 +1301,7 @@ def read_column_bits(extra, at, bit):
 def decompress_state(parents, extra, n, to_keys, i):
     """Restore the key of the compressed state ``n`` as key ``i``, and return its parent."""
     at = block_start(parents, n)
-    bit = row_start(parents, n)
+    bit = row_start_bit(parents, n)
     c = 0
     while c < COLUMNS:
         stu(to_keys, i * STRIDE + 7 * c, read_column_bits(extra, at + 2 * c, bit))
@@ -1320,7 +1320,7 @@ def decompress_states(parents, extra, first, end, to_keys, to_parents):
 def is_compressed_outside_constraint(parents, extra, n):
     """Test whether the compressed state ``n`` is outside the constraint."""
     at = block_start(parents, n)
-    end = row_start(parents, n) + block_start(parents, n + 64) - at - HEAD
+    end = row_start_bit(parents, n) + block_start(parents, n + 64) - at - HEAD
     return (
         read_column_bits(extra, at + 2 * COLUMNS, end - popcount(ld(extra, at + 2 * COLUMNS))) >> 31
     )
@@ -1328,7 +1328,7 @@ def is_compressed_outside_constraint(parents, extra, n):
 def compressed_key_equals(parents, extra, n, records, k):
     """Test whether the compressed state ``n`` has the key of a record."""
     at = block_start(parents, n)
-    bit = row_start(parents, n)
+    bit = row_start_bit(parents, n)
     differs = 0
     c = 0
     while c < KEY_COLUMNS:
@@ -1351,8 +1351,8 @@ def prefetch_compressed(parents, extra, n):
     """Start loading the header and the row of the compressed state ``n``."""
     prefetch(extra, block_start(parents, n))
     prefetch(extra, block_start(parents, n) + 2 * KEY_COLUMNS - 1)
-    prefetch(extra, row_start(parents, n) >> 6)
-    return prefetch(extra, (row_start(parents, n) >> 6) + 2)
+    prefetch(extra, row_start_bit(parents, n) >> 6)
+    return prefetch(extra, (row_start_bit(parents, n) >> 6) + 2)
 
 def compare_with_compressed_states(parents, extra, queued, records, first, tmp):
     """Compare the records in QUEUE with the compressed states that MAYBE_NEW names for them. Each

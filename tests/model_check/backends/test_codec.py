@@ -53,7 +53,7 @@ def test_values_of_every_sort(codec: Codec) -> None:
     known = sorts(codec)
     ask, reply, stop, vote = (known[x] for x in ("Ask", "Reply", "Stop", "Vote"))
     tag = codec.tags
-    quorum = codec.python_elements(known["Quorum"])[0]  # type: ignore[arg-type]  # a sort by name
+    quorum = codec.sort_elements_as_objects(known["Quorum"])[0]  # type: ignore[arg-type]  # a sort by name
     role = known["role"]
     assert isinstance(role, MapSort)
     union = UnionSort((ask, reply, stop))  # type: ignore[arg-type]  # records by name
@@ -87,7 +87,7 @@ def test_maps_are_in_key_order_the_last_part_fastest(codec: Codec) -> None:
         entries = {(n, r): 10 * n.index + r.value for n in Node for r in Role}
     value = codec.encode(weight, Map(entries))
     assert value == (1, 2, 11, 12)
-    assert codec.python_keys(weight) == list(entries)
+    assert codec.map_keys_as_objects(weight) == list(entries)
     assert [codec.key_index(weight.key, k) for k in codec.all_values(weight.key)] == [0, 1, 2, 3]
 
 
@@ -97,9 +97,9 @@ def test_universes(codec: Codec) -> None:
     assert codec.all_values(BOOL) == (False, True)
     assert codec.all_values(OptionSort(known["Node"])) == (None, 0, 1)
     assert codec.sort_size(TupleSort((known["Node"], BOOL))) == 4
-    assert codec.subset_members(known["Quorum"]) == ((0, 1),)  # type: ignore[arg-type]  # by name
-    assert codec.constant_value("limit", INT) == 2
-    assert codec.constant_value("favourite", known["Node"]) == 0
+    assert codec.member_indices_of_all_subsets(known["Quorum"]) == ((0, 1),)  # type: ignore[arg-type]  # by name
+    assert codec.encoded_constant_value("limit", INT) == 2
+    assert codec.encoded_constant_value("favourite", known["Node"]) == 0
     with pytest.raises(InternalError, match="not enumerable"):
         codec.all_values(INT)
 

@@ -73,12 +73,12 @@ def test_a_claim_that_the_formula_breaks_and_python_does_not_ends_in_70(
 @pytest.mark.parametrize("solver", [name.value for name in SolverName])
 def test_a_behaviour_that_is_none_ends_in_70(solver: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The solver is said to have taken a step that nobody takes."""
-    real = Unrolling.selected_choices
+    real = Unrolling.step_choices_in_solver_model
 
     def taken(self: Unrolling) -> list[StepChoice]:
         return [*real(self), StepChoice("accept", (0, (0, 0, 0)), TRUE)]
 
-    monkeypatch.setattr(Unrolling, "selected_choices", taken)
+    monkeypatch.setattr(Unrolling, "step_choices_in_solver_model", taken)
     code, text = run("bound", "broken.twopc_early_commit", "--depth", "8", "--solver", solver)
     assert code == ExitCode.INTERNAL, text
     assert "engines disagree: a behaviour of the formula cannot be replayed" in text

@@ -89,13 +89,17 @@ def test_levels_are_compressed_before_they_are_expanded(more, threads, tmp_path)
 
 def test_compression_does_not_change_where_batches_end(tmp_path):
     """That would change the numbers of values, and with them the state that a VIEW keeps."""
-    path, commit, ends = wide(tmp_path, "CONSTRAINT Within"), batch_shard.BatchShard.commit, []
+    path, ends = wide(tmp_path, "CONSTRAINT Within"), []
+    commit = batch_shard.BatchShard.insert_batch_and_count_steps
     for recent in (0, 100, 1 << 20):
         with (
             compressing(),
             patch.multiple(batch_shard, RECENT=recent, ROUND_CANDIDATES=100, THIN=0),
             patch.object(
-                batch_shard.BatchShard, "commit", autospec=True, side_effect=commit
+                batch_shard.BatchShard,
+                "insert_batch_and_count_steps",
+                autospec=True,
+                side_effect=commit,
             ) as commits,
         ):
             checked(path, "native", threads=1)
@@ -115,7 +119,7 @@ def test_rivals_are_found_in_a_compressed_store(invariant, tmp_path):
 
 
 def test_the_rows_that_are_searched_for_rivals_are_the_stored_ones(tmp_path):
-    fetch, compressed = batch_shard.BatchStore.fetch_stored_states_of_batch, set()
+    fetch, compressed = batch_shard.BatchStore.copy_stored_rows_for_batch, set()
 
     def compare(shard, inserted, first):
         rows, source = fetch(shard, inserted, first), shard.source
@@ -128,7 +132,7 @@ def test_the_rows_that_are_searched_for_rivals_are_the_stored_ones(tmp_path):
 
     with (
         compressing(),
-        patch.object(batch_shard.BatchStore, "fetch_stored_states_of_batch", compare),
+        patch.object(batch_shard.BatchStore, "copy_stored_rows_for_batch", compare),
     ):
         checked(wide(tmp_path, "VIEW View INVARIANT Reads"), "native")
     assert compressed == {False, True}

@@ -153,7 +153,7 @@ FAULTS = {
     ),
     "the clauses exclude steps": (
         Invites,
-        lambda: patch.object(finite_instance, "at_most_one", first_selector_only),
+        lambda: patch.object(finite_instance, "at_most_one_clauses", first_selector_only),
     ),
     "an initial state is lost": (
         StartsFull,

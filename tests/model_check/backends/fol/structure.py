@@ -247,7 +247,7 @@ def structure_of(
         made.functions[f"{name}.first"] = lambda: 0
         made.functions[f"{name}.some"] = lambda: 0
         if isinstance(sort, SubsetSort):
-            members = codec.subset_members(sort)
+            members = codec.member_indices_of_all_subsets(sort)
             made.functions[f"{name}.member"] = lambda x, q, members=members: x in members[q]
         else:
             _define_majorities(made, name, size)

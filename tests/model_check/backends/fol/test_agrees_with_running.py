@@ -35,7 +35,7 @@ from ballotproof.model_check.backends.fol.values import (
     TupleValue,
     Value,
     element_families,
-    record_cases,
+    guarded_record_alternatives,
 )
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.frontend.discover import FoundModel, shipped_models, shipped_proofs
@@ -115,12 +115,14 @@ class Comparison:
         self.system = Interpreter(read_spec, model)
         self.codec = self.system.codec
         self.evaluator = SymbolicEvaluator(self.spec, Signature(style))
-        self.before = self.evaluator.symbolic_state()
+        self.before = self.evaluator.unconstrained_symbolic_state()
         known = self.evaluator.signature
         self.names = NamedFormulas(known.axioms, known.fresh_name, known.lookups)
         if style.named:
             self.evaluator.before, self.evaluator.definitions = self.before, self.names
-        self.constants = {x: self.codec.constant_value(x, s) for x, s in self.spec.constants}
+        self.constants = {
+            x: self.codec.encoded_constant_value(x, s) for x, s in self.spec.constants
+        }
         self.made: dict[object, Any] = {}
         self.forms = cache(self.forms)
 
@@ -141,13 +143,18 @@ class Comparison:
         made = structure_of(self.spec, self.codec, values, self.constants)
         made.enums = self.evaluator.signature.enums
         made.named = self.names.meanings
-        made.extrema = self.evaluator.extrema.meanings
+        made.extrema = self.evaluator.extremum_encoder.meanings
         return made
 
     def forms(self, formula: Term) -> list[Term]:
         """A claim as it is, as a hypothesis, as a goal, and with nothing named."""
-        goal = t.negate(self.names.prepare_goal(t.negate(formula)))
-        made = (formula, self.names.prepare_hypothesis(formula), goal, self.names.unfold(formula))
+        goal = t.negate(self.names.unfold_goal_and_mark_lookups(t.negate(formula)))
+        made = (
+            formula,
+            self.names.unfold_hypothesis_and_add_triggers(formula),
+            goal,
+            self.names.unfold(formula),
+        )
         return list(dict.fromkeys(made))
 
     # ------------------------------------------------------------------------------- claims
@@ -245,7 +252,9 @@ class Comparison:
                 return frozenset(self.elements(v, sort.of, s, names))
             case _:
                 assert isinstance(sort, RecordSort | UnionSort)
-                ((_, rec),) = [(c, r) for c, r in record_cases(v) if s.value(c, names)]
+                ((_, rec),) = [
+                    (c, r) for c, r in guarded_record_alternatives(v) if s.value(c, names)
+                ]
                 assert isinstance(rec, RecordValue)
                 pairs = zip(rec.parts, (x for _, x in rec.sort.fields), strict=True)
                 parts = tuple(self.read(x, y, s, names) for x, y in pairs)

@@ -33,7 +33,10 @@ def majority(of: str, within: str) -> str:
 @pytest.mark.parametrize("size", range(1, 8))
 def test_majorities_of_adjacent_sets_intersect(size: int) -> None:
     """Exhaustively. Larger majorities contain the smallest ones, so those suffice."""
-    every = [(set(e), set(m)) for e, m in MajorityEncoding(ElementSort("Node")).enumerate(size)]
+    every = [
+        (set(e), set(m))
+        for e, m in MajorityEncoding(ElementSort("Node")).enumerate_electorates_and_majorities(size)
+    ]
     subsets = [set(x) for k in range(size + 1) for x in combinations(range(size), k)]
     for electorate in subsets:
         smallest = [m for e, m in every if e == electorate]

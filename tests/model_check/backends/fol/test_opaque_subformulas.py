@@ -42,7 +42,7 @@ def test_the_same_claim_of_different_quorums_becomes_one_relation() -> None:
     )
     made = abstract_shared_subformulas([("lemma.x", lemma), ("goal", goal)])
     assert made is not None
-    functions = [{f.name for f in t.functions_in(f)} for _, f in made]
+    functions = [{f.name for f in t.function_symbols_in(f)} for _, f in made]
     assert functions == [{"closed.0"}, {"closed.0", "q", "good", "n"}]
     assert asked(made) is SolverAnswer.UNSATISFIABLE
 

@@ -34,7 +34,9 @@ def find_cube(code: Code, rows: list[int], places: list[int], most: int) -> list
         table[2 * i], table[2 * i + 1] = bits & (1 << 64) - 1, bits >> 64
     cube[2], cube[3] = most, 1
     scratch = [code.allocate(400) for _ in range(3)]
-    if code.function("find_cube")(atoms, 128, table, len(rows), code.allocate(2), cube, *scratch):
+    if code.function("find_separating_cube")(
+        atoms, 128, table, len(rows), code.allocate(2), cube, *scratch
+    ):
         return [places.index(cube[4 + i]) for i in range(cube[0])]
     return None
 

@@ -19,7 +19,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.sorts import ElementSort, OptionSort, RecordSort
 from ballotproof.model_check.native.lower import element_patterns, layout
 from ballotproof.model_check.native.lower.element_patterns import (
-    ElementPatterns,
+    ObservedElementRelations,
     relations_between_element_parts,
 )
 from ballotproof.model_check.native.lower.packing import Packing
@@ -67,7 +67,7 @@ def test_facts_of_a_record() -> None:
 
 
 def test_only_what_compares_like_something_seen_is_admitted() -> None:
-    seen = ElementPatterns()
+    seen = ObservedElementRelations()
     votes: list[tuple[Any, ...]] = [(0, a, b, None) for a in range(2) for b in range(3)]
     votes += [(0, a, b, (1, c, a)) for a in range(2) for b in range(3) for c in range(b)]
     other = (0, 0, 1, (1, 2, 0))
@@ -80,7 +80,7 @@ def test_only_what_compares_like_something_seen_is_admitted() -> None:
         False,
         False,
     ]
-    again = ElementPatterns()
+    again = ObservedElementRelations()
     again.restore(seen.to_json())
     assert again.predict_which_elements_occur(PROMISE, domain) == seen.predict_which_elements_occur(
         PROMISE, domain
@@ -169,13 +169,13 @@ def test_a_belief_that_is_wrong_costs_a_new_start(
 ) -> None:
     shown_nothing(monkeypatch)
     widened: list[str] = []
-    widen = ElementPatterns.widen
+    widen = ObservedElementRelations.widen
 
-    def noted(self: ElementPatterns, name: str) -> None:
+    def noted(self: ObservedElementRelations, name: str) -> None:
         widened.append(name)
         widen(self, name)
 
-    monkeypatch.setattr(ElementPatterns, "widen", noted)
+    monkeypatch.setattr(ObservedElementRelations, "widen", noted)
     agree(THERE, Limits(), code)
     assert "Walk" in widened
 

@@ -58,7 +58,7 @@ class Builder:
                 return t.shift_left(a, low), f"({left} << ({right} & 3))"
             case 8:
                 at = t.bitwise_and(b, Const(7))
-                return t.table_entry(Name("T"), at), f"T[{right} & 7]"
+                return t.table_lookup_term(Name("T"), at), f"T[{right} & 7]"
             case _:
                 test, asked = self.condition(depth - 1)
                 return t.select(test, a, b), f"({left} if {asked} else {right})"

@@ -16,5 +16,5 @@ def test_they_find_room_that_only_deep_states_need_and_the_same_each_time():
     )
     estimate_bounds(system, first)
     estimate_bounds(system, second)
-    assert first.bound_sizes_by_place() == second.bound_sizes_by_place()
+    assert first.bound_sizes_by_name() == second.bound_sizes_by_name()
     assert first.room["network.AppendEntries"] == 8

@@ -53,7 +53,7 @@ def filled(size, keys, parents, *, compiled=True):
         code.view(memory, 0, len(data))[:] = data
     made = CompressedStates(code, size)
     for end in (len(parents) // 12, len(parents) // 4):
-        assert made.prepare_compression(end, 1)
+        assert made.reserve_if_worth_it(end, 1)
         made.compress(*memories, end)
     return code, made, memories
 

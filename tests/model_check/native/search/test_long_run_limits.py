@@ -87,6 +87,8 @@ def test_options_of_machine_code_choose_it(option):
 
 @pytest.mark.parametrize("before", [0, 1 << 40])
 def test_the_peak_of_the_process_counts_if_this_search_has_set_it(monkeypatch, before):
-    monkeypatch.setattr(breadth_first_search, "peak_bytes", iter([before, 1 << 40]).__next__)
+    monkeypatch.setattr(
+        breadth_first_search, "peak_resident_bytes", iter([before, 1 << 40]).__next__
+    )
     verdict = checking.check(fair_lock.MODELS[2], resources=Resources(threads=1))
     assert (verdict.evidence.memory_bytes == 1 << 40) == (before == 0)

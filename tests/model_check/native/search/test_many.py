@@ -133,9 +133,9 @@ def test_a_counterexample_where_orbits_have_several_representatives(
     monkeypatch.setattr(fingerprints, "LEAST", 0)
     if on_disk:
         monkeypatch.setattr(store, "MOST_HELD", 3)
-    starts, start = [], program_search.ProgramSearch._store_initial_states
+    starts, start = [], program_search.GeneratedProgramSearch._store_initial_states
     monkeypatch.setattr(
-        program_search.ProgramSearch,
+        program_search.GeneratedProgramSearch,
         "_store_initial_states",
         lambda self: starts.append(start(self)),
     )
@@ -174,9 +174,11 @@ def test_a_search_that_is_stopped_after_a_new_start_tells_how_far_it_had_come(mo
 
     monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda *_: None)
     monkeypatch.setattr(
-        program_search.ProgramSearch,
+        program_search.GeneratedProgramSearch,
         "widen_for_last_states",
-        lambda _: monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", stop),
+        lambda _: monkeypatch.setattr(
+            program_search.GeneratedProgramSearch, "_store_initial_states", stop
+        ),
     )
     system = interpreter(model(Pointers, {Node: 3}))
     found = explore_natively(system, PropertyChecker(system), code=InterpretedProgram)

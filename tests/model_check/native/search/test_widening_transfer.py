@@ -29,13 +29,13 @@ from .test_checkpoint import figures
 @pytest.fixture
 def rewritten(monkeypatch):
     """Nothing is sampled, and nothing is too little to go on from; the states of each time."""
-    states, give = [], widening_transfer.SearchSnapshot.transfer_states
+    states, give = [], widening_transfer.SearchSnapshotForWidening.transfer_states
     monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda system, bounds: None)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     monkeypatch.setattr(widening_transfer, "WORTH", 1)
     monkeypatch.setattr(widening_transfer, "WINDOW", 50)
     monkeypatch.setattr(
-        widening_transfer.SearchSnapshot,
+        widening_transfer.SearchSnapshotForWidening,
         "transfer_states",
         lambda *x: states.append(sum(x[0].ends)) or give(*x),
     )
@@ -81,9 +81,9 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
 
     whole = figures(searched())
     request.getfixturevalue("rewritten")
-    given, give = [], widening_transfer.SearchSnapshot.transfer_states
+    given, give = [], widening_transfer.SearchSnapshotForWidening.transfer_states
     monkeypatch.setattr(
-        widening_transfer.SearchSnapshot,
+        widening_transfer.SearchSnapshotForWidening,
         "transfer_states",
         lambda r, *x: give(r, *x) or given.append(r.stored.shards[0].base),
     )
@@ -94,7 +94,7 @@ def test_it_starts_once_on_disk_and_in_many_sittings(
     assert figures(searched(disk=tmp_path)) == whole
     assert any(given)
     searched(2, checkpoint=tmp_path)
-    monkeypatch.delattr(program_search.ProgramSearch, "_store_initial_states")
+    monkeypatch.delattr(program_search.GeneratedProgramSearch, "_store_initial_states")
     for most in (5, 12, 30):
         assert searched(most, checkpoint=tmp_path, resume=True).states == most
     assert figures(searched(checkpoint=tmp_path, resume=True)) == whole
@@ -107,13 +107,13 @@ def test_a_counterexample_leads_through_rewritten_states(rewritten):
 
 
 def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
-    start = program_search.ProgramSearch._store_initial_states
+    start = program_search.GeneratedProgramSearch._store_initial_states
 
     def long_ago(self):
         self._start_s -= 1_000
         start(self)
 
-    monkeypatch.setattr(program_search.ProgramSearch, "_store_initial_states", long_ago)
+    monkeypatch.setattr(program_search.GeneratedProgramSearch, "_store_initial_states", long_ago)
     system = interpreter(counting(2, nodes=1))
     assert (
         explore_natively(system, PropertyChecker(system), code=InterpretedProgram).seconds > 1_000
@@ -128,7 +128,7 @@ def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
 
     monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda system, bounds: None)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
-    monkeypatch.setattr(program_search.ProgramSearch, "widen_for_last_states", took_long)
+    monkeypatch.setattr(program_search.GeneratedProgramSearch, "widen_for_last_states", took_long)
     system = interpreter(counting(2, nodes=1))
     found = explore_natively(
         system, PropertyChecker(system), Limits(seconds=500), code=InterpretedProgram
