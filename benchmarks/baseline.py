@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 from statistics import median
 
-from ballotproof.impl.cluster.backup import read_backup
+from ballotproof.impl.cluster.backup import verify_and_decode_backup
 from ballotproof.impl.host.cluster.admin import fetch_backup
 from ballotproof.impl.host.cluster.local_cluster import spawn_server
 
@@ -84,5 +84,5 @@ def upgrade(folder: Path, checkout: Path) -> Iterator[str]:
 
 
 def _have_same_state(cluster: Ours) -> bool:
-    backups = [read_backup(fetch_backup(cluster.client(n))[0]) for n in range(3)]
+    backups = [verify_and_decode_backup(fetch_backup(cluster.client(n))[0]) for n in range(3)]
     return backups[0] == backups[1] == backups[2]

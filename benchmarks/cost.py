@@ -16,7 +16,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, is_dataclass, replace
 from typing import Any
 
-from ballotproof.impl.refine.specification import SpecificationOracle
+from ballotproof.impl.refine.specification_oracle import SpecificationOracle
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.spec.lang import at_least
 from ballotproof.spec.paxos.fast import FastQuorum
@@ -127,7 +127,7 @@ def size(x: object, value_bytes: int) -> int:
 def cost(case: Case, servers: int, value_bytes: int = 100) -> tuple[int, int, int, int]:
     """Messages, message delays, syncs, bytes. In Raft the first server is the one that leads."""
     spec = instance(case.spec, servers)
-    first = {sort.__name__: spec.elements(sort)[0] for sort in spec.model.sizes}
+    first = {sort.__name__: spec.elements_of_sort(sort)[0] for sort in spec.model.sizes}
     (state,) = spec.initial_states()
 
     def sent(shown: Any) -> set[Any]:

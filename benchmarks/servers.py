@@ -13,7 +13,11 @@ from pathlib import Path
 from typing import Self, TypeVar
 
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
-from ballotproof.impl.host.cluster.local_cluster import HOST, spawn_server, write_configs
+from ballotproof.impl.host.cluster.local_cluster import (
+    HOST,
+    spawn_server,
+    write_configs_and_certificates,
+)
 from ballotproof.impl.host.transport.address import Address
 
 T = TypeVar("T")
@@ -64,7 +68,9 @@ class Ours:
     ) -> None:
         self.folder, self.nodes = folder, nodes
         self.addresses = addresses or free_addresses(nodes + spare)
-        self.files = write_configs(folder, nodes, self.addresses, trace=trace, tables=tables)
+        self.files = write_configs_and_certificates(
+            folder, nodes, self.addresses, trace=trace, tables=tables
+        )
         self.authority = folder / "certs" / "ca.pem"
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
 

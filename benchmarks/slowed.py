@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 from ballotproof.cluster_commands import read_config
-from ballotproof.impl.host.cluster.server_process import run
+from ballotproof.impl.host.cluster.server_process import serve_until_signal
 from ballotproof.impl.host.storage.files import RealFiles
 
 
@@ -19,7 +19,7 @@ def main(milliseconds: str, file: str) -> None:
         time.sleep(float(milliseconds) / 1000)
 
     RealFiles.sync = slow  # type: ignore[method-assign]  # as a slower disk does
-    run(read_config(Path(file)), new=True)
+    serve_until_signal(read_config(Path(file)), new=True)
 
 
 if __name__ == "__main__":

@@ -13,12 +13,12 @@ from typing import Annotated, Literal
 
 from msgspec import Meta, Struct
 
-from .api import Delete, Key, Message, Put
 from .errors import EtcdError
-from .spans import is_covered, span_of
+from .request_types_and_json import Delete, Key, Message, Put
+from .spans import is_covered, span_from_etcd_range
 from .transactions import Request, covering_key_span, leaf_operations
 
-__all__ = ["ROOT", "AccessControl", "Manage", "Password", "Permission", "Verb", "hash_password"]
+__all__ = ["ROOT", "AccessControl", "Manage", "PasswordHash", "Permission", "Verb", "hash_password"]
 
 ROOT = "root"
 READ, WRITE, BOTH = 0, 1, 2
@@ -30,7 +30,7 @@ class Permission(Message, frozen=True):
     perm_type: Annotated[int, Meta(ge=0, le=2)] = READ
 
 
-class Password(Struct, frozen=True):
+class PasswordHash(Struct, frozen=True):
     """A password hash. A user without a ``digest`` can authenticate only by certificate."""
 
     salt: bytes = b""
@@ -48,12 +48,12 @@ class Manage(Message, frozen=True):
     verb: Verb
     user: str = ""
     role: str = ""
-    password: Password = Password()
+    password: PasswordHash = PasswordHash()
     permission: Permission = Permission()
 
 
 class User(Struct):
-    password: Password
+    password: PasswordHash
     roles: list[str] = []
 
 
@@ -172,6 +172,10 @@ class AccessControl(Struct):
             if isinstance(x, Put | Delete):
                 needs = [READ, WRITE] if x.prev_kv else [WRITE]
             for need in needs:
-                fit = (span_of(p.key, p.range_end) for p in granted if p.perm_type in (need, BOTH))
+                fit = (
+                    span_from_etcd_range(p.key, p.range_end)
+                    for p in granted
+                    if p.perm_type in (need, BOTH)
+                )
                 if not is_covered(covering_key_span(x), fit):
                     raise EtcdError.DENIED()

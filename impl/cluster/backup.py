@@ -16,10 +16,10 @@ from .state_machine import StateMachine
 
 __all__ = [
     "Backup",
-    "build_records_from_backup",
+    "build_initial_raft_records_from_backup",
     "encode_backup",
     "make_backup_encoder",
-    "read_backup",
+    "verify_and_decode_backup",
 ]
 
 MARK = b"ballotproof backup 1\n"
@@ -48,7 +48,7 @@ def make_backup_encoder(cluster: str, machines: Iterable[StateMachine]) -> Calla
     return encode
 
 
-def read_backup(content: bytes) -> Backup:
+def verify_and_decode_backup(content: bytes) -> Backup:
     """Verify and decode a backup file. **Errors** ValueError."""
     if not content.startswith(MARK):
         raise ValueError("this is not a backup that `ballotproof cluster backup` wrote")
@@ -58,7 +58,7 @@ def read_backup(content: bytes) -> Backup:
     return msgpack.decode(data, type=Backup)
 
 
-def build_records_from_backup(
+def build_initial_raft_records_from_backup(
     backup: Backup, founders: dict[NodeId, str], bump_revision: int = 0
 ) -> list[tuple[int, Record]]:
     """Return the first records for each founder's disk: the backup without members and sessions.

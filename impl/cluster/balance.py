@@ -31,7 +31,7 @@ class RangeLoadMeter:
         self._sample: list[Span] = []
         self._seen, self._chance = 0, Random(0)
 
-    def sample_request(self, span: Span) -> None:
+    def add_key_span_to_sample(self, span: Span) -> None:
         """Reservoir sampling: each request since the last pulse is as likely to be kept."""
         self._seen += 1
         if self._seen <= SAMPLE:
@@ -39,7 +39,7 @@ class RangeLoadMeter:
         elif (place := int(self._chance.random() * self._seen)) < SAMPLE:
             self._sample[place] = span
 
-    def make_traffic_report(self, *, stopping: bool) -> Pulse:
+    def take_traffic_report(self, *, stopping: bool) -> Pulse:
         """Report the requests that this server has received since the last pulse."""
         pulse = Pulse(dict(self.asked), stopping, self._sample)
         self._sample, self._seen = [], 0

@@ -11,8 +11,8 @@ from msgspec import Struct
 
 from ..raft.sessions import Operation
 from .access import Manage
-from .api import Compaction, Delete, Int, KeyValue, Message, Put, Txn
-from .directory import Change, Move
+from .directory import Change, RangeMove
+from .request_types_and_json import Compaction, Delete, Int, KeyValue, Message, Put, Txn
 
 __all__ = [
     "Adopt", "Command", "Drop", "Expire", "Freeze", "Grant", "Install", "Invoke", "Proposal",
@@ -59,7 +59,7 @@ class Release(Message, frozen=True):
 class Freeze(Message, frozen=True):
     """The source stops serving the range, and keeps its keys."""
 
-    move: Move
+    move: RangeMove
 
 
 class Install(Message, frozen=True):
@@ -72,7 +72,7 @@ class Install(Message, frozen=True):
 class Adopt(Message, frozen=True):
     """The target has all keys, as they were at the source's ``revision``, and serves them."""
 
-    move: Move
+    move: RangeMove
     revision: int
 
 

@@ -12,13 +12,28 @@ from bisect import bisect_right
 from msgspec import Struct
 
 from ..core import NodeId
-from .api import Answer, Int, Key, Message
-from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
+from .errors import EtcdError, GrpcCode, RequestError, StaleRequestRetry
+from .request_types_and_json import Answer, Int, Key, Message
 from .spans import END, Span
 
 __all__ = [
-    "MOST_GROUPS", "AddMember", "Announce", "Begin", "Change", "Cut", "Directory", "Finish",
-    "Forget", "Found", "Join", "Member", "Merge", "Move", "Promote", "Readdress", "RemoveMember",
+    "MOST_GROUPS",
+    "AddMember",
+    "Announce",
+    "Begin",
+    "Change",
+    "Cut",
+    "Directory",
+    "Finish",
+    "Forget",
+    "Found",
+    "Join",
+    "Member",
+    "Merge",
+    "Promote",
+    "RangeMove",
+    "Readdress",
+    "RemoveMember",
     "Split",
 ]  # fmt: skip
 
@@ -35,7 +50,7 @@ class Member(Struct):
     disk: int = 0
 
 
-class Move(Struct, frozen=True):
+class RangeMove(Struct, frozen=True):
     """A move of a range between groups. Moves are numbered by ``epoch`` and never overlap."""
 
     epoch: int
@@ -141,7 +156,7 @@ class Directory(Struct):
     starts: tuple[bytes, ...] = (b"",)
     owners: tuple[int, ...] = (0,)
     epoch: int = 0
-    move: Move | None = None
+    move: RangeMove | None = None
     automatic: tuple[bytes, ...] = ()
     arrivals: dict[int, int] = {}
 
@@ -174,10 +189,10 @@ class Directory(Struct):
         return self.members[node]
 
     def apply_change(self, x: Change) -> Answer:
-        """Apply a directory command. **Errors** RequestError; RetryRequest while a move is in
+        """Apply a directory command. **Errors** RequestError; StaleRequestRetry while a move is in
         progress."""
         if self.move is not None and isinstance(x, Split | Merge | Cut | Join | Begin):
-            raise RetryRequest
+            raise StaleRequestRetry
         match x:
             case Found(peers):
                 if not self.named:
@@ -260,7 +275,7 @@ class Directory(Struct):
     def _merge_ranges(self, key: bytes) -> None:
         n = self.find_range_starting_at(key)
         if self.owners[n - 1] != self.owners[n]:
-            raise RetryRequest
+            raise StaleRequestRetry
         self.starts = self.starts[:n] + self.starts[n + 1 :]
         self.owners = self.owners[:n] + self.owners[n + 1 :]
         self.automatic = tuple(k for k in self.automatic if k != key)
@@ -271,8 +286,8 @@ class Directory(Struct):
             raise RequestError(GrpcCode.INVALID, f"the group is a number from 0 to {last}")
         if group > len(self.groups):
             if not self.voters():
-                raise RetryRequest
+                raise StaleRequestRetry
             self.groups[group] = tuple(self.voters())
         if group != self.owners[n]:
             self.epoch += 1
-            self.move = Move(self.epoch, self.span_of_range(n), self.owners[n], group)
+            self.move = RangeMove(self.epoch, self.span_of_range(n), self.owners[n], group)

@@ -54,7 +54,7 @@ class CommittedLogSummary(Struct, frozen=True, array_like=True):
     has_leader: bool
 
     @property
-    def conflict_priority(self) -> tuple[bool, int, int]:
+    def rank_for_surviving_divergence(self) -> tuple[bool, int, int]:
         return self.has_leader, self.commit.term, self.commit.index
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from enum import Enum, IntEnum
 
-__all__ = ["EtcdError", "GrpcCode", "RequestError", "RetryRequest"]
+__all__ = ["EtcdError", "GrpcCode", "RequestError", "StaleRequestRetry"]
 
 
 class GrpcCode(IntEnum):
@@ -41,7 +41,7 @@ class RequestError(Exception):
         return {"error": self.text, "message": self.text, "code": int(self.code)}
 
 
-class RetryRequest(Exception):
+class StaleRequestRetry(Exception):
     """A request was routed or authorised with stale information. Nothing was changed."""
 
 

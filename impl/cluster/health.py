@@ -46,7 +46,7 @@ class Problem(NamedTuple):
 
 
 class HealthMonitor:
-    """Finds the problems of one server. :meth:`update` is called once per heartbeat."""
+    """Finds the problems of one server. :meth:`refresh_problems` is called once per heartbeat."""
 
     def __init__(self, node: Node) -> None:
         self.node = node
@@ -58,7 +58,7 @@ class HealthMonitor:
         self._lagging: dict[tuple[int, NodeId], tuple[object, int]] = {}
         """For each lagging server of a group: how far it is, and since when."""
 
-    def update(self) -> None:
+    def refresh_problems(self) -> None:
         self.problems = [
             *(
                 x
@@ -86,7 +86,7 @@ class HealthMonitor:
             yield Problem(ProblemKind.NO_LEADER, text)
         behind = any(x[group].index > core.commit for x in node.witness.seen.values() if group in x)
         received = core.commit, core.log.last_index, core.incoming and core.incoming.received
-        if self._is_follower_stalled(
+        if self._track_progress_and_detect_stall(
             group, node.me, received if behind and replica.has_leader else None
         ):
             text = f"this server makes no progress in group {group}; see the log of its leader"
@@ -96,14 +96,15 @@ class HealthMonitor:
                 x.match < core.commit or not node.is_peer_probably_alive(peer)
             )
             reached = (core.term, x.match, x.sending and x.sending.arrived) if lags else None
-            if peer not in (node.me, *self.diverged_peers) and self._is_follower_stalled(
-                group, peer, reached
-            ):
+            if peer not in (
+                node.me,
+                *self.diverged_peers,
+            ) and self._track_progress_and_detect_stall(group, peer, reached):
                 name = format_server_name(peer)
                 text = f"{name} makes no progress in group {group}; restart or replace it"
                 yield Problem(ProblemKind.FOLLOWER_STALLED, text)
 
-    def _is_follower_stalled(self, group: int, server: NodeId, reached: object) -> bool:
+    def _track_progress_and_detect_stall(self, group: int, server: NodeId, reached: object) -> bool:
         """Whether a server has been at ``reached`` for too long. None means it does not lag."""
         key, now = (group, server), self.node.now
         if reached is None:

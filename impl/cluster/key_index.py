@@ -61,12 +61,15 @@ class KeyIndex:
 
     def count(self, span: Span) -> int:
         """Count the keys in a span. **Cost** One addition for each leaf in it."""
-        (first, before), (last, inside) = self._locate(span[0]), self._locate(span[1])
+        (first, before), (last, inside) = (
+            self._find_leaf_and_position(span[0]),
+            self._find_leaf_and_position(span[1]),
+        )
         return sum(map(len, self._leaves[first:last])) - before + inside
 
     def list_first_keys(self, span: Span, most: int) -> list[bytes]:
         """Return the first ``most`` keys of a span, in order."""
-        (n, at), found = self._locate(span[0]), list[bytes]()
+        (n, at), found = self._find_leaf_and_position(span[0]), list[bytes]()
         while n < len(self._leaves) and len(found) < most:
             found += self._leaves[n][at : at + most - len(found)]
             if self._bounds[n] >= span[1]:
@@ -74,7 +77,7 @@ class KeyIndex:
             n, at = n + 1, 0
         return found
 
-    def _locate(self, key: bytes) -> tuple[int, int]:
+    def _find_leaf_and_position(self, key: bytes) -> tuple[int, int]:
         """Return the leaf and the position of the first key that is not smaller than this one."""
         n = bisect_left(self._bounds, key)
         return n, bisect_left(self._leaves[n], key) if n < len(self._leaves) else 0

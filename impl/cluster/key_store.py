@@ -11,9 +11,9 @@ from operator import attrgetter
 
 from msgspec import Raw, Struct, msgpack
 
-from .api import KeyValue
 from .errors import EtcdError
 from .key_index import KeyIndex
+from .request_types_and_json import KeyValue
 from .spans import Span
 
 __all__ = [
@@ -49,7 +49,7 @@ class KeyStoreSnapshot(Struct, frozen=True):
     changes: list[bytes] = []
 
 
-class EncodedKeyStoreSnapshot(Struct, frozen=True):
+class PartlyDecodedKeyStoreSnapshot(Struct, frozen=True):
     """:class:`KeyStoreSnapshot` whose versions are not decoded yet."""
 
     revision: int = 1
@@ -61,7 +61,7 @@ class EncodedKeyStoreSnapshot(Struct, frozen=True):
 def decode_key_store_snapshot(data: Raw) -> KeyStoreSnapshot:
     """Decode with one call for each key, because the decoder holds the interpreter's lock."""
     x, decode = (
-        msgpack.decode(data, type=EncodedKeyStoreSnapshot),
+        msgpack.decode(data, type=PartlyDecodedKeyStoreSnapshot),
         msgpack.Decoder(list[KeyValue]).decode,
     )
     return KeyStoreSnapshot(
@@ -91,7 +91,7 @@ class KeyStore:
         """The changes that create or delete a key."""
         self.leased: dict[int, set[bytes]] = {}
         for x in saved.versions:
-            self._attach_lease(x[-1])
+            self._add_key_to_lease_index(x[-1])
 
     def to_snapshot(self) -> KeyStoreSnapshot:
         changes = [kv.key for kv in self.changes]
@@ -182,7 +182,7 @@ class KeyStore:
     def count_changes_up_to_revision(self, revision: int) -> int:
         return bisect_right(self.changes, revision, key=_revision)
 
-    def find_compaction_revision(self, free_bytes: int, most: int) -> int:
+    def find_revision_freeing_bytes(self, free_bytes: int, most: int) -> int:
         """Return the lowest revision at which a compaction frees this much. Look at no more than
         ``most`` changes, and return the revision of the last one if they are not enough."""
         revision = self.compacted
@@ -213,14 +213,14 @@ class KeyStore:
             self._count_changes.append(kv)
         self.revision = kv.mod_revision
 
-    def put(self, key: bytes, value: bytes) -> int:
+    def put_without_lease(self, key: bytes, value: bytes) -> int:
         """A fast path for :meth:`add_version_with_watch_event`: no lease, at the next revision."""
         self.revision = revision = self.revision + 1
         versions = self.versions.get(key)
         if versions is not None and (old := versions[-1]).version:
             kv = KeyValue(old.key, old.create_revision, revision, old.version + 1, value)
             if old.lease:
-                self._detach_lease(old)
+                self._remove_key_from_lease_index(old)
             versions.append(kv)
             self.size += len(value) + (overhead := len(key) + VERSION_BYTES)
             self.history_size += len(old.value) + overhead
@@ -237,13 +237,13 @@ class KeyStore:
             self._select_live_or_deleted_index(kv).add(kv.key)
         else:
             old = versions[-1]
-            self._detach_lease(old)
+            self._remove_key_from_lease_index(old)
             self.history_size += estimate_version_size(old)
             if not (old.version and kv.version):
                 self._select_live_or_deleted_index(old).remove(kv.key)
                 self._select_live_or_deleted_index(kv).add(kv.key)
             versions.append(kv)
-        self._attach_lease(kv)
+        self._add_key_to_lease_index(kv)
         self.size += estimate_version_size(kv)
 
     def compact(self, revision: int) -> None:
@@ -273,13 +273,13 @@ class KeyStore:
         for some in (changes, self._count_changes):
             del some[: bisect_left(some, revision, key=_revision)]
 
-    def drop_range(self, span: Span) -> None:
+    def erase_range_with_history(self, span: Span) -> None:
         """Delete these keys with their history."""
         for index in (self._live, self._deleted):
             for key in index.list_first_keys(span, len(self.versions)):
                 versions = self.versions.pop(key)
                 index.remove(key)
-                self._detach_lease(versions[-1])
+                self._remove_key_from_lease_index(versions[-1])
                 self.size -= sum(map(estimate_version_size, versions))
                 self.history_size -= sum(map(estimate_version_size, versions[:-1]))
         self.changes = [kv for kv in self.changes if kv.key in self.versions]
@@ -288,11 +288,11 @@ class KeyStore:
     def _select_live_or_deleted_index(self, latest: KeyValue) -> KeyIndex:
         return self._live if latest.version else self._deleted
 
-    def _attach_lease(self, kv: KeyValue) -> None:
+    def _add_key_to_lease_index(self, kv: KeyValue) -> None:
         if kv.lease:
             self.leased.setdefault(kv.lease, set()).add(kv.key)
 
-    def _detach_lease(self, kv: KeyValue) -> None:
+    def _remove_key_from_lease_index(self, kv: KeyValue) -> None:
         if kv.lease:
             self.leased[kv.lease].remove(kv.key)
             if not self.leased[kv.lease]:

@@ -12,15 +12,15 @@ from functools import partial
 
 from ..core import NodeId
 from ..raft.requests import AddLearner, AddVoter, Change, ChangeMembership, Remove, Transfer
-from .api import Answer, Compaction, KeyValue
 from .balance import choose_rebalancing_move, choose_split_key
 from .commands import Adopt, Command, Drop, Expire, Freeze, Install, Release
-from .directory import MOST_GROUPS, Announce, Begin, Cut, Finish, Forget, Found, Join, Move
-from .errors import RequestError, RetryRequest
+from .directory import MOST_GROUPS, Announce, Begin, Cut, Finish, Forget, Found, Join, RangeMove
+from .errors import RequestError, StaleRequestRetry
 from .key_store import estimate_version_size
 from .lease_timers import LeaseTimers
 from .node import Node
 from .replica import Replica
+from .request_types_and_json import Answer, Compaction, KeyValue
 
 __all__ = ["Maintenance"]
 
@@ -56,7 +56,7 @@ class Maintenance:
         me = directory.members.get(node.me)
         if me is not None and me.url != self.url:
             self.propose_in_background(first, Announce(node.me, self.url, node.disk))
-        self.expire_leases()
+        self.propose_expiry_of_overdue_leases()
         if first.is_leader:
             if not directory.named and node.founders:
                 self.start_task_unless_running("found", partial(first.write, Found(node.founders)))
@@ -71,7 +71,7 @@ class Maintenance:
                     )
         for replica in node.replicas.values():
             if replica.is_leader:
-                self.run_leader_tasks(replica)
+                self.start_due_group_leader_tasks(replica)
         if node.now >= self.balanced_at + node.tuning.balance_ms:
             if node.tuning.balance_ms and directory.move is None:
                 self.rebalance_load()
@@ -84,7 +84,7 @@ class Maintenance:
         """Start a task unless it is running. A failed one is restarted at the next heartbeat."""
 
         async def attempt() -> None:
-            with suppress(RetryRequest):
+            with suppress(StaleRequestRetry):
                 await chore()
 
         if name not in self.running and len(self.running) < MOST_AT_ONCE:
@@ -94,10 +94,12 @@ class Maintenance:
     def propose_in_background(self, replica: Replica, command: Command) -> None:
         self.start_task_unless_running((replica.group, command), partial(replica.write, command))
 
-    def run_leader_tasks(self, replica: Replica) -> None:
+    def start_due_group_leader_tasks(self, replica: Replica) -> None:
         node, machine, group = self.node, replica.machine, replica.group
         if self.next_membership_change(replica) is not None:
-            self.start_task_unless_running(("members", group), partial(self.reconfigure, replica))
+            self.start_task_unless_running(
+                ("members", group), partial(self.propose_next_membership_change, replica)
+            )
         # With one group, a lease's keys are deleted with it.
         indices = machine.index, node.first.machine.index
         if node.directory.groups and machine.keys.leased and self.searched_at.get(group) != indices:
@@ -139,7 +141,7 @@ class Maintenance:
         ):
             excess = keys.history_size - most * 3 // 4
             await replica.write(
-                Compaction(keys.find_compaction_revision(excess, COMPACTION_CHANGES))
+                Compaction(keys.find_revision_freeing_bytes(excess, COMPACTION_CHANGES))
             )
 
     async def compact_to_revision(self, replica: Replica, revision: int) -> Answer:
@@ -153,11 +155,13 @@ class Maintenance:
         return await replica.write(Compaction(revision))
 
     # ------------------------------------------------------------------------------- leases
-    def expire_leases(self) -> None:
+    def propose_expiry_of_overdue_leases(self) -> None:
         first = self.node.first
         overdue = self.lease_timers.find_overdue(self.node.now, MOST_AT_ONCE)
         for name in overdue if first.is_leader else ():
-            self.propose_in_background(first, Expire(name, self.node.state.leases[name].index))
+            self.propose_in_background(
+                first, Expire(name, self.node.first_group_state.leases[name].index)
+            )
 
     async def delete_keys_of_ended_leases(self, replica: Replica) -> None:
         """Search a group for keys whose lease has ended, in slices, and start deleting them."""
@@ -168,7 +172,7 @@ class Maintenance:
             if at:
                 await node.sleep_before_polling()
             for lease in leases[at : at + SEARCHED_LEASES]:
-                if lease not in node.state.leases:
+                if lease not in node.first_group_state.leases:
                     found, release = True, partial(self.delete_keys_if_lease_ended, replica, lease)
                     self.start_task_unless_running(("release", group, lease), release)
         if not found:
@@ -176,7 +180,7 @@ class Maintenance:
 
     async def delete_keys_if_lease_ended(self, replica: Replica, lease: int) -> None:
         await self.node.first.read_barrier()  # this server may not know of the lease yet
-        if lease not in self.node.state.leases:
+        if lease not in self.node.first_group_state.leases:
             await replica.write(Release(lease))
 
     # ------------------------------------------------------------------------------ members
@@ -204,7 +208,7 @@ class Maintenance:
                 return Remove(n)
         return None
 
-    async def reconfigure(self, replica: Replica) -> None:
+    async def propose_next_membership_change(self, replica: Replica) -> None:
         await self.node.first.read_barrier()
         change = self.next_membership_change(replica)
         if change == Remove(self.node.me):
@@ -233,7 +237,7 @@ class Maintenance:
         return True
 
     # ------------------------------------------------------------------------------- ranges
-    async def move_range(self, move: Move) -> None:
+    async def move_range(self, move: RangeMove) -> None:
         """Carry out a move. Every server has a replica of the source, so the keys are read locally.
         If they are no longer frozen, an earlier attempt has adopted and dropped them."""
         source, target = self.node.replicas[move.source], self.node.replicas[move.target]

@@ -28,6 +28,7 @@ from ..raft.records import Durable, Record
 from ..raft.requests import Transfer
 from ..raft.server import Role, Server, Timer
 from .balance import RangeLoadMeter
+from .coroutine_tasks import Task, Waiter, suspend
 from .directory import Directory
 from .divergence import CommittedLogSummary, LogsDiverged, TermStart, find_first_divergent_index
 from .durable_state import DurableState, LogPosition
@@ -39,7 +40,6 @@ from .settings import Limits, Tuning
 from .slow_work import SLOW_KEYS, BackgroundJobQueue
 from .stale_disk_detection import PeerDiskTracker
 from .state_machine import GroupMetadata, MachineFactory, StateMachine
-from .tasks import Task, Waiter, suspend
 from .trace import Tracer
 from .watches import BUDGET_CHANGES, CatchUpBudget, Watch, notify_watches
 
@@ -101,17 +101,17 @@ class Node:
         """False while nothing has happened that could make a snapshot due."""
         self.replicas: dict[int, Replica] = {}
         self.first = self._open_replica(0, tuple(sorted(disk.founders)))
-        self.directory: Directory = self.state.directory
+        self.directory: Directory = self.first_group_state.directory
         """The first group's directory. During slow work it is a copy, which stays as it is."""
         self.first.apply_committed()
 
     @property
-    def state(self) -> GroupMetadata:
+    def first_group_state(self) -> GroupMetadata:
         """The first group's state, as far as this server has applied its log."""
         return self.first.machine.state
 
     @property
-    def peers(self) -> dict[NodeId, str]:
+    def peer_addresses(self) -> dict[NodeId, str]:
         """The peer address of each member."""
         return {n: m.peer for n, m in self.directory.members.items()} or self.founders
 
@@ -125,7 +125,7 @@ class Node:
         """Return each group's last entry that is on this disk and known to be committed."""
         return {group: replica.durable_commit_position for group, replica in self.replicas.items()}
 
-    def replay_logs(self, committed: Mapping[int, LogPosition]) -> None:
+    def replay_committed_entries_after_restart(self, committed: Mapping[int, LogPosition]) -> None:
         """Catch up with what :meth:`list_committed_positions` returned before a restart."""
         for group in sorted(committed):  # the first group's log opens the others
             if group in self.replicas:
@@ -135,11 +135,12 @@ class Node:
         return {group: replica.term_starts for group, replica in self.replicas.items()}
 
     def restore_term_starts(self, starts: Mapping[int, list[TermStart]]) -> None:
-        """Restore what :meth:`list_term_starts` returned, after :meth:`replay_logs`."""
+        """Restore what :meth:`list_term_starts` returned, after
+        :meth:`replay_committed_entries_after_restart`."""
         for group, replica in self.replicas.items():
             replica.term_starts = starts.get(group, [])
 
-    def list_durable_raft_states(self) -> dict[int, Durable]:
+    def durable_raft_state_by_group(self) -> dict[int, Durable]:
         """Return the Raft state of each group, also of those that are not open yet."""
         cores = {group: replica.core for group, replica in self.replicas.items()}
         return self._disks | {
@@ -174,7 +175,7 @@ class Node:
                 replica.extend_timers_after_stall(stalled)
         slow_work = self.slow_work
         if slow_work.outcome:
-            self._finish_slow_job()
+            self._finish_slow_job_and_apply_backlog()
         inbox, self.inbox = self.inbox, []
         for sender, letters in inbox:
             for group, note in letters:
@@ -190,9 +191,9 @@ class Node:
         if now >= self._pulse_at:
             self._send_peer_heartbeats()
             self._time_out_overdue_tasks()
-            self.health.update()
+            self.health.refresh_problems()
         if self._is_upkeep_due and not slow_work.is_running:
-            self._run_periodic_state_machine_work()
+            self._run_watch_and_maintenance_upkeep()
         for replica in list(self.replicas.values()):
             if replica.next_timer_ms <= now:
                 replica.fire_timers()
@@ -231,10 +232,13 @@ class Node:
             self.directory = deepcopy(self.directory)
             self.slow_work.start_next(self.now)
 
-    def _finish_slow_job(self) -> None:
+    def _finish_slow_job_and_apply_backlog(self) -> None:
         """Also stop the leases' clock for the length of the job, if it may have prevented renewals.
         A renewal that has only waited at this server is proposed before the lease's expiry."""
-        self.directory, elapsed = self.state.directory, self.now - self.slow_work.started_at
+        self.directory, elapsed = (
+            self.first_group_state.directory,
+            self.now - self.slow_work.started_at,
+        )
         job = self.slow_work.finish_first_job()
         bearable = self.tuning.election_ms if job.on_all_servers else self.limits.request_ms
         # The groups take turns at going first, because a slow entry holds up the groups after it.
@@ -257,7 +261,9 @@ class Node:
         self._may_snapshot = bool(due)
         if due and sum(r.machine.keys.size for r in due) > LARGE_BYTES:
             if self._compact_at is None:
-                self._compact_at = self.now + 5 * timeout * sum(n < self.me for n in self.peers)
+                self._compact_at = self.now + 5 * timeout * sum(
+                    n < self.me for n in self.peer_addresses
+                )
             if self.now < self._compact_at:
                 return
             if self.now < self._compact_at + 2 * timeout:
@@ -285,32 +291,36 @@ class Node:
     ) -> None:
         """If a peer has committed other entries, one of the two stops, and the other ignores it.
         The side that has a leader continues, or else the one with the more up-to-date log."""
-        ours = replica.update_log_summary()
+        ours = replica.refresh_committed_log_summary()
         if (first := find_first_divergent_index(ours, theirs)) is None:
             return
         if replica.core.leader == peer or not (
-            ours.has_leader or ours.conflict_priority > theirs.conflict_priority
+            ours.has_leader
+            or ours.rank_for_surviving_divergence > theirs.rank_for_surviving_divergence
         ):
             raise LogsDiverged(self.me, peer, replica.group, first, ours.commit.index)
         self.health.diverged_peers.add(peer)
 
-    def make_log_summary_heartbeat(self) -> Pulse:
+    def make_divergence_check_heartbeat(self) -> Pulse:
         """Return the pulse that must precede all other messages on a connection."""
         return Pulse({}, self.me in self.stopping, histories=self._update_log_summaries())
 
     def _update_log_summaries(self) -> dict[int, CommittedLogSummary]:
-        return {group: replica.update_log_summary() for group, replica in self.replicas.items()}
+        return {
+            group: replica.refresh_committed_log_summary()
+            for group, replica in self.replicas.items()
+        }
 
     def _send_peer_heartbeats(self) -> None:
         self._pulse_at, self._is_upkeep_due = self.now + self.tuning.heartbeat_ms, True
         stored = {g: LogPosition(r.stable.term, r.stable.commit) for g, r in self.replicas.items()}
         pulse = replace(
-            self.meter.make_traffic_report(stopping=self.me in self.stopping), stored=stored
+            self.meter.take_traffic_report(stopping=self.me in self.stopping), stored=stored
         )
         if self.now >= self._histories_at:
             self._histories_at = self.now + self.tuning.election_ms
             pulse = replace(pulse, histories=self._update_log_summaries())
-        for peer in self.peers:
+        for peer in self.peer_addresses:
             if peer != self.me:
                 self.queue_message(peer, 0, pulse, early=True)
         for replica in self.replicas.values():
@@ -320,18 +330,18 @@ class Node:
 
     def _time_out_overdue_tasks(self) -> None:
         for task in [t for t in self.tasks if t.deadline <= self.now]:
-            task.end(EtcdError.TIMEOUT())
+            task.end_with_result(EtcdError.TIMEOUT())
         self._sleeping = [x for x in self._sleeping if not x[1].over]
         for replica in self.replicas.values():
             replica.drop_abandoned_requests()
 
-    def _run_periodic_state_machine_work(self) -> None:
+    def _run_watch_and_maintenance_upkeep(self) -> None:
         """Do the work of a heartbeat that uses the state machines."""
         self._is_upkeep_due, self._may_snapshot = False, True
         self.watch_budget.changes = BUDGET_CHANGES
         self.watches = [w for w in self.watches if w.cursors and not w.stream.closed]
         for watch in self.watches:
-            watch.resume_and_report_progress(self.replicas, self.now)
+            watch.catch_up_and_report_progress(self.replicas, self.now)
         self.chores()
 
     # -------------------------------------------------------------------------------- tasks
@@ -367,10 +377,10 @@ class Node:
         until = self.now + self.tuning.heartbeat_ms // 10 + 1
         return suspend(lambda task: self._sleeping.append((until, task)))
 
-    def close(self) -> None:
+    def fail_waiting_tasks(self) -> None:
         """End all waiting tasks with the error that the server has stopped."""
         for task in list(self.tasks):
-            task.end(EtcdError.STOPPED())
+            task.end_with_result(EtcdError.STOPPED())
 
     # --------------------------------------------------------------------------- leadership
     def list_leadership_successors(self, replica: Replica) -> list[NodeId]:
@@ -421,7 +431,7 @@ class Node:
                 return min(timer.most * (3 + 8 * rank) // 100, timer.most)
         return self.chance.randint(timer.least, timer.most)
 
-    def on_applied(self, replica: Replica, before: int) -> None:
+    def on_state_machine_changed(self, replica: Replica, before: int) -> None:
         """React to a change of a replica's state machine, which was at revision ``before``."""
         self.directory = self.first.machine.state.directory
         groups = replica.machine.state.directory.groups

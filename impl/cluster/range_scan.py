@@ -15,8 +15,8 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from .api import Answer, KeyValue, Range
 from .key_store import KeyStore
+from .request_types_and_json import Answer, KeyValue, Range
 from .spans import Span
 
 __all__ = ["KeySpanAtRevision", "read_range", "scan_range_incrementally"]

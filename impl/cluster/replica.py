@@ -25,8 +25,8 @@ from ..raft.requests import Accepted, Applied, Compact, Propose, Read, ReadReady
 from ..raft.restart import recovered
 from ..raft.server import Effects, Input, Role, Timer
 from ..raft.step import step
-from .api import Answer
 from .commands import Command, Proposal
+from .coroutine_tasks import Waiter, suspend
 from .divergence import (
     CommittedLogSummary,
     LogsDiverged,
@@ -37,13 +37,13 @@ from .divergence import (
 from .durable_state import LogPosition
 from .errors import EtcdError
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
+from .request_types_and_json import Answer
 from .settings import Tuning
-from .slow_work import BackgroundJobQueue, return_or_raise
+from .slow_work import BackgroundJobQueue, unwrap_job_result_or_raise
 from .state_machine import EntryOutcome, MachineFactory, StateMachine
-from .tasks import Waiter, suspend
 from .trace import Tracer
 
-__all__ = ["Replica", "ReplicaHost"]
+__all__ = ["Replica", "ReplicaHostInterface"]
 
 BATCH_BYTES = 256 << 10
 MOST_FLIGHTS = 8
@@ -68,7 +68,7 @@ NOTICE_MS = 5
 _encode = msgpack.Encoder().encode
 
 
-class ReplicaHost(Protocol):
+class ReplicaHostInterface(Protocol):
     """The services that a replica needs from its server."""
 
     me: NodeId
@@ -81,7 +81,7 @@ class ReplicaHost(Protocol):
 
     def queue_message(self, to: NodeId, group: int, note: Note, *, early: bool) -> None: ...
     def choose_timeout(self, replica: Replica, timer: SetTimer[Timer]) -> int: ...
-    def on_applied(self, replica: Replica, before: int) -> None: ...
+    def on_state_machine_changed(self, replica: Replica, before: int) -> None: ...
 
 
 class InFlightRequest(Struct):
@@ -98,7 +98,12 @@ class Replica:
     """A group's replica. ``origin`` is unique among all replicas, even across restarts."""
 
     def __init__(
-        self, home: ReplicaHost, group: int, voters: tuple[NodeId, ...], disk: Durable, origin: int
+        self,
+        home: ReplicaHostInterface,
+        group: int,
+        voters: tuple[NodeId, ...],
+        disk: Durable,
+        origin: int,
     ) -> None:
         self.home, self.group, self.origin = home, group, origin
         self.machine = home.create_machine(group, 0, None)
@@ -131,7 +136,9 @@ class Replica:
         self.questions: dict[int, InFlightRequest] = {}
         self.askers: dict[int, tuple[NodeId, int]] = {}
         self.behind: list[tuple[int, list[Waiter]]] = []
-        self.core, effects = recovered(home.me, Configuration(voters), disk, home.tuning.config)
+        self.core, effects = recovered(
+            home.me, Configuration(voters), disk, home.tuning.raft_config
+        )
         self.stable = self.core
         """The core as it was at the last sync."""
         if home.tracer is not None:
@@ -164,7 +171,7 @@ class Replica:
 
     # ----------------------------------------------------------------------------- requests
     def write(self, command: Command, permitted: int | None = None) -> Awaitable[Answer]:
-        """Commit and apply a command. **Errors** RequestError and RetryRequest, from the state
+        """Commit and apply a command. **Errors** RequestError and StaleRequestRetry, from the state
         machine."""
         data = _encode((permitted, command))
         return suspend(lambda task: self.queue.append((data, task)))
@@ -251,10 +258,10 @@ class Replica:
                 self._check_leader_for_divergence(sender, note)
                 self.step_core(Receive(sender, note, self.home.now))
             case Forward():
-                self._flush_commit_notice(sender)
+                self._send_delayed_commit_notice(sender)
                 self.step_core(Propose(note.proposal))
             case AskIndex(name):
-                self._flush_commit_notice(sender)
+                self._send_delayed_commit_notice(sender)
                 self.name += 1
                 self.askers[self.name] = sender, name
                 self.step_core(Read(self.name, self.home.now))
@@ -280,10 +287,10 @@ class Replica:
         ):
             raise LogsDiverged(self.home.me, sender, self.group, first, commit)
 
-    def _flush_commit_notice(self, to: NodeId) -> None:
+    def _send_delayed_commit_notice(self, to: NodeId) -> None:
         self.eager[to] = self.home.now + self.home.tuning.election_ms
         if to in self.notices:
-            self._send(to, self.notices[to][1])
+            self._queue_message_to_peer(to, self.notices[to][1])
 
     @property
     def next_timer_ms(self) -> int:
@@ -313,7 +320,7 @@ class Replica:
         now = self.home.now
         for to, (at, notice) in list(self.notices.items()):
             if at <= now:
-                self._send(to, notice)
+                self._queue_message_to_peer(to, notice)
         for timer, at in list(self.timers.items()):
             if at <= now and self.timers[timer] == at:
                 del self.timers[timer]
@@ -345,7 +352,7 @@ class Replica:
                 if notice and isinstance(m, AppendEntries) and not m.entries:
                     self.notices[to] = home.now + NOTICE_MS, m
                 else:
-                    self._send(to, m)
+                    self._queue_message_to_peer(to, m)
             elif isinstance(effect, SetTimer):
                 self.timers[effect.timer] = home.now + home.choose_timeout(self, effect)
             elif isinstance(effect, Persist):
@@ -353,9 +360,9 @@ class Replica:
             elif isinstance(value := effect.value, Applied):
                 self.committed.append(value)
             elif not isinstance(value, Accepted):
-                self._handle_core_output(value)
+                self._handle_snapshot_or_read_output(value)
 
-    def _send(self, to: NodeId, note: Note) -> None:
+    def _queue_message_to_peer(self, to: NodeId, note: Note) -> None:
         self.notices.pop(to, None)
         self.home.queue_message(to, self.group, note, early=self._can_send_before_sync(note))
 
@@ -375,7 +382,7 @@ class Replica:
             and note.commit <= self.stable.log.last_index
         )
 
-    def _handle_core_output(self, value: object) -> None:
+    def _handle_snapshot_or_read_output(self, value: object) -> None:
         match value:
             case Restored():
                 self.committed.append(value)
@@ -407,7 +414,7 @@ class Replica:
         else:
             return False
         for to, (_, notice) in list(self.notices.items()):
-            self._send(to, notice)
+            self._queue_message_to_peer(to, notice)
         return True
 
     def apply_committed(self) -> None:
@@ -418,12 +425,12 @@ class Replica:
         """
         committed, slow_work, tracer = self.committed, self.home.slow_work, self.home.tracer
         backlog, self.backlog = 0 if slow_work.jobs else self.backlog, 0
-        slice_end = backlog and self._estimate_apply_work_bytes() + BACKLOG_BYTES
+        slice_end = backlog and self._cumulative_apply_cost_bytes() + BACKLOG_BYTES
         while committed and not slow_work.jobs:
             if (
                 backlog
                 and len(committed) < backlog
-                and self._estimate_apply_work_bytes() >= slice_end
+                and self._cumulative_apply_cost_bytes() >= slice_end
             ):
                 self.backlog = len(committed)
                 break
@@ -440,7 +447,7 @@ class Replica:
                 if tracer is not None:
                     tracer.record_applied_entry(self.group, x)
                 if index > self.machine.index:
-                    self._apply_entry(index, x.entry)
+                    self._apply_entry_and_notify(index, x.entry)
                 self.delivered = index
         if self.behind and not slow_work.is_running and self.delivered == self.machine.index:
             waiting, self.behind = self.behind, []
@@ -451,7 +458,7 @@ class Replica:
                     for task in tasks:
                         task.resume()
 
-    def _estimate_apply_work_bytes(self) -> int:
+    def _cumulative_apply_cost_bytes(self) -> int:
         """Return a number of bytes that grows with the time spent on applying entries."""
         scanned = self.machine.keys.scanned
         return self.log_bytes + ENTRY_BYTES * self.delivered + SCANNED_KEY_BYTES * scanned
@@ -474,7 +481,7 @@ class Replica:
             return self._replayed
         return LogPosition(self.stable.log.term_at(commit), commit)
 
-    def update_log_summary(self) -> CommittedLogSummary:
+    def refresh_committed_log_summary(self) -> CommittedLogSummary:
         """Record the terms that have started since the last call, and return the history."""
         commit = self.durable_commit_position
         self.term_starts = extend_term_starts(self.term_starts, self.stable.log, commit.index)
@@ -483,7 +490,9 @@ class Replica:
     def _replay_log_until(self, last: int) -> None:
         log = self.core.log
         while log.base <= self.machine.index < last:
-            self._apply_entry(self.machine.index + 1, log.at(self.machine.index + 1), replays=True)
+            self._apply_entry_and_notify(
+                self.machine.index + 1, log.at(self.machine.index + 1), replays=True
+            )
 
     def _load_snapshot(self, x: Restored) -> None:
         index, data, slow_work = x.snapshot.index, x.snapshot.data, self.home.slow_work
@@ -491,10 +500,14 @@ class Replica:
 
         def install(outcome: StateMachine | Exception) -> None:
             before, replayed = self.machine.keys.revision, self.machine.index
-            self.machine, self.log_bytes, self.delivered = return_or_raise(outcome), 0, index
+            self.machine, self.log_bytes, self.delivered = (
+                unwrap_job_result_or_raise(outcome),
+                0,
+                index,
+            )
             if self.home.tracer is not None:
                 self.home.tracer.record_applied_entry(self.group, x)
-            self.home.on_applied(self, before)
+            self.home.on_state_machine_changed(self, before)
             self._replay_log_until(replayed)
 
         is_slow = len(data) > SLOW_SNAPSHOT_BYTES and index > self.machine.index
@@ -518,27 +531,27 @@ class Replica:
         def finish(outcome: EntryOutcome | Exception | None) -> None:
             if tracer is not None:
                 tracer.record_applied_entry(self.group, x)
-                tracer.extend(job_tracer)
+                tracer.append_events_from(job_tracer)
             self.delivered = x.index
-            self._notify_watches_and_waiters(before, return_or_raise(outcome))
+            self._notify_watches_and_waiters(before, unwrap_job_result_or_raise(outcome))
 
-        work = partial(self._execute_entry, x.index, x.entry, tracer and job_tracer)
+        work = partial(self._feed_entry_to_state_machine, x.index, x.entry, tracer and job_tracer)
         self.home.slow_work.submit(work, finish, on_all_servers=True)
 
-    def _apply_entry(self, index: int, entry: Entry, *, replays: bool = False) -> None:
+    def _apply_entry_and_notify(self, index: int, entry: Entry, *, replays: bool = False) -> None:
         machine, slow_work = self.machine, self.home.slow_work
         before = machine.keys.revision
-        done = self._execute_entry(index, entry, self.home.tracer)
+        done = self._feed_entry_to_state_machine(index, entry, self.home.tracer)
         if (work := machine.follow_up) is not None:
             machine.follow_up = None
             if replays or slow_work.start_thread is None:
                 work()
             else:
-                slow_work.submit(work, return_or_raise, on_all_servers=True)
+                slow_work.submit(work, unwrap_job_result_or_raise, on_all_servers=True)
         if isinstance(entry.payload, bytes):
             self._notify_watches_and_waiters(before, done)
 
-    def _execute_entry(
+    def _feed_entry_to_state_machine(
         self, index: int, entry: Entry, tracer: Tracer | None
     ) -> EntryOutcome | None:
         self.machine.index, data = index, entry.payload
@@ -546,12 +559,12 @@ class Replica:
             return None
         self.log_bytes += len(data)
         if tracer is not None:
-            return tracer.apply_and_record(self.machine, data)
+            return tracer.apply_entry_and_trace_session(self.machine, data)
         return self.machine.apply(data, type(self.machine).execute_command)
 
     def _notify_watches_and_waiters(self, before: int, done: EntryOutcome | None) -> None:
         """Notify the watches and requests of an entry that was applied at revision ``before``."""
-        self.home.on_applied(self, before)
+        self.home.on_state_machine_changed(self, before)
         if done is None or done[0].origin != self.origin:
             return
         proposal, outcome, results = done
@@ -594,6 +607,6 @@ class Replica:
         )
 
     def compact(self) -> None:
-        self.update_log_summary()
+        self.refresh_committed_log_summary()
         self.log_bytes = 0
         self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot()))

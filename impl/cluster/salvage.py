@@ -16,8 +16,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from ..raft.records import Durable
-from .api import Answer, KeyValue
 from .commands import Command, Drop
+from .request_types_and_json import Answer, KeyValue
 from .spans import END, Span, format_key, intersect, is_covered
 from .state_machine import ServedRange, StateMachine
 
@@ -74,12 +74,12 @@ def rebuild_state_machines(logs: Mapping[int, Durable]) -> list[StateMachine]:
     if first.index == 0:
         raise ValueError("this server has received no data yet")
     machines = {0: first} | {n: replay(n) for n in sorted({*groups, *logs} - {0})}
-    if not _groups_match_directory(machines):
+    if not _group_ranges_match_directory(machines):
         _reassign_ranges_to_owners(machines, copies)
     return [machines[n] for n in (0, *groups)]
 
 
-def _groups_match_directory(machines: Mapping[int, StateMachine]) -> bool:
+def _group_ranges_match_directory(machines: Mapping[int, StateMachine]) -> bool:
     """Whether all groups have finished the same moves, and begun no other."""
     directory = machines[0].state.directory
     if directory.move is not None:
@@ -124,7 +124,7 @@ def _reassign_ranges_to_owners(
     directory.move = None
     directory.epoch = max(directory.epoch, *(m.state.epoch for m in machines.values()))
     for machine in machines.values():
-        machine.keys.drop_range((b"", END))
+        machine.keys.erase_range_with_history((b"", END))
         machine.state.held, machine.state.frozen, machine.state.epoch = [], None, directory.epoch
     for span, revision, kvs in latest:
         owner = machines[directory.owners[directory.find_range_index(span[0])]]

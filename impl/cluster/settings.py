@@ -33,7 +33,7 @@ class Tuning(Struct, frozen=True, forbid_unknown_fields=True):
             raise ValueError("split_requests needs a balance_ms above 0")
 
     @property
-    def config(self) -> Config:
+    def raft_config(self) -> Config:
         """The Raft configuration. An entry batches many commands and a frame many messages, so a
         message carries one entry, as in the specification. Leases allow 20 % for clock drift."""
         return Config(

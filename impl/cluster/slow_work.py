@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable
 from itertools import islice
 from typing import Any, NamedTuple, TypeVar
 
-__all__ = ["SLOW_KEYS", "BackgroundJobQueue", "return_or_raise", "sort_releasing_gil"]
+__all__ = ["SLOW_KEYS", "BackgroundJobQueue", "sort_releasing_gil", "unwrap_job_result_or_raise"]
 
 SLOW_KEYS = 4096
 """Work on more keys than this is slow: it takes some milliseconds."""
@@ -87,7 +87,7 @@ class BackgroundJobQueue:
         return job
 
 
-def return_or_raise(outcome: R | Exception) -> R:
+def unwrap_job_result_or_raise(outcome: R | Exception) -> R:
     """Return the result of a job, or raise its exception."""
     if isinstance(outcome, Exception):
         raise outcome

@@ -13,7 +13,7 @@ __all__ = [
     "format_key",
     "intersect",
     "is_covered",
-    "span_of",
+    "span_from_etcd_range",
     "subtract",
 ]
 
@@ -25,7 +25,7 @@ Span = tuple[bytes, bytes]
 ALL: Span = (b"", END)
 
 
-def span_of(key: bytes, range_end: bytes = b"") -> Span:
+def span_from_etcd_range(key: bytes, range_end: bytes = b"") -> Span:
     r"""Convert etcd's range: no end means one key, and the end ``\0`` all keys from ``key`` on."""
     if not range_end:
         return key, key + b"\0"

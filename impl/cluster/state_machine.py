@@ -18,7 +18,6 @@ from ..core import NodeId
 from ..raft import sessions
 from ..raft.log import Entry
 from .access import AccessControl, Manage
-from .api import Answer, Compaction, Delete, KeyValue, Put, Txn
 from .commands import (
     Adopt,
     Command,
@@ -33,11 +32,12 @@ from .commands import (
     Renew,
     Revoke,
 )
-from .directory import Announce, Directory, Move
-from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
+from .directory import Announce, Directory, RangeMove
+from .errors import EtcdError, GrpcCode, RequestError, StaleRequestRetry
 from .key_store import KeyStore, KeyStoreSnapshot, decode_key_store_snapshot
+from .request_types_and_json import Answer, Compaction, Delete, KeyValue, Put, Txn
 from .slow_work import SLOW_KEYS, sort_releasing_gil
-from .spans import ALL, Span, intersect, is_covered, span_of, subtract
+from .spans import ALL, Span, intersect, is_covered, span_from_etcd_range, subtract
 from .transactions import Request, covering_key_span, estimate_request_key_count, execute_request
 
 __all__ = [
@@ -50,11 +50,11 @@ __all__ = [
     "ServedRange",
     "StateMachine",
     "find_announced_disk_ids",
-    "find_commands_of_type",
+    "find_logged_commands_of_type",
 ]
 
 C = TypeVar("C", bound=Command)
-Result = Answer | RequestError | RetryRequest
+Result = Answer | RequestError | StaleRequestRetry
 EntryOutcome = tuple[Proposal, sessions.Outcome, list[Result]]
 Run = Callable[["StateMachine", Command], Answer]
 MachineFactory = Callable[[int, int, bytes | None], "StateMachine"]
@@ -73,7 +73,7 @@ class ServedRange(Struct, frozen=True):
 class FrozenRange(Struct, frozen=True):
     """A range that is being moved away, and has not changed since ``revision``."""
 
-    move: Move
+    move: RangeMove
     floor: int
     revision: int
 
@@ -104,7 +104,7 @@ class GroupMetadata(Struct):
     backup: str = ""
 
 
-class LoggedPut(Struct, tag="Put", tag_field="@", forbid_unknown_fields=True, gc=False):
+class PlainPutLogCommand(Struct, tag="Put", tag_field="@", forbid_unknown_fields=True, gc=False):
     """How a put without options reads in the log."""
 
     key: bytes
@@ -113,7 +113,7 @@ class LoggedPut(Struct, tag="Put", tag_field="@", forbid_unknown_fields=True, gc
 
 _proposal = msgpack.Decoder(Proposal).decode
 _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
-_puts = msgpack.Decoder(list[tuple[int, LoggedPut]]).decode
+_puts = msgpack.Decoder(list[tuple[int, PlainPutLogCommand]]).decode
 _earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
 _snapshot = msgpack.Decoder(tuple[GroupMetadata, Raw]).decode
 
@@ -126,7 +126,7 @@ EARLIER = 0x95
 """The first byte of a command of ``impl.host.live``: a MessagePack array of five."""
 
 
-def find_commands_of_type(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
+def find_logged_commands_of_type(entries: Iterable[Entry], kind: type[C]) -> Iterator[C]:
     """Yield the commands of this kind in these entries, without decoding most of the others."""
     tag = kind.__name__.encode()
     for data in (x.payload for x in entries):
@@ -143,7 +143,7 @@ def _decode_commands(data: bytes) -> list[Command]:
 def find_announced_disk_ids(entries: Iterable[Entry]) -> dict[NodeId, int]:
     """Return the first disk that each server announced in these entries, committed or not."""
     disks: dict[NodeId, int] = {}
-    for command in find_commands_of_type(entries, Announce):
+    for command in find_logged_commands_of_type(entries, Announce):
         disks.setdefault(command.node, command.disk)
     return disks
 
@@ -222,23 +222,23 @@ class StateMachine:
         """Return a function that creates this group's machine from a snapshot, on any thread."""
         return partial(StateMachine, self.group, index, snapshot)
 
-    def earliest_revision(self, span: Span) -> int:
-        """Return the earliest revision known for these keys. **Errors** RetryRequest unless all are
-        held."""
+    def earliest_revision_if_served(self, span: Span) -> int:
+        """Return the earliest revision known for these keys. **Errors** StaleRequestRetry unless
+        all are held."""
         held = self.state.held
         for x in held:
             if x.span[0] <= span[0] < x.span[1] >= span[1]:
                 return x.floor
         if not is_covered(span, (x.span for x in held)):
-            raise RetryRequest
+            raise StaleRequestRetry
         return max(x.floor for x in held if intersect(x.span, span))
 
     def execute_request(self, request: Request) -> Answer:
-        """Execute a key-value request. **Errors** RequestError, RetryRequest."""
+        """Execute a key-value request. **Errors** RequestError, StaleRequestRetry."""
         return execute_request(
             self.keys,
             request,
-            self.earliest_revision(covering_key_span(request)),
+            self.earliest_revision_if_served(covering_key_span(request)),
             self._lease_exists,
         )
 
@@ -279,15 +279,19 @@ class StateMachine:
         for permitted, command in _commands(data):
             try:
                 if permitted is not None and permitted != self.state.access.revision:
-                    raise RetryRequest
+                    raise StaleRequestRetry
                 results.append(run(self, command))
-            except (RequestError, RetryRequest) as error:
+            except (RequestError, StaleRequestRetry) as error:
                 results.append(error.with_traceback(None))
         return results, b""
 
     def _try_apply_plain_puts(self, data: bytes) -> list[Result] | None:
         """A fast path for a batch in which all commands are plain puts, and none can fail."""
-        held, current, put = self.state.held, self.state.access.revision, self.keys.put
+        held, current, put = (
+            self.state.held,
+            self.state.access.revision,
+            self.keys.put_without_lease,
+        )
         if len(held) != 1 or held[0].span != ALL:
             return None
         try:
@@ -300,7 +304,7 @@ class StateMachine:
         return [{"header": {"revision": put(x.key, x.value)}} for _, x in commands]
 
     def execute_command(self, command: Command) -> Answer:
-        """Execute one command. **Errors** RequestError, RetryRequest; in both cases nothing is
+        """Execute one command. **Errors** RequestError, StaleRequestRetry; in both cases nothing is
         changed."""
         state, keys = self.state, self.keys
         if type(command) is Put and not (
@@ -308,7 +312,9 @@ class StateMachine:
         ):
             for held in state.held:
                 if held.span[0] <= command.key < held.span[1]:
-                    return {"header": {"revision": keys.put(command.key, command.value)}}
+                    return {
+                        "header": {"revision": keys.put_without_lease(command.key, command.value)}
+                    }
         answer: Answer = {}
         match command:
             case Put() | Delete() | Txn():
@@ -352,7 +358,7 @@ class StateMachine:
     def _delete_lease_keys(self, lease: int) -> None:
         revision, held = self.keys.revision + 1, [x.span for x in self.state.held]
         for key in sort_releasing_gil(self.keys.leased.get(lease, ())):
-            if is_covered(span_of(key), held):
+            if is_covered(span_from_etcd_range(key), held):
                 self.keys.add_version_with_watch_event(KeyValue(key, mod_revision=revision))
 
     def _apply_range_move_step(self, command: Freeze | Install | Adopt | Drop) -> None:
@@ -361,7 +367,9 @@ class StateMachine:
         state, keys = self.state, self.keys
         match command:
             case Freeze(move) if move.epoch > state.epoch:
-                state.frozen = FrozenRange(move, self.earliest_revision(move.span), keys.revision)
+                state.frozen = FrozenRange(
+                    move, self.earliest_revision_if_served(move.span), keys.revision
+                )
                 state.epoch = move.epoch
                 state.held = [
                     replace(x, span=rest)
@@ -377,7 +385,7 @@ class StateMachine:
                 state.epoch = move.epoch
                 state.held.append(ServedRange(move.span, revision, keys.revision))
             case Drop(epoch) if state.frozen is not None and state.frozen.move.epoch == epoch:
-                keys.drop_range(state.frozen.move.span)
+                keys.erase_range_with_history(state.frozen.move.span)
                 state.frozen = None
             case _:
                 pass

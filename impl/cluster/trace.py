@@ -20,15 +20,14 @@ from ..raft.log import Entry
 from ..raft.messages import AppendEntries, InstallSnapshot, Message
 from ..raft.requests import Applied, Read, ReadReady, Restored
 from ..raft.server import Effects, Input, Role, Server, Timer
-from .api import Answer
 from .commands import Adopt, Command, Proposal
-from .directory import Move
+from .directory import RangeMove
 from .messages import Note, TellIndex
+from .request_types_and_json import Answer
 from .state_machine import Result, StateMachine
 
 __all__ = [
     "Asked",
-    "CommandEffect",
     "Event",
     "Fed",
     "Loaded",
@@ -38,6 +37,7 @@ __all__ = [
     "Step",
     "Told",
     "TraceEventBatch",
+    "TracedKeyChanges",
     "Tracer",
 ]  # fmt: skip
 
@@ -133,7 +133,7 @@ class Ran(TraceEvent, frozen=True):
 Event = Step | Asked | Told | Served | Fed | Loaded | Ran
 
 
-class CommandEffect(Struct, frozen=True, omit_defaults=True):
+class TracedKeyChanges(Struct, frozen=True, omit_defaults=True):
     """What command ``number`` of an entry did to the keys. ``values`` are those that it wrote, or
     all values in the range that it adopted. None is a deletion."""
 
@@ -141,9 +141,9 @@ class CommandEffect(Struct, frozen=True, omit_defaults=True):
     index: int
     number: int
     values: tuple[tuple[bytes, int | None], ...] = ()
-    frozen: Move | None = None
-    adopted: Move | None = None
-    dropped: Move | None = None
+    frozen: RangeMove | None = None
+    adopted: RangeMove | None = None
+    dropped: RangeMove | None = None
 
 
 class TraceEventBatch(Struct, frozen=True, omit_defaults=True):
@@ -154,7 +154,7 @@ class TraceEventBatch(Struct, frozen=True, omit_defaults=True):
     stored: int
     stores: bool = False
     steps: list[Event] = []
-    deeds: list[CommandEffect] = []
+    deeds: list[TracedKeyChanges] = []
 
 
 def _summarise_raft_state(s: Server) -> RaftStateSummary:
@@ -188,7 +188,7 @@ def _redact_message(m: Message) -> Message:
 class Tracer:
     def __init__(self) -> None:
         self.steps: list[Event] = []
-        self.deeds: list[CommandEffect] = []
+        self.deeds: list[TracedKeyChanges] = []
         self.moment = 0
         self.number = 0
         """The number of commands of the current entry that have been executed."""
@@ -203,7 +203,7 @@ class Tracer:
         self.steps, self.deeds = [], []
         return page
 
-    def extend(self, other: Tracer) -> None:
+    def append_events_from(self, other: Tracer) -> None:
         """Append what another tracer has recorded."""
         self.steps += other.steps
         self.deeds += other.deeds
@@ -263,7 +263,7 @@ class Tracer:
     def record_read_index_reply(self, group: int, note: TellIndex) -> None:
         self.steps.append(Told(group, note.name, note.index))
 
-    def record_read(self, machine: StateMachine, came: int) -> None:
+    def record_served_read(self, machine: StateMachine, came: int) -> None:
         served = Served(machine.group, came, machine.index)
         if self.steps[-1:] != [served]:
             self.steps.append(served)
@@ -274,13 +274,13 @@ class Tracer:
         else:
             self.steps.append(Loaded(group, x.snapshot.index))
 
-    def apply_and_record(
+    def apply_entry_and_trace_session(
         self, machine: StateMachine, data: bytes
     ) -> tuple[Proposal, sessions.Outcome, list[Result]] | None:
         """Apply an entry, and count the actual executions rather than trust the reported
         outcome."""
         self.number, before = 0, machine.state.table
-        done = machine.apply(data, self.execute_and_record)
+        done = machine.apply(data, self.execute_command_and_trace_changes)
         if done is not None:
             x, at = done[0].operation, (machine.group, machine.index)
             if isinstance(x, sessions.Perform):
@@ -292,13 +292,13 @@ class Tracer:
                 self.steps.append(Ran(*at, machine.index, ended=ended))
         return done
 
-    def execute_and_record(self, machine: StateMachine, command: Command) -> Answer:
+    def execute_command_and_trace_changes(self, machine: StateMachine, command: Command) -> Answer:
         """Execute a command and record what it changed."""
         keys, state = machine.keys, machine.state
         revision, frozen, held = keys.revision, state.frozen, len(state.held)
         self.number += 1
         answer = machine.execute_command(command)
-        nothing = deed = CommandEffect(machine.group, machine.index, self.number)
+        nothing = deed = TracedKeyChanges(machine.group, machine.index, self.number)
         kvs = keys.changes_since(revision + 1, 1)
         if isinstance(command, Adopt) and len(state.held) > held:
             deed, kvs = replace(deed, adopted=command.move), keys.get_range(command.move.span)

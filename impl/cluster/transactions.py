@@ -11,11 +11,11 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import chain
 
-from .api import Answer, Compare, Delete, KeyValue, Operation, Put, Range, Txn
 from .errors import EtcdError, GrpcCode, RequestError
 from .key_store import KeyStore, estimate_version_size
 from .range_scan import KeySpanAtRevision, read_range
-from .spans import Span, intersect, span_of
+from .request_types_and_json import Answer, Compare, Delete, KeyValue, Operation, Put, Range, Txn
+from .spans import Span, intersect, span_from_etcd_range
 
 __all__ = [
     "Request",
@@ -66,7 +66,7 @@ def covering_key_span(request: Request | Compare) -> Span:
     if isinstance(request, Put):
         return request.key, request.key + b"\0"
     if not isinstance(request, Txn):
-        return span_of(request.key, request.range_end)
+        return span_from_etcd_range(request.key, request.range_end)
     spans = [covering_key_span(x) for x in leaf_operations(request)] or [(b"", b"")]
     return min(x[0] for x in spans), max(x[1] for x in spans)
 
@@ -79,8 +79,8 @@ def validate_request(request: Request) -> None:
             sum(1 for _ in leaf_operations(request)) > 3 * MOST_OPERATIONS
         ):  # as many as without nesting
             raise EtcdError.MANY_OPERATIONS()
-        _compute_write_set(request.success)
-        _compute_write_set(request.failure)
+        _collect_writes_rejecting_duplicates(request.success)
+        _collect_writes_rejecting_duplicates(request.failure)
 
 
 def _check_well_formed(request: Request | Compare, room: int) -> None:
@@ -101,7 +101,9 @@ def _check_well_formed(request: Request | Compare, room: int) -> None:
             raise EtcdError.LEASE_GIVEN()
 
 
-def _compute_write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Span]]:
+def _collect_writes_rejecting_duplicates(
+    branch: Sequence[Operation],
+) -> tuple[set[bytes], list[Span]]:
     """Return what a branch may put and delete. **Errors** RequestError if it may change a key
     twice."""
     puts: set[bytes] = set()
@@ -110,7 +112,10 @@ def _compute_write_set(branch: Sequence[Operation]) -> tuple[set[bytes], list[Sp
         put = {request.key} if isinstance(request, Put) else set[bytes]()
         delete = [covering_key_span(request)] if isinstance(request, Delete) else []
         if isinstance(request, Txn):
-            yes, no = _compute_write_set(request.success), _compute_write_set(request.failure)
+            yes, no = (
+                _collect_writes_rejecting_duplicates(request.success),
+                _collect_writes_rejecting_duplicates(request.failure),
+            )
             put, delete = yes[0] | no[0], yes[1] + no[1]
         pairs = ((put, deletes), (puts, delete))
         if put & puts or any(a <= k < b for keys, spans in pairs for a, b in spans for k in keys):
@@ -149,7 +154,7 @@ def execute_request(
         return _execute_put(keys, request, keys.revision + 1)
     path, _ = choose_and_validate_branches(keys, request, floor, granted)
     answer = execute_chosen_branches(
-        request, iter(path), partial(_execute_leaf, keys, keys.revision + 1)
+        request, iter(path), partial(_execute_range_put_or_delete, keys, keys.revision + 1)
     )
     answer["header"] = {"revision": keys.revision}
     return answer
@@ -161,14 +166,14 @@ def choose_and_validate_branches(
     """Evaluate the comparisons. Return the outcome of each transaction, and the operations to
     execute, which are known to succeed. **Errors** RequestError."""
     path: list[bool] = []
-    chosen = list(_choose_branches(keys, request, path))
+    chosen = list(_yield_chosen_operations(keys, request, path))
     for x in chosen:
         if isinstance(x, Put):
             _validate_put(keys, x, granted)
     for x in chosen:
         if isinstance(x, Range):
             check_revision_readable(keys, x.revision, floor)
-    _reject_overlapping_reads(keys, chosen)
+    _reject_excessive_rereads(keys, chosen)
     return path, chosen
 
 
@@ -180,11 +185,13 @@ def check_revision_readable(keys: KeyStore, revision: int, floor: int) -> None:
         raise EtcdError.COMPACTED()
 
 
-def _choose_branches(keys: KeyStore, request: Request, path: list[bool]) -> Iterator[Request]:
+def _yield_chosen_operations(
+    keys: KeyStore, request: Request, path: list[bool]
+) -> Iterator[Request]:
     if isinstance(request, Txn):
         path.append(all(_comparison_holds(keys, x) for x in request.compare))
         for x in request.success if path[-1] else request.failure:
-            yield from _choose_branches(keys, unwrap_operation(x), path)
+            yield from _yield_chosen_operations(keys, unwrap_operation(x), path)
     else:
         yield request
 
@@ -207,7 +214,7 @@ def _validate_put(keys: KeyStore, put: Put, granted: Callable[[int], bool]) -> N
         raise EtcdError.NO_LEASE()
 
 
-def _reject_overlapping_reads(keys: KeyStore, chosen: list[Request]) -> None:
+def _reject_excessive_rereads(keys: KeyStore, chosen: list[Request]) -> None:
     """Reject heavily overlapping reads, whose response could be hundreds of times the store's
     size."""
     reads = [x for x in chosen if isinstance(x, Range) and not x.count_only]
@@ -244,7 +251,9 @@ def execute_chosen_branches(
     return {"header": {}, "succeeded": succeeded, "responses": responses}
 
 
-def _execute_leaf(keys: KeyStore, revision: int, request: Range | Put | Delete) -> Answer:
+def _execute_range_put_or_delete(
+    keys: KeyStore, revision: int, request: Range | Put | Delete
+) -> Answer:
     match request:
         case Put():
             return _execute_put(keys, request, revision)

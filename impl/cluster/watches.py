@@ -15,10 +15,10 @@ from typing import Annotated, NamedTuple, Protocol
 
 from msgspec import Meta
 
-from .api import Answer, Int, Key, KeyValue, Message
-from .errors import EtcdError, GrpcCode, RequestError, RetryRequest
+from .errors import EtcdError, GrpcCode, RequestError, StaleRequestRetry
 from .replica import Replica
-from .slow_work import SLOW_KEYS, BackgroundJobQueue, return_or_raise
+from .request_types_and_json import Answer, Int, Key, KeyValue, Message
+from .slow_work import SLOW_KEYS, BackgroundJobQueue, unwrap_job_result_or_raise
 from .spans import END, Span, intersect, subtract
 from .state_machine import StateMachine
 
@@ -54,8 +54,8 @@ class ResponseStream(Protocol):
     @property
     def closed(self) -> bool: ...
     @property
-    def full(self) -> bool: ...
-    def send(self, part: bytes) -> None: ...
+    def is_send_buffer_full(self) -> bool: ...
+    def send_stream_message(self, part: bytes) -> None: ...
     def finish(self) -> None: ...
 
 
@@ -105,7 +105,7 @@ class Watch:
     """Whether its next message is being encoded as slow work."""
 
     def send_response(self, revision: int, **said: object) -> None:
-        self.stream.send(self._encode_response(revision, **said))
+        self.stream.send_stream_message(self._encode_response(revision, **said))
 
     def _encode_response(self, revision: int, **said: object) -> bytes:
         return self.encode(
@@ -119,12 +119,12 @@ class Watch:
     def send_new_events(self, machine: StateMachine) -> None:
         """Send the changes of this group that the watch has not yet seen."""
         keys, state = machine.keys, machine.state
-        while not (self.stream.full or self.is_waiting):
+        while not (self.stream.is_send_buffer_full or self.is_waiting):
             here = [c for c in self.cursors if c.group == machine.group and c.epoch <= state.epoch]
             if not here:
                 return
             for cursor in here:
-                earliest = self._earliest_revision(machine, cursor)
+                earliest = self._earliest_watchable_revision(machine, cursor)
                 if cursor.next < earliest:
                     self.cancel(compact_revision=earliest)
                     return
@@ -139,7 +139,7 @@ class Watch:
                     work = partial(self._encode_events, machine, here, changes)
                     self.slow_work.submit(
                         work,
-                        partial(self._resume_after_background_encoding, machine, here, changes),
+                        partial(self._send_events_encoded_in_background, machine, here, changes),
                     )
                 return
             if not self._send_events_and_advance_cursors(
@@ -147,14 +147,14 @@ class Watch:
             ):
                 return
 
-    def _resume_after_background_encoding(
+    def _send_events_encoded_in_background(
         self,
         machine: StateMachine,
         cursors: list[WatchCursor],
         changes: list[KeyValue],
         outcome: EncodedEvents | Exception,
     ) -> None:
-        encoded, self.is_waiting = return_or_raise(outcome), False
+        encoded, self.is_waiting = unwrap_job_result_or_raise(outcome), False
         if self.cursors and not self.stream.closed:
             self._send_events_and_advance_cursors(machine, cursors, changes, encoded)
 
@@ -167,7 +167,7 @@ class Watch:
     ) -> bool:
         """Send the events, and move the cursors past them. Return whether more may follow."""
         if encoded.message and self._cancel_unless_permitted():
-            self.stream.send(encoded.message)
+            self.stream.send_stream_message(encoded.message)
         more, state = bool(encoded.cut) or len(changes) >= MOST_EVENTS, machine.state
         for cursor in cursors:
             reached = (encoded.cut or changes[-1].mod_revision) if more else machine.keys.revision
@@ -177,14 +177,14 @@ class Watch:
             cursor.epoch = cursor.epoch if more else state.epoch
         return more
 
-    def _earliest_revision(self, machine: StateMachine, cursor: WatchCursor) -> int:
+    def _earliest_watchable_revision(self, machine: StateMachine, cursor: WatchCursor) -> int:
         """Return the revision from which this group has the complete history of these keys."""
         spans, floor, frozen = [cursor.span], 0, machine.state.frozen
         if frozen is not None and intersect(cursor.span, frozen.move.span):
             spans, floor = subtract(cursor.span, frozen.move.span), frozen.floor
         try:
-            floor = max([floor, *map(machine.earliest_revision, spans)])
-        except RetryRequest:  # the range has left while the watch was behind
+            floor = max([floor, *map(machine.earliest_revision_if_served, spans)])
+        except StaleRequestRetry:  # the range has left while the watch was behind
             return max(cursor.next, machine.keys.revision) + 1
         for x in machine.state.held:
             if x.floor < cursor.next <= x.arrived and not subtract(cursor.span, x.span):
@@ -238,7 +238,7 @@ class Watch:
             for span in subtract(cursor.span, leaving):
                 self.cursors.append(WatchCursor(span, cursor.group, here, cursor.epoch))
 
-    def resume_and_report_progress(self, replicas: Mapping[int, Replica], now: int) -> None:
+    def catch_up_and_report_progress(self, replicas: Mapping[int, Replica], now: int) -> None:
         """Resume a watch that was paused, and periodically send a progress notification."""
         if self.fail is not None and not self.stream.closed:
             groups = {0, *(c.group for c in self.cursors)} & replicas.keys()
@@ -255,7 +255,7 @@ class Watch:
             if not (self._cancel_unless_permitted() and self.asked.progress_notify):
                 return
             told = min((c.next for c in self.cursors), default=0) - 1
-            if told >= max(self.asked.start_revision, 1) and not self.stream.full:
+            if told >= max(self.asked.start_revision, 1) and not self.stream.is_send_buffer_full:
                 self.send_response(told)
 
 

@@ -32,7 +32,7 @@ __all__ = [
     "Codec",
     "EncodedAttribute",
     "find_unencodable_base_class",
-    "is_record_class",
+    "is_record_or_enum_class",
     "read_instance_attributes",
 ]
 
@@ -98,7 +98,7 @@ class EncodedAttribute(Struct, frozen=True, array_like=True):
     layout: str
 
 
-def is_record_class(kind: object) -> bool:
+def is_record_or_enum_class(kind: object) -> bool:
     """Return whether this is a dataclass, a msgspec Struct, a named tuple or an enumeration."""
     return isinstance(kind, type) and (
         dataclasses.is_dataclass(kind)
@@ -134,7 +134,7 @@ def read_instance_attributes(x: object) -> dict[str, Any]:
 
 
 @cache
-def _map_fields_to_defaults(kind: Any) -> dict[str, Callable[[], object] | None]:
+def _map_fields_to_default_factories(kind: Any) -> dict[str, Callable[[], object] | None]:
     """Map each field of a record class to the function that gives its default, or to None."""
     rows: list[tuple[str, object, object]]
     if issubclass(kind, tuple):
@@ -247,7 +247,8 @@ class _ValueEncoder:
                     raise
                 raise EncodingError(f"attribute {name}: {error}") from None
             layout = sorted(
-                f"{k.__name__}({','.join(_map_fields_to_defaults(k))})" for k in self.records
+                f"{k.__name__}({','.join(_map_fields_to_default_factories(k))})"
+                for k in self.records
             )
             found[name] = EncodedAttribute(data, "".join(layout))
         return found
@@ -288,13 +289,13 @@ class _ValueEncoder:
             return [_SETS[kind], elements]
         if kind in _ATOMS:
             return [kind.__name__, *_ATOMS[kind][0](x)]
-        name = self._encode_class_name(kind)
+        name = self._require_registered_class_name(kind)
         if isinstance(x, Enum):
             return ["enum", name, self.encode_value(x.value, depth)]
         if not isinstance(x, tuple) and (base := find_unencodable_base_class(kind)):
             raise EncodingError(f"{name} cannot be encoded, because it extends {base.__name__}")
         self.records.add(kind)
-        fields = _map_fields_to_defaults(kind)
+        fields = _map_fields_to_default_factories(kind)
         try:
             values = {n: self.encode_value(getattr(x, n), depth) for n in fields}
         except AttributeError as error:
@@ -321,13 +322,13 @@ class _ValueEncoder:
             raise EncodingError(
                 "a defaultdict can be encoded only if its factory is a class, such as list or int"
             )
-        return self._encode_class_name(factory)
+        return self._require_registered_class_name(factory)
 
-    def _encode_class_name(self, kind: type) -> str:
+    def _require_registered_class_name(self, kind: type) -> str:
         name = kind.__name__
         if self.classes.get(name) is kind:
             return name
-        if not is_record_class(kind):
+        if not is_record_or_enum_class(kind):
             raise EncodingError(
                 f"a value of type {name} cannot be encoded; use numbers, strings, bytes, built-in "
                 "containers, dataclasses, named tuples or enumerations"
@@ -370,14 +371,16 @@ class _ValueDecoder:
                 zip(self._decode_items(parts[0]), self._decode_items(parts[1]), strict=True)
             )
             if parts[2] is not None:
-                return defaultdict(_FACTORIES.get(parts[2]) or self._find_class(parts[2]), items)
+                return defaultdict(
+                    _FACTORIES.get(parts[2]) or self._find_registered_class(parts[2]), items
+                )
             return defaultdict(None, items) if kind is defaultdict else kind(items)
         if tag in _ATOM_READERS:
             return _ATOM_READERS[tag](*parts)
         if tag == "enum":
             value = self.decode_value(parts[1])
             try:
-                return self._find_class(parts[0])(value)
+                return self._find_registered_class(parts[0])(value)
             except ValueError:
                 raise IncompatibleClass(f"{parts[0]} has no member with value {value!r}") from None
         return self._decode_record(*parts)
@@ -385,15 +388,15 @@ class _ValueDecoder:
     def _decode_items(self, trees: list[Any]) -> list[Any]:
         return [self.decode_value(x) for x in trees] if list in map(type, trees) else trees
 
-    def _find_class(self, name: str) -> Any:
+    def _find_registered_class(self, name: str) -> Any:
         if name not in self.classes:
             raise IncompatibleClass(f"class {name} is stored, but no longer defined")
         return self.classes[name]
 
     def _decode_record(self, name: str, stored: dict[str, Any], others: dict[str, Any]) -> Any:
-        kind = self._find_class(name)
+        kind = self._find_registered_class(name)
         fields, values = (
-            _map_fields_to_defaults(kind),
+            _map_fields_to_default_factories(kind),
             {n: self.decode_value(x) for n, x in stored.items()},
         )
         if removed := values.keys() - fields.keys():

@@ -83,7 +83,7 @@ class StateAudit:
             for x in combinations(self.differences_by_voter(me), majority(self.voters))
         )
 
-    def is_majority_impossible(self, me: NodeId) -> bool:
+    def is_confirmation_impossible(self, me: NodeId) -> bool:
         """Whether no majority can have this replica's state, and the others can see that too."""
         remaining = len(self.voters) - len(self.differences_by_voter(me))
         return me in self.reports and remaining < majority(self.voters)

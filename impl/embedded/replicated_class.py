@@ -22,13 +22,20 @@ from .codec import (
     Codec,
     EncodedAttribute,
     find_unencodable_base_class,
-    is_record_class,
+    is_record_or_enum_class,
     read_instance_attributes,
 )
 from .errors import EncodingError, IncompatibleClass, InvalidClass
 from .source_analysis import compute_code_fingerprint, find_nondeterministic_call
 
-__all__ = ["Call", "EncodedState", "ReplicatedClass", "ReplicatedMethod", "command", "query"]
+__all__ = [
+    "EncodedState",
+    "LoggedMethodCall",
+    "ReplicatedClass",
+    "ReplicatedMethod",
+    "command",
+    "query",
+]
 
 T = TypeVar("T")
 F = TypeVar("F", bound=Callable[..., Any])
@@ -59,7 +66,7 @@ def _mark_as_command_or_query(method: F, kind: str) -> F:
     return typing.cast("F", method)
 
 
-class Call(Struct, frozen=True, array_like=True, tag=0):
+class LoggedMethodCall(Struct, frozen=True, array_like=True, tag=0):
     """A command in the log. ``fingerprint`` identifies the caller's version of its code."""
 
     name: str
@@ -115,7 +122,7 @@ class ReplicatedClass(Generic[T]):
                 f"the {base.__name__} in an attribute"
             )
         self.codec = Codec(_find_record_classes(kind))
-        self.methods = {x.name: x for x in self._find_methods()}
+        self.methods = {x.name: x for x in self._find_commands_and_queries()}
         self._by_function = {x.function: x for x in self.methods.values()}
         self._defaults = self._find_attribute_defaults()
         try:
@@ -136,7 +143,7 @@ class ReplicatedClass(Generic[T]):
         if not any(x.is_command for x in self.methods.values()):
             raise InvalidClass(f"{self.name} has no command; mark a method with @command")
 
-    def _find_methods(self) -> Iterator[ReplicatedMethod]:
+    def _find_commands_and_queries(self) -> Iterator[ReplicatedMethod]:
         for name in dir(self.kind):
             members = [vars(base)[name] for base in self.kind.__mro__ if name in vars(base)]
             marks = [getattr(getattr(x, "__func__", x), MARK, None) for x in members]
@@ -225,12 +232,12 @@ class ReplicatedClass(Generic[T]):
     # -------------------------------------------------------------------------------- calls
     def encode_call(
         self, method: ReplicatedMethod, arguments: tuple[Any, ...], keywords: dict[str, Any]
-    ) -> Call:
+    ) -> LoggedMethodCall:
         """Encode a command. **Errors** EncodingError, also if it could not be decoded again: such a
         command would stop every replica."""
         encode = self.codec.encode
         try:
-            call = Call(
+            call = LoggedMethodCall(
                 method.name,
                 method.fingerprint,
                 encode(arguments),
@@ -242,7 +249,9 @@ class ReplicatedClass(Generic[T]):
             raise EncodingError(f"{method.title} was not called: {error}") from None
         return call
 
-    def decode_call(self, call: Call) -> tuple[ReplicatedMethod, tuple[Any, ...], dict[str, Any]]:
+    def decode_call(
+        self, call: LoggedMethodCall
+    ) -> tuple[ReplicatedMethod, tuple[Any, ...], dict[str, Any]]:
         """Return the method and the arguments of a logged command. **Errors** IncompatibleClass."""
         method = self.methods.get(call.name)
         if method is None or not method.is_command:
@@ -270,7 +279,7 @@ def _find_record_classes(kind: type) -> list[type]:
     owners, modules = [kind], list[str]()
 
     def visit(x: object) -> None:
-        if isinstance(x, type) and is_record_class(x) and x not in found:
+        if isinstance(x, type) and is_record_or_enum_class(x) and x not in found:
             found.append(x)
             owners.append(x)
         for part in (*typing.get_args(x), *filter(None, [typing.get_origin(x)])):
@@ -290,5 +299,5 @@ def _find_record_classes(kind: type) -> list[type]:
                         visit(hint)
     own = [m for m in dict.fromkeys(modules) if m.partition(".")[0] not in sys.stdlib_module_names]
     for module in filter(None, map(sys.modules.get, own)):
-        found += [x for x in vars(module).values() if is_record_class(x)]
+        found += [x for x in vars(module).values() if is_record_or_enum_class(x)]
     return found

@@ -31,9 +31,9 @@ from .errors import (
     Unavailable,
 )
 from .replicated_class import ReplicatedClass, ReplicatedMethod
-from .state_machine import ObjectStateMachine, encode_operation
+from .state_machine import ObjectStateMachine, encode_as_invoke_command
 
-__all__ = ["Callback", "ObjectService", "Request", "Status", "validate_and_encode_call"]
+__all__ = ["Callback", "ObjectService", "Status", "ValidatedCall", "validate_and_encode_call"]
 
 log = logging.getLogger(__name__)
 
@@ -68,7 +68,7 @@ class Status:
 
 
 @dataclass(slots=True)
-class Request:
+class ValidatedCall:
     """A validated call. ``command`` is None for a query."""
 
     method: ReplicatedMethod
@@ -82,19 +82,19 @@ def validate_and_encode_call(
     function: Callable[..., Any],
     arguments: tuple[Any, ...],
     keywords: dict[str, Any],
-) -> Request:
+) -> ValidatedCall:
     """Validate and encode a call. **Errors** InvalidClass, EncodingError, TypeError."""
     method = definition.find_method(function)
     method.check_arguments(arguments, keywords)
     if not method.is_command:
-        return Request(method, None, arguments, keywords)
-    command = encode_operation(definition.encode_call(method, arguments, keywords))
+        return ValidatedCall(method, None, arguments, keywords)
+    command = encode_as_invoke_command(definition.encode_call(method, arguments, keywords))
     if len(command.call) > COMMAND_BYTES:
         raise EncodingError(
             f"{method.title} was not called: its arguments take {len(command.call):,} bytes, and "
             f"the limit is {COMMAND_BYTES:,}"
         )
-    return Request(method, command, (), {})
+    return ValidatedCall(method, command, (), {})
 
 
 class PendingCall:
@@ -103,7 +103,7 @@ class PendingCall:
     __slots__ = ("deadline", "done", "over", "request", "sent", "service")
 
     def __init__(
-        self, service: ObjectService, request: Request, done: Callback, deadline: int
+        self, service: ObjectService, request: ValidatedCall, done: Callback, deadline: int
     ) -> None:
         self.service, self.request, self.done, self.deadline = service, request, done, deadline
         self.over = self.sent = False
@@ -119,9 +119,9 @@ class PendingCall:
                 None, service.make_timeout_or_stop_error(self.request.method.title, sent=self.sent)
             )
         else:
-            service.complete_call(self.request, value, self.done)
+            service.pass_result_to_callback(self.request, value, self.done)
 
-    def end(self, result: Any) -> None:
+    def end_with_result(self, result: Any) -> None:
         self.resume(result)
 
 
@@ -162,7 +162,7 @@ class ObjectService:
         return Status(
             self.name,
             None if core.leader is None else format_server_name(core.leader),
-            {format_server_name(n): at for n, at in sorted(self.node.peers.items())},
+            {format_server_name(n): at for n, at in sorted(self.node.peer_addresses.items())},
             tuple(map(format_server_name, core.configuration.voters)),
             machine.commands,
             machine.confirmed.commands,
@@ -170,7 +170,7 @@ class ObjectService:
         )
 
     # -------------------------------------------------------------------------------- calls
-    def submit(self, request: Request, done: Callback, deadline: int) -> None:
+    def submit(self, request: ValidatedCall, done: Callback, deadline: int) -> None:
         """Start a command or a linearizable query. Without a leader, a command is held back, so
         that a timeout can report that it had no effect."""
         call = PendingCall(self, request, done, deadline)
@@ -178,9 +178,9 @@ class ObjectService:
             self.replica.readers.append(call)
         else:
             self._unsent.append(call)
-            self._propose_held_commands()
+            self._propose_commands_awaiting_leader()
 
-    def _propose_held_commands(self) -> None:
+    def _propose_commands_awaiting_leader(self) -> None:
         replica, unsent = self.replica, self._unsent
         ready = replica.has_leader and replica.session is not None
         while unsent and (ready or unsent[0].over):
@@ -189,11 +189,11 @@ class ObjectService:
                 call.sent = True
                 replica.enqueue_write(call.request.command, None, call)
 
-    def query_locally(self, request: Request, done: Callback, deadline: int) -> None:
+    def query_locally(self, request: ValidatedCall, done: Callback, deadline: int) -> None:
         """Run a query on this replica's state, as soon as no slow work uses it."""
 
         async def run_query() -> None:
-            self.complete_call(request, None, done)
+            self.pass_result_to_callback(request, None, done)
 
         def finish(failure: RequestError | None) -> None:
             if failure is not None:
@@ -201,13 +201,15 @@ class ObjectService:
 
         self.node.start_task(run_query(), finish, deadline - self.node.now)
 
-    def complete_call(
-        self, request: Request, answer: dict[str, Any] | None, done: Callback
+    def pass_result_to_callback(
+        self, request: ValidatedCall, answer: dict[str, Any] | None, done: Callback
     ) -> None:
         """Pass on a command's answer; without one, run the query on the current state."""
         machine = self.machine
         if answer is None:
-            answer = machine.run_query(request.method, request.arguments, request.keywords)
+            answer = machine.run_query_rejecting_mutation(
+                request.method, request.arguments, request.keywords
+            )
         try:
             value = machine.definition.codec.decode(answer["value"]) if "value" in answer else None
         except Exception as error:
@@ -217,10 +219,10 @@ class ObjectService:
         else:
             done(value, answer.get("error"))
 
-    def stop(self, failure: ReplicationError) -> None:
+    def fail_waiting_calls(self, failure: ReplicationError) -> None:
         """End all waiting calls."""
         self.failure = self.failure or failure
-        self.node.close()
+        self.node.fail_waiting_tasks()
 
     def make_timeout_or_stop_error(self, title: str, *, sent: bool) -> ReplicationError:
         """Return the error for a call that has timed out, or whose replica has stopped."""
@@ -245,7 +247,7 @@ class ObjectService:
 
     def _describe_unreachable_peer(self, peer: NodeId) -> str:
         why = self.describe_peer(peer) or "no answer"
-        return f"{format_server_name(peer)} at {self.node.peers.get(peer, '?')}: {why}"
+        return f"{format_server_name(peer)} at {self.node.peer_addresses.get(peer, '?')}: {why}"
 
     # ------------------------------------------------------------------------------ members
     def add_member(self, address: str, done: Callback, deadline: int) -> None:
@@ -316,11 +318,11 @@ class ObjectService:
 
     def run_periodic_tasks(self) -> None:
         """Send held commands, reconcile members, and advance the audit. **Errors** Diverged."""
-        self._propose_held_commands()
+        self._propose_commands_awaiting_leader()
         self._maintenance.start_due_tasks()
         machine, replica = self.machine, self.replica
         if machine.audit is not None:
-            self._advance_audit(machine.audit)
+            self._report_digests_and_judge_audit(machine.audit)
         elif machine.encoding_error is not None:
             self._log_problem_once(str(machine.encoding_error))
         if replica.can_compact:
@@ -328,7 +330,7 @@ class ObjectService:
         if self._is_audit_due():
             self._reset_audit_interval(machine.commands)
             check = StartAudit(replica.core.configuration.voters)
-            self._maintenance.propose_in_background(replica, encode_operation(check))
+            self._maintenance.propose_in_background(replica, encode_as_invoke_command(check))
 
     def _reset_audit_interval(self, commands: int) -> None:
         self._audited_at, self._audited_commands = self.node.now, commands
@@ -346,13 +348,13 @@ class ObjectService:
             interval = self.node.tuning.heartbeat_ms
         return replica.is_leader and self.node.now >= self._audited_at + interval
 
-    def _advance_audit(self, audit: StateAudit) -> None:
+    def _report_digests_and_judge_audit(self, audit: StateAudit) -> None:
         machine, me = self.machine, self.node.me
         if audit is not self._audit:
             self._audit = audit
             self._reset_audit_interval(audit.commands)
             if len(self.replica.core.configuration.members) > 1:
-                report = encode_operation(AuditReport(audit.index, me, audit.digests))
+                report = encode_as_invoke_command(AuditReport(audit.index, me, audit.digests))
                 self._maintenance.propose_in_background(self.replica, report)
         if audit.is_confirmed(me):
             machine.adopt_audited_snapshot(audit)
@@ -370,7 +372,7 @@ class ObjectService:
             # Reports from before the restart may come from a class that has since been corrected.
             is_current = audit.index > self._recovered_index
             if audit.is_contradicted_by_majority(me) or (
-                is_current and audit.is_majority_impossible(me)
+                is_current and audit.is_confirmation_impossible(me)
             ):
                 raise Diverged(message)
             if self.node.now > self._audited_at + self.node.tuning.election_ms and is_current:

@@ -14,18 +14,24 @@ from typing import Any
 
 from msgspec import DecodeError, Struct, msgpack
 
-from ..cluster.api import Answer
 from ..cluster.commands import Command, Invoke
 from ..cluster.errors import EtcdError
-from ..cluster.state_machine import EntryOutcome, Result, Run, StateMachine, find_commands_of_type
+from ..cluster.request_types_and_json import Answer
+from ..cluster.state_machine import (
+    EntryOutcome,
+    Result,
+    Run,
+    StateMachine,
+    find_logged_commands_of_type,
+)
 from ..raft import sessions
 from ..raft.records import Durable
 from .codec import read_instance_attributes
 from .consistency_audit import AuditReport, StartAudit, StateAudit, compute_attribute_digests
 from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClass
-from .replicated_class import Call, EncodedState, ReplicatedClass, ReplicatedMethod
+from .replicated_class import EncodedState, LoggedMethodCall, ReplicatedClass, ReplicatedMethod
 
-__all__ = ["ObjectStateMachine", "Observer", "check_log_is_replayable", "encode_operation"]
+__all__ = ["ObjectStateMachine", "Observer", "check_log_is_replayable", "encode_as_invoke_command"]
 
 SMALL_BYTES = 1024
 """A state up to this size is compared in full before and after every query."""
@@ -35,7 +41,7 @@ RECALL_BYTES = 64 << 10
 """A session remembers a batch's results up to this size."""
 KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that has it"
 
-Observer = Callable[["ObjectStateMachine", Call, Answer], None]
+Observer = Callable[["ObjectStateMachine", LoggedMethodCall, Answer], None]
 """Called after each command. The simulator uses it to compare the replicas at every step."""
 
 
@@ -46,7 +52,7 @@ class ObjectSnapshot(Struct, frozen=True, array_like=True):
 
 
 @dataclass(frozen=True, slots=True)
-class ConfirmedSnapshot:
+class MajorityConfirmedSnapshot:
     """The latest snapshot that a majority agreed on."""
 
     index: int
@@ -54,13 +60,13 @@ class ConfirmedSnapshot:
     data: bytes
 
 
-_decode_operation = msgpack.Decoder(Call | StartAudit | AuditReport).decode
+_decode_operation = msgpack.Decoder(LoggedMethodCall | StartAudit | AuditReport).decode
 _decode_snapshot = msgpack.Decoder(ObjectSnapshot).decode
 _encode = msgpack.Encoder().encode
 _CHECK_PREFIX = _encode(StartAudit(()))[:-1]
 
 
-def encode_operation(operation: Call | StartAudit | AuditReport) -> Invoke:
+def encode_as_invoke_command(operation: LoggedMethodCall | StartAudit | AuditReport) -> Invoke:
     return Invoke(_encode(operation))
 
 
@@ -85,8 +91,8 @@ def check_log_is_replayable(
     """Check that the class can replay the commands after the snapshot. Unless ``changed`` is set,
     their code must be the same as when they were called. **Errors** IncompatibleClass."""
     covered = 0 if disk.snapshot is None else disk.snapshot.index - disk.log.base
-    for logged in find_commands_of_type(disk.log.entries[covered:], Invoke):
-        if isinstance(call := _decode_operation(logged.call), Call):
+    for logged in find_logged_commands_of_type(disk.log.entries[covered:], Invoke):
+        if isinstance(call := _decode_operation(logged.call), LoggedMethodCall):
             try:
                 method = definition.decode_call(call)[0]
             except IncompatibleClass as error:
@@ -125,7 +131,7 @@ class ObjectStateMachine(StateMachine):
             raise IncompatibleClass("the snapshot is not that of a replicated object") from None
         super().__init__(group, index, None if saved is None else saved.cluster)
         self.commands = 0 if saved is None else saved.commands
-        self.confirmed = ConfirmedSnapshot(index, self.commands, snapshot or b"")
+        self.confirmed = MajorityConfirmedSnapshot(index, self.commands, snapshot or b"")
         self.audit: StateAudit | None = None
         self.encoding_error: EncodingError | None = None
         """Why the last audit could not encode the state."""
@@ -138,7 +144,7 @@ class ObjectStateMachine(StateMachine):
         except IncompatibleClass as error:
             raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
         self._base = definition.encode_state(self.instance) if saved is None else saved.state
-        self._since_base: list[Call] = []
+        self._since_base: list[LoggedMethodCall] = []
         """The commands that lead from ``_base`` to the current state."""
         self.size_bytes = self._base.size_bytes
         self._logged_bytes = 0
@@ -152,7 +158,7 @@ class ObjectStateMachine(StateMachine):
         if self._check is not None:  # only now is the state that of a whole entry
             check, self._check = self._check, None
             blank = self.definition.create_instance() if self.definition.codec.validates else None
-            self.follow_up = partial(self._start_audit, check, blank)
+            self.follow_up = partial(self._snapshot_and_hash_for_audit, check, blank)
         return done
 
     def may_be_slow_to_apply(self, data: bytes) -> bool:
@@ -164,7 +170,7 @@ class ObjectStateMachine(StateMachine):
         if type(command) is not Invoke:
             return super().execute_command(command)
         operation = _decode_operation(command.call)
-        if type(operation) is Call:
+        if type(operation) is LoggedMethodCall:
             answer = self.execute_call(self.instance, operation)
             self.commands += 1
             self._since_base.append(operation)
@@ -178,16 +184,16 @@ class ObjectStateMachine(StateMachine):
             self.audit.reports[operation.node] = operation.digests
         return {}
 
-    def execute_call(self, instance: object, call: Call) -> Answer:
+    def execute_call(self, instance: object, call: LoggedMethodCall) -> Answer:
         """Run a command on an instance. As in plain Python, what it changed before raising an
         exception stays changed; that is the same on every replica."""
         try:
             method, arguments, keywords = self.definition.decode_call(call)
         except IncompatibleClass as error:
             raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
-        return self._run_method(method, instance, arguments, keywords)
+        return self._call_method_and_encode_result(method, instance, arguments, keywords)
 
-    def _run_method(
+    def _call_method_and_encode_result(
         self,
         method: ReplicatedMethod,
         instance: object,
@@ -234,7 +240,7 @@ class ObjectStateMachine(StateMachine):
         return results
 
     # ------------------------------------------------------------------------------ queries
-    def run_query(
+    def run_query_rejecting_mutation(
         self, method: ReplicatedMethod, arguments: tuple[Any, ...], keywords: dict[str, Any]
     ) -> Answer:
         """Run a query. If it changes the object, undo that and answer with an error.
@@ -248,7 +254,7 @@ class ObjectStateMachine(StateMachine):
         thorough = self.observer or self.size_bytes + self._logged_bytes <= limit
         before = self._try_encode_state() if thorough else None
         outline = self._capture_attribute_ids_and_lengths()
-        answer = self._run_method(method, self.instance, arguments, keywords)
+        answer = self._call_method_and_encode_result(method, self.instance, arguments, keywords)
         after = self._capture_attribute_ids_and_lengths()
         changed = [n for n in outline | after if outline.get(n, [0])[:2] != after.get(n, [0])[:2]]
         if before is not None:
@@ -284,7 +290,7 @@ class ObjectStateMachine(StateMachine):
         return state
 
     # ---------------------------------------------------------------------------- snapshots
-    def _start_audit(self, check: StartAudit, blank: object) -> None:
+    def _snapshot_and_hash_for_audit(self, check: StartAudit, blank: object) -> None:
         try:
             state = self.definition.encode_state(self.instance)
             if self.definition.codec.validates:  # a snapshot replaces the log, so it must be usable
@@ -311,7 +317,7 @@ class ObjectStateMachine(StateMachine):
 
     def adopt_audited_snapshot(self, audit: StateAudit) -> None:
         """Accept the audited state as the snapshot that may replace the log."""
-        self.confirmed = ConfirmedSnapshot(audit.index, audit.commands, audit.snapshot)
+        self.confirmed = MajorityConfirmedSnapshot(audit.index, audit.commands, audit.snapshot)
 
     @property
     def snapshot_index(self) -> int:

@@ -164,7 +164,7 @@ class Server:
     chosen: Value | None = None
 
     @property
-    def quorum(self) -> int:
+    def quorum_size(self) -> int:
         return len(self.members) // 2 + 1
 
 
@@ -188,12 +188,12 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
         case TimerExpired():
             return retry_with_new_ballot(s)
         case Receive(sender, message):
-            return receive(s, sender, message)
+            return handle_message(s, sender, message)
         case _:
             assert_never(given)
 
 
-def receive(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
+def handle_message(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effects]:
     match m:
         case Prepare():
             return on_prepare(s, sender, m)
@@ -254,7 +254,7 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
             if m.vote is not None and (highest is None or m.vote.ballot > highest.ballot):
                 highest = m.vote
             promised_by |= {sender}
-            if len(promised_by) < s.quorum:
+            if len(promised_by) < s.quorum_size:
                 return replace(s, leading=ProposerInPhase1(ballot, promised_by, highest)), ()
             assert s.wanted is not None
             value = s.wanted if highest is None else highest.value
@@ -328,7 +328,7 @@ def on_accepted(s: Server, sender: NodeId, m: Accepted) -> tuple[Server, Effects
             return s, ()
     others = frozenset((a, v) for a, v in s.votes if a != sender)
     s = replace(s, votes=others | {(sender, vote)})
-    if sum(v == vote for _, v in s.votes) < s.quorum:
+    if sum(v == vote for _, v in s.votes) < s.quorum_size:
         return s, ()
     s, effects = learn(s, m.value)
     told: Effects = tuple(Send(to, Learned(m.value)) for to in s.members if to != s.me)

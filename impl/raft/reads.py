@@ -29,7 +29,7 @@ def read(s: Server, asked: Read) -> tuple[Server, Effects]:
     s = add_pending_read(s, Pending(asked.name, index, reads.round + 1))
     if reads.confirmed < reads.round:
         return s, ()
-    s, sent = broadcast(begin_round(s, asked.now), anyway=True)
+    s, sent = broadcast(begin_confirmation_round(s, asked.now), anyway=True)
     s, more = confirm(s)
     return s, (*sent, *more)
 
@@ -38,7 +38,7 @@ def add_pending_read(s: Server, new: Pending) -> Server:
     return replace(s, reads=replace(s.reads, pending=(*s.reads.pending, new)))
 
 
-def begin_round(s: Server, now: int | None) -> Server:
+def begin_confirmation_round(s: Server, now: int | None) -> Server:
     """Begin a confirmation round. If ``now`` is given, the round may establish a lease."""
     reads, ticks = s.reads, s.config.lease_ticks
     begun = reads.begun
@@ -51,7 +51,7 @@ def heartbeat_round(s: Server, now: int) -> Server:
     """Begin a round with a heartbeat, if a read waits for one or leases are enabled."""
     reads = s.reads
     if s.config.lease_ticks or any(p.round > reads.round for p in reads.pending):
-        return begin_round(s, now)
+        return begin_confirmation_round(s, now)
     return s
 
 
@@ -82,7 +82,7 @@ def confirm(s: Server) -> tuple[Server, Effects]:
         lease, begun = begun[0][1], begun[1:]
     s = replace(s, reads=replace(reads, confirmed=confirmed, lease=lease, begun=begun))
     if confirmed == reads.round and any(p.round > confirmed for p in reads.pending):
-        s, sent = broadcast(begin_round(s, None), anyway=True)
+        s, sent = broadcast(begin_confirmation_round(s, None), anyway=True)
         s, more = confirm(s)
         return s, (*sent, *more)
     return s, ()

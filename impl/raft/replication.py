@@ -81,24 +81,24 @@ def build_messages_for_follower(
         return chunks(s, lacking(s, p), anyway)
     window = s.config.window
     if not window:
-        return p, [append_entries(s, p.next)]
+        return p, [build_append_entries(s, p.next)]
     if p.flow is Flow.PROBE:
         if not p.paused:
-            return replace(p, paused=True), [append_entries(s, p.next)]
-        return p, [append_entries(s, p.next, empty=True)] if anyway else []
+            return replace(p, paused=True), [build_append_entries(s, p.next)]
+        return p, [build_append_entries(s, p.next, empty=True)] if anyway else []
     messages: list[Message] = []
     following, inflight, last = p.next, p.inflight, s.log.last_index
     while following <= last and len(inflight) < window:
-        m = append_entries(s, following)
+        m = build_append_entries(s, following)
         following += len(m.entries)
         inflight += (following - 1,)
         messages.append(m)
     if messages:
         return replace(p, next=following, inflight=inflight), messages
-    return p, [append_entries(s, following, empty=True)] if anyway else []
+    return p, [build_append_entries(s, following, empty=True)] if anyway else []
 
 
-def append_entries(s: Server, n: Index, empty: bool = False) -> AppendEntries:
+def build_append_entries(s: Server, n: Index, empty: bool = False) -> AppendEntries:
     """Build an AppendEntries with the entries from index n on, or with none."""
     prev, config = n - 1, s.config
     entries = () if empty else s.log.after(prev, config.most_entries, config.most_bytes)
@@ -116,7 +116,7 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
     if here is None or known is None:
         return s, ()
     s = here
-    new = update_progress(s, known, m)
+    new = progress_after_append_reply(s, known, m)
     if new == known:
         return s, ()
     before = s.commit
@@ -133,7 +133,7 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
     return s, tuple([Send(sender, x) for x in messages])
 
 
-def update_progress(s: Server, p: Progress, m: AppendReply) -> Progress:
+def progress_after_append_reply(s: Server, p: Progress, m: AppendReply) -> Progress:
     """Return a follower's progress after its reply."""
     if m.success:
         if s.config.window or p.flow is Flow.SNAPSHOT:

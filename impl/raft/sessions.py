@@ -153,7 +153,7 @@ def apply(
             session, sequence = table.find(operation.session), operation.sequence
             if session is None:
                 return table, state, Closed()
-            session = touch_session(session, index, operation.answered)
+            session = mark_used_and_drop_acknowledged(session, index, operation.answered)
             if sequence < session.answered:
                 return table.having(session), state, Known()
             for n, response in session.responses:
@@ -171,7 +171,7 @@ def apply(
             assert_never(operation)
 
 
-def touch_session(session: Session, index: Index, answered: int) -> Session:
+def mark_used_and_drop_acknowledged(session: Session, index: Index, answered: int) -> Session:
     """Update a session for a new entry, and drop the responses that the client has acknowledged."""
     answered = max(answered, session.answered)
     kept = tuple([x for x in session.responses if x[0] >= answered])

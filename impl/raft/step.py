@@ -79,7 +79,7 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
         return s, effects
     told: Effects = ()
     if after.role is Role.LEADER:
-        after, more = react_to_follower_progress(s, after)
+        after, more = advance_membership_transfer_and_reads(s, after)
         effects += more
     if s.role is Role.LEADER is not after.role:
         after, more = clean_up_after_step_down(after)
@@ -142,7 +142,7 @@ def handle_timer(s: Server, timer: Timer, now: int) -> tuple[Server, Effects]:
         case Timer.ELECTION:
             return election_timeout(s)
         case Timer.HEARTBEAT:
-            return heartbeat(s, now)
+            return on_heartbeat_timeout(s, now)
         case Timer.QUORUM:
             return quorum_timeout(s)
         case Timer.TRANSFER:
@@ -151,7 +151,7 @@ def handle_timer(s: Server, timer: Timer, now: int) -> tuple[Server, Effects]:
             assert_never(timer)
 
 
-def heartbeat(s: Server, now: int) -> tuple[Server, Effects]:
+def on_heartbeat_timeout(s: Server, now: int) -> tuple[Server, Effects]:
     """Send heartbeats, even when idle, to prevent elections (5.2). Lost entries are resent."""
     if s.role is not Role.LEADER:
         return s, ()  # an old timer
@@ -160,7 +160,7 @@ def heartbeat(s: Server, now: int) -> tuple[Server, Effects]:
 
 
 # ------------------------------------------------------------------------- what follows a step
-def react_to_follower_progress(before: Server, s: Server) -> tuple[Server, Effects]:
+def advance_membership_transfer_and_reads(before: Server, s: Server) -> tuple[Server, Effects]:
     """Do what follows for a leader from the followers' progress. That may advance the commit index
     again: in a cluster of one, a configuration is committed as soon as it is appended."""
     effects: Effects = ()

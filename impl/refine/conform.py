@@ -23,21 +23,21 @@ from ...spec.lang.model import Model
 from ..host.simulator.faults import FaultProfile
 from ..host.simulator.runs import KINDS, run_of
 from .exhaustive import Deviation, Refinement, check_refinement
-from .paxos.multi import MultiPaxosCluster
-from .paxos.simulated import list_refinement_checked_simulations
-from .paxos.single_decree import SingleDecreeCluster
-from .raft.chunked_snapshots import ChunkedSnapshotCluster
-from .raft.leases import CheckQuorumLeaseCluster
+from .paxos.checked_simulations import list_refinement_checked_simulations
+from .paxos.multi import MultiPaxosRefinement
+from .paxos.single_decree import SingleDecreeRefinement
+from .raft.chunked_snapshots import ChunkedSnapshotRefinement
+from .raft.leases import CheckQuorumLeaseRefinement
 from .raft.log import RaftLog
-from .raft.membership import JointConsensusCluster, SingleServerChangeCluster
-from .raft.pipelining import PipeliningCluster
-from .raft.pre_vote import PreVoteCluster
-from .raft.reads import ReadIndexCluster
+from .raft.membership import JointConsensusRefinement, SingleServerChangeRefinement
+from .raft.pipelining import PipeliningRefinement
+from .raft.pre_vote import PreVoteRefinement
+from .raft.reads import ReadIndexRefinement
 from .raft.replication import ReplicationCluster
-from .raft.sessions import SessionCluster
-from .raft.snapshots import SnapshotCluster
-from .raft.transfer import PreVoteTransferCluster, TransferCluster
-from .specification import SpecificationOracle
+from .raft.sessions import SessionRefinement
+from .raft.snapshots import SnapshotRefinement
+from .raft.transfer import LeadershipTransferRefinement, PreVoteTransferRefinement
+from .specification_oracle import SpecificationOracle
 from .stepwise import Deviates, Stepwise
 
 __all__ = ["main"]
@@ -66,7 +66,7 @@ def main(runs: int, logs: int, deep: int | None) -> None:
         click.echo(f"{'':12}{time.process_time() - begin:.0f} CPU s")
         return
     paxos = check_all_interleavings(
-        "paxos.single_decree", [SingleDecreeCluster(*size) for size in PAXOS]
+        "paxos.single_decree", [SingleDecreeRefinement(*size) for size in PAXOS]
     )
     multi = check_all_interleavings("paxos.reconfiguration", build_multi_paxos_clusters())
     exhaustive = check_all_interleavings(
@@ -81,15 +81,15 @@ def main(runs: int, logs: int, deep: int | None) -> None:
     never = unused
     cluster = ReplicationCluster(3, 1, 0, 1)
     for protocol, names, columns in (
-        ("raft.replication", Stepwise(cluster).spec.actions, (exhaustive, stepwise, replayed)),
+        ("raft.replication", Stepwise(cluster).spec.action_names, (exhaustive, stepwise, replayed)),
         (
             "paxos.single_decree",
-            SpecificationOracle(SingleDecreeCluster().model).actions,
+            SpecificationOracle(SingleDecreeRefinement().model).action_names,
             (paxos, stepwise_paxos["paxos.single_decree"]),
         ),
         (
             "paxos.reconfiguration",
-            SpecificationOracle(MultiPaxosCluster().model).actions,
+            SpecificationOracle(MultiPaxosRefinement().model).action_names,
             (multi, stepwise_paxos["paxos.reconfiguration"]),
         ),
     ):
@@ -106,35 +106,35 @@ def main(runs: int, logs: int, deep: int | None) -> None:
 def build_raft_extension_clusters() -> dict[str, list[Refinement]]:
     """Return the clusters that check each of Raft's features against its specification."""
     return {
-        "raft.pipelining": [PipeliningCluster(2, 1, 1), PipeliningCluster(3, 1, 1)],
-        "raft.check_quorum": [PreVoteCluster(2, 1, 1, 1), PreVoteCluster(3, 1)],
+        "raft.pipelining": [PipeliningRefinement(2, 1, 1), PipeliningRefinement(3, 1, 1)],
+        "raft.check_quorum": [PreVoteRefinement(2, 1, 1, 1), PreVoteRefinement(3, 1)],
         "raft.transfer": [
-            TransferCluster(2, 2, 1, 1),
-            TransferCluster(3, 2),
-            PreVoteTransferCluster(2, 2, 1),
+            LeadershipTransferRefinement(2, 2, 1, 1),
+            LeadershipTransferRefinement(3, 2),
+            PreVoteTransferRefinement(2, 2, 1),
         ],
-        "raft.snapshots": [SnapshotCluster(2, 2, 1, 1), SnapshotCluster(3, 1, 0, 1)],
+        "raft.snapshots": [SnapshotRefinement(2, 2, 1, 1), SnapshotRefinement(3, 1, 0, 1)],
         IN_CHUNKS: [
-            ChunkedSnapshotCluster(2, 2, 0, 1),
-            ChunkedSnapshotCluster(3, 1),
-            ChunkedSnapshotCluster(3, 1, 1, candidates=(0,)),
+            ChunkedSnapshotRefinement(2, 2, 0, 1),
+            ChunkedSnapshotRefinement(3, 1),
+            ChunkedSnapshotRefinement(3, 1, 1, candidates=(0,)),
         ],
         "raft.membership_single": [
-            SingleServerChangeCluster((0, 1), [(0, 1, 2)], terms=2, crashes=1),
-            SingleServerChangeCluster((0, 1, 2), [(1, 2)]),
+            SingleServerChangeRefinement((0, 1), [(0, 1, 2)], terms=2, crashes=1),
+            SingleServerChangeRefinement((0, 1, 2), [(1, 2)]),
         ],
         "raft.membership_joint": [
-            JointConsensusCluster((0, 1), [(2, 3)], terms=2),
-            JointConsensusCluster((0, 1), [(0, 2)]),
+            JointConsensusRefinement((0, 1), [(2, 3)], terms=2),
+            JointConsensusRefinement((0, 1), [(0, 2)]),
         ],
-        "raft.reads": [ReadIndexCluster(2, 2, 0, 0), ReadIndexCluster(2, 1, 1, 1)],
+        "raft.reads": [ReadIndexRefinement(2, 2, 0, 0), ReadIndexRefinement(2, 1, 1, 1)],
         "raft.lease_reads": [
-            CheckQuorumLeaseCluster(2, 1),
-            CheckQuorumLeaseCluster(2, 1, 0, 1, horizon=1),
-            CheckQuorumLeaseCluster(2, 2),
-            CheckQuorumLeaseCluster(3, 1, horizon=1),
+            CheckQuorumLeaseRefinement(2, 1),
+            CheckQuorumLeaseRefinement(2, 1, 0, 1, horizon=1),
+            CheckQuorumLeaseRefinement(2, 2),
+            CheckQuorumLeaseRefinement(3, 1, horizon=1),
         ],
-        "raft.sessions": [SessionCluster(2, 1, 3, 1), SessionCluster(3, 2, 2)],
+        "raft.sessions": [SessionRefinement(2, 1, 3, 1), SessionRefinement(3, 2, 2)],
     }
 
 
@@ -150,17 +150,17 @@ def check_raft_extensions() -> Iterable[str]:
     """Explore small clusters with one feature each, and yield the actions never exercised."""
     for title, clusters in build_raft_extension_clusters().items():
         taken = check_all_interleavings(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
-        for action in SpecificationOracle(clusters[-1].model).actions:
+        for action in SpecificationOracle(clusters[-1].model).action_names:
             if not taken[action] and action not in SILENT:
                 yield f"{title} {action}"
 
 
-def build_multi_paxos_clusters() -> list[MultiPaxosCluster]:
+def build_multi_paxos_clusters() -> list[MultiPaxosRefinement]:
     """Return three cases: a replaced group with a crash, two leaders in one slot, and a gap."""
     return [
-        MultiPaxosCluster(founders=(0,), groups=((1,),), crashes=1),
-        MultiPaxosCluster(slots=1),
-        MultiPaxosCluster(window=2, commands=2),
+        MultiPaxosRefinement(founders=(0,), groups=((1,),), crashes=1),
+        MultiPaxosRefinement(slots=1),
+        MultiPaxosRefinement(window=2, commands=2),
     ]
 
 
@@ -239,7 +239,7 @@ def validate_simulated_logs(logs: int) -> Counter[str]:
             path = Path(folder) / f"{seed}.ndjson"
             path.write_text(log.text(), encoding="utf-8")
             told = read_logs([path])
-            model = build_model_for_log(cluster, told.head.spec)
+            model = get_cluster_model_for_spec(cluster, told.head.spec)
             found = validate_trace(model, told.lines, unseen=told.head.unseen)
             if isinstance(found, TraceRejected):
                 click.echo(f"logs        {found.line.place}: {'; '.join(found.why)}")
@@ -253,7 +253,7 @@ def validate_simulated_logs(logs: int) -> Counter[str]:
     return taken
 
 
-def build_model_for_log(cluster: ReplicationCluster, spec: str) -> Model:
+def get_cluster_model_for_spec(cluster: ReplicationCluster, spec: str) -> Model:
     """Return the instance of the specification that the log belongs to."""
     assert find_models(spec)[0].model.protocol is cluster.model.protocol
     return cluster.model

@@ -24,21 +24,21 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import Snapshot
 from ...spec.lang.model import Model
 from ..core import Receive
-from .cluster_system import (
+from .cluster_transition_system import (
     BITS,
     PLACES,
     ClusterTransitionSystem,
-    Event,
     ExplorableCluster,
     InternTable,
     LocalTransition,
     Packet,
+    ServerInputEvent,
     TimedCluster,
     World,
     iterate_set_bit_positions,
 )
-from .local_steps import NonLocalAccessError, SingleServerStepChecker
-from .specification import Action, SpecificationOracle
+from .single_server_steps import NonLocalAccessError, SingleServerStepChecker
+from .specification_oracle import Action, SpecificationOracle
 
 __all__ = [
     "ConformanceResult",
@@ -78,7 +78,7 @@ class Refinement(ExplorableCluster, Protocol):
         ...
 
     def explanations(
-        self, event: Event, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
         """Yield the sequences of specification steps that this event may be, the likeliest first.
 
@@ -96,7 +96,7 @@ class RefinementWithServerOwnedKeys(Protocol):
 
     constants: Mapping[str, Any]
 
-    def owner(self, key: Any) -> Any:
+    def server_owning_entry(self, key: Any) -> Any:
         """Return the server that owns the entry with this key, in any map."""
         ...
 
@@ -125,12 +125,12 @@ class Deviation:
     state.
     """
 
-    events: tuple[Event, ...]
+    events: tuple[ServerInputEvent, ...]
     claimed: tuple[Action, ...]
     refused: Action | None
     differences: tuple[str, ...]
 
-    def closeness_to_spec(self) -> tuple[bool, int]:
+    def distance_from_spec_sort_key(self) -> tuple[bool, int]:
         """Rank how close the claimed steps come. A wrong result is closer than a disabled step, and
         a later disabled step is closer than an earlier one."""
         if self.refused is None:
@@ -174,13 +174,13 @@ def check_refinement(
     refinement: Refinement,
     most_worlds: int | None = None,
     locally: bool = True,
-    begin: Sequence[Event] = (),
+    begin: Sequence[ServerInputEvent] = (),
 ) -> ConformanceResult:
     """Explore up to ``most_worlds`` states of a cluster, and check every event.
 
     With ``locally``, an event is checked on the server's own state where that suffices
-    (:mod:`.local_steps`), which is faster and gives the same result. The search starts after the
-    events in ``begin``.
+    (:mod:`.single_server_steps`), which is faster and gives the same result. The search starts
+    after the events in ``begin``.
 
     **Errors** SpecError for a run-time error in the specification; ValueError if one of the first
     events cannot happen; and whatever a core raises.
@@ -198,7 +198,9 @@ class _RefinementSearch:
         self.local_steps = (
             SingleServerStepChecker(self.spec.execution)
             if owned is None
-            else SingleServerStepChecker(self.spec.execution, owned.owner, owned.constants)
+            else SingleServerStepChecker(
+                self.spec.execution, owned.server_owning_entry, owned.constants
+            )
         )
         self.clocks = refinement.clocks if isinstance(refinement, TimedRefinement) else ""
         self.locally = locally and self.local_steps.usable
@@ -223,7 +225,7 @@ class _RefinementSearch:
         self.checked: set[tuple[int, int, int]] = set()
         self.result = ConformanceResult()
 
-    def run(self, begin: Sequence[Event]) -> ConformanceResult:
+    def run(self, begin: Sequence[ServerInputEvent]) -> ConformanceResult:
         result = self.result
         first = self.worlds.initial()
         packed = self.worlds.pack(first)
@@ -237,17 +239,19 @@ class _RefinementSearch:
         level = [self.worlds.pack(world)]
         while level and result.deviation is None:
             result.depth += 1
-            level = list(self.expand_level(level, positions))
+            level = list(self.expand_and_check_bfs_level(level, positions))
             if self.is_at_state_limit():
                 break
         else:
             result.complete = result.deviation is None
         result.worlds = len(self.parents)
         result.abstract_states = len(self.known_states)
-        result.never = tuple(a for a in self.spec.actions if not result.taken[a])
+        result.never = tuple(a for a in self.spec.action_names if not result.taken[a])
         return result
 
-    def replay_and_check_prefix(self, world: World, events: Sequence[Event]) -> tuple[World, int]:
+    def replay_and_check_prefix(
+        self, world: World, events: Sequence[ServerInputEvent]
+    ) -> tuple[World, int]:
         """Apply and check these events, stopping at a deviation. Return the resulting world and its
         position in discovery order."""
         position = 0
@@ -271,7 +275,9 @@ class _RefinementSearch:
     def is_at_state_limit(self) -> bool:
         return self.most is not None and len(self.parents) >= self.most
 
-    def expand_level(self, level: Iterable[int], positions: Iterator[int]) -> Iterator[int]:
+    def expand_and_check_bfs_level(
+        self, level: Iterable[int], positions: Iterator[int]
+    ) -> Iterator[int]:
         """Yield the new successors of a level. Worlds are expanded in discovery order, so each
         one's position is the next in ``positions``."""
         fine, parents, known = self.fine, self.parents, self.known_states
@@ -288,7 +294,7 @@ class _RefinementSearch:
                     self.result.deviation = self.build_deviation(world, position, move, new)
                     return
                 if fresh:
-                    self.cache_abstract_messages(world[-3] | world[-2], new[-3] | new[-2])
+                    self.cache_message_bits_incrementally(world[-3] | world[-2], new[-3] | new[-2])
                     known.add(self.encode_abstract_state_as_int(new, number))
                     yield number
             if self.is_at_state_limit():
@@ -311,7 +317,10 @@ class _RefinementSearch:
         if key in self.checked:
             return True
         for actions in self.list_candidate_spec_steps(self.worlds.moves[move].event, before, after):
-            if self.spec.take_steps(self.states[before], actions) == self.states[after]:
+            if (
+                self.spec.state_after_steps_or_disabled_index(self.states[before], actions)
+                == self.states[after]
+            ):
                 self.checked.add(key)
                 self.result.taken.update(name for name, _ in actions)
                 return True
@@ -319,7 +328,7 @@ class _RefinementSearch:
 
     def is_allowed_given_clock_values(self, world: World, move: int) -> bool:
         """Whether the server may make this move in every world with these clocks."""
-        key = (move, self.worlds.clocks(world))
+        key = (move, self.worlds.server_clock_values(world))
         found = self.fine_then.get(key)
         if found is None:
             found = self.fine_then[key] = self.is_allowed_by_local_state_alone(
@@ -333,8 +342,11 @@ class _RefinementSearch:
         """Whether the move is allowed whatever the other servers' states are, or, if a world is
         given, whatever they are apart from their clocks. False also if that cannot be decided
         locally."""
-        old, new = self.local_state_id(move.before), self.local_state_id(move.after)
-        clocks = self.worlds.clocks(world) if world else None
+        old, new = (
+            self.intern_abstract_server_state(move.before),
+            self.intern_abstract_server_state(move.after),
+        )
+        clocks = self.worlds.server_clock_values(world) if world else None
         key = (move.event, old, new, self.packets_to_message_bits(move.packets), clocks)
         if key not in self.explained:  # many cores look the same to the specification
             self.explained[key] = self.find_local_spec_steps(move, old, new, world)
@@ -361,19 +373,21 @@ class _RefinementSearch:
                 return []
             server, shown = self.local_steps.servers[move.place], self.clocks if world else ""
             everybody = (
-                [self.local_state_id(x) for x in world[: self.worlds.size]] if world else [old]
+                [self.intern_abstract_server_state(x) for x in world[: self.worlds.size]]
+                if world
+                else [old]
             )
             there = everybody * (self.worlds.size // len(everybody))
             before = self.without_messages(tuple(there))
             there[move.place] = new
             after = self.without_messages(tuple(there))
-            start = steps.local_state(server, before, heard, shown)
-            end = steps.local_state(server, after, heard, shown)
+            start = steps.build_single_server_state(server, before, heard, shown)
+            end = steps.build_single_server_state(server, after, heard, shown)
             try:
                 for actions in self.refinement.explanations(event, start, end, sent):
                     if steps.do_actions_reach_state(start, server, actions, end, sent):
                         return [name for name, _ in actions]
-                    start = steps.local_state(server, before, heard, shown)
+                    start = steps.build_single_server_state(server, before, heard, shown)
             except (NonLocalAccessError, LookupError, SpecError):
                 pass
         return None
@@ -399,7 +413,7 @@ class _RefinementSearch:
         cores = world[: self.worlds.size]
         servers = self.locals_of.get(cores)
         if servers is None:
-            servers = self.locals_of[cores] = tuple(map(self.local_state_id, cores))
+            servers = self.locals_of[cores] = tuple(map(self.intern_abstract_server_state, cores))
         restarts = world[-1] if self.restarts else 0
         return servers, self.packets_to_message_bits(world[-3] | world[-2]), restarts
 
@@ -418,14 +432,14 @@ class _RefinementSearch:
             found = self.abstracts[key] = self.states.intern(snapshot)
         return found
 
-    def local_state_id(self, core: int) -> int:
+    def intern_abstract_server_state(self, core: int) -> int:
         found = self.local_of.get(core)
         if found is None:
             local = self.refinement.local(self.worlds.cores[core])
             found = self.local_of[core] = self.locals.intern(local)
         return found
 
-    def cache_abstract_messages(self, old: int, new: int) -> None:
+    def cache_message_bits_incrementally(self, old: int, new: int) -> None:
         """Compute the messages of a set of packets incrementally, from those of a subset."""
         if new not in self.messages_of:
             self.messages_of[new] = self.packets_to_message_bits(
@@ -449,7 +463,7 @@ class _RefinementSearch:
         return found
 
     def list_candidate_spec_steps(
-        self, event: Event, before: int, after: int
+        self, event: ServerInputEvent, before: int, after: int
     ) -> list[tuple[Action, ...]]:
         old, new = (self.spec.state_to_protocol_object(self.states[x]) for x in (before, after))
         sent = frozenset(
@@ -476,13 +490,17 @@ class _RefinementSearch:
                 self.build_deviation_for_steps(tuple(events), before, after, actions)
                 for actions in claimed or [()]
             ),
-            key=Deviation.closeness_to_spec,
+            key=Deviation.distance_from_spec_sort_key,
         )
 
     def build_deviation_for_steps(
-        self, events: tuple[Event, ...], before: int, after: int, actions: tuple[Action, ...]
+        self,
+        events: tuple[ServerInputEvent, ...],
+        before: int,
+        after: int,
+        actions: tuple[Action, ...],
     ) -> Deviation:
-        led = self.spec.take_steps(self.states[before], actions)
+        led = self.spec.state_after_steps_or_disabled_index(self.states[before], actions)
         if isinstance(led, int):
             return Deviation(events, actions, actions[led], ())
         shown = differences(self.spec.field_values(led), self.spec.field_values(self.states[after]))

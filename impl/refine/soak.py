@@ -134,8 +134,8 @@ def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: 
         result, wrong = judged(run)
         faults.update(result.faults)
         if wrong is not None:
-            click.echo(format_disk_faults(seed - first + 1, faults, int(result.lost)))
-            report_failure(run, wrong)
+            click.echo(format_disk_fault_summary(seed - first + 1, faults, int(result.lost)))
+            print_minimised_failure_and_exit(run, wrong)
         events += result.events
         called += len(result.history)
         answered += sum(op.returned is not None for op in result.history)
@@ -150,16 +150,16 @@ def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: 
         f"{answered:,} of {called:,} calls answered; {spent:.1f} s, "
         f"{events / max(spent, 1e-9):,.0f} events/s"
     )
-    click.echo(format_disk_faults(runs, faults, 0))
+    click.echo(format_disk_fault_summary(runs, faults, 0))
 
 
-def format_disk_faults(runs: int, faults: Counter[str], losses: int) -> str:
+def format_disk_fault_summary(runs: int, faults: Counter[str], losses: int) -> str:
     """Summarise the injected disk faults, and how often a store lost acknowledged data."""
     each = ", ".join(f"{count:,} {what}" for what, count in sorted(faults.items())) or "none"
     return f"disks: {runs:,} runs, {faults.total():,} faults ({each}), {losses} losses"
 
 
-def report_failure(run: Run, wrong: str) -> None:
+def print_minimised_failure_and_exit(run: Run, wrong: str) -> None:
     """Print the violation with a minimised run that shows it, and exit with code 12."""
     click.echo(f"run {run.seed} ({run.kind.name}): {wrong}")
     small, wrong = smallest(run)

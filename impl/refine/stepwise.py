@@ -20,9 +20,9 @@ from typing import Any, Protocol, runtime_checkable
 from ...model_check.answers.state_diff import differences
 from ..core import NodeId, Persist, Receive, Send
 from ..host.simulator.simulator import Observed
-from .cluster_system import Crash, Event, Packet
+from .cluster_transition_system import CrashPoint, Packet, ServerInputEvent
 from .exhaustive import Deviation, Refinement, spec_messages_of_packet
-from .specification import Action, SpecificationOracle
+from .specification_oracle import Action, SpecificationOracle
 
 __all__ = ["Deviates", "Stepwise"]
 
@@ -42,7 +42,7 @@ class Deviates(Exception):
 class RefinementWithClientResponses(Protocol):
     """A refinement that also checks the responses to clients."""
 
-    def told(self, effects: Sequence[Any]) -> Sequence[Send[Any]]:
+    def client_response_sends(self, effects: Sequence[Any]) -> Sequence[Send[Any]]:
         """Return the packets to clients that these effects amount to."""
         ...
 
@@ -70,15 +70,15 @@ class Stepwise:
         self.restarts = 0
         self.steps = 0
         self.taken: Counter[str] = Counter()
-        self.recent: deque[Event] = deque(maxlen=REMEMBERED)
+        self.recent: deque[ServerInputEvent] = deque(maxlen=REMEMBERED)
         blank = refinement.blank()
         self.locals: dict[NodeId, Any] = {
             n: refinement.local(refinement.recovered(n, blank)) for n in refinement.nodes
         }
 
     def __call__(self, x: Observed) -> None:
-        crash = None if x.crashed is None else Crash(x.crashed)
-        event = Event(x.node, x.given, crash)
+        crash = None if x.crashed is None else CrashPoint(x.crashed)
+        event = ServerInputEvent(x.node, x.given, crash)
         self.recent.append(event)
         self.steps += 1
         received = []
@@ -90,10 +90,10 @@ class Stepwise:
                     self.deviates((), None, (f"nobody has sent {message}",))
         effects = x.effects
         if isinstance(self.refinement, RefinementWithClientResponses):
-            effects = (*effects, *self.refinement.told(effects))
+            effects = (*effects, *self.refinement.client_response_sends(effects))
         sends = [
             m
-            for e in sent_messages(effects, x.crashed)
+            for e in sends_counted_despite_crash(effects, x.crashed)
             for m in spec_messages_of_packet(self.refinement, Packet(x.node, e.to, e.message))
         ]
         known = self.sent.copy() if self.whole else received
@@ -115,7 +115,7 @@ class Stepwise:
             fields = self.refinement.abstract(servers, messages)
         return spec.make_state(fields, restarts)
 
-    def judge(self, event: Event, before: Any, after: Any, sent: frozenset[Any]) -> None:
+    def judge(self, event: ServerInputEvent, before: Any, after: Any, sent: frozenset[Any]) -> None:
         """Check that some candidate steps lead from ``before`` to ``after``. **Errors**
         Deviates."""
         if before == after:
@@ -123,18 +123,18 @@ class Stepwise:
         spec = self.spec
         claimed = self.claimed(event, before, after, sent)
         for actions in claimed:
-            if spec.take_steps(before, actions) == after:
+            if spec.state_after_steps_or_disabled_index(before, actions) == after:
                 self.taken.update(name for name, _ in actions)
                 spec.taken.clear()  # states hardly ever recur in a run
                 return
         nearest = min(
             (self.compared(before, after, actions) for actions in claimed or [()]),
-            key=Deviation.closeness_to_spec,
+            key=Deviation.distance_from_spec_sort_key,
         )
         raise Deviates(nearest)
 
     def claimed(
-        self, event: Event, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, before: Any, after: Any, sent: frozenset[Any]
     ) -> list[tuple[Action, ...]]:
         """List the sequences of specification steps that an event may be."""
         old, new = (
@@ -146,7 +146,7 @@ class Stepwise:
 
     def compared(self, before: Any, after: Any, actions: tuple[Action, ...]) -> Deviation:
         """Describe how the result of these steps differs from ``after``."""
-        led = self.spec.take_steps(before, actions)
+        led = self.spec.state_after_steps_or_disabled_index(before, actions)
         events = tuple(self.recent)
         if isinstance(led, int):
             return Deviation(events, actions, actions[led], ())
@@ -160,7 +160,7 @@ class Stepwise:
         raise Deviates(Deviation(tuple(self.recent), actions, refused, why))
 
 
-def sent_messages(effects: Sequence[Any], crashed: int | None) -> Iterable[Send[Any]]:
+def sends_counted_despite_crash(effects: Sequence[Any], crashed: int | None) -> Iterable[Send[Any]]:
     """Return the messages that a step sent, or that others must assume it sent: those before a
     crash, and those that follow the last persisted record."""
     if crashed is None:

@@ -102,7 +102,7 @@ def check(
         verdict = examine(
             model,
             limits=Limits(states=max_states, seconds=timeout),
-            report=_InfiniteStateSpaceWarner().report,
+            report=_InfiniteStateSpaceWarner().warn_once_if_growing,
             resources=_parse_thread_and_memory_options(threads, memory, forget_outside),
             coverage=True,
         )
@@ -207,7 +207,7 @@ class _InfiniteStateSpaceWarner:
     def __init__(self) -> None:
         self._told = False
 
-    def report(self, so_far: Exploration) -> None:
+    def warn_once_if_growing(self, so_far: Exploration) -> None:
         if so_far.growing and not self._told:
             self._told = True
             print("warning: " + "\n  ".join(so_far.growing), file=sys.stderr)

@@ -29,7 +29,7 @@ EXTRA = ("httptools", "prometheus_client", "trustme", "uvloop")
 Command = Callable[..., int | None]
 
 
-def with_one_line_errors(command: Command) -> Command:
+def wrap_to_report_errors_in_one_line(command: Command) -> Command:
     """Wrap a command to report errors in one line: exit code 64 if nothing was started, else 1."""
 
     @wraps(command)
@@ -111,7 +111,7 @@ def make_local_client(folder: str) -> Client:
 @click.option("--trace", is_flag=True, help="Write traces, for `cluster conform`.")
 @click.option("--config", type=FILE, help="Run one server from this TOML file.")
 @click.option("--new", is_flag=True, help="First start: create the server's store.")
-@with_one_line_errors
+@wrap_to_report_errors_in_one_line
 def serve(
     nodes: int | None,
     folder: str | None,
@@ -132,9 +132,9 @@ def serve(
     if (why := explain_unsupported_platform()) is not None:
         raise click.ClickException(why)
     if config is not None and not (nodes or folder or port or trace):
-        from .impl.host.cluster.server_process import run
+        from .impl.host.cluster.server_process import serve_until_signal
 
-        run(read_config(make_path(config)), new=new)
+        serve_until_signal(read_config(make_path(config)), new=new)
     elif nodes is not None and config is None and not new:
         serve_local_cluster(nodes, folder or FOLDER, port, trace=trace)
     else:
@@ -147,13 +147,16 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
     import shlex
     from importlib.util import find_spec
 
-    from .impl.host.cluster.local_cluster import create_local_cluster, run_server_processes
+    from .impl.host.cluster.local_cluster import (
+        create_local_configs_and_stores,
+        run_server_processes,
+    )
 
     for name in EXTRA:
         if find_spec(name) is None:
             raise ModuleNotFoundError(name=name)
     if not find_initialised_server_configs(folder):
-        create_local_cluster(make_path(folder), nodes, port or PORT, trace=trace)
+        create_local_configs_and_stores(make_path(folder), nodes, port or PORT, trace=trace)
     first = next(iter(find_initialised_server_configs(folder).values()))
     if (
         len(first.founders) != nodes
@@ -192,7 +195,7 @@ def cluster() -> None:
     """
 
 
-def add_client_options(command: Command) -> Command:
+def add_options_and_inject_client(command: Command) -> Command:
     """Add the connection options to a command, and pass it a ``client``; None with ``--data``."""
 
     @click.option("--dir", "folder", default=FOLDER, metavar="FOLDER", help="A local cluster.")
@@ -203,7 +206,7 @@ def add_client_options(command: Command) -> Command:
     @click.option(
         "--user", metavar="NAME", help="Asks for a password, or takes BALLOTPROOF_PASSWORD."
     )
-    @with_one_line_errors
+    @wrap_to_report_errors_in_one_line
     @wraps(command)
     def run(folder: str, url: tuple[str, ...], user: str | None, **rest: Any) -> int | None:
         from .impl.host.cluster.client import Client
@@ -230,7 +233,7 @@ KEY = click.argument("name", metavar="KEY")
 
 
 @cluster.command()
-@add_client_options
+@add_options_and_inject_client
 def status(client: Client) -> None:
     """Show the members and the leader."""
     from .impl.host.cluster import admin
@@ -242,7 +245,7 @@ def status(client: Client) -> None:
 @click.option(
     "--cluster", "all_members", is_flag=True, help="Ask all members, not only each --url."
 )
-@add_client_options
+@add_options_and_inject_client
 def health(client: Client, all_members: bool) -> int:
     """Check each server; exit code 1 if one fails requests."""
     from .impl.host.cluster import admin
@@ -257,7 +260,7 @@ def health(client: Client, all_members: bool) -> int:
 @cluster.command()
 @KEY
 @click.argument("value")
-@add_client_options
+@add_options_and_inject_client
 def put(client: Client, name: str, value: str) -> None:
     """Write a value."""
     client.ask("kv/put", key=os.fsencode(name), value=os.fsencode(value))
@@ -266,7 +269,7 @@ def put(client: Client, name: str, value: str) -> None:
 @cluster.command()
 @KEY
 @click.option("--serializable", is_flag=True, help="Skip the leader; the value may be stale.")
-@add_client_options
+@add_options_and_inject_client
 def get(client: Client, name: str, serializable: bool) -> int:
     """Print a value; exit code 1 if there is none."""
     from base64 import b64decode
@@ -282,7 +285,7 @@ def get(client: Client, name: str, serializable: bool) -> int:
 @cluster.command()
 @KEY
 @click.option("--prefix", is_flag=True, help="All keys that begin with it.")
-@add_client_options
+@add_options_and_inject_client
 def delete(client: Client, name: str, prefix: bool) -> None:
     """Delete a key, and print how many were deleted."""
     from .impl.host.cluster import admin
@@ -292,19 +295,19 @@ def delete(client: Client, name: str, prefix: bool) -> None:
 
 @cluster.command()
 @click.option("--keep", type=click.IntRange(0), default=0, metavar="N", help="Revisions to keep.")
-@add_client_options
+@add_options_and_inject_client
 def compact(client: Client, keep: int) -> None:
     """Discard old versions of keys in all groups, to free space."""
     from .impl.host.cluster import admin
 
-    for line in admin.compact(client, keep):
+    for line in admin.compact_all_groups(client, keep):
         click.echo(line)
 
 
 @cluster.command()
 @click.argument("address", metavar="HOST:PORT")
 @click.option("--learner", is_flag=True, help="It gets no vote until it is promoted.")
-@add_client_options
+@add_options_and_inject_client
 def add(client: Client, address: str, learner: bool) -> None:
     """Add the member that servers will reach at this address."""
     added = client.ask("cluster/member/add", peerURLs=[f"https://{address}"], isLearner=learner)
@@ -323,7 +326,7 @@ def parse_member_id(name: str) -> int:
 
 @cluster.command()
 @click.argument("name")
-@add_client_options
+@add_options_and_inject_client
 def promote(client: Client, name: str) -> None:
     """Make a learner a voting member."""
     client.ask("cluster/member/promote", ID=parse_member_id(name))
@@ -331,7 +334,7 @@ def promote(client: Client, name: str) -> None:
 
 @cluster.command()
 @click.argument("name")
-@add_client_options
+@add_options_and_inject_client
 def remove(client: Client, name: str) -> None:
     """Remove a member. Its server exits by itself."""
     client.ask("cluster/member/remove", ID=parse_member_id(name))
@@ -340,7 +343,7 @@ def remove(client: Client, name: str) -> None:
 @cluster.command()
 @click.argument("name")
 @click.argument("address", metavar="HOST:PORT")
-@add_client_options
+@add_options_and_inject_client
 def update(client: Client, name: str, address: str) -> None:
     """Change the address at which servers reach a member."""
     client.ask("cluster/member/update", ID=parse_member_id(name), peerURLs=[f"https://{address}"])
@@ -353,7 +356,7 @@ def request_and_print_ranges(client: Client, verb: str, **request: object) -> No
 
 
 @cluster.command()
-@add_client_options
+@add_options_and_inject_client
 def ranges(client: Client) -> None:
     """Show the ranges of keys, and their groups."""
     request_and_print_ranges(client, "list")
@@ -361,7 +364,7 @@ def ranges(client: Client) -> None:
 
 @cluster.command()
 @KEY
-@add_client_options
+@add_options_and_inject_client
 def split(client: Client, name: str) -> None:
     """Split a range at this key."""
     request_and_print_ranges(client, "split", key=os.fsencode(name))
@@ -369,7 +372,7 @@ def split(client: Client, name: str) -> None:
 
 @cluster.command()
 @KEY
-@add_client_options
+@add_options_and_inject_client
 def merge(client: Client, name: str) -> None:
     """Merge the two ranges that adjoin at this key."""
     request_and_print_ranges(client, "merge", key=os.fsencode(name))
@@ -378,7 +381,7 @@ def merge(client: Client, name: str) -> None:
 @cluster.command()
 @KEY
 @click.argument("group", type=int)
-@add_client_options
+@add_options_and_inject_client
 def move(client: Client, name: str, group: int) -> None:
     """Move the range with this key to a group, or to a new one."""
     request_and_print_ranges(client, "move", key=os.fsencode(name), group=group)
@@ -387,7 +390,7 @@ def move(client: Client, name: str, group: int) -> None:
 @cluster.command()
 @click.argument("traces", type=FILE, nargs=-1, required=True)
 @click.option("--logs", metavar="FOLDER", help="Keep the logs, for `ballotproof conform`.")
-@with_one_line_errors
+@wrap_to_report_errors_in_one_line
 def conform(traces: tuple[str, ...], logs: str | None) -> int:
     """Validate the traces of all servers against the specifications.
 
@@ -417,7 +420,7 @@ def conform(traces: tuple[str, ...], logs: str | None) -> int:
     metavar="FOLDER",
     help="Read a stopped server's data folder instead; may be repeated.",
 )
-@add_client_options
+@add_options_and_inject_client
 def backup(client: Client | None, file: str, data: tuple[str, ...]) -> None:
     """Write keys, leases, users and ranges to a new file."""
     from .impl.host.cluster import admin, data_directory
@@ -442,12 +445,12 @@ def backup(client: Client | None, file: str, data: tuple[str, ...]) -> None:
 
 @cluster.command()
 @click.argument("file", type=FILE)
-@with_one_line_errors
+@wrap_to_report_errors_in_one_line
 def inspect(file: str) -> None:
     """Verify a backup, and show its revision and size."""
     from .impl.host.cluster import admin, data_directory
 
-    click.echo(admin.describe_backup(data_directory.load_backup(make_path(file))))
+    click.echo(admin.format_backup_summary_table(data_directory.load_backup(make_path(file))))
 
 
 @cluster.command()
@@ -461,7 +464,7 @@ def inspect(file: str) -> None:
     help="Continue N revisions later, and cancel watches from before. The same on all servers.",
 )
 @click.option("--mark-compacted", is_flag=True, help="As in etcd; --bump-revision implies it.")
-@with_one_line_errors
+@wrap_to_report_errors_in_one_line
 def restore(file: str, config: str, bump_revision: int, mark_compacted: bool) -> None:
     """Create the store of one server from a backup."""
     from .impl.host.cluster import data_directory

@@ -22,7 +22,7 @@ def test_a_cluster_spends_what_its_specification_does(servers, what, path):
     """A frame takes 10 ms and a sync 1 ms. The leader's sync is hidden behind its messages."""
     tuning = Tuning(heartbeat_ms=10_000, election_ms=30_000, lease_reads="lease" in what)
     world, sent = SimulatedCluster(servers, tuning=tuning), []
-    leader = world.leader()
+    leader = world.wait_for_leader()
     world.run(95_000)
     world.call(leader, "kv/range", key=b"a")
     world.run(100)

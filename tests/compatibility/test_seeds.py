@@ -27,7 +27,7 @@ def test_a_cluster_fails_over_at_the_same_times(seed: int, expected: list[int]) 
     cluster.delay, cluster.sync, cluster.loss = (1, 20), (1, 20), 0.05
     times = []
     for _ in range(3):
-        leader = cluster.leader()
+        leader = cluster.wait_for_leader()
         cluster.call(leader, "kv/put", key=b"a", value=b"b")
         cluster.crash(leader)
         cluster.run(700)

@@ -519,8 +519,8 @@ MUTANTS = (
     ),
     paxos(
         "paxos-learner-cross-ballot",
-        "if sum(v == vote for _, v in s.votes) < s.quorum:",
-        "if sum(v.value == vote.value for _, v in s.votes) < s.quorum:",
+        "if sum(v == vote for _, v in s.votes) < s.quorum_size:",
+        "if sum(v.value == vote.value for _, v in s.votes) < s.quorum_size:",
     ),
     paxos(
         "paxos-vote-not-durable",
@@ -660,17 +660,17 @@ def features(mutant: Mutant) -> str | None:
     """Each feature against its own specification, in as small a cluster as shows it."""
     raft = "refine.raft."
     clusters = [
-        module(raft + "pre_vote").PreVoteCluster(2, 2, 0, 1),
-        module(raft + "transfer").TransferCluster(2, 2, 1),
-        module(raft + "transfer").PreVoteTransferCluster(2, 2),
-        module(raft + "snapshots").SnapshotCluster(2, 2, 0, 1),
-        module(raft + "snapshots").SnapshotCluster(3, 1),
-        module(raft + "membership").SingleServerChangeCluster((0, 1), [(0, 1, 2)], 2, 2),
-        module(raft + "membership").JointConsensusCluster((0, 1), [(0, 2)]),
-        module(raft + "chunked_snapshots").ChunkedSnapshotCluster(3, 1, candidates=(0,)),
-        module(raft + "reads").ReadIndexCluster(2, 1, 1, 1),
-        module(raft + "leases").CheckQuorumLeaseCluster(2, 1, horizon=1),
-        module(raft + "sessions").SessionCluster(2, 1, 2),
+        module(raft + "pre_vote").PreVoteRefinement(2, 2, 0, 1),
+        module(raft + "transfer").LeadershipTransferRefinement(2, 2, 1),
+        module(raft + "transfer").PreVoteTransferRefinement(2, 2),
+        module(raft + "snapshots").SnapshotRefinement(2, 2, 0, 1),
+        module(raft + "snapshots").SnapshotRefinement(3, 1),
+        module(raft + "membership").SingleServerChangeRefinement((0, 1), [(0, 1, 2)], 2, 2),
+        module(raft + "membership").JointConsensusRefinement((0, 1), [(0, 2)]),
+        module(raft + "chunked_snapshots").ChunkedSnapshotRefinement(3, 1, candidates=(0,)),
+        module(raft + "reads").ReadIndexRefinement(2, 1, 1, 1),
+        module(raft + "leases").CheckQuorumLeaseRefinement(2, 1, horizon=1),
+        module(raft + "sessions").SessionRefinement(2, 1, 2),
     ]
     for cluster in clusters:
         found = module("refine.exhaustive").check_refinement(cluster, most_worlds=20_000)
@@ -681,7 +681,7 @@ def features(mutant: Mutant) -> str | None:
 
 def exhaustive(mutant: Mutant) -> str | None:
     if mutant.module.startswith("paxos.multi"):
-        cluster = module("refine.paxos.multi").MultiPaxosCluster(
+        cluster = module("refine.paxos.multi").MultiPaxosRefinement(
             2,
             founders=(0,),
             groups=((1,),),
@@ -697,11 +697,11 @@ def exhaustive(mutant: Mutant) -> str | None:
         found = module("refine.exhaustive").check_refinement(divided, 5_000, begin=begin)
         if found.deviation is not None:
             return f"{len(found.deviation.events)} events, the first of them chosen"
-        overheard = module("refine.paxos.single_decree").ClusterWithNonMember
+        overheard = module("refine.paxos.single_decree").RefinementWithNonMember
         found = module("refine.exhaustive").check_refinement(overheard(2, 1, 1), 5_000)
         if found.deviation is not None:
             return f"{len(found.deviation.events)} events, with a server that is no member"
-        cluster = module("refine.paxos.single_decree").SingleDecreeCluster
+        cluster = module("refine.paxos.single_decree").SingleDecreeRefinement
         sizes = [(2, 2, 1, 0), (3, 1, 1, 0), (2, 1, 2, 1), (3, 2, 1, 0)]
     else:
         cluster = module("refine.raft.replication").ReplicationCluster

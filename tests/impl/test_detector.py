@@ -6,7 +6,7 @@ from itertools import count
 import pytest
 
 from ballotproof.impl.detector import Detector
-from ballotproof.impl.refine.specification import SpecificationOracle
+from ballotproof.impl.refine.specification_oracle import SpecificationOracle
 from ballotproof.spec import detector
 from ballotproof.spec.lang import Model
 

@@ -8,9 +8,9 @@ from typing import Annotated, get_args
 
 from msgspec import Meta
 
-from ..access import Manage, Password, Permission, Verb, hash_password
-from ..api import ENUMS, Answer, Key, Message, parse_request
+from ..access import Manage, PasswordHash, Permission, Verb, hash_password
 from ..errors import EtcdError, GrpcCode, RequestError
+from ..request_types_and_json import ENUMS, Answer, Key, Message, parse_request
 from .request_context import RequestContext, Route
 
 __all__ = ["ROUTES"]
@@ -65,7 +65,7 @@ async def handle_user_or_role_change(verb: Verb, call: RequestContext) -> Answer
                 else await hash_password_in_background(call, x.password, salt)
             )
             await call.require_root()  # check again after the wait
-            command = Manage(verb, x.name, password=Password(salt, digest, secret))
+            command = Manage(verb, x.name, password=PasswordHash(salt, digest, secret))
         case "user/delete":
             command = Manage(verb, x.name)
         case "user/grant":
@@ -82,29 +82,31 @@ async def handle_user_or_role_change(verb: Verb, call: RequestContext) -> Answer
             command = Manage(verb, role=x.role, permission=Permission(x.key, x.range_end))
         case _:
             command = Manage(verb)
-    return await call.write(command)
+    return await call.write_to_first_group(command)
 
 
 async def handle_authenticate(call: RequestContext) -> Answer:
     """Check a password and issue a token. An unknown name takes as long as a wrong password."""
     asked, node = parse_request(call.body, AuthRequest), call.node
     await call.refresh_metadata_if_leader_exists()
-    if not node.state.access.enabled:
+    if not node.first_group_state.access.enabled:
         raise EtcdError.AUTH_OFF()
-    user = node.state.access.users.get(asked.name)
+    user = node.first_group_state.access.users.get(asked.name)
     digest = await hash_password_in_background(
         call, asked.password, user.password.salt if user else bytes(16)
     )
-    user = node.state.access.users.get(asked.name)  # the password may have changed during the wait
+    user = node.first_group_state.access.users.get(
+        asked.name
+    )  # the password may have changed during the wait
     if user is None or not hmac.compare_digest(digest, user.password.digest):
         raise EtcdError.BAD_PASSWORD()
     until = int(call.service.clock()) + node.limits.token_seconds
-    return {"token": node.state.access.issue_token(asked.name, until)}
+    return {"token": node.first_group_state.access.issue_token(asked.name, until)}
 
 
 async def handle_auth_status(call: RequestContext) -> Answer:
     await call.await_fresh_metadata()
-    access = call.node.state.access
+    access = call.node.first_group_state.access
     return {"enabled": access.enabled, "authRevision": access.revision}
 
 
@@ -112,12 +114,12 @@ async def handle_user_get(call: RequestContext) -> Answer:
     name = parse_request(call.body, AuthRequest).name
     if await call.authenticate() != name:
         await call.require_root()
-    return {"roles": call.node.state.access.get_user(name).roles}
+    return {"roles": call.node.first_group_state.access.get_user(name).roles}
 
 
 async def handle_role_get(call: RequestContext) -> Answer:
     role, user = parse_request(call.body, AuthRequest).role, await call.authenticate()
-    access = call.node.state.access
+    access = call.node.first_group_state.access
     if not access.has_root_privileges(user) and role not in access.get_user(user).roles:
         raise EtcdError.DENIED()
     kinds = ("", *ENUMS["perm_type"][1:])
@@ -131,12 +133,12 @@ async def handle_role_get(call: RequestContext) -> Answer:
 
 async def handle_user_list(call: RequestContext) -> Answer:
     await call.require_root()
-    return {"users": sorted(call.node.state.access.users)}
+    return {"users": sorted(call.node.first_group_state.access.users)}
 
 
 async def handle_role_list(call: RequestContext) -> Answer:
     await call.require_root()
-    return {"roles": sorted(call.node.state.access.roles)}
+    return {"roles": sorted(call.node.first_group_state.access.roles)}
 
 
 ROUTES: dict[str, Route] = {

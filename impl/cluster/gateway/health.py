@@ -19,7 +19,7 @@ async def can_read_all_groups(call: RequestContext) -> bool:
         return False
     await wait_for_initial_members(call)
     for replica in list(call.node.replicas.values())[1:]:
-        if not await call.try_read_barrier(replica):
+        if not await call.await_read_barrier_unless_leaderless(replica):
             return False
     return True
 
@@ -27,11 +27,11 @@ async def can_read_all_groups(call: RequestContext) -> bool:
 async def report_health(call: RequestContext) -> None:
     """Answer 503 if this server fails reads or puts, else 200. Both list all problems."""
     monitor = call.node.health
-    monitor.update()
+    monitor.refresh_problems()
     readable = not any(x.kind.is_fatal for x in monitor.problems) and await can_read_all_groups(
         call
     )
-    monitor.update()
+    monitor.refresh_problems()
     answer: dict[str, object] = {"health": "true"}
     if not readable:
         fatal = [

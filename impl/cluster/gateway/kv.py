@@ -8,7 +8,9 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from ..api import (
+from ..errors import EtcdError, GrpcCode, RequestError, StaleRequestRetry
+from ..range_scan import KeySpanAtRevision, scan_range_incrementally
+from ..request_types_and_json import (
     Answer,
     Compaction,
     Delete,
@@ -20,9 +22,7 @@ from ..api import (
     parse_plain_put,
     parse_request,
 )
-from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
-from ..range_scan import KeySpanAtRevision, scan_range_incrementally
-from ..spans import END, Span, span_of
+from ..spans import END, Span, span_from_etcd_range
 from ..state_machine import StateMachine
 from ..transactions import (
     Request,
@@ -58,37 +58,39 @@ def route_span_and_count_traffic(call: RequestContext, span: Span) -> list[tuple
         for (start, _), _ in parts:
             call.node.meter.asked[directory.starts[directory.find_range_index(start)]] += 1
         if sampled:
-            call.node.meter.sample_request(span)
+            call.node.meter.add_key_span_to_sample(span)
     return parts
 
 
 def check_storage_quota(call: RequestContext) -> None:
-    """Check that the store has room. **Errors** RequestError; RetryRequest if a compaction is about
-    to make room. A leader of an earlier version, or with other limits, may never make it."""
+    """Check that the store has room. **Errors** RequestError; StaleRequestRetry if a compaction is
+    about to make room. A leader of an earlier version, or with other limits, may never make it."""
     node, chores = call.node, call.service.chores
     if (size := node.store_size) + len(call.body) > node.limits.store_bytes:
         if call.full_since is None:
             call.full_since = node.now
         is_patient = node.now - call.full_since < node.limits.request_ms // 2
         if is_patient and any(map(chores.is_compaction_due, node.replicas.values())):
-            raise RetryRequest
+            raise StaleRequestRetry
         node.health.refused_at_size = size
         raise EtcdError.NO_SPACE()
 
 
-async def write_to_group(call: RequestContext, request: Put | Delete | Txn, group: int) -> Answer:
+async def authorise_and_write_to_group(
+    call: RequestContext, request: Put | Delete | Txn, group: int
+) -> Answer:
     """Write to a group. The first group itself rechecks leases and permissions when it applies the
     command; for any other group they are checked just before."""
     call.wrote = True
     if call.node.directory.move is not None:  # wait here, rather than fill the log with refusals
-        call.node.replicas[group].machine.earliest_revision(covering_key_span(request))
+        call.node.replicas[group].machine.earliest_revision_if_served(covering_key_span(request))
     if group == 0:
         await call.authorise(request)
-        return await call.write(request)
+        return await call.write_to_first_group(request)
     await call.await_fresh_metadata()
     await call.authorise(request)
     for x in leaf_operations(request):
-        if isinstance(x, Put) and x.lease and x.lease not in call.node.state.leases:
+        if isinstance(x, Put) and x.lease and x.lease not in call.node.first_group_state.leases:
             raise EtcdError.NO_LEASE()
     return await call.node.replicas[group].write(request)
 
@@ -97,7 +99,7 @@ async def authorise_and_route_read(
     call: RequestContext, request: Request, *, serializable: bool
 ) -> list[tuple[Span, int]]:
     if serializable:
-        await call.authorise_locally(request)
+        await call.authorise_even_without_leader(request)
     else:
         await call.await_fresh_metadata()
         await call.authorise(request)
@@ -106,13 +108,13 @@ async def authorise_and_route_read(
         arrivals = call.node.directory.arrivals
         for _, group in parts:  # a lagging replica may still hold a range that has left
             if call.node.replicas[group].machine.state.epoch < arrivals.get(group, 0):
-                raise RetryRequest
+                raise StaleRequestRetry
     else:
         for group in sorted({g for _, g in parts if g}):
             await call.node.replicas[group].read_barrier()
         if call.node.tracer is not None:
             for _, group in parts:
-                call.node.tracer.record_read(call.node.replicas[group].machine, call.came)
+                call.node.tracer.record_served_read(call.node.replicas[group].machine, call.came)
     return parts
 
 
@@ -120,7 +122,7 @@ async def handle_put(call: RequestContext) -> Answer:
     request = parse_request(call.body, Put)
     validate_request(request)
     check_storage_quota(call)
-    return await write_to_group(
+    return await authorise_and_write_to_group(
         call, request, route_span_and_count_traffic(call, covering_key_span(request))[0][1]
     )
 
@@ -151,7 +153,7 @@ async def handle_range(call: RequestContext) -> Answer:
     validate_request(request)
     parts = await authorise_and_route_read(call, request, serializable=request.serializable)
     if request.range_end:
-        await call.wait_for_large_read_slot()
+        await call.wait_in_line_for_read_budget()
     if len(parts) > 1 and request.revision > 0:
         raise make_cross_range_error("a read at a revision")
     machines = [replicas[group].machine for _, group in parts]
@@ -171,20 +173,20 @@ async def scan_in_slices(
     sources: list[KeySpanAtRevision],
 ) -> Answer:
     """Answer a read from these sources, in as many turns as it needs. **Errors** RequestError;
-    RetryRequest if a compaction or a move overtakes it."""
+    StaleRequestRetry if a compaction or a move overtakes it."""
     scan, queue = scan_range_incrementally(request, sources), call.service.scanners
     try:
         while True:
             for machine, (keys, span, revision) in zip(machines, sources, strict=True):
-                floor = machine.earliest_revision(span)
+                floor = machine.earliest_revision_if_served(span)
                 if request.revision <= 0 and revision < max(floor, keys.compacted):
-                    raise RetryRequest
+                    raise StaleRequestRetry
                 check_revision_readable(keys, revision, floor)
             next(scan)
             if scan not in queue:
                 queue.append(scan)
             await call.wait_until(lambda: queue[0] is scan)
-            await call.wait_for_large_read_slot()
+            await call.wait_in_line_for_read_budget()
     except StopIteration as finished:
         answer: Answer = finished.value
         return answer
@@ -199,7 +201,7 @@ async def handle_delete_range(call: RequestContext) -> Answer:
     start, end = covering_key_span(request)
     parts = route_span_and_count_traffic(call, (start, end))
     if len(parts) == 1:
-        return await write_to_group(call, request, parts[0][1])
+        return await authorise_and_write_to_group(call, request, parts[0][1])
     await call.await_fresh_metadata()
     await call.authorise(request)
     call.wrote = True
@@ -210,7 +212,7 @@ async def handle_delete_range(call: RequestContext) -> Answer:
         try:
             answers.append(await call.node.replicas[group].write(part))
             start = reach
-        except RetryRequest:
+        except StaleRequestRetry:
             await call.node.sleep_before_polling()
     return {
         "header": {"revision": max(x["header"]["revision"] for x in answers)},
@@ -230,13 +232,13 @@ async def handle_txn(call: RequestContext) -> Answer:
     else:
         reads = {x.serializable for x in leaf_operations(request) if isinstance(x, Range)}
         parts = await authorise_and_route_read(call, request, serializable=reads == {True})
-        await call.wait_for_large_read_slot()
+        await call.wait_in_line_for_read_budget()
     if len(parts) > 1:
         if call.fresh:
-            await merge_ranges_for_txn(call, request, [span[0] for span, _ in parts[1:]])
-        raise RetryRequest
+            await start_undoing_split_for_txn(call, request, [span[0] for span, _ in parts[1:]])
+        raise StaleRequestRetry
     if writes:
-        return await write_to_group(call, request, parts[0][1])
+        return await authorise_and_write_to_group(call, request, parts[0][1])
     return await execute_read_only_txn(call, request, call.node.replicas[parts[0][1]].machine)
 
 
@@ -245,7 +247,7 @@ async def execute_read_only_txn(call: RequestContext, txn: Txn, machine: StateMa
     keys = machine.keys
 
     def plan() -> tuple[int, list[bool], list[Request]]:
-        floor = machine.earliest_revision(covering_key_span(txn))
+        floor = machine.earliest_revision_if_served(covering_key_span(txn))
         return keys.revision, *choose_and_validate_branches(keys, txn, floor, bool)
 
     is_one_read = not txn.compare and sum(1 for _ in leaf_operations(txn)) == 1
@@ -255,8 +257,8 @@ async def execute_read_only_txn(call: RequestContext, txn: Txn, machine: StateMa
     answers: list[Answer] = []
     for read in reads:
         assert isinstance(read, Range)
-        if read.range_end and not call.service.has_time_for_more_reads():
-            await call.wait_for_large_read_slot()
+        if read.range_end and not call.service.is_within_read_byte_budget():
+            await call.wait_in_line_for_read_budget()
         source = KeySpanAtRevision(
             keys, covering_key_span(read), read.revision if read.revision > 0 else revision
         )
@@ -266,13 +268,15 @@ async def execute_read_only_txn(call: RequestContext, txn: Txn, machine: StateMa
     return answer | {"header": {"revision": revision}}
 
 
-async def merge_ranges_for_txn(call: RequestContext, request: Txn, starts: list[bytes]) -> None:
+async def start_undoing_split_for_txn(
+    call: RequestContext, request: Txn, starts: list[bytes]
+) -> None:
     """Undo an automatic split that a transaction crosses."""
     directory = call.node.directory
     if any(key in directory.starts and key not in directory.automatic for key in starts):
         raise make_cross_range_error("a transaction")
     await call.authorise(request)
-    call.node.meter.sample_request(
+    call.node.meter.add_key_span_to_sample(
         covering_key_span(request)
     )  # prevents further splits while it waits
     call.service.chores.start_task_unless_running(
@@ -329,10 +333,10 @@ async def handle_watch(call: RequestContext) -> None:
                     raise RequestError(
                         GrpcCode.INVALID, "mvcc: duplicate watch ID provided on the WatchStream"
                     )
-                mine[name] = await create_watch(call, replace(asked, watch_id=name))
+                mine[name] = await authorise_and_register_watch(call, replace(asked, watch_id=name))
             except RequestError as failure:
                 why = failure.text
-                call.send_to_stream(
+                call.send_streamed_result(
                     {"watch_id": -1, "created": True, "canceled": True, "cancel_reason": why}
                 )
         elif request.cancel_request is not None and request.cancel_request.watch_id in mine:
@@ -341,9 +345,9 @@ async def handle_watch(call: RequestContext) -> None:
         call.client.finish()
 
 
-async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch:
+async def authorise_and_register_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch:
     node, keys = call.node, Range(asked.key or b"\0", asked.range_end)
-    start, end = span_of(keys.key, keys.range_end)
+    start, end = span_from_etcd_range(keys.key, keys.range_end)
     if start == end:
         raise RequestError(GrpcCode.INVALID, "mvcc: watcher range is empty")
     while True:
@@ -351,9 +355,9 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
         machines = [(span, node.replicas[group].machine) for span, group in parts]
         try:
             for span, machine in machines:
-                machine.earliest_revision(span)
+                machine.earliest_revision_if_served(span)
             break
-        except RetryRequest:
+        except StaleRequestRetry:
             await node.sleep_before_polling()
     if asked.start_revision and len(parts) > 1:
         raise make_cross_range_error("a watch from a revision")
@@ -365,13 +369,13 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
     ]
 
     def check_permission() -> None:
-        node.state.access.check_permission(call.current_user_name(), keys)
+        node.first_group_state.access.check_permission(call.current_user_name(), keys)
 
     made = Watch(
         asked,
         cursors,
         call.client,
-        call.encode_for_stream,
+        call.encode_streamed_result,
         check_permission,
         node.watch_budget,
         node.slow_work,
@@ -380,7 +384,7 @@ async def create_watch(call: RequestContext, asked: WatchCreateRequest) -> Watch
     if call.requires_leader:
         made.fail = partial(send_error, call.client)
     made.send_response(max(m.keys.revision for _, m in machines), created=True)
-    made.resume_and_report_progress(node.replicas, node.now)
+    made.catch_up_and_report_progress(node.replicas, node.now)
     node.watches.append(made)
     return made
 

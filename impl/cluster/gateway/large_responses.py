@@ -10,8 +10,8 @@ from typing import Any
 
 import msgspec
 
-from ..api import Answer, KeyValue, response_to_json_value
 from ..key_store import VERSION_BYTES
+from ..request_types_and_json import Answer, KeyValue, convert_response_for_json
 from .request_context import RequestContext
 
 __all__ = ["PIECE_BYTES", "encode_in_chunks", "estimate_response_size", "send_in_chunks"]
@@ -43,7 +43,7 @@ def estimate_response_size(x: Any) -> int:
 
 
 def encode_in_chunks(x: Any) -> Iterator[bytes]:
-    """Yield chunks whose concatenation is what :func:`..api.encode_response` returns."""
+    """Yield chunks whose concatenation is what ``encode_response`` returns."""
     if type(x) is dict:
         yield b"{"
         for n, name in enumerate([k for k, v in x.items() if v or v == {}]):
@@ -55,7 +55,9 @@ def encode_in_chunks(x: Any) -> Iterator[bytes]:
         for n, kv in enumerate(x, 1):
             size += len(kv.key) + len(kv.value) + VERSION_BYTES
             if size >= PIECE_BYTES or n == len(x):
-                yield (b"," if first else b"[") + _encode(response_to_json_value(x[first:n]))[1:-1]
+                yield (b"," if first else b"[") + _encode(convert_response_for_json(x[first:n]))[
+                    1:-1
+                ]
                 first, size = n, 0
         yield b"]"
     elif type(x) is list:
@@ -65,13 +67,13 @@ def encode_in_chunks(x: Any) -> Iterator[bytes]:
             yield from encode_in_chunks(item)
         yield b"]"
     else:
-        yield _encode(response_to_json_value(x))
+        yield _encode(convert_response_for_json(x))
 
 
 async def send_in_chunks(answer: Answer, size: int, call: RequestContext) -> None:
     """Send a large response. **Errors** RequestError, only before anything is sent."""
     client, service, gathered = call.client, call.service, b""
-    with service.reserve_send_buffer(size, done=call.wrote):
+    with service.reserving_response_bytes(size, done=call.wrote):
         await call.throttle_sending(0)
         for piece in encode_in_chunks(service.add_response_header(answer)):
             gathered += piece

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from ..api import Answer, Delete, Int, Message, Range, parse_request
 from ..commands import Grant, Release, Renew, Revoke
 from ..errors import EtcdError, GrpcCode, RequestError
+from ..request_types_and_json import Answer, Delete, Int, Message, Range, parse_request
 from ..slow_work import sort_releasing_gil
 from .kv import check_storage_quota, split_json_documents
 from .request_context import RequestContext, Route
@@ -33,12 +33,12 @@ async def handle_lease_grant(call: RequestContext) -> Answer:
                 GrpcCode.UNIMPLEMENTED, "with several groups the server chooses a lease's ID"
             )
     least = -(-3 * node.tuning.election_ms // 2000)
-    return await call.write(
+    return await call.write_to_first_group(
         Grant(asked.id or node.chance.randrange(1, 1 << 63), max(asked.ttl, least))
     )
 
 
-async def list_attached_keys(
+async def authorise_and_list_lease_keys(
     call: RequestContext, lease: int, access: type[Range | Delete]
 ) -> list[bytes]:
     """Return a lease's keys. **Errors** RequestError unless the user has this access to each."""
@@ -51,7 +51,7 @@ async def list_attached_keys(
         keys = sort_releasing_gil(
             {k for r in replicas for k in r.machine.keys.leased.get(lease, ())}
         )
-        user, control = call.current_user_name(), call.node.state.access
+        user, control = call.current_user_name(), call.node.first_group_state.access
         for key in keys if control.enabled else ():
             control.check_permission(user, access(key))
         return keys
@@ -62,8 +62,8 @@ async def list_attached_keys(
 
 async def handle_lease_revoke(call: RequestContext) -> Answer:
     asked = parse_request(call.body, Revoke)
-    await list_attached_keys(call, asked.id, Delete)
-    answer = await call.write(asked)
+    await authorise_and_list_lease_keys(call, asked.id, Delete)
+    answer = await call.write_to_first_group(asked)
     for replica in list(call.node.replicas.values())[1:]:
         if asked.id in replica.machine.keys.leased:
             await replica.write(Release(asked.id))
@@ -73,16 +73,16 @@ async def handle_lease_revoke(call: RequestContext) -> Answer:
 async def handle_lease_keep_alive(call: RequestContext) -> None:
     renewals = [parse_request(x, Renew) for x in split_json_documents(call.body)]
     await call.authorise()
-    for answer in [await call.write(x) for x in renewals]:
-        call.send_to_stream(answer)
+    for answer in [await call.write_to_first_group(x) for x in renewals]:
+        call.send_streamed_result(answer)
     call.client.finish()
 
 
 async def handle_lease_time_to_live(call: RequestContext) -> Answer:
     asked = parse_request(call.body, LeaseRequest)
     await call.authenticate()
-    keys = await list_attached_keys(call, asked.id, Range) if asked.keys else []
-    lease = call.node.state.leases.get(asked.id)
+    keys = await authorise_and_list_lease_keys(call, asked.id, Range) if asked.keys else []
+    lease = call.node.first_group_state.leases.get(asked.id)
     if lease is None:
         return {"ID": asked.id, "TTL": -1}
     left = (
@@ -93,7 +93,7 @@ async def handle_lease_time_to_live(call: RequestContext) -> Answer:
 
 async def handle_lease_list(call: RequestContext) -> Answer:
     await call.authenticate()
-    leases = call.node.state.leases
+    leases = call.node.first_group_state.leases
     return await call.node.read_in_background_if_large(
         len(leases), lambda: {"leases": [{"ID": name} for name in sort_releasing_gil(leases)]}
     )

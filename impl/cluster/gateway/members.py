@@ -8,11 +8,11 @@ from urllib.parse import urlsplit
 from ...host.transport.address import Address, format_server_name, parse_host
 from ...raft.configuration import majority
 from ...raft.requests import Transfer
-from ..api import Answer, Int, Message, parse_request
 from ..backup import encode_backup, make_backup_encoder
 from ..directory import AddMember, Promote, Readdress, RemoveMember
-from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
+from ..errors import EtcdError, GrpcCode, RequestError, StaleRequestRetry
 from ..node import Node
+from ..request_types_and_json import Answer, Int, Message, parse_request
 from ..salvage import rebuild_state_machines
 from .request_context import RequestContext, Route
 
@@ -67,7 +67,7 @@ async def wait_for_initial_members(call: RequestContext) -> None:
 
 
 async def handle_member_list(call: RequestContext) -> Answer:
-    await call.authorise_locally()
+    await call.authorise_even_without_leader()
     await wait_for_initial_members(call)
     return {"members": members_to_json(call)}
 
@@ -77,7 +77,7 @@ async def handle_member_add(call: RequestContext) -> Answer:
     asked = parse_request(call.body, MemberRequest)
     await wait_for_initial_members(call)
     await call.require_root()
-    n = (await call.write(AddMember(asked.peer_address(), asked.is_learner)))["node"]
+    n = (await call.write_to_first_group(AddMember(asked.peer_address(), asked.is_learner)))["node"]
     members = members_to_json(call)
     return {"member": next((x for x in members if x["ID"] == n + 1), None), "members": members}
 
@@ -85,14 +85,14 @@ async def handle_member_add(call: RequestContext) -> Answer:
 async def handle_member_update(call: RequestContext) -> Answer:
     asked = parse_request(call.body, MemberRequest)
     await call.require_root()
-    await call.write(Readdress(parse_requested_node_id(call), asked.peer_address()))
+    await call.write_to_first_group(Readdress(parse_requested_node_id(call), asked.peer_address()))
     return {"members": members_to_json(call)}
 
 
 async def handle_member_promote(call: RequestContext) -> Answer:
     n = parse_requested_node_id(call)
     await call.require_root()
-    await call.write(Promote(n))
+    await call.write_to_first_group(Promote(n))
     await call.wait_until(lambda: is_voter_in_all_groups(call.node, n))
     return {"members": members_to_json(call)}
 
@@ -104,7 +104,7 @@ async def handle_member_remove(call: RequestContext) -> Answer:
     rest = set(node.first.core.configuration.voters) - leaving
     if sum(map(node.is_peer_probably_alive, rest)) < majority(rest):
         raise EtcdError.FEW_MEMBERS()
-    await call.write(RemoveMember(n))
+    await call.write_to_first_group(RemoveMember(n))
     if n != node.me:  # a removed server never learns the outcome
         await call.wait_until(lambda: node.directory.is_removed(n))
     return {"members": [x for x in members_to_json(call) if x["ID"] != n + 1]}
@@ -156,14 +156,14 @@ async def stream_backup(call: RequestContext) -> None:
     await call.refresh_metadata_if_leader_exists()
     epoch, move, local = node.directory.epoch, node.directory.move, not call.fresh
     for replica in list(node.replicas.values()):
-        local = local or not await call.try_read_barrier(replica)
-    if not node.state.access.has_root_privileges(call.current_user_name()):
+        local = local or not await call.await_read_barrier_unless_leaderless(replica)
+    if not node.first_group_state.access.has_root_privileges(call.current_user_name()):
         raise EtcdError.DENIED()
     machines = [r.machine for r in node.replicas.values()]
     moved = max(node.directory.epoch, *(m.state.epoch for m in machines)) > epoch
     if not local and (move is not None or moved):
-        raise RetryRequest
-    with call.service.reserve_send_buffer(sum(m.keys.size for m in machines)):
+        raise StaleRequestRetry
+    with call.service.reserving_response_bytes(sum(m.keys.size for m in machines)):
         if local:
             data = await build_backup_without_quorum(call)
         else:
@@ -171,14 +171,14 @@ async def stream_backup(call: RequestContext) -> None:
         for at in range(0, len(data), BLOB_BYTES):
             blob = data[at : at + BLOB_BYTES]
             rest = len(data) - at - len(blob)
-            call.send_to_stream({"remaining_bytes": rest, "blob": blob, "local": local})
+            call.send_streamed_result({"remaining_bytes": rest, "blob": blob, "local": local})
             if not await call.throttle_sending(len(blob)):
                 return
     call.client.finish()
 
 
 async def build_backup_without_quorum(call: RequestContext) -> bytes:
-    logs, failures = call.node.list_durable_raft_states(), list[str]()
+    logs, failures = call.node.durable_raft_state_by_group(), list[str]()
 
     def encode() -> bytes:
         try:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ..api import Answer, parse_request
 from ..directory import Begin, Merge, Split
+from ..request_types_and_json import Answer, parse_request
 from ..spans import END
 from .request_context import RequestContext, Route
 
@@ -42,12 +42,12 @@ async def handle_range_split(call: RequestContext) -> Answer:
     """Split a range. Both halves stay in their group, so nothing is copied."""
     asked = parse_request(call.body, Split)
     await wait_until_no_range_is_moving(call)
-    await call.write(asked)
+    await call.write_to_first_group(asked)
     return ranges_to_json(call)
 
 
 async def move_range_and_wait(call: RequestContext, begin: Begin) -> None:
-    await call.write(begin)
+    await call.write_to_first_group(begin)
     mine = call.node.directory.move
     await call.wait_until(lambda: mine is None or call.node.directory.move != mine)
 
@@ -67,7 +67,7 @@ async def handle_range_merge(call: RequestContext) -> Answer:
     await move_range_and_wait(
         call, Begin(asked.key, directory.owners[directory.find_range_starting_at(asked.key) - 1])
     )
-    await call.write(asked)
+    await call.write_to_first_group(asked)
     return ranges_to_json(call)
 
 

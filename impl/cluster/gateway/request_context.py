@@ -13,15 +13,15 @@ import msgspec
 from msgspec import Struct
 
 from ..access import Manage
-from ..api import Answer, encode_response
 from ..commands import Command
+from ..coroutine_tasks import Task, suspend
 from ..errors import EtcdError, GrpcCode, RequestError
 from ..key_store import VERSION_BYTES
 from ..maintenance import Maintenance
 from ..node import Node
 from ..replica import Replica
-from ..state_machine import find_commands_of_type
-from ..tasks import Task, suspend
+from ..request_types_and_json import Answer, encode_response
+from ..state_machine import find_logged_commands_of_type
 from ..transactions import Request
 from ..watches import ResponseStream
 
@@ -73,7 +73,7 @@ class GatewayState:
     header_term: int = -1
     """The response to a put in that term, with a placeholder for the revision."""
 
-    def has_time_for_more_reads(self) -> bool:
+    def is_within_read_byte_budget(self) -> bool:
         """Whether this turn has time for more reads. Scanned keys are counted automatically; a
         route that sends much data adds it to ``spent``."""
         scanned = VERSION_BYTES * sum([r.machine.keys.scanned for r in self.node.replicas.values()])
@@ -82,7 +82,7 @@ class GatewayState:
         return self.spent + scanned < TURN_BYTES
 
     @contextmanager
-    def reserve_send_buffer(self, size: int, *, done: bool = False) -> Iterator[None]:
+    def reserving_response_bytes(self, size: int, *, done: bool = False) -> Iterator[None]:
         """Reserve room while ``size`` bytes are sent. The limit is doubled for the response to a
         write that is already ``done``.
 
@@ -150,7 +150,7 @@ class RequestContext(Struct, eq=False):
             await self.node.first.read_barrier()
             self.fresh = self.service.informed = True
 
-    async def try_read_barrier(self, replica: Replica) -> bool:
+    async def await_read_barrier_unless_leaderless(self, replica: Replica) -> bool:
         """Wait for a read barrier, or return False once the group lacks a leader."""
         results: list[object] = []
 
@@ -161,14 +161,14 @@ class RequestContext(Struct, eq=False):
         try:
             await self.wait_until(lambda: bool(results) or replica.is_leaderless_too_long)
         finally:
-            task.end(EtcdError.NO_LEADER())
+            task.end_with_result(EtcdError.NO_LEADER())
         if isinstance(results[0], RequestError) and not replica.is_leaderless_too_long:
             raise results[0]
         return results[0] is None
 
     async def try_await_fresh_metadata(self) -> bool:
         """Catch up, or return False if the first group lacks a leader."""
-        if not self.fresh and await self.try_read_barrier(self.node.first):
+        if not self.fresh and await self.await_read_barrier_unless_leaderless(self.node.first):
             self.fresh = self.service.informed = True
         return self.fresh
 
@@ -180,13 +180,13 @@ class RequestContext(Struct, eq=False):
             log, applied = first.core.log, first.machine.index
             if first.committed or applied < log.base:  # a snapshot may wait to be loaded
                 raise EtcdError.NO_LEADER()
-            if any(find_commands_of_type(log.between(applied, log.last_index), Manage)):
+            if any(find_logged_commands_of_type(log.between(applied, log.last_index), Manage)):
                 raise EtcdError.NO_LEADER()
 
     def current_user_name(self) -> str:
         """Return the user's name. **Errors** RequestError if authentication is on and the user
         unknown."""
-        access = self.node.state.access
+        access = self.node.first_group_state.access
         if not access.enabled:
             return ""
         if self.token:
@@ -201,7 +201,7 @@ class RequestContext(Struct, eq=False):
         """Authorise a request by the local state. Before refusing, catch up and check again."""
         if not self.service.informed:
             await self.await_fresh_metadata()
-        while self.node.state.access.enabled:
+        while self.node.first_group_state.access.enabled:
             try:
                 self._check_access(request)
                 return
@@ -210,7 +210,7 @@ class RequestContext(Struct, eq=False):
                     raise
             await self.await_fresh_metadata()
 
-    async def authorise_locally(self, request: Request | None = None) -> None:
+    async def authorise_even_without_leader(self, request: Request | None = None) -> None:
         """Like :meth:`authorise`, for a request that is also served without a leader."""
         if self.service.informed:
             with suppress(RequestError):
@@ -221,7 +221,7 @@ class RequestContext(Struct, eq=False):
         return self._check_access(request)
 
     def _check_access(self, request: Request | None) -> None:
-        user, access = self.current_user_name(), self.node.state.access
+        user, access = self.current_user_name(), self.node.first_group_state.access
         if access.enabled and request is not None:
             access.check_permission(user, request)
 
@@ -231,7 +231,7 @@ class RequestContext(Struct, eq=False):
 
     async def require_root(self) -> None:
         user = await self.authenticate()
-        if not self.node.state.access.has_root_privileges(user):
+        if not self.node.first_group_state.access.has_root_privileges(user):
             raise EtcdError.DENIED()
 
     async def run_in_background(
@@ -249,23 +249,23 @@ class RequestContext(Struct, eq=False):
             await self.node.sleep_before_polling()
         return result
 
-    def write(self, command: Command) -> Awaitable[Answer]:
+    def write_to_first_group(self, command: Command) -> Awaitable[Answer]:
         """Write to the first group, provided that users and roles do not change first."""
-        return self.node.first.write(command, self.node.state.access.revision)
+        return self.node.first.write(command, self.node.first_group_state.access.revision)
 
-    def send_to_stream(self, answer: Answer) -> None:
-        self.client.send(self.encode_for_stream(answer))
+    def send_streamed_result(self, answer: Answer) -> None:
+        self.client.send_stream_message(self.encode_streamed_result(answer))
 
-    def encode_for_stream(self, answer: Answer) -> bytes:
+    def encode_streamed_result(self, answer: Answer) -> bytes:
         return encode_response({"result": self.service.add_response_header(answer)}) + b"\n"
 
-    async def wait_for_large_read_slot(self) -> None:
+    async def wait_in_line_for_read_budget(self) -> None:
         """Wait, in first-come order, for a turn that has time for a large read."""
         service, me = self.service, object()
         service.readers.append(me)
         try:
             await self.wait_until(
-                lambda: service.readers[0] is me and service.has_time_for_more_reads()
+                lambda: service.readers[0] is me and service.is_within_read_byte_budget()
             )
         finally:
             service.readers.remove(me)
@@ -275,9 +275,9 @@ class RequestContext(Struct, eq=False):
         still connected."""
         client = self.client
         self.service.spent += sent
-        if client.full or not self.service.has_time_for_more_reads():
-            await self.wait_until(lambda: client.closed or not client.full)
-            await self.wait_for_large_read_slot()
+        if client.is_send_buffer_full or not self.service.is_within_read_byte_budget():
+            await self.wait_until(lambda: client.closed or not client.is_send_buffer_full)
+            await self.wait_in_line_for_read_budget()
         return not client.closed
 
     async def wait_until(self, condition: Callable[[], bool]) -> None:
@@ -287,4 +287,4 @@ class RequestContext(Struct, eq=False):
 
 Route = Callable[[RequestContext], Awaitable[Answer | None]]
 """A request handler. It returns None if it streams, and is called again after raising
-RetryRequest."""
+StaleRequestRetry."""

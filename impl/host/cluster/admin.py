@@ -11,7 +11,7 @@ from copy import copy
 from pathlib import Path
 from typing import Any
 
-from ...cluster.backup import Backup, read_backup
+from ...cluster.backup import Backup, verify_and_decode_backup
 from ...cluster.errors import EtcdError
 from ...cluster.spans import ALL, format_key
 from ...cluster.state_machine import StateMachine
@@ -20,11 +20,11 @@ from .client import UNKNOWN_OUTCOME, Client, RequestFailed
 from .config import InvalidConfiguration
 
 __all__ = [
-    "compact",
+    "compact_all_groups",
     "delete_keys",
-    "describe_backup",
     "fetch_backup",
     "fetch_status_table",
+    "format_backup_summary_table",
     "format_ranges",
     "query_server_health",
     "validate_backup_destination",
@@ -120,7 +120,7 @@ def delete_keys(client: Client, key: bytes, *, prefix: bool) -> int:
     return int(said.get("deleted", 0))
 
 
-def compact(client: Client, keep: int) -> Iterator[str]:
+def compact_all_groups(client: Client, keep: int) -> Iterator[str]:
     """Compact every group, and yield a line for each. A group has its own revisions, and is
     addressed by one of its keys."""
     found = client.ask("ranges/list")["ranges"]
@@ -143,13 +143,13 @@ def fetch_backup(client: Client) -> tuple[bytes, bool]:
         blobs.append(b64decode(part["blob"]))
         local = part.get("local", False)
     try:
-        read_backup(data := b"".join(blobs))
+        verify_and_decode_backup(data := b"".join(blobs))
     except ValueError as error:
         raise RequestFailed(str(error)) from None
     return data, local
 
 
-def describe_backup(backup: Backup) -> str:
+def format_backup_summary_table(backup: Backup) -> str:
     """Return a table of a backup's groups."""
     rows = [["cluster", "group", "log index", "revision", "keys", "leases", "bytes"]]
     for group, (index, data) in sorted(backup.groups.items()):

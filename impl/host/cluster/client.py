@@ -36,7 +36,7 @@ class RequestFailed(Exception):
         self.status = status
 
 
-def _describe_failure(error: Exception) -> str:
+def _describe_connection_failure(error: Exception) -> str:
     if isinstance(error, TimeoutError):
         return "it does not answer"
     return str(getattr(error, "strerror", None) or error)
@@ -122,21 +122,21 @@ class Client:
     ) -> tuple[str, http.client.HTTPConnection]:
         failures: dict[str, str] = {}
         if self.probes or len(urls) > 1:
-            urls = self._probe_servers(urls, failures)
+            urls = self._find_responsive_servers(urls, failures)
         for url in urls:
-            connection = self._make_connection(url, CONNECT_S)
+            connection = self._create_unopened_http_connection(url, CONNECT_S)
             try:
                 connection.connect()
             except OSError as error:
                 connection.close()
-                failures[url] = _describe_failure(error)
+                failures[url] = _describe_connection_failure(error)
             else:
                 connection.sock.settimeout(self.timeout_s)
                 return url, connection
         reasons = "; ".join(f"{url}: {why}" for url, why in failures.items())
         raise RequestFailed(f"no server is reachable: {reasons}")
 
-    def _probe_servers(self, urls: Sequence[str], failures: dict[str, str]) -> list[str]:
+    def _find_responsive_servers(self, urls: Sequence[str], failures: dict[str, str]) -> list[str]:
         """Return the first server that has a leader, followed by those before it that answer. The
         kernel accepts connections for a paused process, so only an answer shows that it runs."""
         answering: list[str] = []
@@ -144,20 +144,22 @@ class Client:
             silent: list[str] = []
             for url in urls:
                 try:
-                    with closing(self._make_connection(url, wait_s)) as connection:
+                    with closing(self._create_unopened_http_connection(url, wait_s)) as connection:
                         connection.request("POST", "/v3/maintenance/status", b"{}")
                         with connection.getresponse() as response:
                             if b'"leader":' in response.read():
                                 return [url, *answering]
                     answering.append(url)
                 except (OSError, http.client.HTTPException) as error:
-                    failures[url] = _describe_failure(error)
+                    failures[url] = _describe_connection_failure(error)
                     if isinstance(error, TimeoutError):
                         silent.append(url)
             urls = [] if answering else silent
         return answering
 
-    def _make_connection(self, url: str, wait_s: float) -> http.client.HTTPConnection:
+    def _create_unopened_http_connection(
+        self, url: str, wait_s: float
+    ) -> http.client.HTTPConnection:
         wait = min(wait_s, self.timeout_s)
         try:
             at = urlsplit(url)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections import defaultdict
 
-from ...cluster.gateway.routes import PATHS
+from ...cluster.gateway.request_dispatch import PATHS
 from ...cluster.messages import Letter
 from ...raft.messages import AppendEntries
 

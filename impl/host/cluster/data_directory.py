@@ -12,11 +12,16 @@ from typing import BinaryIO
 
 from msgspec.structs import replace
 
-from ...cluster.backup import Backup, build_records_from_backup, encode_backup, read_backup
+from ...cluster.backup import (
+    Backup,
+    build_initial_raft_records_from_backup,
+    encode_backup,
+    verify_and_decode_backup,
+)
 from ...cluster.durable_state import AtomicDiskUpdate, DurableState, apply_disk_update
 from ...cluster.salvage import choose_most_up_to_date_logs, rebuild_state_machines
 from ...raft.records import Durable, Record
-from ..live import disk as earlier
+from ..live import stored_state as earlier
 from ..storage.failures import StorageFailure
 from ..storage.file_names import filter_store_file_names
 from ..storage.files import RealFiles
@@ -32,7 +37,7 @@ __all__ = [
     "FORM",
     "OBJECT_IDENTITY",
     "Disk",
-    "LegacyStoreError",
+    "LegacyStoreNeedsUpgrade",
     "build_backup_from_stores",
     "convert_legacy_store",
     "create_store",
@@ -53,7 +58,7 @@ SNAPSHOT_BYTES, LARGE_BYTES = 64 << 20, 8 << 20
 Disk = Kept[DurableState, AtomicDiskUpdate]
 
 
-class LegacyStoreError(Exception):
+class LegacyStoreNeedsUpgrade(Exception):
     """The store was written by ``impl.host.live``. ``disk`` is that store, already open."""
 
     def __init__(self, disk: earlier.Disk) -> None:
@@ -87,7 +92,7 @@ def create_store(config: Config, records: list[tuple[int, Record]], kind: bytes 
 def load_backup(file: Path) -> Backup:
     """Read and verify a backup file. **Errors** Misconfigured, OSError."""
     try:
-        return read_backup(file.read_bytes())
+        return verify_and_decode_backup(file.read_bytes())
     except ValueError as error:
         raise InvalidConfiguration(f"{file}: {error}") from None
 
@@ -142,11 +147,13 @@ def restore_backup(config: Config, file: Path, bump_revision: int = 0) -> None:
         raise InvalidConfiguration(
             "a server that joins gets its data from the others; start it with --new"
         )
-    create_store(config, build_records_from_backup(backup, config.founders, bump_revision))
+    create_store(
+        config, build_initial_raft_records_from_backup(backup, config.founders, bump_revision)
+    )
 
 
 def open_store(config: Config, kind: bytes = IDENTITY) -> Disk:
-    """Open an existing store. **Errors** LegacyStoreError; StorageFailure, Damaged."""
+    """Open an existing store. **Errors** LegacyStoreNeedsUpgrade; StorageFailure, Damaged."""
     if config.stale_data_marker_path.is_file():
         why = config.stale_data_marker_path.read_text(encoding="utf-8", errors="replace").strip()
         raise StorageFailure(
@@ -167,7 +174,7 @@ def open_store(config: Config, kind: bytes = IDENTITY) -> Disk:
         if identity != f"raft, {config.name} of {len(config.founders)}".encode():
             raise StorageFailure(f"{config.data} is of {identity.decode()}; list all in [peers]")
         old = Kept(earlier.FORM, store, found)
-    raise LegacyStoreError(old)
+    raise LegacyStoreNeedsUpgrade(old)
 
 
 def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
@@ -184,7 +191,7 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
         )
         disk.snapshot_bytes = SNAPSHOT_BYTES + 3 * max(old, new)
         if 2 * new >= old:
-            enough = _drop_redundant_snapshots(disk.state, records)
+            enough = _strip_snapshots_if_log_covers_them(disk.state, records)
             disk.rewrite(AtomicDiskUpdate(records), AtomicDiskUpdate(enough or []))
             if enough is None:
                 disk.wait()
@@ -193,7 +200,7 @@ def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:
     disk.sync()
 
 
-def _drop_redundant_snapshots(
+def _strip_snapshots_if_log_covers_them(
     state: DurableState, records: list[tuple[int, Record]]
 ) -> list[tuple[int, Record]] | None:
     """Return the records without their snapshots, if the log already has the entries they cover;
@@ -213,7 +220,9 @@ def convert_legacy_store(config: Config, old: earlier.Disk) -> None:
     record that changes nothing is written first, so that the snapshot gets a new number."""
     durable = old.state.durable
     try:
-        old.persist(earlier.StepRecord(Record(durable.term, durable.voted_for), old.state.stamp))
+        old.persist(
+            earlier.RecordWithTraceLines(Record(durable.term, durable.voted_for), old.state.stamp)
+        )
         old.store.snapshot(
             FORM.packed(DurableState(config.founders, {0: durable}, _generate_disk_id()))
         )

@@ -58,12 +58,12 @@ class RequestParser:
         """Return the requests that are now complete. **Errors** RequestError; after that, no
         further request can be read."""
         if not self.between:
-            return self._parse(data)
+            return self._parse_without_cache(data)
         text, _, body = data.partition(HEAD_END)
         head = self.known.get(text)
         if head is not None and head.length == len(body):
             return [(head, body)]
-        whole = self._parse(data)
+        whole = self._parse_without_cache(data)
         if len(whole) == 1 and body and whole[0][1] == body:
             self._cache_parsed_headers(text, whole[0][0])
         return whole
@@ -74,11 +74,11 @@ class RequestParser:
                 self.known.clear()
             self.known[text] = head
 
-    def _parse(self, data: bytes) -> list[tuple[RequestHead, bytes]]:
+    def _parse_without_cache(self, data: bytes) -> list[tuple[RequestHead, bytes]]:
         self.unparsed += len(data)  # the parser gathers a header until it ends
         try:
             while data:
-                data = self._feed_parser(data)
+                data = self._feed_ignoring_upgrade_offer(data)
         except httptools.HttpParserError as error:
             if isinstance(error.__context__, RequestError):
                 raise error.__context__ from None
@@ -86,11 +86,11 @@ class RequestParser:
                 GrpcCode.INVALID, f"this is not a valid HTTP/1.1 request: {error}"
             ) from None
         if self.unparsed > HEAD_BYTES:
-            self._count_header_bytes(self.unparsed)
+            self._enforce_header_size_limit(self.unparsed)
         whole, self.whole = self.whole, []
         return whole
 
-    def _feed_parser(self, data: bytes) -> bytes:
+    def _feed_ignoring_upgrade_offer(self, data: bytes) -> bytes:
         """Parse data, and return what must be parsed again.
 
         An offer to switch protocols is ignored (RFC 9110, 7.8). The parser stops before the body of
@@ -108,7 +108,7 @@ class RequestParser:
             return b"\r\n".join([*lines, b"", data[offer.args[0] :]])
         return b""
 
-    def _count_header_bytes(self, size: int) -> None:
+    def _enforce_header_size_limit(self, size: int) -> None:
         self.head_bytes += size
         if self.head_bytes > HEAD_BYTES:
             raise RequestError(GrpcCode.INVALID, f"the headers have more than {HEAD_BYTES} bytes")
@@ -117,11 +117,11 @@ class RequestParser:
         self.between, self.url, self.headers = False, b"", {}
 
     def on_url(self, part: bytes) -> None:
-        self._count_header_bytes(len(part))
+        self._enforce_header_size_limit(len(part))
         self.url += part
 
     def on_header(self, name: bytes, value: bytes) -> None:
-        self._count_header_bytes(len(name) + len(value))
+        self._enforce_header_size_limit(len(name) + len(value))
         self.headers[name.lower()] = value
 
     def on_headers_complete(self) -> None:

@@ -30,7 +30,7 @@ from ..transport.tls import get_underlying_tcp_transport
 from .counters import Counters
 from .http_parser import HEAD_END, RequestHead, RequestParser
 
-__all__ = ["HttpExchange", "HttpServer", "OptionalClientCertificates"]
+__all__ = ["HttpExchange", "HttpServer", "TlsContextsWithOptionalClientAuth"]
 
 log = logging.getLogger(__name__)
 
@@ -51,7 +51,7 @@ def _format_response_headers(status: int, headers: bytes, length: int) -> bytes:
     return b"%b%bContent-Length: %d\r\n\r\n" % (STATUS[status], headers, length)
 
 
-class OptionalClientCertificates(TlsContexts):
+class TlsContextsWithOptionalClientAuth(TlsContexts):
     """TLS contexts that present the server's certificate, but do not require one from clients."""
 
     def load_credentials(self, credentials: Credentials) -> None:
@@ -75,14 +75,14 @@ class HttpExchange(Struct, eq=False):
         return self.over or self.connection.closed
 
     @property
-    def full(self) -> bool:
-        return self.closed or self.connection.full
+    def is_send_buffer_full(self) -> bool:
+        return self.closed or self.connection.is_send_buffer_full
 
     def respond(self, status: int, body: bytes, headers: bytes = JSON) -> None:
         if self.streams:
             if self.is_one_document:  # half of a document must not pass for a whole answer
                 self.connection.abort()
-            self.send(b'{"error":%b}\n' % body)
+            self.send_stream_message(b'{"error":%b}\n' % body)
             self.finish()
             return
         head, web, now = self.head, self.connection.web, time.monotonic()
@@ -97,7 +97,7 @@ class HttpExchange(Struct, eq=False):
         else:
             web.deferred.append((self, data))
 
-    def send(self, part: bytes) -> None:
+    def send_stream_message(self, part: bytes) -> None:
         head, start = self.head, b""
         if not self.streams:
             self.streams = True
@@ -112,7 +112,7 @@ class HttpExchange(Struct, eq=False):
 
     def write_chunk(self, part: bytes) -> None:
         self.is_one_document = True
-        self.send(part)
+        self.send_stream_message(part)
 
     def finish(self) -> None:
         self.write_last_bytes_and_finish(b"0\r\n\r\n" * self.head.chunks, time.monotonic())
@@ -125,7 +125,7 @@ class HttpExchange(Struct, eq=False):
             if self.head.last:
                 connection.transport.close()
             elif connection.waiting:
-                asyncio.get_running_loop().call_soon(connection.handle_next_request)
+                asyncio.get_running_loop().call_soon(connection.start_next_pipelined_request)
 
 
 class Connection(asyncio.Protocol):
@@ -155,7 +155,7 @@ class Connection(asyncio.Protocol):
         return self.gone or self.transport.is_closing()
 
     @property
-    def full(self) -> bool:
+    def is_send_buffer_full(self) -> bool:
         return self.unsent() > FULL_BYTES
 
     def connection_lost(self, exc: Exception | None) -> None:
@@ -183,7 +183,7 @@ class Connection(asyncio.Protocol):
         self.waiting += whole
         if len(self.waiting) > MOST_PIPELINED:
             self._reject_invalid_request(EtcdError.BUSY())
-        self.handle_next_request()
+        self.start_next_pipelined_request()
         self.web.enforce_buffer_limit(self)
 
     def _send_continue(self) -> None:
@@ -199,9 +199,9 @@ class Connection(asyncio.Protocol):
         # Do not close yet: a client that is still sending would miss the answer.
         self.gone, self.until = True, time.monotonic() + LINGER_S
 
-    def handle_next_request(self) -> None:
+    def start_next_pipelined_request(self) -> None:
         """Start the next pipelined request, unless the client is not reading its answers."""
-        if self.waiting and not (self.busy or self.closed or self.full):
+        if self.waiting and not (self.busy or self.closed or self.is_send_buffer_full):
             self.busy, (head, body) = True, self.waiting.popleft()
             self.web.handle(HttpExchange(self, head), body)
 
@@ -257,7 +257,7 @@ class HttpServer:
         """Serve a client. **Errors** ClusterMismatch if its certificate is for another cluster."""
         if writer.is_closing():
             return
-        self.belonging.verify_peer("this client", None, get_peer_dns_names(writer))
+        self.belonging.require_same_cluster("this client", None, get_peer_dns_names(writer))
         _lengthen_tcp_timeouts(writer.get_extra_info("socket"))
         connection = Connection(self, writer)
         self.connections.add(connection)
@@ -296,7 +296,7 @@ class HttpServer:
         """Disconnect slow and idle clients, and resume those that have read their answers."""
         now = time.monotonic()
         for x in [x for x in self.connections if x.held or x.waiting or now > x.until]:
-            x.handle_next_request()
+            x.start_next_pipelined_request()
             self._update_buffered_bytes(x)
             if now > x.until and not x.busy:
                 x.abort()

@@ -18,7 +18,13 @@ from .client import Client, RequestFailed
 from .config import Config, InvalidConfiguration, parse_config
 from .data_directory import create_store
 
-__all__ = ["HOST", "create_local_cluster", "run_server_processes", "spawn_server", "write_configs"]
+__all__ = [
+    "HOST",
+    "create_local_configs_and_stores",
+    "run_server_processes",
+    "spawn_server",
+    "write_configs_and_certificates",
+]
 
 HOST = "127.0.0.1"
 SPARE = 2
@@ -44,7 +50,7 @@ authority = "certs/ca.pem"
 """
 
 
-def write_configs(
+def write_configs_and_certificates(
     folder: Path,
     nodes: int,
     addresses: Sequence[tuple[Address, Address]],
@@ -71,7 +77,7 @@ def write_configs(
     return files
 
 
-def create_local_cluster(folder: Path, nodes: int, port: int, *, trace: bool) -> None:
+def create_local_configs_and_stores(folder: Path, nodes: int, port: int, *, trace: bool) -> None:
     """Create the configurations and stores of a new cluster. **Errors** Misconfigured,
     StorageFailure, OSError."""
     if folder.exists() and any(folder.iterdir()):
@@ -83,7 +89,7 @@ def create_local_cluster(folder: Path, nodes: int, port: int, *, trace: bool) ->
             listen(at)[0].close()
         except OSError as error:
             raise InvalidConfiguration(f"--port: {error}") from None
-    for file in write_configs(folder, nodes, addresses, trace=trace)[:nodes]:
+    for file in write_configs_and_certificates(folder, nodes, addresses, trace=trace)[:nodes]:
         create_store(parse_config(file.read_text(encoding="utf-8"), file), [])
 
 

@@ -10,7 +10,7 @@ from prometheus_client import CollectorRegistry, Metric, ProcessCollector, gener
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
 from prometheus_client.registry import Collector
 
-from ...cluster.gateway.routes import Gateway
+from ...cluster.gateway.request_dispatch import Gateway
 from ...cluster.health import ProblemKind
 from ..transport.address import format_server_name
 from ..transport.security import TlsContexts
@@ -47,7 +47,7 @@ class Metrics(Collector):
         for kind, n in counts.messages.items():
             sent.add_metric([kind], n)
         phi = GaugeMetricFamily("ballotproof_suspicion", "Phi; dead above 8.", labels=["peer"])
-        for peer in sorted(node.detectors.keys() & node.peers.keys()):
+        for peer in sorted(node.detectors.keys() & node.peer_addresses.keys()):
             phi.add_metric([format_server_name(peer)], node.detectors[peer].phi(node.now))
         problems = GaugeMetricFamily("ballotproof_problems", "As in /health.", labels=["kind"])
         found = [x.kind for x in node.health.problems]
@@ -80,7 +80,7 @@ class Metrics(Collector):
         for name, text, value in (
             ("waiting_requests", "Not answered yet.", self.gateway.waiting),
             ("watches", "Open here.", len(node.watches)),
-            ("leases", "Granted.", len(node.state.leases)),
+            ("leases", "Granted.", len(node.first_group_state.leases)),
             ("store_limit_bytes", "limits.store_bytes.", node.limits.store_bytes),
         ):
             yield GaugeMetricFamily(f"ballotproof_{name}", text, value)

@@ -79,7 +79,7 @@ class NodeHost(ABC):
         self._hint_file = HintFile(config.data)
         if (hints := self._hint_file.read()).disk == node.disk:
             node.witness.seen = hints.seen
-            node.replay_logs(hints.committed)
+            node.replay_committed_entries_after_restart(hints.committed)
             node.restore_term_starts(hints.term_starts)
         node.slow_work.start_thread = self._start_slow_job
         self._hint_timer: asyncio.TimerHandle | None = None
@@ -89,7 +89,7 @@ class NodeHost(ABC):
         self.ended: asyncio.Future[None] = self.loop.create_future()
         self.counts = Counters()
         self.peers = PeerConnections(
-            node, config, security, self.counts, self.wake, self._on_rejected_by_peers
+            node, config, security, self.counts, self.wake, self._stop_after_rejection_by_peers
         )
         self._unsynced: SimpleQueue[PendingWritesAndMessages | None] = SimpleQueue()
         self._sync_s, self._background_syncs = 0.0, 0
@@ -105,7 +105,7 @@ class NodeHost(ABC):
         """The number of clients' requests that are not answered yet."""
 
     @abstractmethod
-    def _advise_on_diverged_writes(self, group: int) -> str:
+    def _describe_diverged_write_recovery(self, group: int) -> str:
         """Say which writes of a group only this server has, and how to get at them."""
 
     def _defer_client_responses(self) -> None:  # noqa: B027 - an optional hook
@@ -121,7 +121,7 @@ class NodeHost(ABC):
         syncer = Thread(target=self._run_disk_writer_thread, name="sync", daemon=True)
         syncer.start()
         try:
-            listener.open(peers)
+            listener.start_accepting(peers)
             while not self.ended.done():
                 self._run_periodic_tasks()
                 pause = POLL_S if self._stop_by is None else POLL_S / 10
@@ -134,7 +134,7 @@ class NodeHost(ABC):
             self._hints_changed = True
             self._save_restart_hints()
             self._hint_file.close()
-            self.node.close()
+            self.node.fail_waiting_tasks()
             await asyncio.gather(listener.close(), self.peers.close())
 
     def stop(self) -> None:
@@ -152,7 +152,7 @@ class NodeHost(ABC):
         else:
             self.ended.set_exception(error)
 
-    def _on_rejected_by_peers(self, why: str) -> None:
+    def _stop_after_rejection_by_peers(self, why: str) -> None:
         if why.startswith(OUTDATED):
             why += (
                 f". {self.config.data} is an older copy, or its disk has lost writes. Remove "
@@ -171,10 +171,10 @@ class NodeHost(ABC):
                 self.config.removal_marker_path.touch()
         self._finish_running(None if why == REMOVED else StorageFailure(why))
 
-    def _on_diverged(self, error: LogsDiverged) -> None:
-        why = f"{error}. {self._advise_on_diverged_writes(error.group)}"
+    def _stop_after_log_divergence(self, error: LogsDiverged) -> None:
+        why = f"{error}. {self._describe_diverged_write_recovery(error.group)}"
         self._write_stale_data_marker(why)
-        self.peers.report_divergence(error.peer)
+        self.peers.notify_peer_of_divergence(error.peer)
         log.warning("%s ends: %s", self.config.name, why)
         self._finish_running(StorageFailure(why))
 
@@ -221,7 +221,7 @@ class NodeHost(ABC):
                 self._sync_s += (self._persist(output) - self._sync_s) / 4
                 self._background_syncs = 0
         except LogsDiverged as error:
-            self._on_diverged(error)
+            self._stop_after_log_divergence(error)
             return
         except Exception as error:
             self._finish_running(error)
@@ -268,9 +268,11 @@ class NodeHost(ABC):
 
     def _start_slow_job(self, job: Callable[[], None]) -> None:
         run = copy_context().run  # the context has settings such as the precision of decimals
-        Thread(target=run, args=(self._run_slow_job, job), name="slow work", daemon=True).start()
+        Thread(
+            target=run, args=(self._run_slow_job_then_wake, job), name="slow work", daemon=True
+        ).start()
 
-    def _run_slow_job(self, job: Callable[[], None]) -> None:
+    def _run_slow_job_then_wake(self, job: Callable[[], None]) -> None:
         job()
         with suppress(RuntimeError):  # the server has stopped, and its loop is closed
             self.loop.call_soon_threadsafe(self.wake)
@@ -297,9 +299,12 @@ class NodeHost(ABC):
             if self._alarm[0] <= due:
                 return
             self._alarm[1].cancel()
-        self._alarm = due, self.loop.call_later(max(due - now_ms(), 1) / 1000, self._on_wakeup)
+        self._alarm = (
+            due,
+            self.loop.call_later(max(due - now_ms(), 1) / 1000, self._on_wakeup_timer),
+        )
 
-    def _on_wakeup(self) -> None:
+    def _on_wakeup_timer(self) -> None:
         self._alarm = None
         self.wake()
 

@@ -35,8 +35,12 @@ from ..transport.frames import (
     encode_frame,
     parse_length_prefix,
 )
-from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_frame_payload
-from ..transport.link import Link, PeerRefused, send_refusal_on_error
+from ..transport.incoming_handshake import (
+    authenticate_peer,
+    echo_heartbeat,
+    read_first_frame_payload,
+)
+from ..transport.link import Link, PeerRefused, sending_refusal_on_malformed_frame
 from ..transport.security import TlsContexts
 from ..transport.tls import get_underlying_tcp_transport
 from ..transport.watchdog import IdleWatchdog
@@ -69,10 +73,12 @@ class Here(Struct, frozen=True, tag=True):
     ends: dict[int, LogPosition] | None = None
 
 
-def describe_initial_state(node: Node) -> str:
+def describe_bootstrap_origin(node: Node) -> str:
     """Describe this server's initial state, which Raft assumes to be the same on all initial
     members. The text is empty for a server that joined later."""
-    data = f"backup {node.state.backup}" if node.state.backup else "no backup"
+    data = (
+        f"backup {node.first_group_state.backup}" if node.first_group_state.backup else "no backup"
+    )
     return f"one of {len(node.founders)} from {data}" if node.founders else ""
 
 
@@ -105,10 +111,12 @@ class PeerLink(Link):
     ) -> None:
         if version < VERSION:
             raise ConnectionError("it is not upgraded yet")
-        logs = self.peers.node.list_durable_raft_states()
+        logs = self.peers.node.durable_raft_state_by_group()
         ends = {group: LogPosition(x.term, x.log.last_index) for group, x in logs.items()}
         writer.write(encode_message_frames(replace(self.peers.here, ends=ends)))
-        writer.write(encode_message_frames([(0, self.peers.node.make_log_summary_heartbeat())]))
+        writer.write(
+            encode_message_frames([(0, self.peers.node.make_divergence_check_heartbeat())])
+        )
         self.transport, self.plain = (
             writer.transport,
             get_underlying_tcp_transport(writer.transport),
@@ -144,7 +152,7 @@ class PeerConnections:
         self.node, self.security, self.counts = node, security, counts
         self.wake, self.on_rejected = wake, on_rejected
         self.belonging = ClusterIdentity(config.cluster)
-        self.here = Here(str(config.peer), node.disk, describe_initial_state(node))
+        self.here = Here(str(config.peer), node.disk, describe_bootstrap_origin(node))
         self.logged_disks = find_announced_disk_ids(node.first.core.log.entries)
         """The disk IDs in the log. After a restart the directory lacks them until a leader is
         elected, which is too late."""
@@ -158,7 +166,7 @@ class PeerConnections:
         """Keep exactly one link to each other member. An address that a server announced takes
         precedence, then the one in the configuration."""
         node = self.node
-        known = (node.peers | self.configured | self.announced_addresses).items()
+        known = (node.peer_addresses | self.configured | self.announced_addresses).items()
         wanted = {n: at for n, at in known if n != node.me and not node.directory.is_removed(n)}
         for n in [n for n in self.links if wanted.get(n) != self._wanted[n]]:
             self.links.pop(n).task.cancel()
@@ -166,7 +174,7 @@ class PeerConnections:
             self.links[n] = PeerLink(self, n, parse_address(wanted[n]))
         self._wanted = wanted
 
-    def report_divergence(self, peer: NodeId) -> None:
+    def notify_peer_of_divergence(self, peer: NodeId) -> None:
         """Tell a peer that this server stops because their logs differ. It uses the peer's
         connection, since ours may not be open yet."""
         for receiver in self._receivers:
@@ -191,7 +199,7 @@ class PeerConnections:
 
     async def handle_connection(self, reader: StreamReader, writer: StreamWriter) -> None:
         """Serve an incoming peer. **Errors** OSError, MalformedFrame: the connection is closed."""
-        with send_refusal_on_error(writer):
+        with sending_refusal_on_malformed_frame(writer):
             payload = await read_first_frame_payload(reader)
             if payload is None:
                 return
@@ -216,7 +224,7 @@ class PeerConnections:
                 finally:
                     receiver.over = True
                     self._receivers.discard(receiver)
-                    if hello.sender in self.node.peers:
+                    if hello.sender in self.node.peer_addresses:
                         self.announced_addresses.pop(hello.sender, None)
 
 
@@ -259,29 +267,29 @@ class PeerReceiver(asyncio.Protocol):
                 self._handle_frame(decode_payload(_decoder, unread[PREFIX_BYTES:end]))
                 del unread[:end]
         except MalformedFrame as error:
-            self._fail(error)
+            self._fail_connection(error)
         except ValueError as error:  # the address in a Here frame
-            self._fail(MalformedFrame(f"invalid frame: {error}"))
+            self._fail_connection(MalformedFrame(f"invalid frame: {error}"))
 
-    def _fail(self, error: MalformedFrame) -> None:
+    def _fail_connection(self, error: MalformedFrame) -> None:
         self.over = True
         self.reader.set_exception(error)
 
     def _handle_frame(self, frame: list[Letter] | Here | Beat | Refusal) -> None:
         peers = self.peers
         if isinstance(frame, list):
-            peers.announced_addresses[self.sender] = self._require_sender_announcement().peer
+            peers.announced_addresses[self.sender] = self._verify_sender_membership_and_disk().peer
             peers.node.inbox.append((self.sender, frame))
             peers.wake()
         elif isinstance(frame, Beat):
-            peers.announced_addresses[self.sender] = self._require_sender_announcement().peer
+            peers.announced_addresses[self.sender] = self._verify_sender_membership_and_disk().peer
             echo_heartbeat(self.transport, peers.belonging)
         elif isinstance(frame, Here):
             self._handle_peer_announcement(frame)
         else:
             raise MalformedFrame(f"it refuses this server: {frame.why}")
 
-    def _require_sender_announcement(self) -> Here:
+    def _verify_sender_membership_and_disk(self) -> Here:
         """Return what the sender announced. **Errors** MalformedFrame if it was removed since, or
         is known to have had another disk."""
         here, directory = self.here, self.peers.node.directory
@@ -304,7 +312,7 @@ class PeerReceiver(asyncio.Protocol):
                 f"{name} began as {frame.began}, {me} as {peers.here.began}; "
                 "the first servers need the same [peers] and backup"
             )
-        here = self._require_sender_announcement()
+        here = self._verify_sender_membership_and_disk()
         if frame.ends is not None:
             cores = {group: replica.core for group, replica in node.replicas.items()}
             if (

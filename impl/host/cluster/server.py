@@ -16,7 +16,7 @@ import msgspec
 from ...cluster.errors import EtcdError, GrpcCode, RequestError
 from ...cluster.gateway import health
 from ...cluster.gateway.members import API_VERSION
-from ...cluster.gateway.routes import PATHS, Gateway, send_error
+from ...cluster.gateway.request_dispatch import PATHS, Gateway, send_error
 from ...cluster.node import Node
 from ...cluster.trace import Tracer
 from ..transport.listener import Listener
@@ -24,7 +24,7 @@ from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit
 from .config import Config
 from .data_directory import Disk
-from .http_server import HttpExchange, HttpServer, OptionalClientCertificates
+from .http_server import HttpExchange, HttpServer, TlsContextsWithOptionalClientAuth
 from .metrics import Metrics
 from .node_host import NodeHost, now_ms
 from .status_page import HEADERS, render_status_page
@@ -50,17 +50,17 @@ class Server(NodeHost):
         """Serve until stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""
         config, most, guard = self.config, compute_connection_limit(), self.security
         if not config.require_certificate:
-            guard = OptionalClientCertificates(config.credentials, config.name)
+            guard = TlsContextsWithOptionalClientAuth(config.credentials, config.name)
         listener = Listener(config.name, guard, self.web.handle_connection, most * 3 // 4)
         try:
-            listener.open(clients)
+            listener.start_accepting(clients)
             log.info("listening", extra={"fields": {"url": config.url, "peer": str(config.listen)}})
             await self.run_node(peers)
         finally:
             await listener.close()
             self._helper.shutdown(cancel_futures=True)
 
-    def _advise_on_diverged_writes(self, group: int) -> str:
+    def _describe_diverged_write_recovery(self, group: int) -> str:
         revision = self.node.replicas[group].machine.keys.revision
         return (
             f"They are this server's last writes, up to revision {revision}. Save them with "
@@ -95,7 +95,7 @@ class Server(NodeHost):
             if replica.machine.state.epoch:
                 self._log_if_changed("range moved", group, epoch=replica.machine.state.epoch)
         if node.directory.named:
-            self._log_if_changed("authentication", 0, enabled=node.state.access.enabled)
+            self._log_if_changed("authentication", 0, enabled=node.first_group_state.access.enabled)
 
     # ------------------------------------------------------------------------------ clients
     def _route_request(self, x: HttpExchange, body: bytes) -> None:

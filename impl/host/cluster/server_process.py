@@ -20,7 +20,7 @@ from ..transport.security import TlsContexts
 from ..transport.sockets import MOST_CONNECTIONS, listen
 from .config import Config, InvalidConfiguration
 from .data_directory import (
-    LegacyStoreError,
+    LegacyStoreNeedsUpgrade,
     convert_legacy_store,
     create_store,
     open_store,
@@ -30,7 +30,7 @@ from .data_directory import (
 from .server import Server
 from .upgrade import LegacyServerAwaitingUpgrade
 
-__all__ = ["ServerLifecycle", "run"]
+__all__ = ["ServerLifecycle", "serve_until_signal"]
 
 log = logging.getLogger(__name__)
 
@@ -71,7 +71,7 @@ class ServerLifecycle:
             self.security = TlsContexts(config.credentials, config.name)
             if self.security.certificate is not None:
                 names = self.security.certificate.names
-                ClusterIdentity(config.cluster).verify_peer("the certificate", None, names)
+                ClusterIdentity(config.cluster).require_same_cluster("the certificate", None, names)
         except (InvalidCredentials, ClusterMismatch) as error:
             raise InvalidConfiguration(str(error)) from None
 
@@ -103,7 +103,7 @@ class ServerLifecycle:
             while not self.stopped:
                 try:
                     disk = open_store(config)
-                except LegacyStoreError as earlier:
+                except LegacyStoreNeedsUpgrade as earlier:
                     await self._upgrade_legacy_store(earlier, peers)
                     continue
                 stack.callback(disk.close)
@@ -116,7 +116,7 @@ class ServerLifecycle:
                 return
 
     async def _upgrade_legacy_store(
-        self, earlier: LegacyStoreError, peers: list[socket.socket]
+        self, earlier: LegacyStoreNeedsUpgrade, peers: list[socket.socket]
     ) -> None:
         if isinstance(self.server, LegacyServerAwaitingUpgrade) and self.server.over:
             convert_legacy_store(self.config, earlier.disk)
@@ -129,7 +129,7 @@ class ServerLifecycle:
             await self.server.run()
 
 
-def run(config: Config, *, new: bool) -> None:
+def serve_until_signal(config: Config, *, new: bool) -> None:
     """Serve until SIGTERM or SIGINT. **Errors** Those of :class:`ServerLifecycle`."""
     import resource  # noqa: PLC0415  # only Unix has it
 

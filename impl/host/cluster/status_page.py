@@ -55,7 +55,7 @@ def render_status_page(node: Node, cluster: str, problems: Iterable[Problem] = (
     ]
     ranges = [
         (
-            "(hidden)" if node.state.access.enabled else format_key(start),
+            "(hidden)" if node.first_group_state.access.enabled else format_key(start),
             group,
             node.meter.traffic[start],
         )
@@ -67,7 +67,7 @@ def render_status_page(node: Node, cluster: str, problems: Iterable[Problem] = (
         '<meta name="viewport" content="width=device-width"><meta http-equiv="refresh" content="2">'
         f"<style>{STYLE}</style><main><h1>{title}</h1>"
         + "".join(f'<p class="problem">Problem: {escape(x.text)}.</p>' for x in problems)
-        + "".join(_render_group(node, replica) for replica in node.replicas.values())
+        + "".join(_render_raft_group_diagram(node, replica) for replica in node.replicas.values())
         + _render_table("Members", ("name", "for clients", "for servers", "heard"), members)
         + (sharded if len(ranges) > 1 else "")
         + '<p><a href="metrics">Metrics</a></p></main></html>'
@@ -80,7 +80,7 @@ def _render_table(title: str, head: Iterable[str], rows: Iterable[Iterable[objec
     return f"<h2>{title}</h2><table>{''.join(f'<tr>{x}</tr>' for x in cells)}</table>"
 
 
-def _render_group(node: Node, replica: Replica) -> str:
+def _render_raft_group_diagram(node: Node, replica: Replica) -> str:
     """Draw the servers in a ring, with a line from the leader to each live one."""
     core, members = replica.core, replica.core.configuration.members
     angles = {n: 2 * math.pi * i / len(members) for i, n in enumerate(members)}

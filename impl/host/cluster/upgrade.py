@@ -12,9 +12,9 @@ import socket
 from collections.abc import Sequence
 
 from ...core import NodeId
-from ..live.disk import Disk
-from ..live.journal import Journal
 from ..live.server import Server
+from ..live.stored_state import Disk
+from ..live.trace_file_writer import TraceFileWriter
 from ..transport.security import TlsContexts
 from .config import Config, parse_address
 from .peers import READY, VERSION
@@ -30,7 +30,10 @@ class LegacyServerAwaitingUpgrade(Server):
         self, config: Config, disk: Disk, security: TlsContexts, sockets: Sequence[socket.socket]
     ) -> None:
         addresses = [parse_address(at) for at in config.founders.values()]
-        journal, tick = Journal(None, None, disk.state.stamp), config.tuning.election_ms / 100_000
+        journal, tick = (
+            TraceFileWriter(None, None, disk.state.stamp),
+            config.tuning.election_ms / 100_000,
+        )
         super().__init__(
             config.me, addresses, disk, journal, security, tick, new=False, sockets=sockets
         )

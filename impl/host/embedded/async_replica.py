@@ -19,7 +19,13 @@ from ...cluster.settings import Tuning
 from ...core import NodeId
 from ...embedded.errors import InvalidClass, InvalidSettings, ReplicationError, Stopped
 from ...embedded.replicated_class import ReplicatedClass
-from ...embedded.service import Callback, ObjectService, Request, Status, validate_and_encode_call
+from ...embedded.service import (
+    Callback,
+    ObjectService,
+    Status,
+    ValidatedCall,
+    validate_and_encode_call,
+)
 from ...embedded.state_machine import ObjectStateMachine, check_log_is_replayable
 from ...raft.records import Durable
 from ..cluster.config import Config
@@ -79,7 +85,7 @@ class ReplicatedObjectHost(NodeHost):
     def waiting_request_count(self) -> int:
         return len(self.node.tasks)
 
-    def _advise_on_diverged_writes(self, group: int) -> str:
+    def _describe_diverged_write_recovery(self, group: int) -> str:
         return (
             f"They are this replica's last commands, up to number {self.service.machine.commands}. "
             f"To read them, delete {self.config.stale_data_marker_path}, start this replica while "
@@ -90,7 +96,7 @@ class ReplicatedObjectHost(NodeHost):
     def _describe_link_failure(self, peer: NodeId) -> str:
         """Say why a peer is not reached, without its address, which the caller adds."""
         failure = self.peers.links[peer].failure if peer in self.peers.links else ""
-        return failure.removeprefix(f"{self.node.peers.get(peer)}: ")
+        return failure.removeprefix(f"{self.node.peer_addresses.get(peer)}: ")
 
     def _finish_running(self, error: Exception | None = None) -> None:
         """Record why the replica stops, before the host ends the waiting calls."""
@@ -181,7 +187,9 @@ class AsyncReplica(Generic[T]):
                 security = TlsContexts(config.credentials, config.name)
                 if security.certificate is not None:
                     names = security.certificate.names
-                    ClusterIdentity(config.cluster).verify_peer("the certificate", None, names)
+                    ClusterIdentity(config.cluster).require_same_cluster(
+                        "the certificate", None, names
+                    )
                 sockets = [stack.enter_context(sock) for sock in listen(config.listen)]
                 disk = open_or_create_store(config, create=options.get("create", True))
             except (OSError, ClusterMismatch, StorageFailure) as error:
@@ -215,7 +223,7 @@ class AsyncReplica(Generic[T]):
             host.service.failure = host.service.failure or Stopped(str(error))
             self._crashed = True
         finally:
-            host.service.stop(Stopped(f"{self.config.name} is closed"))
+            host.service.fail_waiting_calls(Stopped(f"{self.config.name} is closed"))
 
     async def close(self) -> None:
         """Save a snapshot if a quorum is reachable, hand over leadership, and stop."""
@@ -233,7 +241,7 @@ class AsyncReplica(Generic[T]):
         assert self._running is not None
         await asyncio.wait([self._running])
         if self._crashed:
-            raise _copy_error(host.service.failure)
+            raise _copy_error_without_traceback(host.service.failure)
 
     def _require_started(self) -> ReplicatedObjectHost:
         if self._host is None:
@@ -243,7 +251,7 @@ class AsyncReplica(Generic[T]):
     def _require_running(self) -> ReplicatedObjectHost:
         host = self._require_started()
         if host.service.failure is not None:
-            raise _copy_error(host.service.failure)
+            raise _copy_error_without_traceback(host.service.failure)
         return host
 
     # -------------------------------------------------------------------------------- calls
@@ -260,7 +268,7 @@ class AsyncReplica(Generic[T]):
         self.submit(request, partial(_resolve_future, future))
         return await future
 
-    def submit(self, request: Request, done: Callback) -> None:
+    def submit(self, request: ValidatedCall, done: Callback) -> None:
         """Start a prepared call, on the replica's event loop. **Errors** Why it has stopped."""
         host = self._require_running()
         host.service.submit(request, done, self._compute_deadline())
@@ -321,7 +329,7 @@ def _resolve_future(
         future.set_exception(error)
 
 
-def _copy_error(error: ReplicationError | None) -> ReplicationError:
+def _copy_error_without_traceback(error: ReplicationError | None) -> ReplicationError:
     """Copy an error, because its traceback would grow each time it is raised."""
     assert error is not None
     again = copy.copy(error)

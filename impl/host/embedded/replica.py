@@ -11,7 +11,7 @@ from concurrent.futures import Future
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, Unpack, cast
 
 from ...embedded.errors import InvalidClass, InvalidSettings, ReplicationError, Stopped
-from ...embedded.service import Request, Status, validate_and_encode_call
+from ...embedded.service import Status, ValidatedCall, validate_and_encode_call
 from .async_replica import AsyncReplica, ReplicaOptions
 
 __all__ = ["Replica"]
@@ -26,13 +26,13 @@ class BlockingCall:
 
     __slots__ = ("error", "finished", "request", "value")
 
-    def __init__(self, request: Request) -> None:
+    def __init__(self, request: ValidatedCall) -> None:
         self.request, self.finished = request, threading.Lock()
         self.value: Any = None
         self.error: BaseException | None = None
         self.finished.acquire()
 
-    def finish(self, value: object, error: BaseException | None) -> None:
+    def set_result_and_wake_caller(self, value: object, error: BaseException | None) -> None:
         self.value, self.error = value, error
         self.finished.release()
 
@@ -137,9 +137,9 @@ class Replica(Generic[T]):
             calls, self._calls = self._calls, deque()
         for call in calls:
             try:
-                self._replica.submit(call.request, call.finish)
+                self._replica.submit(call.request, call.set_result_and_wake_caller)
             except ReplicationError as error:
-                call.finish(None, error)
+                call.set_result_and_wake_caller(None, error)
 
     def read_stale(
         self, method: Callable[Concatenate[T, P], R], /, *args: P.args, **kwargs: P.kwargs

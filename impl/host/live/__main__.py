@@ -20,7 +20,7 @@ from ..storage.system_calls import explain_unsupported_platform
 from ..transport.address import format_server_name, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.demo_certificates import CLIENT, generate_certificates
-from .client import Client, InvalidRequest, NoAnswer
+from .client import Client, InvalidKeyOrValue, NoAnswer
 from .options import (
     DIRECTORY,
     FILE,
@@ -28,7 +28,7 @@ from .options import (
     InvalidUsage,
     OneLineErrorGroup,
     add_connection_options,
-    load_tls_options,
+    build_tls_contexts_from_options,
     parse_peer_options,
     resolve_cluster_option,
 )
@@ -81,7 +81,7 @@ def serve(
         )
     if math.isnan(tick_ms):
         raise InvalidUsage("--tick-ms: a number from 1 to 1000 is needed")
-    security = load_tls_options(cert, key, ca, server, insecure=insecure)
+    security = build_tls_contexts_from_options(cert, key, ca, server, insecure=insecure)
     owner = Owner(server, resolve_cluster_option(cluster, security).name)
     why = explain_unsupported_platform()
     if why is not None:
@@ -108,7 +108,7 @@ def put(
     value: str,
 ) -> None:
     """Write a value. If the command succeeds, the value is committed."""
-    security = load_tls_options(cert, key, ca, None, insecure=insecure)
+    security = build_tls_contexts_from_options(cert, key, ca, None, insecure=insecure)
     client = Client(
         parse_peer_options(peers), security, deadline_s, resolve_cluster_option(cluster, security)
     )
@@ -135,7 +135,7 @@ def get(
     name: str,
 ) -> None:
     """Print the current value of a name; exit code 1 if it has none."""
-    security = load_tls_options(cert, key, ca, None, insecure=insecure)
+    security = build_tls_contexts_from_options(cert, key, ca, None, insecure=insecure)
     client = Client(
         parse_peer_options(peers), security, deadline_s, resolve_cluster_option(cluster, security)
     )
@@ -153,7 +153,7 @@ def get(
 def run_client_request(ask: Callable[[], Any]) -> None:
     try:
         asyncio.run(ask())
-    except InvalidRequest as error:
+    except InvalidKeyOrValue as error:
         raise InvalidUsage(str(error)) from None
     except NoAnswer as error:
         raise CommandFailed(str(error)) from None

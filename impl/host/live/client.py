@@ -19,7 +19,7 @@ from ..transport.sockets import Dialer
 from ..transport.streams import close_stream, open_streams
 from .wire import NAME_LENGTH, VALUE_LENGTH, Answer, Call, read_frame
 
-__all__ = ["Client", "InvalidRequest", "NoAnswer"]
+__all__ = ["Client", "InvalidKeyOrValue", "NoAnswer"]
 
 ATTEMPT_S = 2.0
 """How long one server may take before the client tries another."""
@@ -31,7 +31,7 @@ class NoAnswer(Exception):
     server in turn rejects this client, since retrying cannot help."""
 
 
-class InvalidRequest(ValueError):
+class InvalidKeyOrValue(ValueError):
     """A key or value that no server would accept; raised before anything is sent."""
 
 
@@ -39,7 +39,7 @@ class Client:
     """Makes one call at a time. A write is applied once however often it is retried, because calls
     are numbered and the state machine remembers the last number.
 
-    **Errors** NoAnswer; InvalidRequest for a key or value that is too long or is not valid text.
+    **Errors** NoAnswer; InvalidKeyOrValue for a key or value that is too long or is not valid text.
     """
 
     def __init__(
@@ -123,7 +123,7 @@ class Client:
                 sock, self.security.client_context, format_server_name(self.target)
             )
         reader, writer = self.connection
-        self.belonging.verify_peer(
+        self.belonging.require_same_cluster(
             format_server_name(self.target), None, get_peer_dns_names(writer)
         )
         writer.write(encode_frame(call))
@@ -148,10 +148,10 @@ class Client:
 
 
 def validate_key_or_value(what: str, text: str, most: int) -> None:
-    """Check the length and the encoding of a key or value. **Errors** InvalidRequest."""
+    """Check the length and the encoding of a key or value. **Errors** InvalidKeyOrValue."""
     if len(text) > most:
-        raise InvalidRequest(f"the {what} has {len(text):,} characters; the limit is {most:,}")
+        raise InvalidKeyOrValue(f"the {what} has {len(text):,} characters; the limit is {most:,}")
     try:
         text.encode()
     except UnicodeEncodeError:
-        raise InvalidRequest(f"the {what} is not valid UTF-8 text") from None
+        raise InvalidKeyOrValue(f"the {what} is not valid UTF-8 text") from None

@@ -11,7 +11,7 @@ from ..storage.owner import new_cluster
 from ..transport.cluster_identity import ClusterIdentity
 from .wire import NAME_LENGTH
 
-__all__ = ["make_cluster_name_command", "read_cluster_name"]
+__all__ = ["get_replicated_cluster_name", "make_cluster_name_command"]
 
 NAMER = -1
 """The client ID of the naming command. Real clients have IDs from 0 up, so it is unique, and its
@@ -27,6 +27,6 @@ def make_cluster_name_command(belonging: ClusterIdentity) -> bytes:
     return encode_command(NAMER, 1, "write", KEY, name)
 
 
-def read_cluster_name(app: KeyValueStore) -> str | None:
+def get_replicated_cluster_name(app: KeyValueStore) -> str | None:
     name = app.values.get(KEY)
     return name if isinstance(name, str) else None

@@ -28,9 +28,9 @@ from ..simulator.key_value_store import KeyValueStore, decode_command, encode_co
 from ..simulator.results import Observed
 from ..transport.address import format_server_name
 from ..transport.cluster_identity import ClusterIdentity
-from .cluster_naming import make_cluster_name_command, read_cluster_name
-from .disk import Disk, StepRecord
-from .journal import Journal, TimestampedLines
+from .cluster_naming import get_replicated_cluster_name, make_cluster_name_command
+from .stored_state import Disk, RecordWithTraceLines
+from .trace_file_writer import TimestampedTraceLines, TraceFileWriter
 from .wire import Answer, Call, Packet
 
 __all__ = ["CONFIG", "Host"]
@@ -56,7 +56,7 @@ class Host:
         me: NodeId,
         servers: int,
         disk: Disk,
-        journal: Journal,
+        journal: TraceFileWriter,
         send: Callable[[NodeId, Packet], None],
         failed: Callable[[Exception], None],
         tick: float,
@@ -85,10 +85,10 @@ class Host:
                     self.build_step_for_trace(None, self.core, (), crashed=0)
                 )
             )
-        self.execute_effects(effects, TimestampedLines())
+        self.execute_effects(effects, TimestampedTraceLines())
 
     @property
-    def now(self) -> int:
+    def now_ticks(self) -> int:
         """The time in ticks. The loop's clock is monotonic (asyncio-eventloop, ``loop.time``): it
         does not jump when the system clock is set, and it stops while the machine sleeps."""
         return int((self.loop.time() - self.began) / self.tick)
@@ -96,12 +96,12 @@ class Host:
     def build_step_for_trace(
         self, given: Input | None, before: Server, effects: Effects, crashed: int | None = None
     ) -> Observed:
-        return Observed(self.now, self.me, given, before, self.core, effects, crashed)
+        return Observed(self.now_ticks, self.me, given, before, self.core, effects, crashed)
 
     # ------------------------------------------------------------------------------- inputs
     def receive(self, sender: NodeId, packet: Packet) -> None:
         self.journal.advance_lamport_clock(packet.at)
-        self.step_core(Receive(sender, packet.message, self.now))
+        self.step_core(Receive(sender, packet.message, self.now_ticks))
 
     def handle_client_call(self, call: Call, reply: Reply) -> None:
         """Handle a client's call. It is answered at most once; without an answer the client
@@ -109,7 +109,7 @@ class Host:
         if call.name == "read":
             self.read_names += 1
             self.reads[self.read_names] = (call, reply)
-            self.step_core(Read(self.read_names, self.now))
+            self.step_core(Read(self.read_names, self.now_ticks))
         else:
             self.writes[call.client, call.number] = reply
             data = encode_command(call.client, call.number, "write", call.key, call.value)
@@ -123,7 +123,7 @@ class Host:
     def on_timer(self, timer: Timer) -> None:
         self.timers.pop(timer, None)
         try:
-            self.step_core(TimerExpired(timer, self.now))
+            self.step_core(TimerExpired(timer, self.now_ticks))
         except Exception as error:
             self.failed(error)
 
@@ -143,7 +143,7 @@ class Host:
         if (
             core.role is Role.LEADER
             and self.naming != core.term == core.log.term_at(core.commit)
-            and read_cluster_name(self.app) is None
+            and get_replicated_cluster_name(self.app) is None
         ):
             self.naming = core.term
             self.step_core(Propose(make_cluster_name_command(self.belonging)))
@@ -156,11 +156,11 @@ class Host:
         log.info("%s is of cluster %s", format_server_name(self.me), cluster)
 
     # ------------------------------------------------------------------------------ effects
-    def execute_effects(self, effects: Effects, stamp: TimestampedLines) -> None:
+    def execute_effects(self, effects: Effects, stamp: TimestampedTraceLines) -> None:
         """Execute the effects of one step. It has at most one Persist, which comes first."""
         for effect in effects:
             if isinstance(effect, Persist):
-                self.disk.persist(StepRecord(effect.record, stamp))
+                self.disk.persist(RecordWithTraceLines(effect.record, stamp))
                 self.disk.sync()
         self.journal.write(stamp)
         for effect in effects:
@@ -192,7 +192,10 @@ class Host:
                 done = self.app.apply(index, payload if isinstance(payload, bytes) else None)
                 if done is not None:
                     client, number, result = done
-                    if (cluster := read_cluster_name(self.app)) not in (None, self.belonging.name):
+                    if (cluster := get_replicated_cluster_name(self.app)) not in (
+                        None,
+                        self.belonging.name,
+                    ):
                         self.adopt_cluster_name(cluster)
                     reply = self.writes.pop((client, number), None)
                     if reply is not None:

@@ -26,7 +26,7 @@ __all__ = [
     "InvalidUsage",
     "OneLineErrorGroup",
     "add_connection_options",
-    "load_tls_options",
+    "build_tls_contexts_from_options",
     "parse_peer_options",
     "resolve_cluster_option",
 ]
@@ -118,7 +118,7 @@ def parse_peer_options(peers: tuple[str, ...]) -> tuple[Address, ...]:
         raise InvalidUsage(f"--peer: {error}") from None
 
 
-def load_tls_options(
+def build_tls_contexts_from_options(
     cert: Path | None, key: Path | None, ca: Path | None, server: str | None, *, insecure: bool
 ) -> TlsContexts:
     """Load the credentials of ``server``, or of a client if that is None."""
@@ -151,7 +151,7 @@ def resolve_cluster_option(cluster: str | None, security: TlsContexts) -> Cluste
     )
     try:
         called = ClusterIdentity(cluster)
-        called.verify_peer(
+        called.require_same_cluster(
             "this certificate", None, [] if certificate is None else certificate.names
         )
     except ValueError as error:

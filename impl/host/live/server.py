@@ -13,15 +13,19 @@ from ...core import NodeId
 from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import VERSION, Beat, Hello, MalformedFrame, Refusal, Welcome, encode_frame
-from ..transport.handshake import authenticate_peer, echo_heartbeat, read_first_frame_payload
-from ..transport.link import Link, send_refusal_on_error
+from ..transport.incoming_handshake import (
+    authenticate_peer,
+    echo_heartbeat,
+    read_first_frame_payload,
+)
+from ..transport.link import Link, sending_refusal_on_malformed_frame
 from ..transport.listener import Listener
 from ..transport.security import TlsContexts, get_peer_dns_names
 from ..transport.sockets import compute_connection_limit, listen
 from ..transport.watchdog import IdleWatchdog
-from .disk import Disk
 from .host import Host
-from .journal import Journal
+from .stored_state import Disk
+from .trace_file_writer import TraceFileWriter
 from .wire import Answer, Call, Packet, decode_frame, read_frame
 
 __all__ = ["Server"]
@@ -45,7 +49,7 @@ class Server:
         me: NodeId,
         addresses: Sequence[Address],
         disk: Disk,
-        journal: Journal,
+        journal: TraceFileWriter,
         security: TlsContexts,
         tick: float,
         *,
@@ -87,7 +91,9 @@ class Server:
         error."""
         links: list[asyncio.Future[None]] = []
         try:
-            self.listener.open(listen(self.address) if self.sockets is None else self.sockets)
+            self.listener.start_accepting(
+                listen(self.address) if self.sockets is None else self.sockets
+            )
             links += [asyncio.ensure_future(link.run()) for link in self.links.values()]
             self.ready.set()
             await self.ended
@@ -105,7 +111,7 @@ class Server:
         payload = await read_first_frame_payload(reader)
         match None if payload is None else decode_frame(payload):
             case Hello(sender, version, cluster) as hello:
-                with send_refusal_on_error(writer) if version > 1 else nullcontext():
+                with sending_refusal_on_malformed_frame(writer) if version > 1 else nullcontext():
                     if sender not in self.links:
                         name = format_server_name(sender)
                         raise MalformedFrame(f"there is no other server {name}")
@@ -117,8 +123,10 @@ class Server:
                     with IdleWatchdog(writer) if version > 1 else nullcontext() as watch:
                         await self.receive_packets(sender, reader, writer, watch)
             case Call(cluster=cluster) as call:
-                with send_refusal_on_error(writer):
-                    self.belonging.verify_peer("this client", cluster, get_peer_dns_names(writer))
+                with sending_refusal_on_malformed_frame(writer):
+                    self.belonging.require_same_cluster(
+                        "this client", cluster, get_peer_dns_names(writer)
+                    )
                 self.clients += 1
                 try:
                     await self.serve_client(call, reader, writer)
@@ -150,7 +158,7 @@ class Server:
                 case Packet() as packet:
                     self.call_host_or_stop_on_error(partial(self.host.receive, sender, packet))
                 case Beat(cluster):
-                    self.belonging.verify_peer(format_server_name(sender), cluster)
+                    self.belonging.require_same_cluster(format_server_name(sender), cluster)
                     echo_heartbeat(writer.transport, self.belonging)
                 case Refusal(why):
                     raise MalformedFrame(f"it refuses this server: {why}")

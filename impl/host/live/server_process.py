@@ -20,10 +20,10 @@ from ..storage.owner import Owner
 from ..transport.address import Address, format_server_name
 from ..transport.security import TlsContexts
 from ..transport.sockets import listen
-from .disk import open_or_create_server_store
-from .journal import IncompleteTraceError, Journal
 from .options import CommandFailed, InvalidUsage
 from .server import Server
+from .stored_state import open_or_create_server_store
+from .trace_file_writer import IncompleteTraceError, TraceFileWriter
 
 __all__ = ["serve_until_signal"]
 
@@ -104,7 +104,7 @@ async def open_store_and_serve(
         data, f"raft, {format_server_name(me)} of {count}", new=new, owner=owner
     )
     try:
-        journal = Journal(
+        journal = TraceFileWriter(
             log, None if log is None else LiveServerLogFormat(count), stored.state.stamp
         )
     except BaseException:

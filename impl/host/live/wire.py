@@ -95,7 +95,7 @@ def decode_frame(data: bytes) -> Frame:
     frame = decode_payload(_decoder, data)
     match frame:
         case Packet(_, message):
-            validate_message(message)
+            require_basic_raft_message(message)
         case Call(name="write", value=None):
             raise MalformedFrame("a call writes no value")
         case _:
@@ -103,7 +103,7 @@ def decode_frame(data: bytes) -> Frame:
     return frame
 
 
-def validate_message(message: Message) -> None:
+def require_basic_raft_message(message: Message) -> None:
     """Reject negative numbers, and messages that Figure 2 of the Raft paper does not have.
     **Errors** MalformedFrame."""
     numbers: tuple[int, ...]
@@ -117,7 +117,7 @@ def validate_message(message: Message) -> None:
             if len(entries) > 1:
                 raise MalformedFrame("there are several entries in a message")
             for entry in entries:
-                numbers += (validate_entry(entry),)
+                numbers += (reject_membership_entry_and_get_term(entry),)
         case AppendReply(term, _, match_, None, round_, True):
             numbers = (term, match_, round_)
         case _:
@@ -126,7 +126,7 @@ def validate_message(message: Message) -> None:
         raise MalformedFrame(f"{type(message).__name__} with a number below zero")
 
 
-def validate_entry(entry: Entry) -> int:
+def reject_membership_entry_and_get_term(entry: Entry) -> int:
     """Reject a membership change, which Figure 2 does not have, and return the entry's term."""
     if not (entry.payload is None or isinstance(entry.payload, bytes)):
         raise MalformedFrame("an entry changes the membership")

@@ -10,8 +10,8 @@ from ...raft.messages import AppendEntries, Message
 
 __all__ = [
     "CLIENTS",
+    "EventFeedItem",
     "Frame",
-    "JournalNotice",
     "MessageView",
     "ServerView",
     "ViolationView",
@@ -54,7 +54,7 @@ class MessageView(Struct):
     lost: bool = False
 
 
-class JournalNotice(Struct):
+class EventFeedItem(Struct):
     """An event for the page's journal: a command, a server's new role, or a client's outcome.
     ``number`` is the server's term, or the client's command."""
 
@@ -77,7 +77,7 @@ class Frame(Struct):
     servers: list[ServerView]
     log_base: int
     messages: list[MessageView]
-    notices: list[JournalNotice]
+    notices: list[EventFeedItem]
     checks: dict[str, int]
     failure: ViolationView | None
 

@@ -4,7 +4,7 @@ network and disks. The seed determines the whole run.
 >>> world = SimulatedCluster(seed=1)
 >>> world.call(0, "kv/put", key=b"a", value=b"b")["header"]["revision"]
 '2'
->>> world.crash(world.leader())
+>>> world.crash(world.wait_for_leader())
 >>> world.call(2, "kv/range", key=b"a")["kvs"][0]["value"]
 'Yg=='
 """
@@ -21,7 +21,7 @@ import msgspec
 
 from ...cluster.divergence import TermStart
 from ...cluster.durable_state import AtomicDiskUpdate, DurableState, LogPosition, apply_disk_update
-from ...cluster.gateway.routes import Gateway
+from ...cluster.gateway.request_dispatch import Gateway
 from ...cluster.messages import Letter
 from ...cluster.node import Node, PendingWritesAndMessages
 from ...cluster.settings import Limits, Tuning
@@ -30,7 +30,7 @@ from ...cluster.trace import TraceEventBatch, Tracer
 from ...core import NodeId
 from .event_loop import EventLoop
 
-__all__ = ["ReceivedResponse", "SimulatedCluster", "WaitTimedOut"]
+__all__ = ["SimulatedClientResponse", "SimulatedCluster", "WaitTimedOut"]
 
 
 class WaitTimedOut(Exception):
@@ -38,23 +38,23 @@ class WaitTimedOut(Exception):
 
 
 @dataclass
-class ReceivedResponse:
+class SimulatedClientResponse:
     """The response that a client has received so far; ``then`` is called when it is complete."""
 
-    then: Callable[[ReceivedResponse], None] | None = None
+    then: Callable[[SimulatedClientResponse], None] | None = None
     status: int = 0
     parts: list[Any] = field(default_factory=list)
     closed: bool = False
-    full: bool = False
+    is_send_buffer_full: bool = False
     poured: bytes = b""
 
     def respond(self, status: int, body: bytes) -> None:
         self.poured = b""
-        self.send(body)
+        self.send_stream_message(body)
         self.status = status
         self.finish()
 
-    def send(self, part: bytes) -> None:
+    def send_stream_message(self, part: bytes) -> None:
         self.status = 200
         self.parts.append(msgspec.json.decode(part))
 
@@ -63,7 +63,7 @@ class ReceivedResponse:
 
     def finish(self) -> None:
         if self.poured:
-            self.send(self.poured)
+            self.send_stream_message(self.poured)
         self.closed = True
         if self.then is not None:
             self.then(self)
@@ -152,11 +152,13 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         tracer = Tracer() if self.traced else None
         now = int(self.now * rate)
         node = Node(n, disk, self.tuning, self.limits, chance, now, tracer, self.create_machine)
-        node.replay_logs(self.hints.get(n, {}))
+        node.replay_committed_entries_after_restart(self.hints.get(n, {}))
         node.restore_term_starts(self.term_starts.get(n, {}))
 
         def run_in_background(work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
-            self.schedule_after(1, partial(self._run_on_server, process, lambda: done(work())))
+            self.schedule_after(
+                1, partial(self._run_event_when_server_unpaused, process, lambda: done(work()))
+            )
 
         url = f"https://s{n + 1}.invalid:2379"
         gateway = Gateway(node, "simulated", url, lambda: self.now / 1000, run_in_background)
@@ -172,7 +174,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         if process.storing is not None and self.chance.random() < 0.5:
             self._persist_records(n, process.storing)
 
-    def leader(self, group: int = 0) -> NodeId:
+    def wait_for_leader(self, group: int = 0) -> NodeId:
         """Wait until there is a leader, and return the one with the highest term."""
 
         def leaders() -> list[tuple[int, NodeId]]:
@@ -183,13 +185,17 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         return max(leaders())[1]
 
     # ------------------------------------------------------------------------------ clients
-    def ask(self, n: NodeId, path: str, request: object, token: str = "") -> ReceivedResponse:
+    def ask(
+        self, n: NodeId, path: str, request: object, token: str = ""
+    ) -> SimulatedClientResponse:
         """Send a request, as bytes or encoded as JSON. A server that is down does not answer."""
-        reply = ReceivedResponse()
+        reply = SimulatedClientResponse()
         body = request if isinstance(request, bytes) else msgspec.json.encode(request)
         if n in self.up:
             asking = partial(self.up[n].gateway.handle_request, f"/v3/{path}", body, reply, token)
-            self.schedule_after(0, partial(self._run_on_server, self.up[n], asking))
+            self.schedule_after(
+                0, partial(self._run_event_when_server_unpaused, self.up[n], asking)
+            )
         return reply
 
     def call(self, n: NodeId, path: str, token: str = "", **request: object) -> Any:
@@ -199,14 +205,15 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         return reply.parts[-1]
 
     # ------------------------------------------------------------------------------ batches
-    def _run_on_server(
+    def _run_event_when_server_unpaused(
         self, process: SimulatedServer, event: Callable[[], object], *, wake: bool = True
     ) -> None:
         if self.up.get(process.node.me) is not process:
             return
         if process.resumes > self.now:
             self.schedule_after(
-                process.resumes - self.now, partial(self._run_on_server, process, event, wake=wake)
+                process.resumes - self.now,
+                partial(self._run_event_when_server_unpaused, process, event, wake=wake),
             )
             return
         event()
@@ -220,7 +227,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
             self.schedule_after(
                 wait,
                 partial(
-                    self._run_on_server,
+                    self._run_event_when_server_unpaused,
                     process,
                     partial(self._process_input_batch, process, at),
                     wake=False,
@@ -243,7 +250,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         self._send_messages(node.me, output.early)
         if output.records:
             synced = partial(
-                self._run_on_server,
+                self._run_event_when_server_unpaused,
                 process,
                 partial(self._on_persisted, process, output),
                 wake=False,
@@ -284,4 +291,6 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
     def _deliver_messages(self, sender: NodeId, to: NodeId, letters: list[Letter]) -> None:
         if to in self.up:
             node = self.up[to].node
-            self._run_on_server(self.up[to], lambda: node.inbox.append((sender, letters)))
+            self._run_event_when_server_unpaused(
+                self.up[to], lambda: node.inbox.append((sender, letters))
+            )

@@ -17,7 +17,7 @@ from random import Random
 from typing import Any
 
 from ..storage.failures import Damaged, StorageFailure
-from ..storage.file_systems import FileSystemKind
+from ..storage.fsync_failure_behaviour import FileSystemKind
 from ..storage.in_memory_files import Fault, Image, InMemoryFiles, make_disk_image
 from ..storage.kept import Format, Kept
 
@@ -29,7 +29,7 @@ SNAPSHOT_BYTES = 1500
 """These sizes are small, so that a short run has many sectors, segments and snapshots."""
 
 
-class SimulatedCrash(BaseException):
+class SimulatedCrashInterrupt(BaseException):
     """Interrupts an operation. It is a BaseException, so that no host catches it."""
 
 
@@ -50,11 +50,11 @@ class SimulatedDisk:
         self.refused: list[str] = []
 
     @property
-    def family(self) -> FileSystemKind:
+    def file_system_kind(self) -> FileSystemKind:
         return self.files.family
 
-    @family.setter
-    def family(self, family: FileSystemKind) -> None:
+    @file_system_kind.setter
+    def file_system_kind(self, family: FileSystemKind) -> None:
         self.files.family = family
 
     def schedule_fault(self, fault: Fault, operation: int, reading: bool) -> None:
@@ -176,10 +176,10 @@ class SimulatedDisk:
                 nonlocal left
                 left -= 1
                 if not left:
-                    raise SimulatedCrash
+                    raise SimulatedCrashInterrupt
 
             self.files.before_change = count_down_to_crash
-            with suppress(SimulatedCrash, StorageFailure):
+            with suppress(SimulatedCrashInterrupt, StorageFailure):
                 self.persist(writing)
             self.files.before_change = None
         return before
@@ -203,7 +203,7 @@ class SimulatedDisk:
 
     def replace_with_empty(self) -> None:
         """Replace the disk with an empty one."""
-        self.files = InMemoryFiles(sector_bytes=SECTOR_BYTES, family=self.family)
+        self.files = InMemoryFiles(sector_bytes=SECTOR_BYTES, family=self.file_system_kind)
         self.kept = self._create_store()
         self.failed, self.refused = False, []
 

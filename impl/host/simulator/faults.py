@@ -12,7 +12,7 @@ from typing import Any
 from msgspec import Struct
 
 from ...core import NodeId
-from ..storage.file_systems import FileSystemKind
+from ..storage.fsync_failure_behaviour import FileSystemKind
 from ..storage.in_memory_files import Fault
 
 __all__ = [

@@ -22,8 +22,8 @@ from ...raft.records import Durable, Record
 from ...raft.server import Effects, Input, Role, Server, Timer
 from .animation_frames import (
     CLIENTS,
+    EventFeedItem,
     Frame,
-    JournalNotice,
     MessageView,
     ServerView,
     ViolationView,
@@ -122,7 +122,7 @@ def create_raft_variant(variant: Variant) -> RaftWithSafetyChecks:
             assert_never(variant)
 
 
-class SlowMessageDecisions(RandomDecisions):
+class DecisionsWithMinimumMessageDelay(RandomDecisions):
     """Random decisions under which every message is in flight long enough to be seen."""
 
     def choose_message_delays(self, sender: NodeId, to: NodeId) -> tuple[int, ...]:
@@ -135,7 +135,7 @@ class InteractiveCluster(Simulator):
 
     def __init__(self, seed: int, variant: Variant) -> None:
         self.raft = create_raft_variant(variant)
-        super().__init__(self.raft, (), SlowMessageDecisions(seed, PROFILE), PROFILE)
+        super().__init__(self.raft, (), DecisionsWithMinimumMessageDelay(seed, PROFILE), PROFILE)
         self.pending: dict[int, tuple[int, int, Event]] = {}
         """The queued events by ID: when each was scheduled, and for when."""
         self.repliers: dict[int, NodeId] = {}
@@ -145,7 +145,7 @@ class InteractiveCluster(Simulator):
         self.blocked_count = 0
         self.partitioned: set[NodeId] = set()
         self.requests = 0
-        self.notices: list[JournalNotice] = []
+        self.notices: list[EventFeedItem] = []
         self.failure: ViolationView | None = None
         self.changed_at = 0
         """The last tick with a command, or with an event other than a cancelled timer."""
@@ -175,11 +175,11 @@ class InteractiveCluster(Simulator):
 
     def answered(self, client: SimulatedClient, number: int, ok: bool, what: Any) -> None:
         if ok and client.current is not None:
-            self.notices.append(JournalNotice("answered", CLIENTS, client.name))
+            self.notices.append(EventFeedItem("answered", CLIENTS, client.name))
         super().answered(client, number, ok, what)
 
     def give_up(self, client: SimulatedClient) -> None:
-        self.notices.append(JournalNotice("abandoned", CLIENTS, client.name))
+        self.notices.append(EventFeedItem("abandoned", CLIENTS, client.name))
         client.current = client.operation = None
 
     # ------------------------------------------------------------------------------- operating
@@ -205,7 +205,7 @@ class InteractiveCluster(Simulator):
         before = [(host.core.role, host.core.term) for host in self.hosts.values()]
         try:
             if command is not None:
-                self.execute(command)
+                self.execute_operator_command(command)
             self.process_events(self.time)
         except Violation as violation:
             self.failure = ViolationView(violation.property_name, str(violation))
@@ -215,9 +215,9 @@ class InteractiveCluster(Simulator):
             core = host.core
             stands_again = core.role is Role.CANDIDATE and core.term != term
             if not host.down and (core.role is not role or stands_again):
-                self.notices.append(JournalNotice(core.role.value, host.node, core.term))
+                self.notices.append(EventFeedItem(core.role.value, host.node, core.term))
 
-    def execute(self, command: Command) -> None:
+    def execute_operator_command(self, command: Command) -> None:
         """Carry out a command at the current time."""
         if command.name == "drop":
             found = self.pending.get(command.target)
@@ -243,7 +243,7 @@ class InteractiveCluster(Simulator):
                 self.set_partition(self.partitioned - {host.node})
             case _:
                 return
-        self.notices.append(JournalNotice(command.name, host.node, host.core.term))
+        self.notices.append(EventFeedItem(command.name, host.node, host.core.term))
 
     def restart_now(self, host: SimulatedHost) -> None:
         """Bring forward the restart that the simulator scheduled at the crash."""
@@ -256,7 +256,7 @@ class InteractiveCluster(Simulator):
         client = self.callers[self.requests] = SimulatedClient(self.requests)
         client.calls.append(Call(self.time, client.name, "write", "x", client.name))
         client.target = self.raft.nodes.index(node)
-        self.notices.append(JournalNotice("request", node, client.name))
+        self.notices.append(EventFeedItem("request", node, client.name))
         self.call(client)
 
     def set_partition(self, side: set[NodeId]) -> None:

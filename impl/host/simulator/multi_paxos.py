@@ -7,14 +7,14 @@ from typing import Any
 from ...core import NodeId
 from ...paxos.multi.messages import Entry, Execute, Slot
 from ...paxos.multi.server import (
-    Change,
+    ChangeMembership,
     Compact,
     Durable,
+    DurableStateUpdate,
     Effects,
     Input,
     Options,
     Propose,
-    Record,
     Rejected,
     Server,
     SlotChosen,
@@ -52,7 +52,9 @@ class MultiPaxosProgram:
         self.nodes: tuple[NodeId, ...] = tuple(range(servers + spares))
         self.founders = self.nodes[:servers]
         self.form = (
-            Format(initial_durable_state(self.founders), Record, apply_record) if stored else None
+            Format(initial_durable_state(self.founders), DurableStateUpdate, apply_record)
+            if stored
+            else None
         )
         self.options = options or Options()
         self.compact_every = compact_every
@@ -63,7 +65,7 @@ class MultiPaxosProgram:
     def blank(self) -> Durable:
         return initial_durable_state(self.founders)
 
-    def written(self, disk: Durable, record: Record) -> Durable:
+    def written(self, disk: Durable, record: DurableStateUpdate) -> Durable:
         return apply_record(disk, record)
 
     def recovered(self, node: NodeId, disk: Durable, lost: bool) -> tuple[Server, Effects]:
@@ -87,9 +89,9 @@ class MultiPaxosProgram:
             return None
         members = core.acceptors_for_slot(core.last_executed_slot + 1)
         if word == "join" and node not in members:
-            return Change((*members, node))
+            return ChangeMembership((*members, node))
         if word == "leave" and len(members) > 1 and node in members:
-            return Change(tuple(n for n in members if n != node))
+            return ChangeMembership(tuple(n for n in members if n != node))
         return None
 
     def delivered(self, host: SimulatedHost, value: Any) -> None:
@@ -106,7 +108,7 @@ class MultiPaxosProgram:
                 told = app.apply(slot, entry.command if isinstance(entry, Execute) else None)
                 if told is not None:
                     host.answer(*told)
-                self.compact(host, slot)
+                self.schedule_compaction_if_due(host, slot)
             case SnapshotInstalled(snapshot):
                 if snapshot.through:
                     app.restore(snapshot.state)
@@ -120,7 +122,7 @@ class MultiPaxosProgram:
             case _:
                 raise TypeError(f"{value!r} is not a value that Multi-Paxos delivers")
 
-    def compact(self, host: SimulatedHost, slot: Slot) -> None:
+    def schedule_compaction_if_due(self, host: SimulatedHost, slot: Slot) -> None:
         every = self.compact_every
         if not every or slot < host.compacted + every:
             return

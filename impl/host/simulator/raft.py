@@ -199,7 +199,7 @@ class RaftProgram:
             if after.configurations[0].configuration != snapshot.configuration:
                 raise Violation(f"server {node} goes by another configuration than its snapshot's")
         if after.configurations is not before.configurations:
-            self.check_membership_rules(node, before, after)
+            self.check_membership_change_rules(node, before, after)
         if (
             after.progress is not before.progress
             and before.role is after.role is Role.LEADER
@@ -213,7 +213,7 @@ class RaftProgram:
                 if p.next <= p.match:
                     raise Violation(f"server {node} would send server {n} what it has")
 
-    def check_membership_rules(self, node: NodeId, before: Server, after: Server) -> None:
+    def check_membership_change_rules(self, node: NodeId, before: Server, after: Server) -> None:
         """Check the membership rules of chapter 4 of Ongaro's thesis, as far as one server shows
         them."""
         latest = after.configurations[-1]

@@ -13,7 +13,7 @@ from functools import partial
 from random import Random
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, cast
 
-from ...cluster.api import Answer
+from ...cluster.request_types_and_json import Answer
 from ...cluster.settings import Tuning
 from ...core import NodeId
 from ...embedded.errors import (
@@ -25,7 +25,7 @@ from ...embedded.errors import (
     Stopped,
     Unavailable,
 )
-from ...embedded.replicated_class import Call, EncodedState, ReplicatedClass
+from ...embedded.replicated_class import EncodedState, LoggedMethodCall, ReplicatedClass
 from ...embedded.service import Callback, ObjectService, validate_and_encode_call
 from ...embedded.state_machine import ObjectStateMachine
 from ..transport.address import format_server_name
@@ -71,7 +71,7 @@ class SimulatedCall(Generic[R]):
         self.finished, self._value, self.error = now, value, error
 
 
-class ReplicatedObjectCluster(SimulatedCluster):
+class SimulatedObjectCluster(SimulatedCluster):
     """A simulated cluster whose servers hold a replicated object."""
 
     services: dict[NodeId, ObjectService]
@@ -87,9 +87,11 @@ class ReplicatedObjectCluster(SimulatedCluster):
 
     def crash(self, n: NodeId) -> None:
         super().crash(n)
-        self.services.pop(n).stop(Stopped(f"{format_server_name(n)} has crashed"))
+        self.services.pop(n).fail_waiting_calls(Stopped(f"{format_server_name(n)} has crashed"))
 
-    def run_on_service(self, n: NodeId, action: Callable[[ObjectService], object]) -> None:
+    def call_service_and_wake_server(
+        self, n: NodeId, action: Callable[[ObjectService], object]
+    ) -> None:
         action(self.services[n])
         self._schedule_server_wakeup(self.up[n], 0)
 
@@ -113,13 +115,13 @@ class Simulation(Generic[T]):
         self.events: list[str] = []
         self._definition = ReplicatedClass(kind)
         self._reference = self._definition.create_instance()
-        self._history: list[tuple[Call, EncodedState, object]] = []
+        self._history: list[tuple[LoggedMethodCall, EncodedState, object]] = []
         self._calls: list[SimulatedCall[Any]] = []
         self._faults, self._injecting = Random(f"faults {seed}"), False
         create = partial(
             ObjectStateMachine, self._definition, self._compare_with_reference_instance
         )
-        self._cluster = ReplicatedObjectCluster(replicas, seed, create)
+        self._cluster = SimulatedObjectCluster(replicas, seed, create)
 
     def __enter__(self) -> Self:
         return self
@@ -151,7 +153,7 @@ class Simulation(Generic[T]):
     def leader(self) -> str:
         """Wait for a leader and return its name. **Errors** Unavailable after a minute."""
         try:
-            return format_server_name(self._cluster.leader())
+            return format_server_name(self._cluster.wait_for_leader())
         except WaitTimedOut:
             raise Unavailable("no leader was elected in a simulated minute") from None
 
@@ -161,7 +163,7 @@ class Simulation(Generic[T]):
         cluster.loss = 0.0
         self.heal()
         for name in self.names:
-            if self._find_node(name) not in cluster.up:
+            if self._node_id_from_name(name) not in cluster.up:
                 self.restart(name)
         cluster.run_until(
             lambda: all(x.finished is not None for x in self._calls), self._call_timeout_ms
@@ -171,11 +173,15 @@ class Simulation(Generic[T]):
         def list_removed() -> list[str]:
             """A removal may have taken effect although its call has failed."""
             known = [x.node.directory for x in cluster.up.values()]
-            return [x for x in self.names if any(d.is_removed(self._find_node(x)) for d in known)]
+            return [
+                x
+                for x in self.names
+                if any(d.is_removed(self._node_id_from_name(x)) for d in known)
+            ]
 
         def has_converged() -> bool:
             members = set(self.names).difference(list_removed())
-            nodes = [cluster.up[self._find_node(name)].node for name in sorted(members)]
+            nodes = [cluster.up[self._node_id_from_name(name)].node for name in sorted(members)]
             if any(x.leaving for node in nodes for x in node.directory.members.values()):
                 return False
             replicas = [node.first for node in nodes]
@@ -201,7 +207,7 @@ class Simulation(Generic[T]):
         **kwargs: P.kwargs,
     ) -> SimulatedCall[R]:
         """Start a call on a replica, without waiting for it."""
-        self._find_node(name)
+        self._node_id_from_name(name)
         request = validate_and_encode_call(self._definition, method, args, kwargs)
         return self._start_call(
             name, lambda service, done, until: service.submit(request, done, until)
@@ -232,8 +238,10 @@ class Simulation(Generic[T]):
 
     def remove_member(self, name: str) -> None:
         """Remove a replica, and stop it."""
-        n = self._find_node(name)
-        running = [x for x in self.names if self._find_node(x) in self._cluster.up and x != name]
+        n = self._node_id_from_name(name)
+        running = [
+            x for x in self.names if self._node_id_from_name(x) in self._cluster.up and x != name
+        ]
         self._wait_for_call_result(
             self._start_call(
                 [*running, name][0], lambda s, done, until: s.remove_member(n, done, until)
@@ -245,7 +253,7 @@ class Simulation(Generic[T]):
     def _start_call(
         self, name: str, begin: Callable[[ObjectService, Callback, int], object]
     ) -> SimulatedCall[Any]:
-        n, call = self._find_node(name), SimulatedCall[Any](name, self.now)
+        n, call = self._node_id_from_name(name), SimulatedCall[Any](name, self.now)
 
         def finish(value: object, error: BaseException | None) -> None:
             call.finish(self.now, value, error)
@@ -254,7 +262,9 @@ class Simulation(Generic[T]):
 
         if n in self._cluster.up:
             deadline = self._cluster.now + round(1000 * self.timeout)
-            self._cluster.run_on_service(n, lambda service: begin(service, finish, deadline))
+            self._cluster.call_service_and_wake_server(
+                n, lambda service: begin(service, finish, deadline)
+            )
             self._calls.append(call)
         else:
             finish(None, Stopped(f"{name} has crashed"))
@@ -265,7 +275,7 @@ class Simulation(Generic[T]):
         self._cluster.run(0)
         return call.result()
 
-    def _find_node(self, name: str) -> NodeId:
+    def _node_id_from_name(self, name: str) -> NodeId:
         if name not in self.names:
             raise InvalidSettings(
                 f"there is no replica {name!r}; there are {', '.join(self.names)}. Give each name "
@@ -276,41 +286,43 @@ class Simulation(Generic[T]):
     # ------------------------------------------------------------------------------- faults
     def crash(self, name: str) -> None:
         """Cut a replica's power. What it has not synced may be lost."""
-        if self._find_node(name) in self._cluster.up:
-            self._record_event(f"{name} crashes")
-            self._cluster.crash(self._find_node(name))
+        if self._node_id_from_name(name) in self._cluster.up:
+            self._record_fault_description(f"{name} crashes")
+            self._cluster.crash(self._node_id_from_name(name))
 
     def restart(self, name: str) -> None:
         """Start a replica from its disk, after crashing it if it is running."""
         self.crash(name)
-        self._record_event(f"{name} starts")
-        self._cluster.start(self._find_node(name))
+        self._record_fault_description(f"{name} starts")
+        self._cluster.start(self._node_id_from_name(name))
 
     def partition(self, *names: str) -> None:
         """Cut these replicas off from all others, until :meth:`heal`."""
-        inside = set(map(self._find_node, names))
+        inside = set(map(self._node_id_from_name, names))
         outside = self._cluster.disks.keys() - inside
         self._cluster.cuts |= {x for a in inside for b in outside for x in ((a, b), (b, a))}
-        self._record_event(f"a partition isolates {', '.join(names)}")
+        self._record_fault_description(f"a partition isolates {', '.join(names)}")
 
     def heal(self) -> None:
         """End all partitions."""
         if self._cluster.cuts:
             self._cluster.cuts.clear()
-            self._record_event("the network heals")
+            self._record_fault_description("the network heals")
 
     def inject_faults(self) -> None:
         """Until :meth:`settle`, crash, restart and partition replicas at random, about twice a
         second, and lose, duplicate and delay messages."""
         if not self._injecting:
             self._injecting, self._cluster.loss = True, 0.02
-            self._cluster.schedule_after(self._faults.randint(500, 1500), self._inject_fault)
+            self._cluster.schedule_after(
+                self._faults.randint(500, 1500), self._inject_random_fault_and_reschedule
+            )
 
-    def _inject_fault(self) -> None:
+    def _inject_random_fault_and_reschedule(self) -> None:
         if not self._injecting:
             return
         chance, cluster = self._faults, self._cluster
-        down = [x for x in self.names if self._find_node(x) not in cluster.up]
+        down = [x for x in self.names if self._node_id_from_name(x) not in cluster.up]
         leaders = [x for x in self.names if x not in down and self._is_leader(x)]
         target = chance.choice(self.names + 2 * leaders)
         if down and chance.random() < 0.7:
@@ -322,17 +334,17 @@ class Simulation(Generic[T]):
                 self.restart(name)
         else:
             chance.choice((self.crash, self.partition))(target)
-        cluster.schedule_after(chance.randint(50, 1200), self._inject_fault)
+        cluster.schedule_after(chance.randint(50, 1200), self._inject_random_fault_and_reschedule)
 
     def _is_leader(self, name: str) -> bool:
-        return self._cluster.up[self._find_node(name)].node.first.is_leader
+        return self._cluster.up[self._node_id_from_name(name)].node.first.is_leader
 
-    def _record_event(self, text: str) -> None:
+    def _record_fault_description(self, text: str) -> None:
         self.events.append(f"{self.now:.3f} s: {text}")
 
     # ------------------------------------------------------------------------------- checks
     def _compare_with_reference_instance(
-        self, machine: ObjectStateMachine, call: Call, answer: Answer
+        self, machine: ObjectStateMachine, call: LoggedMethodCall, answer: Answer
     ) -> None:
         title = f"command {machine.commands}, {self._definition.name}.{call.name}"
         try:

@@ -567,7 +567,7 @@ class Simulator(EventLoop[Event]):
                 case Volume(node, family):
                     store = self.hosts[node].store
                     if store is not None:
-                        store.family = family
+                        store.file_system_kind = family
                 case Call():
                     client = self.clients.setdefault(item.client, SimulatedClient(item.client))
                     client.calls.append(item)

@@ -11,8 +11,8 @@ class StorageFailure(Exception):
 
     In particular, a failed ``fsync`` is never retried. The kernel may have marked the unwritten
     pages as clean, so a second call would succeed without storing anything. For the same reason,
-    recovery rewrites what it reads, which may exist only in the page cache (:mod:`.file_systems`
-    lists the behaviour of each file system, with sources).
+    recovery rewrites what it reads, which may exist only in the page cache
+    (:mod:`.fsync_failure_behaviour` lists the behaviour of each file system, with sources).
     """
 
 

@@ -16,9 +16,9 @@ from typing import Protocol
 from .failures import DiskFull, StorageFailure
 from .mount_warnings import list_durability_warnings
 from .system_calls import (
+    create_directories_durably,
     explain_unsupported_platform,
     lock_file,
-    make_directory,
     sync_directory,
     sync_to_disk,
 )
@@ -93,7 +93,7 @@ class RealFiles:
         self._told: set[str] = set()
         self._directories: list[Path] = []
         try:
-            self._directories = make_directory(directory)
+            self._directories = create_directories_durably(directory)
             self._lock, self._lock_made = lock_file(directory / "lock")
         except StorageFailure:
             self._remove_directories()

@@ -20,11 +20,11 @@ __all__ = [
     "HEADER_BYTES",
     "Frame",
     "decode_frame_at",
-    "decode_records",
     "encode_frame",
     "encode_frame_in_pieces",
     "is_torn_write_of",
     "scan_for_valid_frames",
+    "split_frame_into_records",
     "starts_with_possibly_torn_header",
 ]  # fmt: skip
 
@@ -127,7 +127,7 @@ def scan_for_valid_frames(data: bytes, offset: int, kind: bytes) -> Iterable[Fra
             yield frame
 
 
-def decode_records(frame: Frame) -> list[bytes]:
+def split_frame_into_records(frame: Frame) -> list[bytes]:
     """Return the records of a frame, in order."""
     found, offset = [], 0
     while offset < len(frame.payload):

@@ -13,7 +13,7 @@ from .file_names import (
     segment_name,
 )
 from .files import Files
-from .frames import decode_frame_at, decode_records, encode_frame, is_torn_write_of
+from .frames import decode_frame_at, encode_frame, is_torn_write_of, split_frame_into_records
 from .owner import Owner
 
 __all__ = ["read_identity", "remove_unfinished_store", "verify_owner", "write_identity"]
@@ -43,7 +43,7 @@ def read_identity(files: Files) -> tuple[bytes, Owner | None]:
     frame = decode_frame_at(files.read("identity"), 0, IDENTITY)
     if frame is None:
         raise Damaged("identity", 0, "the checksum is wrong")
-    identity, *named = decode_records(frame)
+    identity, *named = split_frame_into_records(frame)
     return identity, Owner(*(text.decode() for text in named)) if named else None
 
 

@@ -14,8 +14,8 @@ Killing a process loses nothing, and makes nothing durable. Background writeback
 without the next process being told (:meth:`InMemoryFiles.fail_writeback_silently`).
 
 Operations can be made to fail by number, with a full disk, a short write or an I/O error; reads are
-numbered separately. The effect of a failed sync depends on the file system (:mod:`.file_systems`):
-on some, what is read afterwards is on no disk.
+numbered separately. The effect of a failed sync depends on the file system
+(:mod:`.fsync_failure_behaviour`): on some, what is read afterwards is on no disk.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from itertools import combinations, pairwise, product
 from random import Random
 
 from .failures import DiskFull, StorageFailure
-from .file_systems import FileSystemKind, PagesAfterFailedSync
+from .fsync_failure_behaviour import FileSystemKind, PagesAfterFailedSync
 
 __all__ = ["Fault", "FileSystemKind", "Image", "InMemoryFiles", "make_disk_image"]
 
@@ -67,7 +67,9 @@ class _InMemoryFile:
 
     def mark_synced(self) -> None:
         """Mark all dirty writes as stored. Writes that were lost earlier stay lost."""
-        self.written = [(at, new, _state_after_sync(state)) for at, new, state in self.written]
+        self.written = [
+            (at, new, _write_state_after_sync(state)) for at, new, state in self.written
+        ]
         if all(state is _WriteState.STORED for _, _, state in self.written):
             self.durable, self.written = bytes(self.data), []
 
@@ -76,7 +78,7 @@ class _InMemoryFile:
         match pages:
             case PagesAfterFailedSync.CLEAN:
                 self.written = [
-                    (at, new, _state_after_failed_sync(new, state))
+                    (at, new, _write_state_after_failed_sync(new, state))
                     for at, new, state in self.written
                 ]
             case PagesAfterFailedSync.DROPPED:
@@ -85,12 +87,12 @@ class _InMemoryFile:
                 pass
 
 
-def _state_after_failed_sync(new: bytes | None, state: _WriteState) -> _WriteState:
+def _write_state_after_failed_sync(new: bytes | None, state: _WriteState) -> _WriteState:
     """A dirty write is lost, but not a truncation, which is a metadata change."""
     return _WriteState.LOST if state is _WriteState.DIRTY and new is not None else state
 
 
-def _state_after_sync(state: _WriteState) -> _WriteState:
+def _write_state_after_sync(state: _WriteState) -> _WriteState:
     return _WriteState.STORED if state is _WriteState.DIRTY else state
 
 
@@ -147,7 +149,7 @@ class InMemoryFiles:
 
     def read(self, name: str) -> bytes:
         file = self._get_file(name)
-        if self.stopped and not self.family.is_readable_after_abort:
+        if self.stopped and not self.family.is_readable_after_metadata_failure:
             raise StorageFailure("input/output error: the file system has stopped")
         self.reads += 1
         fault = self.read_faults.get(self.reads)
@@ -163,10 +165,10 @@ class InMemoryFiles:
         self.renamed.append(_DirectoryChange(file, None, name))
 
     def append(self, name: str, data: bytes) -> None:
-        self._write(name, len(self._get_file(name).data), data)
+        self._write_with_fault_injection(name, len(self._get_file(name).data), data)
 
     def overwrite(self, name: str, offset: int, data: bytes) -> None:
-        self._write(name, offset, data)
+        self._write_with_fault_injection(name, offset, data)
 
     def truncate(self, name: str, size: int) -> None:
         file = self._get_file(name)
@@ -240,7 +242,7 @@ class InMemoryFiles:
         if fault is not None:
             raise StorageFailure(fault.value)
 
-    def _write(self, name: str, offset: int, data: bytes) -> None:
+    def _write_with_fault_injection(self, name: str, offset: int, data: bytes) -> None:
         file = self._get_file(name)
         try:
             self._count_operation_and_inject_fault("write")
@@ -264,7 +266,7 @@ class InMemoryFiles:
             some = [x for x in self.renamed if random.random() < 0.5]
         cache: dict[int, bytes] = {}
         found = {}
-        for name, file in self._apply_directory_changes(some).items():
+        for name, file in self._directory_after_changes(some).items():
             if id(file) not in cache:
                 cache[id(file)] = self._sample_contents_after_crash(file, random)
             found[name] = cache[id(file)]
@@ -298,7 +300,7 @@ class InMemoryFiles:
             in_order = self.family.preserves_directory_order
             chosen = [self.renamed[:size]] if in_order else combinations(self.renamed, size)
             for some in chosen:
-                names = self._apply_directory_changes(list(some))
+                names = self._directory_after_changes(list(some))
                 files = list({id(f): f for f in names.values()}.values())
                 for contents in product(*(kept[id(f)] for f in files)):
                     content = dict(zip(map(id, files), contents, strict=True))
@@ -309,7 +311,7 @@ class InMemoryFiles:
         yield from self.durable_names.values()
         yield from (x.file for x in self.renamed)
 
-    def _apply_directory_changes(self, some: list[_DirectoryChange]) -> dict[str, _InMemoryFile]:
+    def _directory_after_changes(self, some: list[_DirectoryChange]) -> dict[str, _InMemoryFile]:
         names = dict(self.durable_names)
         for x in some:
             if x.old is not None and names.get(x.old) is x.file:

@@ -46,7 +46,8 @@ OPTIONS = {
 """``volatile``: filesystems/overlayfs of the kernel's documentation, "all forms of sync calls to
 the upper filesystem are omitted". ``checkpoint=disable`` and ``fsync_mode``: filesystems/f2fs.
 ``journal_flush_disabled``: ``fs/bcachefs/opts.h``. The others: admin-guide/ext4; and for
-``data=journal`` the model of the authors that :mod:`.file_systems` names (``Ext4Data``)."""
+``data=journal`` the model of the authors that :mod:`.fsync_failure_behaviour` names
+(``Ext4Data``)."""
 
 
 def find_mount(path: Path, mounts: str) -> Mount | None:

@@ -45,9 +45,9 @@ power also failed in the seconds before ``synced`` reached the disk (R. Alagappa
 
 **Recovery may read data that is on no disk.** After a failed sync or a failed background writeback,
 pages can be in memory only and yet count as clean, so that another sync does nothing
-(:mod:`.file_systems`). Only the last segment can hold such bytes, because a new one is started only
-if all earlier syncs succeeded. Recovery therefore copies that segment to a new file, syncs it and
-renames it, before anything relies on its contents.
+(:mod:`.fsync_failure_behaviour`). Only the last segment can hold such bytes, because a new one is
+started only if all earlier syncs succeeded. Recovery therefore copies that segment to a new file,
+syncs it and renames it, before anything relies on its contents.
 """
 
 from __future__ import annotations
@@ -77,11 +77,11 @@ from .frames import (
     HEADER_BYTES,
     Frame,
     decode_frame_at,
-    decode_records,
     encode_frame,
     encode_frame_in_pieces,
     is_torn_write_of,
     scan_for_valid_frames,
+    split_frame_into_records,
 )
 from .identity import (
     BLANK_SYNCED,
@@ -120,7 +120,7 @@ class Recovered:
 
 
 @dataclass(slots=True)
-class _Segment:
+class _SegmentFileMetadata:
     first: int
     last: int
     end: int
@@ -151,7 +151,7 @@ class Store:
     owner: Owner | None = None
     reserving: bool = False
     _new: bool = False
-    _segment: _Segment = field(default_factory=lambda: _Segment(1, 0, 0, 0))
+    _segment: _SegmentFileMetadata = field(default_factory=lambda: _SegmentFileMetadata(1, 0, 0, 0))
     _waiting: list[bytes] = field(default_factory=list)
     _marks: int = 0
     _failed: str | None = None
@@ -310,7 +310,7 @@ class Store:
         self._failed = str(error)
         return error if isinstance(error, StorageFailure) else StorageFailure(str(error))
 
-    def _write_to_segment(self, segment: _Segment, data: bytes) -> None:
+    def _write_to_segment(self, segment: _SegmentFileMetadata, data: bytes) -> None:
         if not self.reserving:
             self.files.append(segment.name, data)
             return
@@ -332,7 +332,7 @@ class Store:
         self.files.append(name, data)
         self.files.sync(name)
         self.files.sync_names()
-        self._segment = _Segment(first, first - 1, len(data), checksum)
+        self._segment = _SegmentFileMetadata(first, first - 1, len(data), checksum)
 
     def _write_sync_marker(self) -> None:
         self._marks += 1
@@ -369,7 +369,7 @@ class Store:
             raise Damaged(segment_name(number + 1), 0, "the segment is missing")
         log = log[log.index(begin[-1]) :]
         records: list[bytes] = []
-        before: _Segment | None = None
+        before: _SegmentFileMetadata | None = None
         content = b""
         for i, name in enumerate(log):
             known_later = i + 1 < len(log)
@@ -382,7 +382,7 @@ class Store:
         if before.last < max(synced, number):
             raise Damaged(before.name, before.end, f"records up to {synced} are missing")
         self._segment = before
-        self._sync_recovered_data(number, log, content[: before.end])
+        self._rewrite_and_sync_recovered_log(number, log, content[: before.end])
         first = before.last - len(records) + 1
         return Recovered(number, state, tuple(records[number + 1 - first :]))
 
@@ -403,11 +403,11 @@ class Store:
         frame = decode_frame_at(self.files.read(found[-1]), 0, SNAPSHOT)
         if frame is None or snapshot_name(frame.number) != found[-1]:
             raise Damaged(found[-1], 0, "the checksum of the snapshot is wrong")
-        return frame.number, decode_records(frame)[0]
+        return frame.number, split_frame_into_records(frame)[0]
 
     def _read_segment(
-        self, name: str, before: _Segment | None, synced: int, *, known_later: bool
-    ) -> tuple[_Segment, list[bytes], bytes] | None:
+        self, name: str, before: _SegmentFileMetadata | None, synced: int, *, known_later: bool
+    ) -> tuple[_SegmentFileMetadata, list[bytes], bytes] | None:
         """Return a segment with its records and its raw bytes; None if even its header is torn."""
         data = self.files.read(name)
         head = decode_frame_at(data, 0, SEGMENT)
@@ -424,7 +424,7 @@ class Store:
             ):
                 raise Damaged(name, 0, "the checksum of the segment's head is wrong")
             return None
-        segment = _Segment(first, first - 1, head.end, head.checksum)
+        segment = _SegmentFileMetadata(first, first - 1, head.end, head.checksum)
         records: list[bytes] = []
         while segment.end < len(data):
             group = decode_frame_at(data, segment.end, GROUP)
@@ -435,12 +435,12 @@ class Store:
                 if later or group is not None:
                     raise Damaged(name, segment.end, "the checksum of a group is wrong")
                 break  # torn
-            records += decode_records(group)
+            records += split_frame_into_records(group)
             segment.last += group.count
             segment.end, segment.checksum = group.end, group.checksum
         return segment, records, data
 
-    def _sync_recovered_data(self, number: int, log: list[str], content: bytes) -> None:
+    def _rewrite_and_sync_recovered_log(self, number: int, log: list[str], content: bytes) -> None:
         """Make exactly the recovered data durable, without any torn tail."""
         last = self._segment.name
         self.files.sync_names()  # before anything is removed that a new name makes superfluous
@@ -473,11 +473,11 @@ class Store:
             self.files.sync_names()
 
 
-def is_next_record_group(group: Frame, segment: _Segment) -> bool:
+def is_next_record_group(group: Frame, segment: _SegmentFileMetadata) -> bool:
     return group.number == segment.last + 1 and group.before == segment.checksum
 
 
-def has_later_record_group(data: bytes, segment: _Segment) -> bool:
+def has_later_record_group(data: bytes, segment: _SegmentFileMetadata) -> bool:
     """Return whether the file has a valid group that comes after the next expected one.
 
     After a power failure, unwritten blocks may hold old data, such as groups of a removed segment

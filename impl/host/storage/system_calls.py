@@ -22,10 +22,10 @@ if TYPE_CHECKING or UNIX:
     import fcntl
 
 __all__ = [
+    "create_directories_durably",
     "explain_unsupported_platform",
     "hold_shared_lock",
     "lock_file",
-    "make_directory",
     "sync_directory",
     "sync_to_disk",
 ]
@@ -142,7 +142,7 @@ def sync_directory(path: Path) -> bool:
     return True
 
 
-def make_directory(path: Path) -> list[Path]:
+def create_directories_durably(path: Path) -> list[Path]:
     """Create a directory and its missing ancestors, and return those created, outermost first.
 
     Each entry is synced before anything is put into the new directory. After an interrupted attempt

@@ -16,7 +16,12 @@ from typing import Any
 
 from msgspec import Struct
 
-__all__ = ["Certificate", "InvalidCredentials", "load_ssl_context", "validate_certificate"]
+__all__ = [
+    "CertificateNamesAndExpiry",
+    "InvalidCredentials",
+    "load_ssl_context",
+    "validate_certificate",
+]
 
 NOT_YET, EXPIRED, PURPOSE = 9, 10, 26
 """OpenSSL's X509_V_ERR_... codes: openssl/x509_vfy.h, X509_STORE_CTX_get_error(3)."""
@@ -32,7 +37,7 @@ class InvalidCredentials(OSError):
     says how to fix it."""
 
 
-class Certificate(Struct, frozen=True):
+class CertificateNamesAndExpiry(Struct, frozen=True):
     """The DNS names and the expiry time of a valid certificate."""
 
     names: frozenset[str]
@@ -95,7 +100,7 @@ def validate_certificate(
     authority: Path,
     name: str | None,
     passphrase: Passphrase = None,
-) -> Certificate:
+) -> CertificateNamesAndExpiry:
     """Verify a certificate as peers will: for server ``name``, or for a client if that is None.
 
     **Errors** InvalidCredentials.
@@ -144,7 +149,7 @@ def validate_certificate(
                 f"in its subjectAltName (there now: {there})"
             )
     until = datetime.fromtimestamp(ssl.cert_time_to_seconds(found["notAfter"]), UTC)
-    return Certificate(names, until)
+    return CertificateNamesAndExpiry(names, until)
 
 
 def _describe_invalid_dates(found: dict[str, Any]) -> str:

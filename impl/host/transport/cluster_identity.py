@@ -50,7 +50,9 @@ class ClusterIdentity:
         self.name = name
         self.heard: str | None = None
 
-    def verify_peer(self, who: str, said: str | None, certificate: Iterable[str] = ()) -> None:
+    def require_same_cluster(
+        self, who: str, said: str | None, certificate: Iterable[str] = ()
+    ) -> None:
         """Check the cluster name that ``who`` has stated, and the DNS names of its certificate.
 
         **Errors** ClusterMismatch.

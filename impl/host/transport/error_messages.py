@@ -26,11 +26,11 @@ MOST_CHARACTERS = 500
 def describe_connection_error(error: BaseException) -> str:
     """Describe an error in one line. The text may come from the peer, so control characters are
     replaced: it must not forge a log line or affect a terminal."""
-    text = _translate_error(error)[:MOST_CHARACTERS]
+    text = _explain_socket_or_tls_error(error)[:MOST_CHARACTERS]
     return "".join(x if x.isprintable() else "?" for x in text)
 
 
-def _translate_error(error: BaseException) -> str:
+def _explain_socket_or_tls_error(error: BaseException) -> str:
     match error:
         case ssl.SSLCertVerificationError():
             return f"its certificate is refused: {error.verify_message}"

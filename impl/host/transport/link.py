@@ -45,7 +45,7 @@ from .sockets import Dialer
 from .streams import close_stream, open_streams
 from .watchdog import IdleWatchdog
 
-__all__ = ["Link", "PeerRefused", "send_refusal_on_error"]
+__all__ = ["Link", "PeerRefused", "sending_refusal_on_malformed_frame"]
 
 log = logging.getLogger(__name__)
 
@@ -105,7 +105,7 @@ class Link:
             try:
                 reader, writer = await self.connect()
                 try:
-                    with send_refusal_on_error(writer):
+                    with sending_refusal_on_malformed_frame(writer):
                         async with asyncio.timeout(TIMEOUT_S):
                             version = await self.handshake(reader, writer)
                         delay, self.failure = FIRST_DELAY_S, ""
@@ -138,11 +138,13 @@ class Link:
         """Exchange Hello and Welcome, and return the common protocol version. Only Welcome shows
         that our certificate was accepted: in TLS 1.3 our side finishes before the peer verifies
         it."""
-        self.belonging.verify_peer(format_server_name(self.to), None, get_peer_dns_names(writer))
+        self.belonging.require_same_cluster(
+            format_server_name(self.to), None, get_peer_dns_names(writer)
+        )
         writer.write(encode_frame(Hello(self.me, self.version, self.belonging.name)))
         match await read_control_frame(reader):
             case Welcome(version, cluster):
-                self.belonging.verify_peer(format_server_name(self.to), cluster)
+                self.belonging.require_same_cluster(format_server_name(self.to), cluster)
                 return min(version, self.version)
             case Refusal(why):
                 raise PeerRefused(f"it refuses this server: {why}")
@@ -178,7 +180,7 @@ class Link:
         while (frame := await read_control_frame(reader)) is not None:
             match frame:
                 case Beat(cluster) if watch is not None:
-                    self.belonging.verify_peer(format_server_name(self.to), cluster)
+                    self.belonging.require_same_cluster(format_server_name(self.to), cluster)
                     watch.reset()
                 case Refusal(why):
                     raise PeerRefused(f"it refuses this server: {why}")
@@ -193,7 +195,7 @@ class Link:
 
 
 @contextmanager
-def send_refusal_on_error(writer: StreamWriter) -> Iterator[None]:
+def sending_refusal_on_malformed_frame(writer: StreamWriter) -> Iterator[None]:
     """On MalformedFrame, send the peer the reason before re-raising. A server of version 1 does not
     know the Refusal frame, and closes the connection when it receives one."""
     try:

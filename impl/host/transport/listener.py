@@ -49,7 +49,7 @@ class Listener:
         self.sockets: Sequence[socket.socket] = ()
         self.connections: set[asyncio.Task[None]] = set()
 
-    def open(self, sockets: Sequence[socket.socket]) -> None:
+    def start_accepting(self, sockets: Sequence[socket.socket]) -> None:
         """Start accepting connections on these sockets."""
         self.sockets = sockets
         self.resume_accepting()

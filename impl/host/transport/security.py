@@ -21,7 +21,7 @@ from pathlib import Path
 from msgspec import Struct
 
 from .certificate_validation import (
-    Certificate,
+    CertificateNamesAndExpiry,
     InvalidCredentials,
     load_ssl_context,
     validate_certificate,
@@ -61,9 +61,9 @@ class TlsContexts:
         passphrase: Callable[[], str] | None = None,
     ) -> None:
         self.credentials, self.name = credentials, name
-        self.passphrase = _cache_passphrase(passphrase)
+        self.passphrase = _memoise_passphrase_prompt(passphrase)
         self.contexts: tuple[ssl.SSLContext, ssl.SSLContext] | None = None
-        self.certificate: Certificate | None = None
+        self.certificate: CertificateNamesAndExpiry | None = None
         if credentials is not None:
             self.stamp = _stat_credentials(credentials)
             self.load_credentials(credentials)
@@ -113,7 +113,7 @@ class TlsContexts:
             log.info("loaded a renewed certificate, valid until %s", self.certificate.until)
 
 
-def _cache_passphrase(ask: Callable[[], str] | None) -> Callable[[], str] | None:
+def _memoise_passphrase_prompt(ask: Callable[[], str] | None) -> Callable[[], str] | None:
     known: list[str] = []
 
     def get_passphrase() -> str:

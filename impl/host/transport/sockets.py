@@ -97,7 +97,7 @@ def listen(at: Address) -> list[socket.socket]:
     refused: OSError | None = None
     for family, kind, protocol, _, where in dict.fromkeys(rows):
         try:
-            made.append(_bind_socket(family, kind, protocol, where))
+            made.append(_create_listening_socket(family, kind, protocol, where))
         except OSError as error:
             refused = error
             if error.errno not in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT):
@@ -111,7 +111,7 @@ def listen(at: Address) -> list[socket.socket]:
     raise _explain_bind_error(at, refused)
 
 
-def _bind_socket(family: int, kind: int, protocol: int, where: Any) -> socket.socket:
+def _create_listening_socket(family: int, kind: int, protocol: int, where: Any) -> socket.socket:
     sock = socket.socket(family, kind, protocol)
     try:
         if os.name == "posix":  # elsewhere it lets two servers have one port
@@ -177,7 +177,7 @@ class Dialer:
         """Resolve the name; if that fails, return the addresses that it had before."""
         with contextlib.suppress(socket.gaierror):
             return _resolve_addresses(self.at, socket.AI_NUMERICHOST)
-        self.store_dns_result()
+        self.collect_finished_dns_lookup()
         if self.asked is None:
             loop = asyncio.get_running_loop()
             self.asked = loop.create_future()
@@ -186,12 +186,12 @@ class Dialer:
                 target=_resolve_in_thread, args=(self.at, loop, self.asked), daemon=True
             ).start()
         await asyncio.wait({self.asked}, timeout=LOOK_UP_AGAIN_S if self.known else LOOK_UP_S)
-        why = self.store_dns_result()
+        why = self.collect_finished_dns_lookup()
         if not self.known:
             raise OSError(f"{self.at}: {why}")
         return self.known
 
-    def store_dns_result(self) -> str:
+    def collect_finished_dns_lookup(self) -> str:
         """Store the resolver's answer and return "", or return why there is no answer."""
         if self.asked is None or not self.asked.done():
             return "the resolver does not answer"

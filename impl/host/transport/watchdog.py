@@ -28,12 +28,14 @@ class IdleWatchdog:
         self.writer, self.beat = writer, beat
         self.silent = 0
         self.over = False
-        self.timer = asyncio.get_running_loop().call_later(BEAT_S, self.tick)
+        self.timer = asyncio.get_running_loop().call_later(
+            BEAT_S, self.count_silence_and_send_heartbeat
+        )
 
     def reset(self) -> None:
         self.silent = 0
 
-    def tick(self) -> None:
+    def count_silence_and_send_heartbeat(self) -> None:
         self.silent += 1
         if self.silent > SILENT_BEATS:
             self.over = True
@@ -41,7 +43,9 @@ class IdleWatchdog:
             return
         if self.beat is not None:
             self.beat()
-        self.timer = asyncio.get_running_loop().call_later(BEAT_S, self.tick)
+        self.timer = asyncio.get_running_loop().call_later(
+            BEAT_S, self.count_silence_and_send_heartbeat
+        )
 
     def __enter__(self) -> IdleWatchdog:
         return self

@@ -6,9 +6,9 @@ from msgspec.structs import replace
 
 from ...core import NodeId, Send
 from .learners import learn_slots_chosen_by_leader
+from .lower_ballot_rules import abandon_own_lower_ballot, refuse_lower_ballot
 from .messages import Accept, Accepted, Chosen, Entry, Prepare, Promise, Slot, Vote
-from .promises import abandon_own_lower_ballot, refuse_lower_ballot
-from .server import Effects, Server, election_timer
+from .server import Effects, Server, make_election_timer_effect
 
 __all__ = ["on_accept", "on_prepare"]
 
@@ -27,7 +27,7 @@ def on_prepare(s: Server, sender: NodeId, m: Prepare) -> tuple[Server, Effects]:
     promise = Promise(
         m.ballot, s.last_executed_slot, list_chosen_entries_since(s, m.start), s.durable.votes
     )
-    return s, (*effects, election_timer(s), Send(sender, promise))
+    return s, (*effects, make_election_timer_effect(s), Send(sender, promise))
 
 
 def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
@@ -36,7 +36,7 @@ def on_accept(s: Server, sender: NodeId, m: Accept) -> tuple[Server, Effects]:
         return s, refused
     s, effects = abandon_own_lower_ballot(s, m.ballot)
     s = replace(s, leader=m.ballot.leader)
-    effects = (*effects, election_timer(s))
+    effects = (*effects, make_election_timer_effect(s))
     if m.slot <= s.last_executed_slot:
         decided = list_chosen_entries_since(s, m.slot)
         told = (Send(sender, Chosen(m.slot, decided, s.last_executed_slot)),) if decided else ()

@@ -10,35 +10,35 @@ from .messages import Accept, Entry, Heartbeat, Missing, Noop, Prepare, Refused,
 from .server import (
     Effects,
     LeaderState,
-    Proposal,
+    ProposalWithVotes,
     Rejected,
     Server,
-    election_timer,
-    heartbeat_timer,
+    make_election_timer_effect,
+    make_heartbeat_timer_effect,
 )
 
 __all__ = [
     "build_heartbeats",
-    "election_timeout",
+    "on_election_timeout",
     "on_heartbeat_timeout",
     "on_refused",
-    "propose",
     "propose_in_free_slots",
+    "queue_entry_for_proposal",
     "send_prepare_to_new_members",
     "step_down",
 ]
 
 
 # ------------------------------------------------------------------------------ becoming leader
-def election_timeout(s: Server) -> tuple[Server, Effects]:
+def on_election_timeout(s: Server) -> tuple[Server, Effects]:
     """Start a ballot above all known ones, because no leader was heard. A server outside the
     current group only asks what was decided."""
     if s.is_leader:
-        return s, (election_timer(s),)
+        return s, (make_election_timer_effect(s),)
     s, effects = step_down(s)
     if s.me not in s.acceptors_for_slot(s.last_executed_slot + 1):
         ask = tuple(Send(to, Missing(s.last_executed_slot + 1)) for to in s.other_members)
-        return s, (*effects, election_timer(s), *ask)
+        return s, (*effects, make_election_timer_effect(s), *ask)
     promised = s.durable.promised
     above = max(s.durable.round, s.seen, 0 if promised is None else promised.round)
     ballot = Ballot(above + 1, s.me)
@@ -49,7 +49,7 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
         leading=LeaderState(ballot),
     )
     asked = tuple(Send(to, Prepare(ballot, s.last_executed_slot + 1)) for to in s.all_members)
-    return s, (*effects, election_timer(s), heartbeat_timer(s), *asked)
+    return s, (*effects, make_election_timer_effect(s), make_heartbeat_timer_effect(s), *asked)
 
 
 def send_prepare_to_new_members(before: Server, s: Server) -> Effects:
@@ -77,7 +77,7 @@ def step_down(s: Server) -> tuple[Server, Effects]:
 
 
 # -------------------------------------------------------------------------------- leading
-def propose(s: Server, entry: Entry) -> tuple[Server, Effects]:
+def queue_entry_for_proposal(s: Server, entry: Entry) -> tuple[Server, Effects]:
     """Queue an entry at the leader, which proposes it as soon as a slot is available."""
     leading = s.leading
     if leading is None or not s.is_leader or len(leading.waiting) >= s.options.most_waiting:
@@ -105,7 +105,7 @@ def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
         entry = choose_entry_to_propose(reported, last, slot, waiting)
         if entry is None:
             break
-        proposals.append(Proposal(entry))
+        proposals.append(ProposalWithVotes(entry))
         accept = Accept(leading.ballot, slot, entry, s.last_executed_slot)
         effects += [Send(to, accept) for to in s.acceptors_for_slot(slot)]
     if not effects:
@@ -144,7 +144,7 @@ def on_heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
     for slot, proposal in enumerate(leading.proposals, s.last_executed_slot + 1):
         accept = Accept(leading.ballot, slot, proposal.entry, s.last_executed_slot)
         again += [Send(to, accept) for to in s.acceptors_for_slot(slot) if to not in proposal.votes]
-    return s, (heartbeat_timer(s), *again)
+    return s, (make_heartbeat_timer_effect(s), *again)
 
 
 def build_heartbeats(s: Server, ballot: Ballot) -> tuple[Send[Heartbeat], ...]:

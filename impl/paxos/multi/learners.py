@@ -9,12 +9,12 @@ from msgspec.structs import replace
 from ...core import NodeId, Send
 from ..ballot import Ballot
 from .leaders import step_down
+from .lower_ballot_rules import abandon_own_lower_ballot, refuse_lower_ballot
 from .messages import Chosen, Entry, Heartbeat, Install, Missing, Slot
-from .promises import abandon_own_lower_ballot, refuse_lower_ballot
-from .server import Effects, Server, append_chosen_entry, election_timer
+from .server import Effects, Server, append_chosen_entry, make_election_timer_effect
 
 __all__ = [
-    "learn",
+    "learn_and_execute_chosen_entries",
     "learn_slots_chosen_by_leader",
     "on_chosen",
     "on_heartbeat",
@@ -23,7 +23,7 @@ __all__ = [
 ]
 
 
-def learn(s: Server, start: Slot, entries: Iterable[Entry]) -> Server:
+def learn_and_execute_chosen_entries(s: Server, start: Slot, entries: Iterable[Entry]) -> Server:
     """Learn the entries chosen from slot ``start`` on, and execute those that are next in order.
 
     A leader that finds another entry chosen in a slot where it has proposed must step down, because
@@ -76,7 +76,7 @@ def on_heartbeat(s: Server, sender: NodeId, m: Heartbeat) -> tuple[Server, Effec
         if s.last_executed_slot < m.through
         else ()
     )
-    return s, (*effects, election_timer(s), *ask)
+    return s, (*effects, make_election_timer_effect(s), *ask)
 
 
 def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
@@ -92,7 +92,7 @@ def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[S
 
 def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:
     """Learn the chosen entries, and ask for more if there are more."""
-    after = learn(s, m.start, m.entries)
+    after = learn_and_execute_chosen_entries(s, m.start, m.entries)
     if s.last_executed_slot < after.last_executed_slot < m.through:
         return after, (Send(sender, Missing(after.last_executed_slot + 1)),)
     return after, ()

@@ -12,17 +12,17 @@ from ..ballot import Ballot
 from .messages import Command, Entry, Groups, Message, Reconfigure, Slot, Snapshot, Vote
 
 __all__ = [
-    "Change",
+    "ChangeMembership",
     "Compact",
     "Durable",
+    "DurableStateUpdate",
     "Effect",
     "Effects",
     "Input",
     "LeaderState",
     "Options",
-    "Proposal",
+    "ProposalWithVotes",
     "Propose",
-    "Record",
     "Rejected",
     "Server",
     "SlotChosen",
@@ -31,9 +31,9 @@ __all__ = [
     "append_chosen_entry",
     "apply_record",
     "compute_acceptor_sets_after_slot",
-    "election_timer",
-    "heartbeat_timer",
     "initial_durable_state",
+    "make_election_timer_effect",
+    "make_heartbeat_timer_effect",
     "recover",
 ]
 
@@ -80,7 +80,7 @@ class Durable(Struct, frozen=True):
     votes: tuple[tuple[Slot, Vote], ...] = ()
 
 
-class Record(Struct, frozen=True):
+class DurableStateUpdate(Struct, frozen=True):
     """The atomic change that one step makes to the disk.
 
     A snapshot, if present, replaces all entries chosen up to its slot. The newly ``chosen`` entries
@@ -101,7 +101,7 @@ def initial_durable_state(members: tuple[NodeId, ...]) -> Durable:
     return Durable(Snapshot(0, ((1, members),)))
 
 
-def apply_record(disk: Durable, record: Record) -> Durable:
+def apply_record(disk: Durable, record: DurableStateUpdate) -> Durable:
     """Return the state of the disk after a record is written."""
     snapshot, chosen = disk.snapshot, disk.chosen
     if record.snapshot is not None:
@@ -114,7 +114,7 @@ def apply_record(disk: Durable, record: Record) -> Durable:
 
 
 # ------------------------------------------------------------------------------- in memory
-class Proposal(Struct, frozen=True):
+class ProposalWithVotes(Struct, frozen=True):
     """What a leader proposed in a slot, and who is known to have voted for it."""
 
     entry: Entry
@@ -133,7 +133,7 @@ class LeaderState(Struct, frozen=True):
     ballot: Ballot
     promised_by: frozenset[NodeId] = frozenset()
     reported: tuple[tuple[Slot, Vote], ...] = ()
-    proposals: tuple[Proposal, ...] = ()
+    proposals: tuple[ProposalWithVotes, ...] = ()
     waiting: tuple[Entry, ...] = ()
     overtaken: bool = False
 
@@ -192,7 +192,7 @@ class Propose(Struct, frozen=True):
     command: Command
 
 
-class Change(Struct, frozen=True):
+class ChangeMembership(Struct, frozen=True):
     """An administrator asks to make these servers the group."""
 
     members: tuple[NodeId, ...]
@@ -225,9 +225,9 @@ class Rejected(Struct, frozen=True):
     leader: NodeId | None
 
 
-Input = Propose | Change | Compact | TimerExpired[Timer] | Receive[Message]
+Input = Propose | ChangeMembership | Compact | TimerExpired[Timer] | Receive[Message]
 Effect = (
-    Persist[Record]
+    Persist[DurableStateUpdate]
     | Send[Message]
     | SetTimer[Timer]
     | Deliver[SlotChosen]
@@ -248,7 +248,7 @@ def recover(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effect
     for entry in disk.chosen:
         s = append_chosen_entry(s, entry)
         effects.append(Deliver(SlotChosen(s.last_executed_slot, entry)))
-    return replace(s, durable=disk), (*effects, election_timer(s))
+    return replace(s, durable=disk), (*effects, make_election_timer_effect(s))
 
 
 def append_chosen_entry(s: Server, entry: Entry) -> Server:
@@ -277,12 +277,12 @@ def compute_acceptor_sets_after_slot(
     return groups
 
 
-def election_timer(s: Server) -> SetTimer[Timer]:
+def make_election_timer_effect(s: Server) -> SetTimer[Timer]:
     """Set a randomised timer, so that two servers rarely start ballots at the same time."""
     ticks = s.options.election_ticks
     return SetTimer(Timer.ELECTION, ticks, 2 * ticks)
 
 
-def heartbeat_timer(s: Server) -> SetTimer[Timer]:
+def make_heartbeat_timer_effect(s: Server) -> SetTimer[Timer]:
     ticks = s.options.heartbeat_ticks
     return SetTimer(Timer.HEARTBEAT, ticks, ticks)

@@ -12,14 +12,15 @@ from typing import assert_never
 from msgspec.structs import replace
 
 from ...core import Deliver, NodeId, Persist, Receive, TimerExpired
+from .acceptor_reply_handlers import on_accepted, on_promise
 from .acceptors import on_accept, on_prepare
 from .leaders import (
     build_heartbeats,
-    election_timeout,
+    on_election_timeout,
     on_heartbeat_timeout,
     on_refused,
-    propose,
     propose_in_free_slots,
+    queue_entry_for_proposal,
     send_prepare_to_new_members,
 )
 from .learners import on_chosen, on_heartbeat, on_install_snapshot, on_missing_entries_request
@@ -38,20 +39,19 @@ from .messages import (
     Refused,
     Snapshot,
 )
-from .replies import on_accepted, on_promise
 from .server import (
-    Change,
+    ChangeMembership,
     Compact,
+    DurableStateUpdate,
     Effects,
     Input,
     Propose,
-    Record,
     Server,
     SlotChosen,
     SnapshotInstalled,
     Timer,
     compute_acceptor_sets_after_slot,
-    election_timer,
+    make_election_timer_effect,
 )
 
 __all__ = ["step"]
@@ -64,20 +64,20 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
     news = announce_chosen_slots(s, after) if not proposed else ()
     effects = (*effects, *send_prepare_to_new_members(s, after), *proposed, *news)
     if s.leading is not None and after.leading is None:
-        effects = (election_timer(after), *effects)  # it waits for another leader now
+        effects = (make_election_timer_effect(after), *effects)  # it waits for another leader now
     return after, (*build_persist_effects(s, after), *effects, *deliver_chosen_entries(s, after))
 
 
 def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
     match given:
         case Propose(command):
-            return propose(s, Execute(command))
-        case Change(members):
-            return propose(s, Reconfigure(members))
+            return queue_entry_for_proposal(s, Execute(command))
+        case ChangeMembership(members):
+            return queue_entry_for_proposal(s, Reconfigure(members))
         case Compact():
             return compact(s, given), ()
         case TimerExpired(Timer.ELECTION):
-            return election_timeout(s)
+            return on_election_timeout(s)
         case TimerExpired():
             return on_heartbeat_timeout(s)
         case Receive(sender, message):
@@ -141,7 +141,7 @@ def build_persist_effects(before: Server, after: Server) -> Effects:
     votes = tuple(x for x in new.votes if x not in old.votes)
     return (
         Persist(
-            Record(
+            DurableStateUpdate(
                 new.round,
                 new.promised,
                 after.last_executed_slot,

@@ -18,7 +18,7 @@ from ...raft.configuration import Configuration
 from ...raft.log import Entry
 from ...raft.server import Role, Timer
 from .log_lines import COMMANDS, Line, make_log_line
-from .read_log import ReadTraceConverter
+from .read_trace_conversion import ReadTraceConverter
 
 __all__ = ["convert_group_trace_to_log"]
 
@@ -79,7 +79,9 @@ def sort_causally(steps: Mapping[NodeId, Sequence[Event]]) -> Iterator[tuple[Nod
     }
     unsent = {m for some in left.values() for _, sent in some for m in sent}
     while left:
-        ready = [n for n, q in left.items() if find_causal_predecessor(n, q[0][0]) not in unsent]
+        ready = [
+            n for n, q in left.items() if find_send_that_event_awaits(n, q[0][0]) not in unsent
+        ]
         for node in ready or [min(left)]:
             x, sent = left[node].popleft()
             unsent.difference_update(sent)
@@ -103,7 +105,7 @@ def pair_events_with_sent_messages(
         yield x, sent
 
 
-def find_causal_predecessor(node: NodeId, x: Event) -> object:
+def find_send_that_event_awaits(node: NodeId, x: Event) -> object:
     """Return the message, request or read index that must have been sent before, or None."""
     if isinstance(x, Told):
         return (node, x.name), x.index
@@ -192,9 +194,9 @@ class GroupTraceConverter:
         if x.founders is None:
             lines = [
                 *self.log_lines_for_step_input(node, old, x),
-                *self.log_lines_for_reactions(node, old, x),
+                *self.log_lines_for_follow_up_actions(node, old, x),
             ]
-            lines += self.reads.log_lines_for_step(node, old, x)
+            lines += self.reads.emit_round_and_read_lines_for_step(node, old, x)
             if not lines and new == old:
                 return []
         else:
@@ -245,7 +247,7 @@ class GroupTraceConverter:
         if new.term > old.term and new.voted_for == node:
             yield make_log_line("timeout", s=s, t=f"t{new.term}")
 
-    def log_lines_for_reactions(
+    def log_lines_for_follow_up_actions(
         self, node: NodeId, old: RaftStateSummary, x: Step
     ) -> Iterator[Line]:
         """Yield the lines for what the server does next in the same step, in the only valid

@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Iterable, Iterator
 
-from ...cluster.trace import CommandEffect
+from ...cluster.trace import TracedKeyChanges
 from .log_lines import COMMANDS, Line, make_log_line
 
-__all__ = ["build_range_move_logs"]
+__all__ = ["convert_trace_to_handover_spec_logs"]
 
 KEYS = 32
 
 
-def build_range_move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]]:
+def convert_trace_to_handover_spec_logs(deeds: Iterable[TracedKeyChanges]) -> Iterator[list[Line]]:
     """Yield the logs for the changes that all servers report alike; none if no range moved."""
     order = list(sort_causally(deeds))
     moves = [m for x in order for m in (x.frozen, x.adopted) if m is not None]
@@ -32,11 +32,11 @@ def build_range_move_logs(deeds: Iterable[CommandEffect]) -> Iterator[list[Line]
         }
         head = {"spec": "sharding.handover", "sizes": sizes, "unseen": []}
         first = {"state": {"serves": {"g1, k1": True}}}
-        yield [head, first, *(y for x in order for y in emit_command_effect_lines(x, names))]
+        yield [head, first, *(y for x in order for y in key_changes_to_log_lines(x, names))]
 
 
-def sort_causally(deeds: Iterable[CommandEffect]) -> Iterator[CommandEffect]:
-    left: dict[int, deque[CommandEffect]] = {}
+def sort_causally(deeds: Iterable[TracedKeyChanges]) -> Iterator[TracedKeyChanges]:
+    left: dict[int, deque[TracedKeyChanges]] = {}
     for deed in sorted(dict.fromkeys(deeds), key=lambda x: (x.index, x.number)):
         left.setdefault(deed.group, deque()).append(deed)
     frozen, adopted = set[object]([None]), set[object]([None])
@@ -51,7 +51,7 @@ def sort_causally(deeds: Iterable[CommandEffect]) -> Iterator[CommandEffect]:
                 del left[group]
 
 
-def emit_command_effect_lines(x: CommandEffect, names: dict[bytes, str]) -> Iterator[Line]:
+def key_changes_to_log_lines(x: TracedKeyChanges, names: dict[bytes, str]) -> Iterator[Line]:
     g, move = f"g{x.group + 1}", x.frozen or x.adopted or x.dropped
     values = {k: None if v is None else f"v{v % COMMANDS + 1}" for k, v in x.values if k in names}
     if move is None:

@@ -15,10 +15,10 @@ from ...core import NodeId
 from ...host.transport.address import format_server_name
 from .log_lines import Line, make_log_line
 
-__all__ = ["build_session_log"]
+__all__ = ["convert_trace_to_session_spec_log"]
 
 
-def build_session_log(events: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
+def convert_trace_to_session_spec_log(events: Mapping[NodeId, Sequence[Event]]) -> list[Line]:
     """Return the log's header and lines, or nothing if no session was opened."""
     every = [x for some in events.values() for x in some if isinstance(x, Ran)]
     if not every:

@@ -20,7 +20,7 @@ from random import Random
 import click
 
 from ...cluster.settings import Limits, Tuning
-from ...host.simulator.cluster import ReceivedResponse, SimulatedCluster, WaitTimedOut
+from ...host.simulator.cluster import SimulatedClientResponse, SimulatedCluster, WaitTimedOut
 from .checked_workload import (
     EVERYTHING,
     REGISTERS,
@@ -29,7 +29,11 @@ from .checked_workload import (
     LinearizableWorkload,
 )
 from .local_read_workload import LocalReadWorkload
-from .trace_validation import ConformanceError, convert_traces_to_spec_logs, validate_logs
+from .trace_validation import (
+    ConformanceError,
+    convert_traces_to_spec_logs,
+    validate_logs_against_specs,
+)
 
 __all__ = ["SoakRun", "main"]
 
@@ -60,7 +64,7 @@ class SoakRun:
         world.keeps_hints = seed % 4 > 0
         self.workload, self.nearby = LinearizableWorkload(chance), LocalReadWorkload(chance)
         self.counts: Counter[str] = Counter()
-        self.watches: list[tuple[object, ReceivedResponse]] = []
+        self.watches: list[tuple[object, SimulatedClientResponse]] = []
         self.most = min(len(world.disks) + 2, 6)
 
     def run_and_check(self) -> Counter[str]:
@@ -68,15 +72,17 @@ class SoakRun:
         does not recover."""
         world = self.world
         for event in (
-            *[self.run_linearizable_client] * CLIENTS,
+            *[self.send_next_linearizable_request] * CLIENTS,
             self.inject_fault,
-            self.run_admin_operation,
+            self.send_random_admin_request,
         ):
             world.schedule_after(200, event)
         for n in range(3):
-            world.schedule_after(200, partial(self.run_local_read_client, n))
+            world.schedule_after(200, partial(self.send_next_local_client_request, n))
         world.run(DURATION_MS)
-        self.counts["splits by traffic"] = len(world.up[world.leader()].node.directory.automatic)
+        self.counts["splits by traffic"] = len(
+            world.up[world.wait_for_leader()].node.directory.automatic
+        )
         world.loss = 0.0
         world.run(PATIENCE_MS)
         everything = self.converge_and_read_all_keys()
@@ -87,20 +93,22 @@ class SoakRun:
             self.workload.check_watch_events(
                 reply.parts, everything if process in world.up.values() else None
             )
-        members = world.up[world.leader()].node.directory.members.keys() & world.up.keys()
+        members = world.up[world.wait_for_leader()].node.directory.members.keys() & world.up.keys()
         twice = [*members] * 2  # a write without a response ends only once it has been read
         copies = [world.call(n, "kv/range", "", serializable=True, **EVERYTHING) for n in twice]
         self.counts += self.nearby.check(copies, moved=self.counts["moves"] > 0)
         self.counts["answers"] = self.workload.done
         if world.traced:
-            self.counts += validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
+            self.counts += validate_logs_against_specs(
+                convert_traces_to_spec_logs(list(world.pages.values()))
+            )
         return self.counts
 
     def converge_and_read_all_keys(self) -> object:
         """Wait until all operations have finished and all replicas agree, then read all keys."""
         world = self.world
         for _ in range(100):
-            leader = world.leader()
+            leader = world.wait_for_leader()
             everything = world.call(leader, "kv/range", "", **EVERYTHING)
             world.run(100)
             directory = world.up[leader].node.directory
@@ -124,23 +132,25 @@ class SoakRun:
     def random_server(self) -> int:
         return self.chance.choice(list(self.world.up) or [0])
 
-    def run_linearizable_client(self) -> None:
+    def send_next_linearizable_request(self) -> None:
         if self.world.now < DURATION_MS:
-            self.send(
+            self.send_request_and_record_response(
                 self.random_server(),
                 self.workload,
                 self.workload.generate_request(),
-                self.run_linearizable_client,
+                self.send_next_linearizable_request,
             )
 
-    def run_local_read_client(self, number: int) -> None:
+    def send_next_local_client_request(self, number: int) -> None:
         """Run a client that stays with one server."""
         if self.world.now < DURATION_MS:
             n = number % len(self.world.disks)
             asked = self.nearby.generate_request((number, self.world.up.get(n)))
-            self.send(n, self.nearby, asked, partial(self.run_local_read_client, number))
+            self.send_request_and_record_response(
+                n, self.nearby, asked, partial(self.send_next_local_client_request, number)
+            )
 
-    def send(
+    def send_request_and_record_response(
         self,
         n: int,
         of: LinearizableWorkload | LocalReadWorkload,
@@ -150,7 +160,7 @@ class SoakRun:
         world = self.world
         reply = world.ask(n, asked.path, asked.request)
 
-        def on_finished(_: ReceivedResponse | None = None) -> None:
+        def on_finished(_: SimulatedClientResponse | None = None) -> None:
             if reply.then is not None:
                 reply.then = None
                 of.record_response(asked, reply.status, reply.parts and reply.parts[0])
@@ -184,11 +194,11 @@ class SoakRun:
             world.cuts |= cuts
             world.schedule_after(lasts, partial(world.cuts.difference_update, cuts))
 
-    def run_admin_operation(self) -> None:
+    def send_random_admin_request(self) -> None:
         world, chance, n = self.world, self.chance, self.random_server()
         if world.now >= DURATION_MS:
             return
-        world.schedule_after(chance.randint(20, 300), self.run_admin_operation)
+        world.schedule_after(chance.randint(20, 300), self.send_random_admin_request)
         key, new = chance.choice(REGISTERS).encode(), len(world.disks)
         if any(new in p.node.directory.members for p in world.up.values()):
             self.counts["joins"] += 1

@@ -20,14 +20,14 @@ from ...core import NodeId
 from ...host.transport.address import format_server_name
 from .log_lines import Line
 from .raft_group_log import convert_group_trace_to_log
-from .range_move_log import build_range_move_logs
-from .session_log import build_session_log
+from .range_move_log import convert_trace_to_handover_spec_logs
+from .session_log import convert_trace_to_session_spec_log
 
 __all__ = [
     "ConformanceError",
     "convert_traces_to_spec_logs",
     "read_trace",
-    "validate_logs",
+    "validate_logs_against_specs",
     "write_logs",
 ]
 
@@ -112,8 +112,12 @@ def convert_traces_to_spec_logs(
         f"group-{group}": convert_group_trace_to_log(steps)
         for group, steps in sorted(groups.items())
     }
-    logs |= {f"sessions-{g}": log for g in sorted(groups) if (log := build_session_log(groups[g]))}
-    moves = build_range_move_logs(deed for page in pages for deed in page.deeds)
+    logs |= {
+        f"sessions-{g}": log
+        for g in sorted(groups)
+        if (log := convert_trace_to_session_spec_log(groups[g]))
+    }
+    moves = convert_trace_to_handover_spec_logs(deed for page in pages for deed in page.deeds)
     return logs | {f"moves-{n}": log for n, log in enumerate(moves, 1)}
 
 
@@ -127,7 +131,7 @@ def write_logs(logs: Mapping[str, list[Line]], folder: Path) -> list[Path]:
     return files
 
 
-def validate_logs(logs: Mapping[str, list[Line]]) -> Counter[str]:
+def validate_logs_against_specs(logs: Mapping[str, list[Line]]) -> Counter[str]:
     """Validate logs, and count how often each action was taken. **Errors** Nonconforming."""
     taken: Counter[str] = Counter()
     for name, (head, *lines) in logs.items():

@@ -22,14 +22,14 @@ from ...core import NodeId, Receive, TimerExpired
 from ...paxos.ballot import Ballot
 from ...paxos.multi import messages, server
 from ...paxos.multi import step as program
-from ..cluster_system import Event, Packet
-from ..specification import Action, SpecificationOracle
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..specification_oracle import Action, SpecificationOracle
 from .value_mapping import ValueToSpecMapping
 
-__all__ = ["MultiPaxosCluster", "MultiPaxosSimulationRefinement"]
+__all__ = ["MultiPaxosRefinement", "MultiPaxosSimulationRefinement"]
 
 
-class MultiPaxosCluster:
+class MultiPaxosRefinement:
     """Servers 0, 1, ..., of which the ``founders`` form the first group, and any of ``groups`` a
     later one.
 
@@ -62,7 +62,7 @@ class MultiPaxosCluster:
         self.model = Model(
             name=f"{servers} servers, {len(self.ballots)} ballots, {slots} slots",
             protocol=text.Reconfigurable,
-            sizes=self.sizes(),
+            sizes=self.sort_sizes(),
             quorums={
                 text.Founders: explicit({n + 1 for n in self.founders}),
                 text.Heard: any_set,
@@ -73,22 +73,22 @@ class MultiPaxosCluster:
             constants={"window": window},
         )
         spec = SpecificationOracle(self.model)
-        self.server = spec.elements(text.Server)
-        self.ballot = dict(zip(self.ballots, spec.elements(voting.Ballot), strict=True))
-        self.slot = dict(enumerate(spec.elements(multi.Slot), 1))
+        self.server = spec.elements_of_sort(text.Server)
+        self.ballot = dict(zip(self.ballots, spec.elements_of_sort(voting.Ballot), strict=True))
+        self.slot = dict(enumerate(spec.elements_of_sort(multi.Slot), 1))
         self.commands_of = {n: bytes([ord("a") + i]) for i, n in enumerate(self.leaders)}
         self.command = dict(
-            zip(self.commands_of.values(), spec.elements(multi.Command), strict=False)
+            zip(self.commands_of.values(), spec.elements_of_sort(multi.Command), strict=False)
         )
         self.group = dict(
             zip(
                 (tuple(sorted(g)) for g in self.groups or (self.founders,)),
-                spec.elements(text.Group),
+                spec.elements_of_sort(text.Group),
                 strict=True,
             )
         )
 
-    def sizes(self) -> dict[type, int]:
+    def sort_sizes(self) -> dict[type, int]:
         return {
             text.Server: len(self.nodes),
             voting.Ballot: len(self.ballots),
@@ -100,7 +100,7 @@ class MultiPaxosCluster:
     def blank(self) -> server.Durable:
         return server.initial_durable_state(self.founders)
 
-    def written(self, disk: server.Durable, record: server.Record) -> server.Durable:
+    def written(self, disk: server.Durable, record: server.DurableStateUpdate) -> server.Durable:
         return server.apply_record(disk, record)
 
     def recovered(self, node: NodeId, disk: server.Durable) -> server.Server:
@@ -134,7 +134,7 @@ class MultiPaxosCluster:
             yield server.Propose(command)
         for group in self.groups:
             if messages.Reconfigure(group) not in mine:
-                yield server.Change(group)
+                yield server.ChangeMembership(group)
 
     # -------------------------------------------------------------------------- refinement
     def to_spec_entry(self, entry: messages.Entry) -> text.Entry:
@@ -216,7 +216,7 @@ class MultiPaxosCluster:
 
     def explanations(
         self,
-        event: Event,
+        event: ServerInputEvent,
         before: text.Reconfigurable,
         after: text.Reconfigurable,
         sent: frozenset[Any],
@@ -279,7 +279,7 @@ class MultiPaxosCluster:
         return (found or proposals)[0]
 
 
-class MultiPaxosSimulationRefinement(MultiPaxosCluster):
+class MultiPaxosSimulationRefinement(MultiPaxosRefinement):
     """The servers of a simulated run without compaction. All may lead and propose up to
     ``commands`` arbitrary commands, and any subset may be a group. Check it with all messages."""
 
@@ -305,7 +305,9 @@ class MultiPaxosSimulationRefinement(MultiPaxosCluster):
             slots=slots,
             window=window,
         )
-        self.command = ValueToSpecMapping(SpecificationOracle(self.model).elements(multi.Command))
+        self.command = ValueToSpecMapping(
+            SpecificationOracle(self.model).elements_of_sort(multi.Command)
+        )
 
-    def sizes(self) -> dict[type, int]:
-        return {**super().sizes(), multi.Command: self.most}
+    def sort_sizes(self) -> dict[type, int]:
+        return {**super().sort_sizes(), multi.Command: self.most}

@@ -20,13 +20,13 @@ from ....spec.paxos import single_decree as text
 from ....spec.voting import Acceptor, Ballot, Vote
 from ...core import Deliver, NodeId, Receive, Send, TimerExpired
 from ...paxos import single_decree as program
-from ..cluster_system import CLIENTS, Event, Packet
-from ..specification import Action, SpecificationOracle
+from ..cluster_transition_system import CLIENTS, Packet, ServerInputEvent
+from ..specification_oracle import Action, SpecificationOracle
 from .value_mapping import ValueToSpecMapping
 
 __all__ = [
-    "ClusterWithNonMember",
-    "SingleDecreeCluster",
+    "RefinementWithNonMember",
+    "SingleDecreeRefinement",
     "SingleDecreeSimulationRefinement",
     "split_vote_scenario",
 ]
@@ -48,7 +48,7 @@ class SpecWithLearners(text.SingleDecree):
         self.learned.add(v)
 
 
-class SingleDecreeCluster:
+class SingleDecreeRefinement:
     """A cluster in which the first few servers each propose a value of their own.
 
     **Units** ``rounds`` is the highest round that a proposer may start by itself.
@@ -70,14 +70,14 @@ class SingleDecreeCluster:
         self.model = Model(
             name=f"{servers} servers, {proposers} proposers, {rounds} rounds each",
             protocol=SpecWithLearners,
-            sizes=self.sizes(),
+            sizes=self.sort_sizes(),
         )
         spec = SpecificationOracle(self.model)
-        self.acceptor = spec.elements(Acceptor)
-        self.ballot = dict(zip(self.ballots, spec.elements(Ballot), strict=True))
-        self.value = dict(zip(self.values, spec.elements(Value), strict=False))
+        self.acceptor = spec.elements_of_sort(Acceptor)
+        self.ballot = dict(zip(self.ballots, spec.elements_of_sort(Ballot), strict=True))
+        self.value = dict(zip(self.values, spec.elements_of_sort(Value), strict=False))
 
-    def sizes(self) -> dict[type, int]:
+    def sort_sizes(self) -> dict[type, int]:
         return {
             Acceptor: len(self.nodes),
             Ballot: len(self.ballots),
@@ -99,9 +99,9 @@ class SingleDecreeCluster:
     ) -> tuple[program.Server, Sequence[program.Effect]]:
         """Run a step, and report learned values to the clients."""
         after, effects = program.step(core, given)
-        return after, [*effects, *self.told(effects)]
+        return after, [*effects, *self.client_response_sends(effects)]
 
-    def told(self, effects: Sequence[Any]) -> Sequence[Send[Any]]:
+    def client_response_sends(self, effects: Sequence[Any]) -> Sequence[Send[Any]]:
         return [Send(CLIENTS, e.value) for e in effects if isinstance(e, Deliver)]
 
     def inputs(self, core: program.Server) -> Iterable[program.Input]:
@@ -161,7 +161,7 @@ class SingleDecreeCluster:
 
     def explanations(
         self,
-        event: Event,
+        event: ServerInputEvent,
         before: SpecWithLearners,
         after: SpecWithLearners,
         sent: frozenset[Any],
@@ -185,7 +185,7 @@ class SingleDecreeCluster:
             yield [*found, *(("learn", (b, v)) for v in new)]
 
 
-class ClusterWithNonMember(SingleDecreeCluster):
+class RefinementWithNonMember(SingleDecreeRefinement):
     """A cluster plus a non-member that also receives the leaders' requests, and answers them. The
     specification ignores its promises and votes."""
 
@@ -226,33 +226,35 @@ class ClusterWithNonMember(SingleDecreeCluster):
         return super().abstract(servers[: len(self.members)], messages)
 
 
-class SingleDecreeSimulationRefinement(SingleDecreeCluster):
+class SingleDecreeSimulationRefinement(SingleDecreeRefinement):
     """The servers of a simulated run, which may all propose up to ``values`` arbitrary values.
     Check it with all messages."""
 
     def __init__(self, servers: int = 3, rounds: int = 40, values: int = 60) -> None:
         self.most = values
         super().__init__(servers, servers, rounds)
-        self.value = ValueToSpecMapping(SpecificationOracle(self.model).elements(Value))
+        self.value = ValueToSpecMapping(SpecificationOracle(self.model).elements_of_sort(Value))
 
-    def sizes(self) -> dict[type, int]:
-        return {**super().sizes(), Value: self.most}
+    def sort_sizes(self) -> dict[type, int]:
+        return {**super().sort_sizes(), Value: self.most}
 
 
-def split_vote_scenario() -> tuple[SingleDecreeCluster, list[Event]]:
+def split_vote_scenario() -> tuple[SingleDecreeRefinement, list[ServerInputEvent]]:
     """Build a scenario in which two of three servers voted for different values in two ballots, and
     a third ballot hears of both. It must propose the value of the higher ballot (2.2, P2c)."""
-    cluster = SingleDecreeCluster(3, 2, 2)
+    cluster = SingleDecreeRefinement(3, 2, 2)
     a, b = cluster.values
     first, second, third = (program.Ballot(*x) for x in ((1, 0), (1, 1), (2, 0)))
 
-    def receive(node: NodeId, sender: NodeId, message: program.Message) -> Event:
-        return Event(node, Receive(sender, message))
+    def receive(node: NodeId, sender: NodeId, message: program.Message) -> ServerInputEvent:
+        return ServerInputEvent(node, Receive(sender, message))
 
-    def run_ballot(node: NodeId, ballot: program.Ballot, value: program.Value) -> list[Event]:
+    def run_ballot(
+        node: NodeId, ballot: program.Ballot, value: program.Value
+    ) -> list[ServerInputEvent]:
         """Let this server and server 2 promise, and this server vote for the value."""
         return [
-            Event(node, program.Propose(value)),
+            ServerInputEvent(node, program.Propose(value)),
             receive(node, node, program.Prepare(ballot)),
             receive(2, node, program.Prepare(ballot)),
             receive(node, node, program.Promise(ballot, None)),
@@ -263,7 +265,7 @@ def split_vote_scenario() -> tuple[SingleDecreeCluster, list[Event]]:
     return cluster, [
         *run_ballot(0, first, a),
         *run_ballot(1, second, b),
-        Event(0, TimerExpired(program.Retry())),
+        ServerInputEvent(0, TimerExpired(program.Retry())),
         receive(0, 0, program.Prepare(third)),
         receive(1, 0, program.Prepare(third)),
     ]

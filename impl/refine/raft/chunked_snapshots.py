@@ -24,11 +24,11 @@ from ....spec.raft.replication import Raft
 from ...core import NodeId, Receive, Send
 from ...raft import log, messages, server
 from ...raft import step as program
-from ..cluster_system import Event, Packet
-from ..specification import Action
-from .snapshots import Entries, SnapshotCluster
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..specification_oracle import Action
+from .snapshots import Entries, SnapshotRefinement
 
-__all__ = ["ChunkedSnapshotCluster"]
+__all__ = ["ChunkedSnapshotRefinement"]
 
 TORN = log.Entry(0, None)
 """An impossible entry, which stands for a byte of another snapshot."""
@@ -43,7 +43,7 @@ class ChunkWithFullSnapshot(messages.InstallSnapshot, frozen=True):
     whole: bytes = b""
 
 
-class ChunkedSnapshotCluster(SnapshotCluster):
+class ChunkedSnapshotRefinement(SnapshotRefinement):
     """Figure 2 with tiny snapshots that are sent byte by byte. Only the ``candidates`` start
     elections and take snapshots."""
 
@@ -67,11 +67,16 @@ class ChunkedSnapshotCluster(SnapshotCluster):
 
     def encode_snapshot(self, node: NodeId, entries: Entries) -> bytes:
         mark = 4 * node + len(entries)
-        return bytes([mark * ENTRIES, *(mark * ENTRIES + encode_entry(e) for e in entries)])
+        return bytes(
+            [mark * ENTRIES, *(mark * ENTRIES + encode_entry_as_small_int(e) for e in entries)]
+        )
 
     def decode_snapshot(self, data: bytes) -> Entries:
         mark = data[0] // ENTRIES
-        return tuple(decode_entry(x % ENTRIES) if x // ENTRIES == mark else TORN for x in data[1:])
+        return tuple(
+            decode_entry_from_small_int(x % ENTRIES) if x // ENTRIES == mark else TORN
+            for x in data[1:]
+        )
 
     def step(
         self, core: server.Server, given: server.Input
@@ -112,7 +117,7 @@ class ChunkedSnapshotCluster(SnapshotCluster):
         return {**super().abstract(servers, rest), "parts": parts}
 
     def undisturbed(
-        self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
         """Yield the steps for both cases: a chunk may or may not complete its snapshot."""
         parts: list[Action] = [("send_part", (s, m.dest)) for m in sent if isinstance(m, text.Part)]
@@ -125,7 +130,7 @@ class ChunkedSnapshotCluster(SnapshotCluster):
                 case _:
                     pass
 
-    def first(self, event: Event, s: Server, before: Any) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: Any) -> list[Action]:
         match event.given:
             case Receive(sender, messages.SnapshotReply() as m):
                 return [("handle_part_reply", (self.message(Packet(sender, event.node, m)),))]
@@ -144,9 +149,9 @@ def attach_full_snapshot_to_chunk(s: server.Server, effect: server.Effect) -> se
             return effect
 
 
-def encode_entry(e: log.Entry) -> int:
+def encode_entry_as_small_int(e: log.Entry) -> int:
     return 2 * e.term + (e.payload is not None)
 
 
-def decode_entry(code: int) -> log.Entry:
+def decode_entry_from_small_int(code: int) -> log.Entry:
     return log.Entry(code // 2, b"command" if code % 2 else None)

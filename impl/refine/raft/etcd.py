@@ -44,7 +44,7 @@ from ...raft.records import Durable, Record, written
 from ...raft.requests import Applied, Propose, Read
 from ...raft.server import Effect, Effects, Input, Role, Server
 from ...raft.step import step
-from ..stepwise import sent_messages
+from ..stepwise import sends_counted_despite_crash
 
 __all__ = ["ETCD", "EtcdTraceRecorder", "RaftWithDurableCommitIndex", "simulate_trace"]
 
@@ -97,7 +97,7 @@ class RaftWithDurableCommitIndex(RaftProgram):
         return replace(s, commit=commit), (*effects, *told)
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
-        after, effects = step(core, empty_append_below_commit_index(core, given))
+        after, effects = step(core, treat_stale_append_as_empty(core, given))
         if effects and isinstance(effects[0], Persist):
             known, rest = asdict(effects[0].record), effects[1:]
         elif after.commit != core.commit:
@@ -107,7 +107,7 @@ class RaftWithDurableCommitIndex(RaftProgram):
         return after, (Persist(RecordWithCommitIndex(**known, commit=after.commit)), *rest)
 
 
-def empty_append_below_commit_index(s: Server, given: Input) -> Input:
+def treat_stale_append_as_empty(s: Server, given: Input) -> Input:
     """Like etcd, treat an append that starts before the commit index as an empty one at that index.
     This is safe because a leader has all committed entries (5.4.3)."""
     match given:
@@ -139,12 +139,12 @@ class EtcdTraceRecorder:
         self.network: Counter[tuple[Any, ...]] = Counter()
         for node in program.nodes:
             s, _ = program.recovered(node, program.blank(), False)
-            self.write("InitState", s)
+            self.append_trace_line("InitState", s)
 
     def text(self) -> str:
         return "".join(msgspec.json.encode(line).decode() + "\n" for line in self.lines)
 
-    def write(self, event: str, s: Server, msg: dict[str, Any] | None = None) -> None:
+    def append_trace_line(self, event: str, s: Server, msg: dict[str, Any] | None = None) -> None:
         vote = "0" if s.voted_for is None else to_etcd_node_id(s.voted_for)
         told: dict[str, Any] = {
             "name": event,
@@ -164,12 +164,12 @@ class EtcdTraceRecorder:
         if x.given is not None and stored:
             self.record_step(x)
         if x.crashed is not None:
-            self.write("InitState", x.after)
+            self.append_trace_line("InitState", x.after)
 
     def record_step(self, x: Observed) -> None:
         """Write a step whose record, if it has one, is on disk."""
         before: Server = x.before
-        after, _ = step(before, empty_append_below_commit_index(before, x.given))
+        after, _ = step(before, treat_stale_append_as_empty(before, x.given))
         begun = len(self.lines)
         stands = after.term > before.term and after.role is Role.CANDIDATE
         match x.given:
@@ -177,27 +177,31 @@ class EtcdTraceRecorder:
                 self.record_receive_event(before, after, sender, message)
             case TimerExpired():
                 if stands:
-                    self.write("BecomeCandidate", after)
-                    self.write("SendRequestVoteResponse", after, self_vote_message(after))
+                    self.append_trace_line("BecomeCandidate", after)
+                    self.append_trace_line(
+                        "SendRequestVoteResponse", after, self_vote_message(after)
+                    )
             case Propose() | Read():
                 pass
             case _:
                 raise ValueError(f"the etcd format cannot tell of {x.given!r}")
         appended = list(self.record_appended_entries(before, after))
-        for e in sent_messages(x.effects, x.crashed):
+        for e in sends_counted_despite_crash(x.effects, x.crashed):
             self.record_send_event(after, e)
         if len(self.lines) == begun:
             if after.commit != before.commit or after.log is not before.log:
                 raise ValueError(f"the etcd format cannot tell what {x.given!r} has changed")
             return
-        self.write("Ready", after)
+        self.append_trace_line("Ready", after)
         if x.crashed is not None:
             return
         if stands:
-            self.write("ReceiveRequestVoteResponse", after, self_vote_message(after))
+            self.append_trace_line("ReceiveRequestVoteResponse", after, self_vote_message(after))
         for n in appended:
-            self.write("ReceiveAppendEntriesResponse", after, self_ack_message(after, n))
-            self.write("Commit", after)
+            self.append_trace_line(
+                "ReceiveAppendEntriesResponse", after, self_ack_message(after, n)
+            )
+            self.append_trace_line("Commit", after)
 
     def record_receive_event(
         self, before: Server, after: Server, sender: NodeId, message: Message
@@ -210,36 +214,38 @@ class EtcdTraceRecorder:
                 "sent: the etcd format has no copies, so let the network make none"
             )
         self.network[key] -= 1
-        self.write("Receive" + KINDS[msg["type"]], before, msg)
+        self.append_trace_line("Receive" + KINDS[msg["type"]], before, msg)
         heard = isinstance(message, AppendEntries) and message.term == before.term
         if message.term > before.term:
             as_follower = replace(before, term=message.term, voted_for=None, role=Role.FOLLOWER)
-            self.write("BecomeFollower", as_follower)
+            self.append_trace_line("BecomeFollower", as_follower)
         elif heard and before.role is Role.CANDIDATE:
-            self.write("BecomeFollower", replace(before, role=Role.FOLLOWER))
+            self.append_trace_line("BecomeFollower", replace(before, role=Role.FOLLOWER))
         elif before.role is Role.CANDIDATE and after.role is Role.LEADER:
-            self.write("BecomeLeader", replace(before, role=Role.LEADER))
+            self.append_trace_line("BecomeLeader", replace(before, role=Role.LEADER))
         if (
             isinstance(message, AppendReply)
             and message.success
             and message.term == before.term
             and before.role is Role.LEADER
         ):
-            self.write("Commit", after)
+            self.append_trace_line("Commit", after)
 
     def record_appended_entries(self, before: Server, after: Server) -> Iterator[Index]:
         """Write each entry that a leader appended with its own acknowledgement; yield its index."""
         if after.role is not Role.LEADER:
             return
         for n in range(before.log.last_index, after.log.last_index):
-            self.write("Replicate", replace(after, log=before.log))
-            self.write("SendAppendEntriesResponse", after, self_ack_message(after, n + 1))
+            self.append_trace_line("Replicate", replace(after, log=before.log))
+            self.append_trace_line(
+                "SendAppendEntriesResponse", after, self_ack_message(after, n + 1)
+            )
             yield n + 1
 
     def record_send_event(self, s: Server, e: Send[Message]) -> None:
         msg = to_etcd_message(s.me, e.to, e.message)
         self.network[tuple(msg.values())] += 1
-        self.write("Send" + KINDS[msg["type"]], s, msg)
+        self.append_trace_line("Send" + KINDS[msg["type"]], s, msg)
 
 
 def to_etcd_node_id(node: NodeId) -> str:

@@ -147,7 +147,7 @@ class TraceChecker:
         else:
             require(e.nid in self.nodes, "a server begins with InitState")
             self.started.add(e.nid)
-            self.step(self.nodes[e.nid], e)
+            self.dispatch_event_to_handler(self.nodes[e.nid], e)
         self.previous[e.nid] = e
 
     def handle_bootstrap(self, e: Event) -> None:
@@ -164,7 +164,7 @@ class TraceChecker:
             state.term, state.vote, state.commit, e.role, log, conf, durable
         )
 
-    def step(self, n: ServerState, e: Event) -> None:
+    def dispatch_event_to_handler(self, n: ServerState, e: Event) -> None:
         if e.name == "ApplyConfChange" and frozenset(e.cc.newconf) == n.conf:
             return  # the library applies its bootstrap entries a second time
         require(
@@ -319,14 +319,14 @@ class TraceChecker:
                 if not stale and not m.reject:
                     n.votes |= {m.sender}
             case "MsgApp" | "MsgHeartbeat":
-                self.handle_append(n, e, m, entries, stale)
+                self.handle_received_append(n, e, m, entries, stale)
             case "MsgAppResp":
                 if not stale and not m.reject:
                     n.match[m.sender] = max(n.match.get(m.sender, 0), m.index)
             case _:
                 pass
 
-    def handle_append(
+    def handle_received_append(
         self, n: ServerState, e: Event, m: Msg, entries: tuple[int, ...], stale: bool
     ) -> None:
         if not stale and n.role == CANDIDATE:

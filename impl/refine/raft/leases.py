@@ -30,16 +30,16 @@ from ...core import NodeId, Receive, Send, SetTimer, TimerExpired
 from ...raft import messages, records, requests, restart, server
 from ...raft import step as program
 from ...raft.config import FIGURE_2
-from ..cluster_system import Event, Packet
-from ..specification import Action
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..specification_oracle import Action
 from .reads import (
     DiskWithHistoryVariables,
-    ReadIndexCluster,
+    ReadIndexRefinement,
     ServerWithReadResponses,
     record_read_responses,
 )
 
-__all__ = ["CheckQuorumLeaseCluster", "LeaseCluster", "ServerWithClock", "Tick"]
+__all__ = ["CheckQuorumLeaseRefinement", "LeaseReadRefinement", "ServerWithClock", "Tick"]
 
 
 class Tick(Struct, frozen=True):
@@ -96,7 +96,7 @@ class CheckQuorumLeaseSpec(LeaseSpecWithoutHistory, text.LoyalLeaseReads):
     """The lease specification with CheckQuorum."""
 
 
-class LeaseCluster(ReadIndexCluster):
+class LeaseReadRefinement(ReadIndexRefinement):
     """Servers with clocks up to ``horizon``, and one read per leader at any time. A leader runs
     ``rounds`` heartbeat rounds, plus those that the read needs."""
 
@@ -131,7 +131,7 @@ class LeaseCluster(ReadIndexCluster):
         return Model(
             name=f"{model.name}, lease {self.lease}, skew {self.skew}, {self.horizon} ticks",
             protocol=self.protocol,
-            sizes=self.sizes(),
+            sizes=self.sort_sizes(),
             constants={
                 **model.constants,
                 "lease": self.lease,
@@ -166,7 +166,7 @@ class LeaseCluster(ReadIndexCluster):
         if core.clock < self.horizon:
             yield Tick()
         leads = core.role is server.Role.LEADER
-        for given in super(ReadIndexCluster, self).inputs(core):
+        for given in super(ReadIndexRefinement, self).inputs(core):
             match given:
                 case TimerExpired(server.Timer.HEARTBEAT as timer):
                     if core.reads.round < self.rounds:
@@ -271,7 +271,7 @@ class LeaseCluster(ReadIndexCluster):
             if core.began and (n == core.me or t == core.latest)
         ]
         return (
-            *super(ReadIndexCluster, self).local(core),
+            *super(ReadIndexRefinement, self).local(core),
             self.to_spec_read_states(core, core.asked),
             core.clock,
             core.promised,
@@ -298,7 +298,7 @@ class LeaseCluster(ReadIndexCluster):
         return {**fields, "bound_since": Map(since), "leases": leases}
 
     def undisturbed(
-        self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
         """Yield the steps for both cases: heartbeats may start a new round or continue one."""
         asks: list[Action] = [
@@ -309,17 +309,17 @@ class LeaseCluster(ReadIndexCluster):
             if asks:
                 yield [*steps, ("begin_round", (s,)), *asks]
 
-    def spec_actions_for_heartbeat(self, event: Event) -> list[Action]:
+    def spec_actions_for_received_heartbeat(self, event: ServerInputEvent) -> list[Action]:
         if not isinstance(event.given, Receive):
             return []
         packet = Packet(event.given.sender, event.node, event.given.message)
         return [(HANDLERS[type(m)], (m,)) for m in self.signs(packet)]
 
-    def first(self, event: Event, s: Server, before: Any) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: Any) -> list[Action]:
         return [("tick", (s,))] if event.given == Tick() else super().first(event, s, before)
 
 
-class CheckQuorumLeaseCluster(LeaseCluster):
+class CheckQuorumLeaseRefinement(LeaseReadRefinement):
     """A lease cluster whose leaders may check their quorum at any time."""
 
     protocol: ClassVar[type[Raft]] = CheckQuorumLeaseSpec
@@ -343,7 +343,7 @@ class CheckQuorumLeaseCluster(LeaseCluster):
             fields[name] = Map({s: known[i] for s, known in both})
         return fields
 
-    def first(self, event: Event, s: Server, before: Any) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: Any) -> list[Action]:
         match event.given:
             case TimerExpired(server.Timer.ELECTION) if before.hears[s]:
                 return [("lose_touch", (s,))]

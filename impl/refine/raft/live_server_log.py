@@ -51,7 +51,8 @@ class LiveServerRefinement(ReplicationCluster):
 
 
 class LiveServerLogFormat(RaftLog):
-    """The log format to pass to a :class:`~ballotproof.impl.host.live.journal.Journal`."""
+    """The log format to pass to a
+    :class:`~ballotproof.impl.host.live.trace_file_writer.TraceFileWriter`."""
 
     def __init__(self, servers: int) -> None:
         super().__init__(LiveServerRefinement(servers))

@@ -19,8 +19,8 @@ from ...core import Receive, SetTimer, TimerExpired
 from ...host.simulator.simulator import Observed
 from ...raft import requests
 from ...raft.server import Role, Timer
-from ..cluster_system import Packet
-from ..stepwise import sent_messages
+from ..cluster_transition_system import Packet
+from ..stepwise import sends_counted_despite_crash
 from .replication import ReplicationCluster
 
 __all__ = ["UNSEEN", "RaftLog"]
@@ -72,7 +72,7 @@ class RaftLog:
             if self.has_won_election(x):  # in the specification, the no-op is a client request
                 no_op = {"s": encode_value(s), "v": encode_value(cluster.nothing)}
                 yield {"step": "client_request", "with": no_op}
-            for e in sent_messages(x.effects, x.crashed):
+            for e in sends_counted_despite_crash(x.effects, x.crashed):
                 m = cluster.message(Packet(x.node, e.to, e.message))
                 if isinstance(m, text.RequestVote | text.AppendEntries):
                     asks = isinstance(m, text.RequestVote)

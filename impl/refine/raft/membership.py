@@ -25,12 +25,12 @@ from ...core import NodeId
 from ...raft import log, records, requests, server
 from ...raft.configuration import Configuration
 from ...raft.restart import recovered
-from ..cluster_system import Event
-from ..specification import Action
-from .pipelining import PipeliningCluster
+from ..cluster_transition_system import ServerInputEvent
+from ..specification_oracle import Action
+from .pipelining import PipeliningRefinement
 from .replication import Message
 
-__all__ = ["JointConsensusCluster", "SingleServerChangeCluster"]
+__all__ = ["JointConsensusRefinement", "SingleServerChangeRefinement"]
 
 Group = tuple[NodeId, ...]
 
@@ -62,7 +62,7 @@ class JointConsensusSpec(JointConsensus, SpecForgettingNonMembers):
     """From any configuration to any other."""
 
 
-class MembershipCluster(PipeliningCluster, ABC):
+class MembershipChangeRefinement(PipeliningRefinement, ABC):
     """A cluster of founders that may become any of ``groups``. In each term ``changes`` changes are
     requested, whether they are allowed or not."""
 
@@ -142,7 +142,12 @@ class MembershipCluster(PipeliningCluster, ABC):
         return self.values[place + len(self.groups) if payload.joint else place]
 
     def undisturbed(
-        self, event: Event, s: Server, before: Raft, after: Raft, sent: frozenset[Message]
+        self,
+        event: ServerInputEvent,
+        s: Server,
+        before: Raft,
+        after: Raft,
+        sent: frozenset[Message],
     ) -> Iterator[list[Action]]:
         """Yield the steps. A configuration is appended on a request or when a joint one is
         committed, and finally a leader that is not a member may retire."""
@@ -161,7 +166,7 @@ class MembershipCluster(PipeliningCluster, ABC):
                 yield [*every, ("retire", (s,))]
 
 
-class SingleServerChangeCluster(MembershipCluster):
+class SingleServerChangeRefinement(MembershipChangeRefinement):
     """A cluster in which one server joins or leaves at a time."""
 
     protocol: ClassVar[type[Raft]] = SingleServerChangeSpec
@@ -171,10 +176,10 @@ class SingleServerChangeCluster(MembershipCluster):
     ) -> Iterator[requests.ChangeMembership]:
         old, new = set(here.voters), set(group)
         if len(old ^ new) == 1:
-            yield requests.ChangeMembership(membership_diff(old, new))
+            yield requests.ChangeMembership(list_voter_additions_and_removals(old, new))
 
 
-class JointConsensusCluster(MembershipCluster):
+class JointConsensusRefinement(MembershipChangeRefinement):
     """A cluster that uses joint consensus, and leaves it automatically or on request."""
 
     protocol: ClassVar[type[Raft]] = JointConsensusSpec
@@ -185,12 +190,16 @@ class JointConsensusCluster(MembershipCluster):
         old, new = set(here.voters), set(group)
         if old != new:
             for transition in (requests.Transition.JOINT, requests.Transition.EXPLICIT):
-                yield requests.ChangeMembership(membership_diff(old, new), transition)
+                yield requests.ChangeMembership(
+                    list_voter_additions_and_removals(old, new), transition
+                )
 
     def is_config_from_change_request(self, c: Configuration) -> bool:
         return c.joint
 
 
-def membership_diff(old: set[NodeId], new: set[NodeId]) -> tuple[requests.Change, ...]:
+def list_voter_additions_and_removals(
+    old: set[NodeId], new: set[NodeId]
+) -> tuple[requests.Change, ...]:
     come: list[requests.Change] = [requests.AddVoter(n) for n in sorted(new - old)]
     return (*come, *(requests.Remove(n) for n in sorted(old - new)))

@@ -11,14 +11,14 @@ from msgspec.structs import replace
 from ....spec.raft import pipelining as pipelined
 from ....spec.raft import replication as text
 from ....spec.raft.election import Role, Server
-from ..cluster_system import Event
-from ..specification import Action
+from ..cluster_transition_system import ServerInputEvent
+from ..specification_oracle import Action
 from .replication import Message, ReplicationCluster
 
-__all__ = ["PipeliningCluster"]
+__all__ = ["PipeliningRefinement"]
 
 
-class PipeliningCluster(ReplicationCluster):
+class PipeliningRefinement(ReplicationCluster):
     """Figure 2 with up to ``window`` messages in flight, and rejections that carry hints."""
 
     protocol: ClassVar[type[text.Raft]] = pipelined.Pipelining
@@ -37,7 +37,7 @@ class PipeliningCluster(ReplicationCluster):
 
     def undisturbed(
         self,
-        event: Event,
+        event: ServerInputEvent,
         s: Server,
         before: text.Raft,
         after: text.Raft,

@@ -18,14 +18,14 @@ from ....spec.raft.election import Server
 from ....spec.raft.replication import Raft, RequestVote
 from ...core import Receive, TimerExpired
 from ...raft import messages, server
-from ..cluster_system import Event, Packet
-from ..specification import Action
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..specification_oracle import Action
 from .replication import ReplicationCluster
 
-__all__ = ["PreVoteCluster"]
+__all__ = ["PreVoteRefinement"]
 
 
-class PreVoteCluster(ReplicationCluster):
+class PreVoteRefinement(ReplicationCluster):
     """Figure 2 with PreVote and CheckQuorum."""
 
     protocol: ClassVar[type[Raft]] = text.PoliteRaft
@@ -83,7 +83,7 @@ class PreVoteCluster(ReplicationCluster):
         return {**fields, "polls": polls}
 
     def undisturbed(
-        self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
         asks: list[Action] = [
             ("request_pre_vote", (s, m.dest))
@@ -98,7 +98,7 @@ class PreVoteCluster(ReplicationCluster):
         for steps in super().undisturbed(event, s, before, after, sent):
             yield [*steps[:1], *stands, *steps[1:], *asks]
 
-    def first(self, event: Event, s: Server, before: Any) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: Any) -> list[Action]:
         match event.given:
             case TimerExpired(server.Timer.ELECTION):
                 return [("lose_touch", (s,))] if before.hears[s] else [("suspect", (s,))]

@@ -25,12 +25,12 @@ from ....spec.raft.replication import Raft, Value
 from ...core import Deliver, NodeId, Persist, Receive
 from ...raft import log, messages, records, requests, server
 from ...raft import step as program
-from ..cluster_system import Event, Packet
-from ..local_steps import server_owning_key
-from ..specification import Action, SpecificationOracle
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..single_server_steps import server_owning_key
+from ..specification_oracle import Action, SpecificationOracle
 from .replication import ReplicationCluster
 
-__all__ = ["ReadIndexCluster", "ReadResponse", "ServerWithReadResponses"]
+__all__ = ["ReadIndexRefinement", "ReadResponse", "ServerWithReadResponses"]
 
 ROUND = 1
 """The round of a term's only read."""
@@ -81,7 +81,7 @@ class ReadSpecWithoutHistory(text.EarlyReads):
         self.read_after[x] = 0
 
 
-class ReadIndexCluster(ReplicationCluster):
+class ReadIndexRefinement(ReplicationCluster):
     """Figure 2 with one read per leader, at any time."""
 
     protocol: ClassVar[type[Raft]] = ReadSpecWithoutHistory
@@ -91,7 +91,9 @@ class ReadIndexCluster(ReplicationCluster):
         self, servers: int = 3, terms: int = 1, commands: int = 0, crashes: int = 0
     ) -> None:
         super().__init__(servers, terms, commands, crashes)
-        self.reads: tuple[text.Read, ...] = SpecificationOracle(self.model).elements(text.Read)
+        self.reads: tuple[text.Read, ...] = SpecificationOracle(self.model).elements_of_sort(
+            text.Read
+        )
         """The read of each server and term."""
         self.owners = {x: self.server[i // terms] for i, x in enumerate(self.reads)}
 
@@ -100,12 +102,12 @@ class ReadIndexCluster(ReplicationCluster):
         return Model(
             name=f"{servers} servers, {terms} terms, {commands} commands and a read in each",
             protocol=self.protocol,
-            sizes=self.sizes(),
+            sizes=self.sort_sizes(),
             constants={"max_log": terms * (1 + commands)},
             restarts=self.crashes,
         )
 
-    def sizes(self) -> dict[type[Any], int]:
+    def sort_sizes(self) -> dict[type[Any], int]:
         servers, terms = len(self.nodes), self.terms
         return {Server: servers, Term: terms + 1, Value: 2, text.Read: servers * terms}
 
@@ -164,7 +166,7 @@ class ReadIndexCluster(ReplicationCluster):
         return found
 
     # -------------------------------------------------------------------------- refinement
-    def owner(self, key: Any) -> Any:
+    def server_owning_entry(self, key: Any) -> Any:
         """Return the server that owns an entry. Reads belong to servers too."""
         if isinstance(key, text.Read):
             return self.owners[key]
@@ -239,7 +241,7 @@ class ReadIndexCluster(ReplicationCluster):
         }
 
     def explanations(
-        self, event: Event, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
         """Yield the steps. A server that loses its leadership abandons its term's read."""
         read = self.get_spec_read_for_term(event.node, before.term[self.server[event.node]])
@@ -249,7 +251,7 @@ class ReadIndexCluster(ReplicationCluster):
                 yield [*steps, ("abandon", (read,))]
 
     def undisturbed(
-        self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
         """Yield the steps. A message of a round is two messages, and finally the read may
         complete."""
@@ -260,14 +262,14 @@ class ReadIndexCluster(ReplicationCluster):
                 ("heartbeat", (s, m.dest, read)) for m in sent if isinstance(m, text.Heartbeat)
             ]
             ends = [asks, [*asks, ("answer", (read,))]]
-        heard = self.spec_actions_for_heartbeat(event)
+        heard = self.spec_actions_for_received_heartbeat(event)
         for steps in super().undisturbed(event, s, before, after, sent):
             for end in ends:
                 yield [*steps[:1], *heard, *steps[1:], *end]
                 if heard:
                     yield [*steps, *end]
 
-    def spec_actions_for_heartbeat(self, event: Event) -> list[Action]:
+    def spec_actions_for_received_heartbeat(self, event: ServerInputEvent) -> list[Action]:
         """Return the additional steps for receiving a message that belongs to a round."""
         if not isinstance(event.given, Receive):
             return []
@@ -282,7 +284,7 @@ class ReadIndexCluster(ReplicationCluster):
         n = self.term.index(term)
         return self.get_spec_reads_of_server(node)[n - 1] if n > 0 else None
 
-    def first(self, event: Event, s: Server, before: Any) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: Any) -> list[Action]:
         match event.given:
             case requests.Read(term):
                 return [("read", (s, self.get_spec_reads_of_server(event.node)[term - 1]))]

@@ -21,8 +21,8 @@ from ...raft import step as program
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.restart import recovered
-from ..cluster_system import Event, Packet
-from ..specification import Action, SpecificationOracle
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..specification_oracle import Action, SpecificationOracle
 
 __all__ = ["ReplicationCluster"]
 
@@ -54,11 +54,11 @@ class ReplicationCluster:
         self.initial = Configuration(self.nodes)
         self.model = self.instance()
         spec = SpecificationOracle(self.model)
-        self.server = spec.elements(Server)
-        self.term = spec.elements(Term)
-        self.values: tuple[Value, ...] = spec.elements(Value)
+        self.server = spec.elements_of_sort(Server)
+        self.term = spec.elements_of_sort(Term)
+        self.values: tuple[Value, ...] = spec.elements_of_sort(Value)
         self.nothing, self.command = self.values[:2]
-        self.quorums = spec.elements(Quorum)
+        self.quorums = spec.elements_of_sort(Quorum)
 
     def instance(self) -> Model:
         """Build the instance of the specification that matches this cluster."""
@@ -166,7 +166,7 @@ class ReplicationCluster:
         return fields
 
     def explanations(
-        self, event: Event, before: text.Raft, after: text.Raft, sent: frozenset[Any]
+        self, event: ServerInputEvent, before: text.Raft, after: text.Raft, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
         """Yield the sequences of steps that an event may be. A crash may come after them or
         before."""
@@ -177,7 +177,12 @@ class ReplicationCluster:
             yield [("restart", (s,))]
 
     def undisturbed(
-        self, event: Event, s: Server, before: text.Raft, after: text.Raft, sent: frozenset[Any]
+        self,
+        event: ServerInputEvent,
+        s: Server,
+        before: text.Raft,
+        after: text.Raft,
+        sent: frozenset[Any],
     ) -> Iterator[list[Action]]:
         """Yield the sequences of steps that an event may be if there is no crash: the input's own
         step, and then, in the only possible order, winning an election, a commit, and the leader's
@@ -213,7 +218,7 @@ class ReplicationCluster:
         highest = max(highest, after.commit[s])
         return [highest] if highest > before.commit[s] else []
 
-    def first(self, event: Event, s: Server, before: text.Raft) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: text.Raft) -> list[Action]:
         """Return the step that corresponds to the event's input itself."""
         match event.given:
             case TimerExpired(server.Timer.ELECTION):

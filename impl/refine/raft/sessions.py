@@ -21,11 +21,11 @@ from ...core import Deliver, NodeId, Send
 from ...raft import log, records, requests, server, sessions
 from ...raft import step as program
 from ...raft.sessions import Answered, Close, Closed, Operation, Perform, Session
-from ..cluster_system import CLIENTS, Event, Packet
-from ..specification import Action, SpecificationOracle
+from ..cluster_transition_system import CLIENTS, Packet, ServerInputEvent
+from ..specification_oracle import Action, SpecificationOracle
 from .replication import ReplicationCluster
 
-__all__ = ["SessionCluster"]
+__all__ = ["SessionRefinement"]
 
 SESSION = 0
 """The name of the session."""
@@ -49,7 +49,7 @@ def append_command_and_count(
     return state, bytes([len(state)])
 
 
-class SessionCluster(ReplicationCluster):
+class SessionRefinement(ReplicationCluster):
     """Figure 2 with a client that submits two commands in turn, retries each any number of times,
     and may close its session."""
 
@@ -65,7 +65,7 @@ class SessionCluster(ReplicationCluster):
         )
         self.payloads = tuple(map(sessions.encode, operations))
         spec = SpecificationOracle(self.model)
-        self.clients = spec.elements(text.Client)
+        self.clients = spec.elements_of_sort(text.Client)
 
     def instance(self) -> Model:
         servers, terms, commands = len(self.nodes), self.terms, self.commands
@@ -97,14 +97,14 @@ class SessionCluster(ReplicationCluster):
             found.append(effect)
             match effect:
                 case Deliver(requests.Applied(index, entry)):
-                    after, answer = self.execute(after, index, entry)
+                    after, answer = self.apply_entry_to_state_machine(after, index, entry)
                     if answer is not None and after.role is server.Role.LEADER:
                         found.append(Send(CLIENTS, answer))
                 case _:
                     pass
         return after, found
 
-    def execute(
+    def apply_entry_to_state_machine(
         self, core: server.Server, index: log.Index, entry: log.Entry
     ) -> tuple[ServerWithStateMachine, tuple[bytes, int] | None]:
         """Execute one entry. Return the server, and the response together with its command."""
@@ -187,7 +187,7 @@ class SessionCluster(ReplicationCluster):
         return {**fields, "ended": Map(ended), "answers": Set(answers)}
 
     def undisturbed(
-        self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
         """Yield the steps. Newly committed entries are executed last. Of executions before a crash,
         only the responses remain."""

@@ -18,17 +18,17 @@ from ....spec.raft.election import Server
 from ....spec.raft.replication import AppendReply, Raft
 from ...core import NodeId, Receive
 from ...raft import log, messages, requests, server
-from ..cluster_system import Event, Packet
-from ..specification import Action
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..specification_oracle import Action
 from .replication import ReplicationCluster
 
-__all__ = ["SnapshotCluster"]
+__all__ = ["SnapshotRefinement"]
 
 Entries = tuple[log.Entry, ...]
 DECODER = msgspec.msgpack.Decoder(Entries)
 
 
-class SnapshotCluster(ReplicationCluster):
+class SnapshotRefinement(ReplicationCluster):
     """Figure 2 with hosts that offer snapshots at any time, even uncommitted or outdated ones."""
 
     protocol: ClassVar[type[Raft]] = text.Snapshots
@@ -82,7 +82,7 @@ class SnapshotCluster(ReplicationCluster):
         }
 
     def explanations(
-        self, event: Event, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterable[Sequence[Action]]:
         """Yield the steps. After a crash the state machine loads the snapshot, if there is one."""
         s = self.server[event.node]
@@ -93,7 +93,7 @@ class SnapshotCluster(ReplicationCluster):
                 yield steps
 
     def undisturbed(
-        self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
         states: list[Action] = [
             ("install_snapshot", (s, m.dest)) for m in sent if isinstance(m, text.InstallSnapshot)
@@ -101,7 +101,7 @@ class SnapshotCluster(ReplicationCluster):
         for steps in super().undisturbed(event, s, before, after, sent):
             yield [*steps, *states]
 
-    def first(self, event: Event, s: Server, before: Any) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: Any) -> list[Action]:
         match event.given:
             case requests.Compact(n):
                 return [("take_snapshot", (s, n))]

@@ -16,15 +16,15 @@ from ....spec.raft.election import Server
 from ....spec.raft.replication import Raft
 from ...core import Receive, TimerExpired
 from ...raft import messages, requests, server
-from ..cluster_system import Event, Packet
-from ..specification import Action
-from .pre_vote import PreVoteCluster
+from ..cluster_transition_system import Packet, ServerInputEvent
+from ..specification_oracle import Action
+from .pre_vote import PreVoteRefinement
 from .replication import ReplicationCluster
 
-__all__ = ["PreVoteTransferCluster", "TransferCluster"]
+__all__ = ["LeadershipTransferRefinement", "PreVoteTransferRefinement"]
 
 
-class TransferCluster(ReplicationCluster):
+class LeadershipTransferRefinement(ReplicationCluster):
     """Figure 2 with leaders that may be asked to transfer to any server while a term is left."""
 
     protocol: ClassVar[type[Raft]] = text.Transfer
@@ -75,7 +75,7 @@ class TransferCluster(ReplicationCluster):
         }
 
     def undisturbed(
-        self, event: Event, s: Server, before: Any, after: Any, sent: frozenset[Any]
+        self, event: ServerInputEvent, s: Server, before: Any, after: Any, sent: frozenset[Any]
     ) -> Iterator[list[Action]]:
         orders: list[Action] = [
             ("timeout_now", (s, m.dest)) for m in sent if isinstance(m, text.TimeoutNow)
@@ -83,7 +83,7 @@ class TransferCluster(ReplicationCluster):
         for steps in super().undisturbed(event, s, before, after, sent):
             yield [*steps, *orders]
 
-    def first(self, event: Event, s: Server, before: Any) -> list[Action]:
+    def first(self, event: ServerInputEvent, s: Server, before: Any) -> list[Action]:
         match event.given:
             case requests.Transfer(to):
                 return [("transfer_leadership", (s, self.server[to]))]
@@ -97,7 +97,7 @@ class TransferCluster(ReplicationCluster):
                 return super().first(event, s, before)
 
 
-class PreVoteTransferCluster(TransferCluster, PreVoteCluster):
+class PreVoteTransferRefinement(LeadershipTransferRefinement, PreVoteRefinement):
     """Leadership transfer together with PreVote and CheckQuorum."""
 
     protocol: ClassVar[type[Raft]] = text.PoliteTransfer

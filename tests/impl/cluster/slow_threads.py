@@ -46,7 +46,9 @@ def add_slow_threads(world, choose_duration_ms):
             job()
 
         jobs.append(job)
-        world.schedule_after(choose_duration_ms(), partial(world._run_on_server, server, run_job))
+        world.schedule_after(
+            choose_duration_ms(), partial(world._run_event_when_server_unpaused, server, run_job)
+        )
 
     def add_thread(server):
         _nodes.append(server.node)

@@ -33,7 +33,7 @@ def test_hot_ranges_split_and_spread_over_all_servers_and_cold_ones_merge():
     world = started(tuning=Tuning(balance_ms=1000, split_requests=100))
     world.call(0, "ranges/split", key=b"z")
     directory = loaded(world, 90, puts(KEYS * 3))
-    assert set(directory.owners) == {world.leader(g) for g in range(3)} == {0, 1, 2}
+    assert set(directory.owners) == {world.wait_for_leader(g) for g in range(3)} == {0, 1, 2}
     world.run_until(lambda: directory.starts == (b"", b"z"))  # the operator's split stays
     assert {x["version"] for x in world.call(1, "kv/range", key=b"a", range_end=b"z")["kvs"]} == {
         "270"
@@ -67,7 +67,7 @@ def test_a_transaction_undoes_a_split_that_nobody_asked_for_and_no_other():
 def test_a_server_that_lags_in_one_group_does_not_go_back_when_a_range_returns_there():
     world = started()
     world.call(0, "ranges/move", group=1)
-    n = min({0, 1, 2} - {world.leader(0), world.leader(1)})
+    n = min({0, 1, 2} - {world.wait_for_leader(0), world.wait_for_leader(1)})
     world.call(n, "kv/put", key=b"a", value=b"old")
     lagging = world.up[n].node.replicas[1]
     lagging.apply = lambda: None
@@ -84,7 +84,7 @@ def test_a_compaction_forgets_in_which_pieces_the_keys_have_come():
     for key in KEYS[:3]:
         for verb in ("split", "move", "merge"):
             world.call(0, f"ranges/{verb}", key=key, group=1)
-    state = world.up[0].node.state
+    state = world.up[0].node.first_group_state
     assert len(state.held) == 4
     revision = world.call(0, "kv/put", key=b"b")["header"]["revision"]
     world.call(0, "kv/compaction", revision=revision)

@@ -14,7 +14,7 @@ from .test_operations import health
 def lose_a_write(*, reuses_term=False, later_writes=0):
     """Return the cluster, the stopped server that has the write, and the index of its entry."""
     world = started(tuning=Tuning(snapshot_entries=20, keep_entries=0))
-    old = world.leader()
+    old = world.wait_for_leader()
     copied, lagging = (old + 1) % 3, (old + 2) % 3
     world.call(old, "kv/put", key=b"k", value=b"old")
     world.run(1000)
@@ -23,7 +23,7 @@ def lose_a_write(*, reuses_term=False, later_writes=0):
     if reuses_term:
         world.crash(old)
         world.start(old)
-        world.leader()
+        world.wait_for_leader()
     world.call(old, "kv/put", key=b"k", value=b"acked")
     index = world.up[old].node.first.core.commit
     world.crash(old)
@@ -32,7 +32,7 @@ def lose_a_write(*, reuses_term=False, later_writes=0):
     del world.hints[copied], world.term_starts[copied]
     world.start(copied)
     world.start(lagging)
-    world.leader()
+    world.wait_for_leader()
     assert content(world, lagging) == {b"k": b"old"}
     assert (world.disks[old].groups[0].term == world.disks[lagging].groups[0].term) == reuses_term
     for _ in range(later_writes):
@@ -47,12 +47,14 @@ def test_the_old_leader_stops_with_its_log_intact(reuses_term, later_writes):
     for n in list(world.up):  # the term starts outlast a restart
         world.crash(n)
         world.start(n)
-    leader, before = world.leader(), world.disks[old]
+    leader, before = world.wait_for_leader(), world.disks[old]
     assert (world.disks[leader].groups[0].log.base > index) == bool(later_writes)
     world.start(old)
     node, other = world.up[old].node, world.up[leader].node
-    other.inbox.append((old, [(0, node.make_log_summary_heartbeat())]))  # as on a new connection
-    node.inbox.append((leader, [(0, other.make_log_summary_heartbeat())]))
+    other.inbox.append(
+        (old, [(0, node.make_divergence_check_heartbeat())])
+    )  # as on a new connection
+    node.inbox.append((leader, [(0, other.make_divergence_check_heartbeat())]))
     first = index - 1 if reuses_term else index  # the new session precedes the write
     with pytest.raises(LogsDiverged, match=f"entries {first} to {index} of group 0"):
         world.run(1000)

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.impl.cluster.gateway import kv, large_responses
-from ballotproof.impl.cluster.gateway.routes import PATHS
+from ballotproof.impl.cluster.gateway.request_dispatch import PATHS
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from benchmarks.servers import Etcd
 

@@ -7,10 +7,10 @@ import pytest
 from msgspec import msgpack
 
 from ballotproof.impl.cluster import maintenance, node, transactions
-from ballotproof.impl.cluster.api import Delete, KeyValue, Put
-from ballotproof.impl.cluster.errors import RetryRequest
+from ballotproof.impl.cluster.errors import StaleRequestRetry
 from ballotproof.impl.cluster.gateway import request_context
 from ballotproof.impl.cluster.key_store import KeyStore, KeyStoreSnapshot
+from ballotproof.impl.cluster.request_types_and_json import Delete, KeyValue, Put
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
 from ballotproof.impl.cluster.state_machine import ServedRange, StateMachine
@@ -79,7 +79,7 @@ def test_keys_are_what_a_copy_of_each_revision_says_after_compactions_and_snapsh
 # ------------------------------------------------------------------------------------- Raft
 def test_writes_of_one_turn_share_an_entry_and_a_sync_and_the_rest_is_refused_at_once():
     world = started(limits=Limits(waiting_requests=500))
-    leader, before = world.leader(), dict(world.syncs)
+    leader, before = world.wait_for_leader(), dict(world.syncs)
     replies = [world.ask(leader, "kv/put", {"key": b"%d" % n}) for n in range(510)]
     world.run(50)
     assert [x.status for x in replies] == [200] * 500 + [429] * 10
@@ -90,7 +90,7 @@ def test_writes_of_one_turn_share_an_entry_and_a_sync_and_the_rest_is_refused_at
 @pytest.mark.parametrize("after", range(8))
 def test_a_write_is_done_once_whenever_the_leader_dies(after):
     world = started()
-    leader = world.leader()
+    leader = world.wait_for_leader()
     other = (leader + 1) % 3
     content(world, other)
     reply = world.ask(other, "kv/put", {"key": b"a"})
@@ -104,18 +104,18 @@ def test_a_write_is_done_once_whenever_the_leader_dies(after):
 @pytest.mark.parametrize("seed", range(10))
 def test_there_is_a_new_leader_within_1_2_election_timeouts(seed):
     world = started(seed=seed)
-    world.ask(world.leader(), "kv/put", {"key": b"a"})
+    world.ask(world.wait_for_leader(), "kv/put", {"key": b"a"})
     world.run(seed)
-    world.crash(world.leader())
+    world.crash(world.wait_for_leader())
     began = world.now
-    world.leader()
+    world.wait_for_leader()
     assert world.now - began < 1200
 
 
 @pytest.mark.parametrize("lease_reads", [False, True])
 def test_a_leader_that_was_paused_and_cut_off_gives_old_values_only_on_request(lease_reads):
     world = started(tuning=Tuning(lease_reads=lease_reads))
-    old = world.leader()
+    old = world.wait_for_leader()
     world.call(old, "kv/put", key=b"a", value=b"old")
     isolate(world, old)
     world.up[old].resumes = world.now + 2000
@@ -149,7 +149,7 @@ def test_a_learner_gets_a_snapshot_in_parts_and_takes_the_place_of_the_leader():
     assert {g for g, m in sent if isinstance(m, InstallSnapshot) and m.offset} == {0, 1}
     assert world.call(3, "maintenance/status")["isLearner"]
     assert "isLearner" not in world.call(0, "cluster/member/promote", ID=4)["members"][3]
-    old = world.leader(1)  # it must still hear of group 0 when it gives up this one
+    old = world.wait_for_leader(1)  # it must still hear of group 0 when it gives up this one
     assert len(world.call(3, "cluster/member/remove", ID=old + 1)["members"]) == 3
     world.crash(old)
     world.crash((old + 1) % 3)
@@ -161,12 +161,12 @@ def test_a_learner_gets_a_snapshot_in_parts_and_takes_the_place_of_the_leader():
 # ----------------------------------------------------------------------- leases and watches
 def test_a_lease_outlasts_its_leader_and_then_takes_its_keys_from_all_groups():
     world = sharded()
-    n = (world.leader() + 1) % 3
+    n = (world.wait_for_leader() + 1) % 3
     lease = world.call(n, "lease/grant", TTL=3)["ID"]
     for key in (b"a", b"z"):
         world.call(n, "kv/put", key=key, lease=lease)
     world.run(2500)
-    world.crash(world.leader())
+    world.crash(world.wait_for_leader())
     for _ in range(3):
         assert world.call(n, "lease/keepalive", ID=lease)["result"]["TTL"] == "3"
         world.run(2900)
@@ -180,17 +180,17 @@ def test_a_slow_watch_catches_up_or_is_told_that_it_cannot():
     world = started(1, limits=Limits(keep_revisions=0, watches=2))
     slow, slower = watching(world, 0, **ALL), watching(world, 0, **ALL)
     assert "too many" in watching(world, 0, **ALL).parts[0]["result"]["cancel_reason"]
-    slow.full = slower.full = True
+    slow.is_send_buffer_full = slower.is_send_buffer_full = True
     keys = [b"%d" % n for n in range(2500)]
     for key in keys:
         world.ask(0, "kv/put", {"key": key})
     world.run(200)
     assert events(slow) == []
-    slow.full = False
+    slow.is_send_buffer_full = False
     world.run(200)
     assert events(slow) == keys
     world.call(0, "kv/compaction", revision=100)
-    slower.full = False
+    slower.is_send_buffer_full = False
     world.run(200)
     assert (events(slower), slower.parts[-1]["result"]["compact_revision"]) == ([], "100")
 
@@ -267,16 +267,19 @@ def test_traffic_spreads_ranges_over_groups_and_groups_over_servers_and_then_res
     world = sharded(tuning=Tuning(balance_ms=1000))
     world.call(0, "ranges/split", key=b"f")
     world.call(
-        world.leader(1), "maintenance/transfer-leadership", group=1, targetID=world.leader() + 1
+        world.wait_for_leader(1),
+        "maintenance/transfer-leadership",
+        group=1,
+        targetID=world.wait_for_leader() + 1,
     )
-    assert world.leader(0) == world.leader(1)
+    assert world.wait_for_leader(0) == world.wait_for_leader(1)
     for n in range(80):
         for key in [b"a", b"g"] * 10:
             world.ask(n % 3, "kv/put", {"key": key})
         world.run(100)
     directory = world.up[0].node.directory
     assert (sorted(directory.owners[:2]), directory.epoch) == ([0, 1], 2)
-    assert world.leader(0) != world.leader(1)
+    assert world.wait_for_leader(0) != world.wait_for_leader(1)
 
 
 # -------------------------------------------------------------------------- limits and users
@@ -337,8 +340,8 @@ def test_the_rate_is_limited_second_by_second():
 
 def test_rights_end_also_at_a_server_that_has_not_heard_of_it():
     world = sharded(limits=Limits(token_seconds=20))
-    leader = world.leader()
-    (late, *_) = {0, 1, 2} - {leader, world.leader(1)}
+    leader = world.wait_for_leader()
+    (late, *_) = {0, 1, 2} - {leader, world.wait_for_leader(1)}
     for name in ("root", "app"):
         world.call(leader, "auth/user/add", name=name, password="sesame")
         world.call(leader, "auth/user/grant", user=name, role="root")
@@ -405,13 +408,13 @@ def test_large_answers_wait_for_their_readers_and_further_ones_are_refused():
         world.call(0, "kv/put", key=key, value=bytes(300_000))
     slow = [world.ask(0, "kv/range", ALL) for _ in range(3)]
     for reply in slow:
-        reply.full = True
+        reply.is_send_buffer_full = True
     world.run(100)
     assert [(x.status, x.poured) for x in slow] == [(0, b""), (0, b""), (429, b"")]
     assert world.call(0, "maintenance/snapshot")["code"] == 8
     assert world.call(0, "kv/range", **ALL, keys_only=True)["count"] == "3"
     assert len(world.call(0, "kv/deleterange", **ALL, prev_kv=True)["prev_kvs"]) == 3
-    slow[0].full, slow[1].closed = False, True
+    slow[0].is_send_buffer_full, slow[1].closed = False, True
     world.run(100)
     assert [b64decode(kv["value"]) for kv in slow[0].parts[0]["kvs"]] == [bytes(300_000)] * 3
     assert (world.up[0].gateway.service.owed, world.up[0].gateway.waiting) == (0, 0)
@@ -429,7 +432,7 @@ def test_reads_of_many_keys_take_turns(monkeypatch):
 
 def test_a_write_waits_for_the_one_before_it_only_briefly():
     world = started()
-    leader = world.leader()
+    leader = world.wait_for_leader()
     content(world, leader)
     world.run(500)
     world.delay, first = (30, 30), world.up[leader].node.first
@@ -465,7 +468,7 @@ def test_a_plain_put_changes_a_machine_as_any_put_does():
         key = b"%d" % chance.randrange(7)
         request = chance.choice([Put(key, chance.randbytes(2)), Put(key, lease=1), Delete(key)])
         if key in b"036":
-            with pytest.raises(RetryRequest):
+            with pytest.raises(StaleRequestRetry):
                 quick.execute_command(request)
         else:
             assert quick.execute_command(request) == slow.execute_request(request)

@@ -9,7 +9,10 @@ from random import Random
 import pytest
 
 from ballotproof.impl.cluster import lease_timers, maintenance, node, state_machine, watches
-from ballotproof.impl.cluster.backup import build_records_from_backup, read_backup
+from ballotproof.impl.cluster.backup import (
+    build_initial_raft_records_from_backup,
+    verify_and_decode_backup,
+)
 from ballotproof.impl.cluster.durable_state import (
     AtomicDiskUpdate,
     DurableState,
@@ -20,15 +23,15 @@ from ballotproof.impl.cluster.health import ProblemKind
 from ballotproof.impl.cluster.salvage import choose_most_up_to_date_logs, rebuild_state_machines
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.cluster.spans import ALL as SPAN
-from ballotproof.impl.host.simulator.cluster import ReceivedResponse, SimulatedCluster
+from ballotproof.impl.host.simulator.cluster import SimulatedClientResponse, SimulatedCluster
 
 from .test_node import ALL, content, events, isolate, sharded, started, watching
 
 
 def ask_with_headers(world, n, path, request=None, **options):
-    reply, server = ReceivedResponse(), world.up[n]
+    reply, server = SimulatedClientResponse(), world.up[n]
     body = json.dumps(request or {}).encode()
-    world._run_on_server(
+    world._run_event_when_server_unpaused(
         server, partial(server.gateway.handle_request, path, body, reply, **options)
     )
     world.run_until(lambda: reply.status)
@@ -44,7 +47,7 @@ def back_up(world, n, token=""):
     reply = world.ask(n, "maintenance/snapshot", {}, token)
     world.run_until(lambda: reply.closed)
     data = b"".join(b64decode(x["result"]["blob"]) for x in reply.parts)
-    return read_backup(data), reply.parts[0]["result"].get("local", False)
+    return verify_and_decode_backup(data), reply.parts[0]["result"].get("local", False)
 
 
 def restored(backup, bump_revision=0):
@@ -52,7 +55,7 @@ def restored(backup, bump_revision=0):
     world.crash(0)
     founders = world.disks[0].founders
     records = AtomicDiskUpdate(
-        build_records_from_backup(backup, founders, bump_revision), founders, 1
+        build_initial_raft_records_from_backup(backup, founders, bump_revision), founders, 1
     )
     world.disks[0] = apply_disk_update(DurableState(), records)
     world.start(0)
@@ -63,7 +66,7 @@ def restored(backup, bump_revision=0):
 @pytest.mark.parametrize("restarts", [False, True])
 def test_a_survivor_serves_reads_and_backs_up_a_write_that_it_did_not_see_committed(restarts):
     world = sharded()
-    leader = world.leader()
+    leader = world.wait_for_leader()
     survivor, other = (leader + 1) % 3, (leader + 2) % 3
     world.call(survivor, "kv/put", key=b"z", value=b"1")
     assert not back_up(world, survivor)[1]
@@ -106,14 +109,14 @@ def test_a_survivor_does_not_forget_its_users(keeps_hints):
 
 def test_of_two_survivors_the_later_term_wins_over_the_higher_revision():
     world = started(5)
-    deposed = world.leader()
+    deposed = world.wait_for_leader()
     world.call(deposed, "kv/range", key=b"a")
     isolate(world, deposed)
     for _ in range(5):
         world.ask(deposed, "kv/put", {"key": b"in doubt"})
         world.run(20)
     world.run(5000)
-    leader = world.leader()
+    leader = world.wait_for_leader()
     world.call(leader, "kv/put", key=b"acknowledged")
     logs = [world.disks[n].groups for n in (deposed, leader)]
     revisions = [rebuild_state_machines(x)[0].keys.revision for x in logs]
@@ -198,7 +201,7 @@ def test_every_peer_recognises_an_older_copy_and_none_the_present_one():
 # --------------------------------------------------------------------------------- sickness
 def test_a_follower_without_progress_is_reported_by_itself_and_by_its_leader():
     world = started()
-    leader = world.leader()
+    leader = world.wait_for_leader()
     stuck = (leader + 1) % 3
     isolate(world, stuck)
     world.call(leader, "kv/put", key=b"a")
@@ -216,7 +219,7 @@ def test_a_missing_leader_is_reported_and_ends_the_watches_that_require_one():
     world, request = started(), {"create_request": {"key": "YQ=="}}
     strict = ask_with_headers(world, 0, "/v3/watch", request, requires_leader=True)
     patient = ask_with_headers(world, 0, "/v3/watch", request)
-    world.crash(1 if world.leader() == 0 else world.leader())
+    world.crash(1 if world.wait_for_leader() == 0 else world.wait_for_leader())
     world.run(5000)
     assert not strict.closed
     isolate(world, 0)
@@ -258,7 +261,7 @@ def test_history_is_compacted_by_size_unless_compaction_is_off(keep, refused):
 
 def test_a_full_store_is_reported_if_the_leader_does_not_compact_by_size():
     world = started()
-    follower = (world.leader() + 1) % 3
+    follower = (world.wait_for_leader() + 1) % 3
     world.up[follower].node.limits = Limits(store_bytes=100_000)
     answers = [world.call(follower, "kv/put", key=b"a", value=bytes(20_000)) for _ in range(5)]
     assert [x.get("code") for x in answers] == [None] * 4 + [8]
@@ -280,7 +283,7 @@ def test_a_large_compaction_takes_several_entries(monkeypatch):
 @pytest.mark.parametrize("late_ms", [-300, 0, 300])
 def test_servers_that_stall_together_keep_their_leader(late_ms):
     world = started()
-    leader = world.leader()
+    leader = world.wait_for_leader()
     for n, server in world.up.items():
         server.resumes = world.now + 3000 + late_ms * (n == leader)
     world.run(8000)
@@ -289,23 +292,23 @@ def test_servers_that_stall_together_keep_their_leader(late_ms):
 
 def test_a_lease_does_not_expire_while_no_server_could_renew_it():
     world = started()
-    follower = (world.leader() + 1) % 3
+    follower = (world.wait_for_leader() + 1) % 3
     world.call(follower, "lease/grant", ID=7, TTL=3)
     world.run(500)
     for server in world.up.values():
         server.resumes = world.now + 4000
     assert world.call(follower, "lease/keepalive", ID=7)["result"].get("TTL") == "3"
     world.run(2500)
-    assert world.up[follower].node.state.leases
+    assert world.up[follower].node.first_group_state.leases
     world.run(1000)
-    assert not world.up[follower].node.state.leases
+    assert not world.up[follower].node.first_group_state.leases
 
 
 def test_a_leader_announces_a_large_deletion_before_it_applies_it(monkeypatch):
     monkeypatch.setattr(state_machine, "FEW_KEYS", 0)
     monkeypatch.setattr(state_machine, "SLOW_KEYS", 0)
     world, sizes = started(), []
-    leader = world.leader()
+    leader = world.wait_for_leader()
     world.call(leader, "kv/put", key=b"a")
     world.run(2000)
     first = world.up[leader].node.first
@@ -342,7 +345,7 @@ def test_lease_timers_expire_what_a_scan_of_all_leases_would(monkeypatch):
         elif verb == "revoke":
             deadlines.pop(name, None)
         world.run(chance.randrange(150))
-        leases = world.up[0].node.state.leases
+        leases = world.up[0].node.first_group_state.leases
         assert {x for x, at in deadlines.items() if world.now < at - 10} <= leases.keys()
         assert leases.keys() <= {x for x, at in deadlines.items() if world.now < at + 220}
         expired += len(deadlines) - len(leases)

@@ -8,11 +8,18 @@ from msgspec import msgpack
 from msgspec.structs import replace
 
 from ballotproof.impl.cluster import key_index, range_scan, transactions
-from ballotproof.impl.cluster.api import Delete, KeyValue, Operation, Put, Range, Txn
 from ballotproof.impl.cluster.errors import RequestError
 from ballotproof.impl.cluster.gateway import request_context
 from ballotproof.impl.cluster.key_store import KeyStore, KeyStoreSnapshot, estimate_version_size
-from ballotproof.impl.cluster.spans import span_of
+from ballotproof.impl.cluster.request_types_and_json import (
+    Delete,
+    KeyValue,
+    Operation,
+    Put,
+    Range,
+    Txn,
+)
+from ballotproof.impl.cluster.spans import span_from_etcd_range
 from ballotproof.impl.cluster.state_machine import StateMachine
 
 from .test_node import ALL, started
@@ -21,7 +28,7 @@ KEYS = [b"%02d" % n for n in range(40)]
 
 
 def list_naively(keys, request):
-    start, end = span_of(request.key, request.range_end)
+    start, end = span_from_etcd_range(request.key, request.range_end)
     found = (keys.get(key, request.revision) for key in sorted(keys.versions) if start <= key < end)
     return [kv for kv in found if kv is not None]
 
@@ -70,7 +77,7 @@ def change_randomly(chance, machine):
     elif luck < 0.95:
         machine.execute_command(Delete(key, key[:1] + b"9" if luck < 0.83 else b""))
     elif luck < 0.96:
-        keys.drop_range((key, key[:1] + b"9"))
+        keys.erase_range_with_history((key, key[:1] + b"9"))
     elif luck < 0.98:
         machine.keys = KeyStore(
             msgpack.decode(msgpack.encode(keys.to_snapshot()), type=KeyStoreSnapshot)
@@ -104,7 +111,7 @@ def test_rereading_is_measured_as_with_full_copies(monkeypatch):
         reads, put = [draw_read(chance, machine.keys) for _ in range(3)], Put(chance.choice(KEYS))
         seen, size = set(), 0
         for read in (x for x in reads if not x.count_only):
-            start, end = span_of(read.key, read.range_end)
+            start, end = span_from_etcd_range(read.key, read.range_end)
             found = list_naively(machine.keys, read)
             found += [KeyValue(put.key, version=1)] * (start <= put.key < end)
             size += sum(estimate_version_size(kv) for kv in found if kv.key in seen)
@@ -124,8 +131,8 @@ def test_rereading_is_measured_as_with_full_copies(monkeypatch):
 def test_a_page_looks_only_at_its_own_keys(revision):
     machine = StateMachine(0)
     for n in range(5000):
-        machine.keys.put(b"%04d" % n, b"")
-    machine.keys.put(b"0001", b"new")
+        machine.keys.put_without_lease(b"%04d" % n, b"")
+    machine.keys.put_without_lease(b"0001", b"new")
     page = Range(b"0", b"\0", limit=10, revision=revision)
     assert machine.execute_request(page)["count"] == 5000
     machine.execute_request(Txn(success=(Operation(page), Operation(Range(b"!", b"0")))))

@@ -9,15 +9,15 @@ from random import Random
 import pytest
 
 from ballotproof.impl.cluster import node, replica, slow_work, state_machine, watches
-from ballotproof.impl.cluster.api import Delete
 from ballotproof.impl.cluster.directory import Readdress, Split
 from ballotproof.impl.cluster.gateway import large_responses
 from ballotproof.impl.cluster.messages import Forward
+from ballotproof.impl.cluster.request_types_and_json import Delete
 from ballotproof.impl.cluster.settings import Limits, Tuning
 from ballotproof.impl.refine.cluster.soak import DURATION_MS, SoakRun
 from ballotproof.impl.refine.cluster.trace_validation import (
     convert_traces_to_spec_logs,
-    validate_logs,
+    validate_logs_against_specs,
 )
 from ballotproof.raft import Simulation
 from tests.impl.embedded.objects import Item, Ledger
@@ -78,10 +78,10 @@ def answer_of(reply):
 def test_a_slow_request_keeps_the_leader_and_gives_the_same_answer(name):
     path, request, count = REQUESTS[name]
     plain, world = start_filled_cluster(), start_filled_cluster()
-    expected = plain.ask(plain.leader(), path, request)
+    expected = plain.ask(plain.wait_for_leader(), path, request)
     plain.run(500)
     jobs = add_slow_threads(world, lambda: JOB_MS)
-    leader = world.leader()
+    leader = world.wait_for_leader()
     slow = world.ask(leader, path, request)
     world.run(JOB_MS // 2)
     read = world.ask(leader, "kv/range", {"key": b"00", "serializable": True})
@@ -113,18 +113,22 @@ def test_a_large_revision_is_prepared_for_a_watch_as_slow_work(monkeypatch):
 @pytest.mark.usefixtures("few_keys_are_slow")
 def test_a_traced_entry_that_also_changes_members_and_ranges_is_slow_work():
     world = start_filled_cluster(traced=True)
-    jobs, leader = add_slow_threads(world, lambda: JOB_MS), world.leader()
+    jobs, leader = add_slow_threads(world, lambda: JOB_MS), world.wait_for_leader()
     busy, results = world.up[leader].node, []
     for command in (Split(b"z"), Delete(**ALL), Readdress(0, "moved.invalid:1")):
         busy.start_task(write(busy.first, command), results.append, 2 * JOB_MS)
     world.run(JOB_MS // 2)
-    assert (busy.directory.starts, busy.peers[0], results) == ((b"",), "s1.invalid:2380", [])
-    world.run(JOB_MS)
-    assert (busy.directory.starts, busy.peers[0]) == ((b"", b"z"), "moved.invalid:1")
-    assert (len(jobs), results[1]["deleted"], terms(world)) == (3, len(KEYS), {1})
-    assert validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))["execute"] > len(
-        KEYS
+    assert (busy.directory.starts, busy.peer_addresses[0], results) == (
+        (b"",),
+        "s1.invalid:2380",
+        [],
     )
+    world.run(JOB_MS)
+    assert (busy.directory.starts, busy.peer_addresses[0]) == ((b"", b"z"), "moved.invalid:1")
+    assert (len(jobs), results[1]["deleted"], terms(world)) == (3, len(KEYS), {1})
+    assert validate_logs_against_specs(convert_traces_to_spec_logs(list(world.pages.values())))[
+        "execute"
+    ] > len(KEYS)
 
 
 async def write(group, command):
@@ -145,7 +149,7 @@ def keep_comparing(world, n, clients):
 def test_a_series_of_slow_reads_starves_neither_writes_nor_snapshots():
     world = start_filled_cluster(tuning=Tuning(snapshot_entries=50, keep_entries=0))
     add_slow_threads(world, lambda: 200)
-    keep_comparing(world, leader := world.leader(), 100)
+    keep_comparing(world, leader := world.wait_for_leader(), 100)
     for _ in range(40):
         assert "header" in world.call(leader, "kv/put", key=b"a")
     assert world.up[leader].node.first.core.snapshot.index >= 50
@@ -155,7 +159,7 @@ def test_a_series_of_slow_reads_starves_neither_writes_nor_snapshots():
 def test_a_lost_write_is_sent_again_between_slow_reads():
     world = start_filled_cluster()
     add_slow_threads(world, lambda: 200)
-    keep_comparing(world, follower := (world.leader() + 1) % 3, 5)
+    keep_comparing(world, follower := (world.wait_for_leader() + 1) % 3, 5)
     world.run(300)
     lost = []
 
@@ -172,7 +176,7 @@ def test_a_lost_write_is_sent_again_between_slow_reads():
 @pytest.mark.usefixtures("few_keys_are_slow")
 def test_during_slow_reads_a_renewed_lease_lasts_and_an_abandoned_one_expires():
     world = start_filled_cluster()
-    leader, other = world.leader(), (world.leader() + 1) % 3
+    leader, other = world.wait_for_leader(), (world.wait_for_leader() + 1) % 3
     for lease in (21, 22):
         world.call(leader, "lease/grant", ID=lease, TTL=2)
     add_slow_threads(world, lambda: JOB_MS)
@@ -192,7 +196,7 @@ def test_during_slow_reads_a_renewed_lease_lasts_and_an_abandoned_one_expires():
 def test_during_a_job_requests_time_out_and_a_missing_leader_is_reported():
     world = start_filled_cluster(limits=Limits(request_ms=1000))
     add_slow_threads(world, lambda: 10 * JOB_MS)
-    world.ask(leader := world.leader(), "kv/txn", {"compare": [EXISTS]})
+    world.ask(leader := world.wait_for_leader(), "kv/txn", {"compare": [EXISTS]})
     world.run(100)
     isolate(world, leader)
     put, busy = world.ask(leader, "kv/put", {"key": b"a"}), world.up[leader].node
@@ -205,7 +209,7 @@ def test_during_a_job_requests_time_out_and_a_missing_leader_is_reported():
 def test_a_password_that_is_hashed_during_a_job_waits_for_its_end():
     world = start_filled_cluster()
     add_slow_threads(world, lambda: JOB_MS)
-    leader = world.leader()
+    leader = world.wait_for_leader()
     added = world.ask(leader, "auth/user/add", {"name": "a", "password": "b"})
     world.ask(leader, "kv/txn", {"compare": [EXISTS]})
     world.run(JOB_MS // 2)
@@ -217,7 +221,7 @@ def test_a_password_that_is_hashed_during_a_job_waits_for_its_end():
 def test_a_follower_that_loads_a_snapshot_counts_for_the_quorum(monkeypatch):
     monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
     world = started(tuning=Tuning(snapshot_entries=8, keep_entries=0))
-    leader = world.leader()
+    leader = world.wait_for_leader()
     world.crash(late := (leader + 1) % 3)
     for key in KEYS:
         world.call(leader, "kv/put", key=key)
@@ -253,7 +257,7 @@ def test_slow_entries_of_one_group_do_not_starve_another():
 def test_the_backlog_after_a_job_is_applied_in_slices_before_the_next_slow_read(monkeypatch):
     monkeypatch.setattr(replica, "BACKLOG_BYTES", 10 * replica.ENTRY_BYTES)
     world = start_filled_cluster()
-    jobs, leader = add_slow_threads(world, lambda: JOB_MS), world.leader()
+    jobs, leader = add_slow_threads(world, lambda: JOB_MS), world.wait_for_leader()
     for _ in range(2):
         world.ask(leader, "kv/txn", {"compare": [EXISTS]})
     world.run_until(lambda: jobs)
@@ -278,9 +282,9 @@ def start_loading_follower(monkeypatch):
     """Return a cluster, and a restarted follower that has begun to load the leader's snapshot."""
     monkeypatch.setattr(replica, "SLOW_SNAPSHOT_BYTES", 0)
     world = started(tuning=Tuning(snapshot_entries=8, keep_entries=0))
-    world.crash(late := (world.leader() + 1) % 3)
+    world.crash(late := (world.wait_for_leader() + 1) % 3)
     for key in KEYS:
-        world.call(world.leader(), "kv/put", key=key)
+        world.call(world.wait_for_leader(), "kv/put", key=key)
     jobs = add_slow_threads(world, lambda: 2 * JOB_MS)
     world.start(late)
     world.run_until(lambda: jobs)
@@ -292,8 +296,8 @@ def send_second_snapshot(world, late):
     first = follower.core.snapshot.index
     isolate(world, late)
     for key in KEYS:
-        world.call(world.leader(), "kv/put", key=key, value=b"new")
-    if (leader := world.up[world.leader()].node.first).can_compact:
+        world.call(world.wait_for_leader(), "kv/put", key=key, value=b"new")
+    if (leader := world.up[world.wait_for_leader()].node.first).can_compact:
         leader.compact()
     world.cuts.clear()
     world.run_until(lambda: follower.stable.snapshot.index > first)
@@ -308,9 +312,9 @@ def test_a_second_snapshot_may_arrive_while_the_first_is_loaded(monkeypatch, cra
         world.crash(late)
         world.start(late)
     world.run(5 * JOB_MS)
-    follower, leader = world.up[late].node, world.up[world.leader()].node
+    follower, leader = world.up[late].node, world.up[world.wait_for_leader()].node
     assert follower.first.machine.snapshot() == leader.first.machine.snapshot()
-    assert follower.directory is follower.state.directory
+    assert follower.directory is follower.first_group_state.directory
 
 
 def test_a_local_read_between_two_snapshots_reports_the_missing_leader(monkeypatch):
@@ -372,7 +376,7 @@ def test_a_job_that_raises_system_exit_has_an_outcome():
 
     work = slow_work.BackgroundJobQueue()
     work.start_thread = lambda job: job()
-    work.submit(leave, slow_work.return_or_raise)
+    work.submit(leave, slow_work.unwrap_job_result_or_raise)
     work.start_next(0)
     with pytest.raises(RuntimeError, match="slow work raised SystemExit"):
         work.finish_first_job()

@@ -39,7 +39,7 @@ from ballotproof.impl.paxos.multi.messages import (
     Vote,
 )
 from ballotproof.impl.paxos.multi.server import (
-    Change,
+    ChangeMembership,
     Compact,
     Durable,
     Effect,
@@ -284,7 +284,7 @@ def test_nothing_is_compacted_that_was_not_executed_or_is_gone(through: int) -> 
 # ----------------------------------------------------------------------------- reconfiguration
 def test_3_a_change_holds_window_slots_later() -> None:
     s, _ = leader(options=Options(window=2))
-    s, _ = given(s, Change((1, 2)))
+    s, _ = given(s, ChangeMembership((1, 2)))
     s, effects = given(s, *heard((1, Accepted(MINE, 1)), (2, Accepted(MINE, 1))))
     assert told(effects) == [SlotChosen(1, Reconfigure((1, 2)))]
     assert (s.acceptors_for_slot(2), s.acceptors_for_slot(3)) == (MEMBERS, (1, 2))
@@ -292,7 +292,7 @@ def test_3_a_change_holds_window_slots_later() -> None:
 
 def test_3_nothing_is_proposed_where_the_group_is_not_known_yet() -> None:
     s, _ = leader(options=Options(window=2))
-    s, effects = given(s, Change((1, 2)), Propose(b"a"), Propose(b"b"))
+    s, effects = given(s, ChangeMembership((1, 2)), Propose(b"a"), Propose(b"b"))
     assert sent(effects) == []
     s, effects = given(s, *heard((1, Accepted(MINE, 1)), (2, Accepted(MINE, 1))))
     # Slot 3 is the first of the new group, which 0 does not belong to.
@@ -304,7 +304,7 @@ def test_3_nothing_is_proposed_where_the_group_is_not_known_yet() -> None:
 
 def test_3_a_slot_is_decided_by_its_own_group() -> None:
     s, _ = leader(options=Options(window=1), members=(0, 1))
-    s, _ = given(s, Change((0, 2, 3)))
+    s, _ = given(s, ChangeMembership((0, 2, 3)))
     s, effects = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))), Propose(b"a"))
     assert s.acceptors_for_slot(2) == (0, 2, 3)
     assert not s.is_leader
@@ -318,14 +318,14 @@ def test_3_a_slot_is_decided_by_its_own_group() -> None:
 
 def test_new_members_are_asked_for_their_promise_at_once() -> None:
     s, _ = leader(options=Options(window=1), members=(0, 1))
-    s, _ = given(s, Change((0, 1, 2)))
+    s, _ = given(s, ChangeMembership((0, 1, 2)))
     _, effects = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))))
     assert Send(2, Prepare(MINE, 2)) in effects
 
 
 def test_a_leader_outside_the_group_leads_no_more_and_only_asks() -> None:
     s, _ = leader(options=Options(window=1))
-    s, _ = given(s, Change((1, 2)))
+    s, _ = given(s, ChangeMembership((1, 2)))
     s, _ = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))))
     assert s.leading is None
     s, effects = given(s, TIME_OUT)
@@ -423,7 +423,7 @@ class Net:
                 n = self.random.choice(self.nodes)
                 change = self.random.random() < 0.15
                 group = tuple(self.random.sample(self.nodes, self.random.choice((2, 3))))
-                self.give(n, Change(group) if change else Propose(b"x"))
+                self.give(n, ChangeMembership(group) if change else Propose(b"x"))
             if i % 400 == 0:
                 n = self.random.choice(self.nodes)
                 self.give(n, Compact(len(self.executed[n]) - 2, b""))

@@ -34,10 +34,10 @@ from ballotproof.impl.core import Deliver, NodeId, Persist, Receive, Send, Timer
 from ballotproof.impl.paxos import single_decree as decree
 from ballotproof.impl.paxos.multi import messages, server
 from ballotproof.impl.paxos.multi.server import SlotChosen
-from ballotproof.impl.refine.cluster_system import CLIENTS, Packet
-from ballotproof.impl.refine.paxos.multi import MultiPaxosCluster
-from ballotproof.impl.refine.paxos.single_decree import SingleDecreeCluster
-from ballotproof.impl.refine.specification import SpecificationOracle
+from ballotproof.impl.refine.cluster_transition_system import CLIENTS, Packet
+from ballotproof.impl.refine.paxos.multi import MultiPaxosRefinement
+from ballotproof.impl.refine.paxos.single_decree import SingleDecreeRefinement
+from ballotproof.impl.refine.specification_oracle import SpecificationOracle
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.protocol import methods_of
 
@@ -190,7 +190,7 @@ class Anything(RuleBasedStateMachine):
 class Decree(Anything):
     """Three servers that all propose, each up to four ballots."""
 
-    cluster: Any = SingleDecreeCluster(3, 3, rounds=4)
+    cluster: Any = SingleDecreeRefinement(3, 3, rounds=4)
     spec = SpecificationOracle(cluster.model)
     starts_a_ballot = (TimerExpired(decree.Retry()),)
     seen: ClassVar[Counter[str]] = Counter()
@@ -208,7 +208,7 @@ class Decree(Anything):
 class Log(Anything):
     """Four servers, of which three are the group at first; three of them may lead."""
 
-    cluster: Any = MultiPaxosCluster(
+    cluster: Any = MultiPaxosRefinement(
         4,
         founders=(0, 1, 2),
         groups=((0, 1, 2), (1, 2, 3)),
@@ -255,7 +255,7 @@ def test_a_log() -> None:
 
 
 # -------------------------------------------------------------------------------- with mistakes
-class NoVotesSeen(SingleDecreeCluster):
+class NoVotesSeen(SingleDecreeRefinement):
     """A leader proposes its own value, whatever was reported."""
 
     def step(self, core: decree.Server, given: decree.Input) -> Any:
@@ -267,7 +267,7 @@ class NoVotesSeen(SingleDecreeCluster):
         return super().step(core, given)
 
 
-class NoPromiseKept(SingleDecreeCluster):
+class NoPromiseKept(SingleDecreeRefinement):
     """An acceptor votes below the ballot that it has joined."""
 
     def step(self, core: decree.Server, given: decree.Input) -> Any:
@@ -279,7 +279,7 @@ class NoPromiseKept(SingleDecreeCluster):
         return super().step(core, given)
 
 
-class OneVoteEnough(SingleDecreeCluster):
+class OneVoteEnough(SingleDecreeRefinement):
     """A learner takes a value for chosen that somebody has voted for."""
 
     def step(self, core: decree.Server, given: decree.Input) -> Any:
@@ -291,21 +291,21 @@ class OneVoteEnough(SingleDecreeCluster):
         return super().step(core, given)
 
 
-class PromiseForgotten(SingleDecreeCluster):
+class PromiseForgotten(SingleDecreeRefinement):
     """A server that starts again has its vote, and has promised nothing."""
 
     def recovered(self, node: NodeId, disk: decree.Durable) -> decree.Server:
         return super().recovered(node, replace(disk, promised=None))
 
 
-class RoundForgotten(SingleDecreeCluster):
+class RoundForgotten(SingleDecreeRefinement):
     """A server that starts again begins with the first round."""
 
     def recovered(self, node: NodeId, disk: decree.Durable) -> decree.Server:
         return super().recovered(node, replace(disk, round=0, promised=None))
 
 
-class NoSlotVotesSeen(MultiPaxosCluster):
+class NoSlotVotesSeen(MultiPaxosRefinement):
     """A leader proposes what it likes, whatever was reported."""
 
     def step(self, core: server.Server, given: server.Input) -> Any:
@@ -317,7 +317,7 @@ class NoSlotVotesSeen(MultiPaxosCluster):
         return super().step(core, given)
 
 
-class SlotVotesForgotten(MultiPaxosCluster):
+class SlotVotesForgotten(MultiPaxosRefinement):
     """A server that starts again has promised what it had, and has not voted."""
 
     def recovered(self, node: NodeId, disk: server.Durable) -> server.Server:
@@ -330,7 +330,7 @@ FIRST_FAILURE = settings(SETTINGS, max_examples=12_000, phases=[Phase.generate],
 @pytest.mark.parametrize(
     "wrong", [NoVotesSeen, NoPromiseKept, OneVoteEnough, PromiseForgotten, RoundForgotten]
 )
-def test_a_mistake_in_one_decision(wrong: type[SingleDecreeCluster]) -> None:
+def test_a_mistake_in_one_decision(wrong: type[SingleDecreeRefinement]) -> None:
     class Wrong(Decree):
         cluster = wrong(3, 3, rounds=4)
 
@@ -339,7 +339,7 @@ def test_a_mistake_in_one_decision(wrong: type[SingleDecreeCluster]) -> None:
 
 
 @pytest.mark.parametrize("wrong", [NoSlotVotesSeen, SlotVotesForgotten])
-def test_a_mistake_in_a_log(wrong: type[MultiPaxosCluster]) -> None:
+def test_a_mistake_in_a_log(wrong: type[MultiPaxosRefinement]) -> None:
     """From where a value is chosen and nobody has heard of it, which a search seldom comes to."""
 
     class Wrong(Log):

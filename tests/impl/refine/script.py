@@ -5,7 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 from ballotproof.impl.core import Persist, Receive, Send
-from ballotproof.impl.refine.cluster_system import Event, ExplorableCluster, Packet
+from ballotproof.impl.refine.cluster_transition_system import (
+    ExplorableCluster,
+    Packet,
+    ServerInputEvent,
+)
 
 
 class Script:
@@ -15,7 +19,7 @@ class Script:
         self.cluster = cluster
         self.disks = {n: cluster.blank() for n in cluster.nodes}
         self.cores = {n: cluster.recovered(n, self.disks[n]) for n in cluster.nodes}
-        self.events: list[Event] = []
+        self.events: list[ServerInputEvent] = []
         self.sent: set[Packet] = set()
         self.waiting: list[Packet] = []
 
@@ -32,7 +36,7 @@ class Script:
                 case _:
                     pass
         if self.cores[node] != before or len(self.sent) > packets:
-            self.events.append(Event(node, given))  # else nothing has happened
+            self.events.append(ServerInputEvent(node, given))  # else nothing has happened
 
     def deliver(self, *among: int, most: int = 100) -> None:
         """Messages between these servers arrive, in the order in which they were sent, until there

@@ -15,14 +15,14 @@ from ballotproof.impl.raft.messages import InstallSnapshot
 from ballotproof.impl.raft.requests import Compact, Propose
 from ballotproof.impl.raft.server import Effect, Effects, Incoming, Input, Server, Timer
 from ballotproof.impl.refine.exhaustive import check_refinement
-from ballotproof.impl.refine.raft.chunked_snapshots import ChunkedSnapshotCluster
+from ballotproof.impl.refine.raft.chunked_snapshots import ChunkedSnapshotRefinement
 
 from .script import Script
 
 Patch = pytest.MonkeyPatch
 
 
-class Watched(ChunkedSnapshotCluster):
+class Watched(ChunkedSnapshotRefinement):
     """Remembers what servers had of unfinished snapshots."""
 
     seen: set[Incoming]
@@ -69,7 +69,7 @@ def test_every_event_is_steps_of_the_specification(
     worlds: int,
     complete: bool,
 ) -> None:
-    found = check_refinement(ChunkedSnapshotCluster(*size, candidates), most)
+    found = check_refinement(ChunkedSnapshotRefinement(*size, candidates), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -80,12 +80,12 @@ def test_every_event_is_steps_of_the_specification(
 def compacting(script: Script, index: int) -> None:
     """The leader takes a snapshot, and what it says then to the third server is delayed."""
     cluster = script.cluster
-    assert isinstance(cluster, ChunkedSnapshotCluster)
+    assert isinstance(cluster, ChunkedSnapshotRefinement)
     core = script.cores[0]
     script.give(0, Compact(index, cluster.encode_snapshot(0, cluster.entries(core)[:index])))
 
 
-def two_snapshots(cluster: ChunkedSnapshotCluster) -> Script:
+def two_snapshots(cluster: ChunkedSnapshotRefinement) -> Script:
     """The third server has heard nothing of two commands; the leader begins with the first one's
     snapshot, and the first of its chunks has arrived."""
     script = Script(cluster)
@@ -113,7 +113,7 @@ def test_a_snapshot_that_begins_while_another_is_half_there() -> None:
 
 
 # -------------------------------------------------------------------------------- mistakes
-def torn(cluster: ChunkedSnapshotCluster, script: Script | None = None) -> None:
+def torn(cluster: ChunkedSnapshotRefinement, script: Script | None = None) -> None:
     """Another log is installed than the leader's."""
     found = check_refinement(cluster, 30_000, begin=script.events if script else ()).deviation
     assert found is not None

@@ -8,12 +8,12 @@ from msgspec import msgpack
 from msgspec.structs import replace
 
 from ballotproof.impl.cluster.commands import Install
+from ballotproof.impl.cluster.coroutine_tasks import suspend
 from ballotproof.impl.cluster.messages import Forward, TellIndex
 from ballotproof.impl.cluster.node import Node
 from ballotproof.impl.cluster.replica import Replica
 from ballotproof.impl.cluster.settings import Tuning
 from ballotproof.impl.cluster.state_machine import StateMachine
-from ballotproof.impl.cluster.tasks import suspend
 from ballotproof.impl.cluster.watches import Watch
 from ballotproof.impl.detector import Detector
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
@@ -25,7 +25,7 @@ from ballotproof.impl.refine.cluster.soak import SoakRun
 from ballotproof.impl.refine.cluster.trace_validation import (
     ConformanceError,
     convert_traces_to_spec_logs,
-    validate_logs,
+    validate_logs_against_specs,
 )
 from ballotproof.model_check.observed.logs import shared_sequences
 from ballotproof.model_check.observed.logs.shared_collections import MultisetOverlay
@@ -55,7 +55,12 @@ def forgetting(self, command, hand_over=StateMachine._apply_range_move_step):
     ("where", "name", "mistake", "said"),
     [
         (Replica, "read_barrier", at_once, "linearizable"),
-        (sessions, "touch_session", lambda s, *_: replace(s, responses=()), "done twice"),
+        (
+            sessions,
+            "mark_used_and_drop_acknowledged",
+            lambda s, *_: replace(s, responses=()),
+            "done twice",
+        ),
         (StateMachine, "_apply_range_move_step", forgetting, "are lost"),
         (
             Watch,
@@ -83,7 +88,7 @@ def short_run():
     world.call(0, "kv/put", key=b"a")
     world.call(0, "ranges/move", group=1)
     world.sync = (50, 50)
-    world.ask(world.leader(1), "kv/put", {"key": b"a"})
+    world.ask(world.wait_for_leader(1), "kv/put", {"key": b"a"})
     world.run(20)
     for n in range(3):
         world.up[n].storing = None
@@ -92,7 +97,7 @@ def short_run():
     world.call(0, "kv/put", key=b"a")
     world.cuts = {(a, b) for a in range(3) for b in range(3)}
     world.run(2200)
-    return validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
+    return validate_logs_against_specs(convert_traces_to_spec_logs(list(world.pages.values())))
 
 
 def test_a_leader_that_loses_what_it_has_sent_conforms():
@@ -124,7 +129,7 @@ def reading_run(leases):
     overlap; and one at a leader whose lease is over. No client could tell a mistake from it."""
     tuning = Tuning(heartbeat_ms=1000, election_ms=3000, lease_reads=leases)
     world, frames = SimulatedCluster(2, tuning=tuning, traced=True), []
-    leader = world.leader()
+    leader = world.wait_for_leader()
     other = 1 - leader
     world.call(other, "kv/range", key=b"a")
     world.run_until(lambda: len(world.up[other].node.directory.voters()) == 2)
@@ -145,7 +150,7 @@ def reading_run(leases):
     world.run(2500)
     world.ask(leader, "kv/range", {"key": b"a"})
     world.run(10)
-    return validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
+    return validate_logs_against_specs(convert_traces_to_spec_logs(list(world.pages.values())))
 
 
 @pytest.mark.parametrize("leases", [False, True])
@@ -193,7 +198,7 @@ MISTAKES = {
     ),
     "sessions forget": (
         sessions,
-        "touch_session",
+        "mark_used_and_drop_acknowledged",
         lambda s, *_: replace(s, responses=()),
         "effective",
     ),
@@ -222,10 +227,10 @@ def test_a_trace_shows_a_promise_that_is_broken(monkeypatch):
     )
     world = SimulatedCluster(tuning=Tuning(heartbeat_ms=300, lease_reads=True), traced=True)
     world.call(0, "kv/put", key=b"a")
-    world.crash(world.leader())
-    world.leader()
+    world.crash(world.wait_for_leader())
+    world.wait_for_leader()
     with pytest.raises(ConformanceError, match=r"timeout.*self\.promised"):
-        validate_logs(convert_traces_to_spec_logs(list(world.pages.values())))
+        validate_logs_against_specs(convert_traces_to_spec_logs(list(world.pages.values())))
 
 
 def test_an_old_read_is_wrong_only_at_rest_or_behind_a_newer_one():
@@ -270,7 +275,7 @@ def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
     monkeypatch.setattr(shared_sequences.SharedSequence, "__iter__", copied)
     monkeypatch.setattr(Reconfigurable, "is_configuration", asked)
     world, totals = SimulatedCluster(traced=True), []
-    leader = world.leader()
+    leader = world.wait_for_leader()
     world.run_until(lambda: len(world.up[leader].node.directory.voters()) == 3)
     world.call(leader, "cluster/member/remove", ID=(leader + 1) % 3 + 1)
     for writes in (3, 27):
@@ -279,7 +284,7 @@ def test_each_entry_is_looked_at_once_after_members_have_changed(monkeypatch):
         logs = convert_traces_to_spec_logs(list(world.pages.values()))
         assert logs["group-0"][0]["constants"]["members"]
         work.clear()
-        work["entries"] = validate_logs({"group": logs["group-0"]})["client_request"]
+        work["entries"] = validate_logs_against_specs({"group": logs["group-0"]})["client_request"]
         totals.append(work.copy())
     more = totals[1] - totals[0]
     assert more["entries"] >= 27

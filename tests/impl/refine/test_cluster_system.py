@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ballotproof.impl.refine.cluster_system import MOST_CRASHES, ClusterTransitionSystem
+from ballotproof.impl.refine.cluster_transition_system import MOST_CRASHES, ClusterTransitionSystem
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 
 

@@ -17,8 +17,8 @@ from ballotproof.impl.raft.requests import Read
 from ballotproof.impl.raft.server import Effects, Input, Pending, Role, Server, Timer
 from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.raft.leases import (
-    CheckQuorumLeaseCluster,
-    LeaseCluster,
+    CheckQuorumLeaseRefinement,
+    LeaseReadRefinement,
     ServerWithClock,
     Tick,
 )
@@ -47,7 +47,7 @@ Patch = pytest.MonkeyPatch
 def test_every_event_is_steps_of_the_specification(
     size: tuple[int, ...], options: dict[str, int], most: int | None, worlds: int, complete: bool
 ) -> None:
-    found = check_refinement(CheckQuorumLeaseCluster(*size, **options), most)
+    found = check_refinement(CheckQuorumLeaseRefinement(*size, **options), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -55,7 +55,7 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def test_without_checks_of_the_quorum_too() -> None:
-    found = check_refinement(LeaseCluster(2, 1, horizon=2))
+    found = check_refinement(LeaseReadRefinement(2, 1, horizon=2))
     assert found.deviation is None, str(found.deviation)
     assert (found.worlds, found.complete) == (7_449, True)
     assert found.never == ("abandon", "refuse_as_promised")
@@ -64,7 +64,7 @@ def test_without_checks_of_the_quorum_too() -> None:
 def test_elections_when_the_lease_is_over() -> None:
     """Begun when a leader has a lease from one of two others, and almost all of its time is over,
     so that another may be elected while the first leads still."""
-    cluster = LeaseCluster(3, 2, horizon=4)
+    cluster = LeaseReadRefinement(3, 2, horizon=4)
     script = Script(cluster)
     script.give(0, TimerExpired(Timer.ELECTION))
     script.deliver(0, 1)
@@ -84,7 +84,7 @@ def test_reads_are_answered_under_a_lease_and_without() -> None:
     """Else all of this would say little."""
     seen: set[tuple[bool, bool]] = set()
 
-    class Watched(LeaseCluster):
+    class Watched(LeaseReadRefinement):
         def step(self, core: Server, given: Any) -> tuple[Server, Sequence[Any]]:
             after, effects = super().step(core, given)
             assert isinstance(after, ServerWithReadResponses)
@@ -102,8 +102,8 @@ def test_to_judge_by_what_a_server_knows_comes_to_the_same(
     size: tuple[int, ...], options: dict[str, int]
 ) -> None:
     """What a server knows, and the clocks."""
-    quick = check_refinement(LeaseCluster(*size, **options))
-    slow = check_refinement(LeaseCluster(*size, **options), locally=False)
+    quick = check_refinement(LeaseReadRefinement(*size, **options))
+    slow = check_refinement(LeaseReadRefinement(*size, **options), locally=False)
     assert slow.whole == slow.events
     assert quick.whole < quick.events / 50
     for field in ("worlds", "events", "abstract_states", "depth", "complete", "never"):
@@ -111,20 +111,20 @@ def test_to_judge_by_what_a_server_knows_comes_to_the_same(
 
 
 # -------------------------------------------------------------------------------- mistakes
-def found_in(cluster: LeaseCluster) -> Deviation:
+def found_in(cluster: LeaseReadRefinement) -> Deviation:
     found = check_refinement(cluster, 60_000).deviation
     assert found is not None
     return found
 
 
-def refuses(cluster: LeaseCluster, action: str) -> None:
+def refuses(cluster: LeaseReadRefinement, action: str) -> None:
     """The specification says no to this very action."""
     wrong = found_in(cluster)
     assert wrong.refused is not None, str(wrong)
     assert wrong.refused[0] == action, str(wrong)
 
 
-def goes_elsewhere(cluster: LeaseCluster, field: str) -> None:
+def goes_elsewhere(cluster: LeaseReadRefinement, field: str) -> None:
     """The specification takes the step, and its field has another value then."""
     wrong = found_in(cluster)
     assert wrong.refused is None, str(wrong)
@@ -134,7 +134,7 @@ def goes_elsewhere(cluster: LeaseCluster, field: str) -> None:
 @pytest.mark.parametrize("ticks", [2, 3])
 def test_a_lease_that_is_not_shortened_by_what_clocks_differ(ticks: int) -> None:
     """6.4.1: of the three ticks that a follower waits, two may be the difference of clocks."""
-    cluster = LeaseCluster(2, 1, horizon=ticks)
+    cluster = LeaseReadRefinement(2, 1, horizon=ticks)
     cluster.config = replace(cluster.config, lease_ticks=ticks, election_ticks=4)
     goes_elsewhere(cluster, "answered")
 
@@ -156,7 +156,7 @@ def test_a_lease_from_when_the_answer_arrived(monkeypatch: Patch) -> None:
 
     monkeypatch.setattr(program, "step", step)
     monkeypatch.setattr(program, "confirm", confirm)
-    goes_elsewhere(LeaseCluster(2, 1, horizon=1), "answered")
+    goes_elsewhere(LeaseReadRefinement(2, 1, horizon=1), "answered")
 
 
 def test_a_lease_from_an_answer_to_an_earlier_message(monkeypatch: Patch) -> None:
@@ -166,7 +166,7 @@ def test_a_lease_from_an_answer_to_an_earlier_message(monkeypatch: Patch) -> Non
         return right(s, sender, replace(m, round=s.reads.round))
 
     monkeypatch.setattr(program, "on_append_reply", on_append_reply)
-    goes_elsewhere(LeaseCluster(2, 1, horizon=0), "bound_since")
+    goes_elsewhere(LeaseReadRefinement(2, 1, horizon=0), "bound_since")
 
 
 def test_a_lease_that_is_kept_by_who_leads_no_more(monkeypatch: Patch) -> None:
@@ -179,7 +179,7 @@ def test_a_lease_that_is_kept_by_who_leads_no_more(monkeypatch: Patch) -> None:
     monkeypatch.setattr(program, "read", read)
     monkeypatch.setattr(program, "clean_up_after_step_down", lambda s: (s, ()))
 
-    class AnybodyIsAsked(CheckQuorumLeaseCluster):
+    class AnybodyIsAsked(CheckQuorumLeaseRefinement):
         def inputs(self, core: Server) -> Iterable[Any]:
             yield from super().inputs(core)
             assert isinstance(core, ServerWithClock)
@@ -200,13 +200,13 @@ def test_a_lease_before_the_first_commit_of_the_term(monkeypatch: Patch) -> None
         return right(s, asked)
 
     monkeypatch.setattr(program, "read", read)
-    goes_elsewhere(CheckQuorumLeaseCluster(2, 2, horizon=0), "answered")
+    goes_elsewhere(CheckQuorumLeaseRefinement(2, 2, horizon=0), "answered")
 
 
 def test_voters_that_do_not_wait(monkeypatch: Patch) -> None:
     """4.2.3: who heard from a leader disregards who asks for a vote."""
     monkeypatch.setattr(elections, "loyal", lambda s: False)
-    refuses(CheckQuorumLeaseCluster(2, 2, horizon=0), "handle_request_vote")
+    refuses(CheckQuorumLeaseRefinement(2, 2, horizon=0), "handle_request_vote")
 
 
 def test_a_server_that_starts_and_does_not_wait(monkeypatch: Patch) -> None:
@@ -218,7 +218,7 @@ def test_a_server_that_starts_and_does_not_wait(monkeypatch: Patch) -> None:
         return replace(s, recent=False), effects
 
     monkeypatch.setattr(restart, "recovered", recovered)
-    refuses(LeaseCluster(2, 2, crashes=1, horizon=0), "timeout")
+    refuses(LeaseReadRefinement(2, 2, crashes=1, horizon=0), "timeout")
 
 
 def test_a_server_that_waits_for_less_than_it_promised(monkeypatch: Patch) -> None:
@@ -226,4 +226,4 @@ def test_a_server_that_waits_for_less_than_it_promised(monkeypatch: Patch) -> No
         return SetTimer(Timer.ELECTION, 1, 2 * s.config.election_ticks)
 
     monkeypatch.setattr(check_quorum, "election_timer", hasty)
-    refuses(LeaseCluster(2, 2, horizon=2), "timeout")
+    refuses(LeaseReadRefinement(2, 2, horizon=2), "timeout")

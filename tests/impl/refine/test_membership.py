@@ -16,7 +16,10 @@ from ballotproof.impl.raft.messages import AppendReply
 from ballotproof.impl.raft.requests import ChangeMembership
 from ballotproof.impl.raft.server import Effects, Role, Server
 from ballotproof.impl.refine.exhaustive import Deviation, Refinement, check_refinement
-from ballotproof.impl.refine.raft.membership import JointConsensusCluster, SingleServerChangeCluster
+from ballotproof.impl.refine.raft.membership import (
+    JointConsensusRefinement,
+    SingleServerChangeRefinement,
+)
 
 Patch = pytest.MonkeyPatch
 
@@ -26,24 +29,33 @@ LONG = pytest.mark.slow
 @pytest.mark.parametrize(
     ("cluster", "most", "worlds", "complete"),
     [
-        (SingleServerChangeCluster((0, 1), [(0, 1, 2)]), 20_000, 20_000, False),
-        (SingleServerChangeCluster((0, 1, 2), [(1, 2)], crashes=1), 20_000, 20_000, False),
-        (SingleServerChangeCluster((0, 1), [(0, 1, 2)], terms=2, changes=2), 20_000, 20_000, False),
-        (JointConsensusCluster((0, 1), [(0, 2)]), 20_000, 20_000, False),
-        (JointConsensusCluster((0, 1), [(2, 3)], terms=2), 20_000, 20_000, False),
-        pytest.param(JointConsensusCluster((0, 1), [(0, 2)]), None, 229_011, True, marks=LONG),
+        (SingleServerChangeRefinement((0, 1), [(0, 1, 2)]), 20_000, 20_000, False),
+        (SingleServerChangeRefinement((0, 1, 2), [(1, 2)], crashes=1), 20_000, 20_000, False),
+        (
+            SingleServerChangeRefinement((0, 1), [(0, 1, 2)], terms=2, changes=2),
+            20_000,
+            20_000,
+            False,
+        ),
+        (JointConsensusRefinement((0, 1), [(0, 2)]), 20_000, 20_000, False),
+        (JointConsensusRefinement((0, 1), [(2, 3)], terms=2), 20_000, 20_000, False),
+        pytest.param(JointConsensusRefinement((0, 1), [(0, 2)]), None, 229_011, True, marks=LONG),
         pytest.param(
-            JointConsensusCluster((0, 1), [(0, 2)], 2, 1, 1),
+            JointConsensusRefinement((0, 1), [(0, 2)], 2, 1, 1),
             1_000_000,
             1_000_000,
             False,
             marks=LONG,
         ),
         pytest.param(
-            SingleServerChangeCluster((0, 1, 2), [(1, 2)]), 1_000_000, 1_000_000, False, marks=LONG
+            SingleServerChangeRefinement((0, 1, 2), [(1, 2)]),
+            1_000_000,
+            1_000_000,
+            False,
+            marks=LONG,
         ),
         pytest.param(
-            SingleServerChangeCluster((0, 1), [(0, 1, 2), (1, 2)], 2, 2, 1),
+            SingleServerChangeRefinement((0, 1), [(0, 1, 2), (1, 2)], 2, 2, 1),
             1_000_000,
             1_000_000,
             False,
@@ -51,12 +63,14 @@ LONG = pytest.mark.slow
         ),
     ],
     ids=lambda x: (
-        x.model.name if isinstance(x, SingleServerChangeCluster | JointConsensusCluster) else str(x)
+        x.model.name
+        if isinstance(x, SingleServerChangeRefinement | JointConsensusRefinement)
+        else str(x)
     ),
 )
 @pytest.mark.nightly
 def test_every_event_is_steps_of_the_specification(
-    cluster: SingleServerChangeCluster | JointConsensusCluster,
+    cluster: SingleServerChangeRefinement | JointConsensusRefinement,
     most: int | None,
     worlds: int,
     complete: bool,
@@ -87,8 +101,8 @@ def test_a_change_while_another_is_pending(monkeypatch: Patch) -> None:
 
     monkeypatch.setattr(program, "change_membership", hasty)
     for cluster in (
-        SingleServerChangeCluster((0, 1), [(0, 1, 2)], changes=2),
-        JointConsensusCluster((0, 1), [(0, 2)]),
+        SingleServerChangeRefinement((0, 1), [(0, 1, 2)], changes=2),
+        JointConsensusRefinement((0, 1), [(0, 2)]),
     ):
         found = found_in(cluster)
         assert isinstance(found.events[-1].given, ChangeMembership), str(found)
@@ -103,7 +117,7 @@ def test_a_change_before_the_term_has_a_commit(monkeypatch: Patch) -> None:
         return replace(after, reads=s.reads), effects
 
     monkeypatch.setattr(program, "change_membership", early)
-    found = found_in(SingleServerChangeCluster((0, 1), [(0, 1, 2)]))
+    found = found_in(SingleServerChangeRefinement((0, 1), [(0, 1, 2)]))
     assert isinstance(found.events[-1].given, ChangeMembership), str(found)
 
 
@@ -115,7 +129,7 @@ def test_joint_commits_by_the_new_half_alone(monkeypatch: Patch) -> None:
         return numbers[len(numbers) - majority(numbers)]
 
     monkeypatch.setattr(Configuration, "reached", reached)
-    found = found_in(JointConsensusCluster((0, 1), [(0, 2)]), 150_000)
+    found = found_in(JointConsensusRefinement((0, 1), [(0, 2)]), 150_000)
     answer = AppendReply(1, success=True, match=2)  # server 1 has not stored the joint one
     assert found.events[-1].given == Receive(2, answer), str(found)
 
@@ -125,7 +139,7 @@ def test_joint_elections_by_the_new_half_alone(monkeypatch: Patch) -> None:
         return sum(n in of for n in self.voters) >= majority(self.voters)
 
     monkeypatch.setattr(Configuration, "quorum", quorum)
-    found = found_in(JointConsensusCluster((0, 1), [(2,)], terms=2), 150_000)
+    found = found_in(JointConsensusRefinement((0, 1), [(2,)], terms=2), 150_000)
     assert found.refused is not None, str(found)
 
 
@@ -139,5 +153,5 @@ def test_a_leader_that_goes_before_its_removal_is_committed(monkeypatch: Patch) 
         return after, effects
 
     monkeypatch.setattr(program, "change_membership", leaving)
-    found = found_in(SingleServerChangeCluster((0, 1, 2), [(1, 2)]))
+    found = found_in(SingleServerChangeRefinement((0, 1, 2), [(1, 2)]))
     assert found.refused is not None or any("role" in x for x in found.differences), str(found)

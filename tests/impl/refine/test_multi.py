@@ -10,12 +10,12 @@ import pytest
 from msgspec.structs import replace
 
 from ballotproof.impl.core import Persist, Send
-from ballotproof.impl.paxos.multi import acceptors, leaders, replies, server
+from ballotproof.impl.paxos.multi import acceptor_reply_handlers, acceptors, leaders, server
 from ballotproof.impl.paxos.multi import step as program
 from ballotproof.impl.paxos.multi.messages import Entry, Noop, Promise
 from ballotproof.impl.paxos.multi.server import Effect, Input, Server
 from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
-from ballotproof.impl.refine.paxos.multi import MultiPaxosCluster
+from ballotproof.impl.refine.paxos.multi import MultiPaxosRefinement
 
 Effects = Sequence[Effect]
 Patch = pytest.MonkeyPatch
@@ -36,7 +36,7 @@ REPLACED: dict[str, Any] = {"founders": (0,), "groups": ((1,),)}
 def test_every_event_is_steps_of_the_specification(
     bounds: dict[str, Any], worlds: int, events: int
 ) -> None:
-    found = check_refinement(MultiPaxosCluster(**bounds))
+    found = check_refinement(MultiPaxosRefinement(**bounds))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert (found.worlds, found.events) == (worlds, events)
@@ -57,19 +57,19 @@ def test_the_first_million_worlds_of_larger_clusters(
     bounds: dict[str, Any], never: tuple[str, ...]
 ) -> None:
     """About a minute each. What some of them never do, others do."""
-    found = check_refinement(MultiPaxosCluster(**bounds), most_worlds=1_000_000)
+    found = check_refinement(MultiPaxosRefinement(**bounds), most_worlds=1_000_000)
     assert found.deviation is None, str(found.deviation)
     assert found.never == never
 
 
 # -------------------------------------------------------------------------------- mistakes
-def deviation_of(cluster: MultiPaxosCluster) -> Deviation:
+def deviation_of(cluster: MultiPaxosRefinement) -> Deviation:
     found = check_refinement(cluster, most_worlds=200_000)
     assert found.deviation is not None
     return found.deviation
 
 
-class Spoiled(MultiPaxosCluster):
+class Spoiled(MultiPaxosRefinement):
     """Cores whose effects are changed before the host sees them."""
 
     def __init__(self, change: Callable[[Effects], Effects], **bounds: Any) -> None:
@@ -101,7 +101,7 @@ def test_what_is_not_stored_in_time_is_missed(change: Callable[[Effects], Effect
 
 def test_a_vote_against_a_promise_is_refused(monkeypatch: Patch) -> None:
     monkeypatch.setattr(acceptors, "refuse_lower_ballot", lambda s, sender, ballot: ())
-    wrong = deviation_of(MultiPaxosCluster(slots=1))
+    wrong = deviation_of(MultiPaxosRefinement(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] in {"promise", "accept"}
 
@@ -119,18 +119,18 @@ def test_a_promise_that_hides_votes_is_no_step(monkeypatch: Patch) -> None:
         )
 
     monkeypatch.setattr(program, "on_prepare", on_prepare)
-    wrong = deviation_of(MultiPaxosCluster(slots=1))
+    wrong = deviation_of(MultiPaxosRefinement(slots=1))
     assert any("Promise" in x for x in wrong.differences)
 
 
 def test_an_entry_of_ones_own_against_reported_votes_is_refused(monkeypatch: Patch) -> None:
-    right = replies.on_promise
+    right = acceptor_reply_handlers.on_promise
 
     def on_promise(s: Server, sender: int, m: Promise) -> tuple[Server, Effects]:
         return right(s, sender, replace(m, votes=()))
 
     monkeypatch.setattr(program, "on_promise", on_promise)
-    wrong = deviation_of(MultiPaxosCluster(slots=1))
+    wrong = deviation_of(MultiPaxosRefinement(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"
 
@@ -140,7 +140,7 @@ def test_a_noop_where_a_vote_was_reported_is_refused(monkeypatch: Patch) -> None
         return Noop() if slot <= last else waiting.pop(0) if waiting else None
 
     monkeypatch.setattr(leaders, "choose_entry_to_propose", next_entry)
-    wrong = deviation_of(MultiPaxosCluster(slots=1))
+    wrong = deviation_of(MultiPaxosRefinement(slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "fill_gap"
 
@@ -153,7 +153,9 @@ def test_a_quorum_of_any_group_is_refused(monkeypatch: Patch) -> None:
         return right(s, s.last_executed_slot + 1, servers)
 
     monkeypatch.setattr(Server, "is_quorum", decides)
-    wrong = deviation_of(MultiPaxosCluster(**REPLACED, leaders=(0,), window=2, slots=3, commands=2))
+    wrong = deviation_of(
+        MultiPaxosRefinement(**REPLACED, leaders=(0,), window=2, slots=3, commands=2)
+    )
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"
 
@@ -161,7 +163,7 @@ def test_a_quorum_of_any_group_is_refused(monkeypatch: Patch) -> None:
 def test_a_window_that_is_not_kept_is_refused(monkeypatch: Patch) -> None:
     """A leader that proposes further than it knows who decides."""
 
-    class TooFar(MultiPaxosCluster):
+    class TooFar(MultiPaxosRefinement):
         def __init__(self) -> None:
             super().__init__(**REPLACED, leaders=(0,))
             self.options = server.Options(window=2)
@@ -173,6 +175,6 @@ def test_a_window_that_is_not_kept_is_refused(monkeypatch: Patch) -> None:
 
 def test_a_quorum_of_one_is_refused(monkeypatch: Patch) -> None:
     monkeypatch.setattr(Server, "is_quorum", lambda s, slot, servers: bool(servers))
-    wrong = deviation_of(MultiPaxosCluster(leaders=(0,), slots=1))
+    wrong = deviation_of(MultiPaxosRefinement(leaders=(0,), slots=1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from ballotproof.impl.raft import replication
 from ballotproof.impl.raft.progress import Progress, succeeded
 from ballotproof.impl.refine.exhaustive import check_refinement
-from ballotproof.impl.refine.raft.pipelining import PipeliningCluster
+from ballotproof.impl.refine.raft.pipelining import PipeliningRefinement
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,7 @@ def test_every_event_is_steps_of_the_specification(
     worlds: int,
     complete: bool,
 ) -> None:
-    found = check_refinement(PipeliningCluster(servers, terms, commands, window=window), most)
+    found = check_refinement(PipeliningRefinement(servers, terms, commands, window=window), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -43,7 +43,7 @@ def test_what_was_sent_is_not_what_has_arrived(monkeypatch: pytest.MonkeyPatch) 
         return succeeded(p, max(match, *p.inflight, 0), base)
 
     monkeypatch.setattr(replication, "succeeded", hopeful)
-    found = check_refinement(PipeliningCluster(2, 1, 1), 50_000)
+    found = check_refinement(PipeliningRefinement(2, 1, 1), 50_000)
     assert found.deviation is not None
     assert any("match_index" in x for x in found.deviation.differences), str(found.deviation)
 
@@ -53,4 +53,4 @@ def test_a_leader_that_goes_back_behind_what_matches(monkeypatch: pytest.MonkeyP
         return replace(p, next=1, match=0)
 
     monkeypatch.setattr(replication, "probing", probing)
-    assert check_refinement(PipeliningCluster(2, 3, 0, window=1), 50_000).deviation is not None
+    assert check_refinement(PipeliningRefinement(2, 3, 0, window=1), 50_000).deviation is not None

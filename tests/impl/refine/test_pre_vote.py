@@ -13,7 +13,7 @@ from ballotproof.impl.raft import step as program
 from ballotproof.impl.raft.messages import PreVote
 from ballotproof.impl.raft.server import Role, Server
 from ballotproof.impl.refine.exhaustive import check_refinement
-from ballotproof.impl.refine.raft.pre_vote import PreVoteCluster
+from ballotproof.impl.refine.raft.pre_vote import PreVoteRefinement
 
 Patch = pytest.MonkeyPatch
 
@@ -36,7 +36,7 @@ def test_every_event_is_steps_of_the_specification(
     worlds: int,
     complete: bool,
 ) -> None:
-    found = check_refinement(PreVoteCluster(servers, terms, commands, crashes), most)
+    found = check_refinement(PreVoteRefinement(servers, terms, commands, crashes), most)
     assert found.deviation is None, str(found.deviation)
     assert (found.worlds, found.complete) == (worlds, complete)
     assert found.never == ("disregard_request_vote",)  # to be silent is no step of the program
@@ -45,7 +45,7 @@ def test_every_event_is_steps_of_the_specification(
 
 def test_assent_while_there_is_a_leader(monkeypatch: Patch) -> None:
     monkeypatch.setattr(pre_vote, "loyal", lambda s: False)
-    found = check_refinement(PreVoteCluster(2, 2, 0, 1), 60_000)
+    found = check_refinement(PreVoteRefinement(2, 2, 0, 1), 60_000)
     assert found.deviation is not None
     assert any("PreVoteReply" in x for x in found.deviation.differences), str(found.deviation)
 
@@ -57,7 +57,7 @@ def test_a_poll_that_raises_terms(monkeypatch: Patch) -> None:
         return right(terms.adopt(s, m.term), sender, m)
 
     monkeypatch.setattr(program, "on_pre_vote", on_pre_vote)
-    found = check_refinement(PreVoteCluster(2, 2), 60_000)
+    found = check_refinement(PreVoteRefinement(2, 2), 60_000)
     assert found.deviation is not None
     assert any("term" in x for x in found.deviation.differences), str(found.deviation)
 
@@ -69,6 +69,6 @@ def test_a_leader_that_steps_down_although_it_is_heard(monkeypatch: Patch) -> No
         return replace(s, role=Role.FOLLOWER, leader=None), ()
 
     monkeypatch.setattr(program, "quorum_timeout", quorum_timeout)
-    found = check_refinement(PreVoteCluster(2, 1), 60_000)
+    found = check_refinement(PreVoteRefinement(2, 1), 60_000)
     assert found.deviation is not None
     assert any("role" in x for x in found.deviation.differences), str(found.deviation)

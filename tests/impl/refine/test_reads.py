@@ -13,7 +13,7 @@ from ballotproof.impl.raft.messages import AppendReply
 from ballotproof.impl.raft.requests import ReadReady
 from ballotproof.impl.raft.server import Effects, Server
 from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
-from ballotproof.impl.refine.raft.reads import ReadIndexCluster
+from ballotproof.impl.refine.raft.reads import ReadIndexRefinement
 
 Patch = pytest.MonkeyPatch
 
@@ -38,7 +38,7 @@ def test_every_event_is_steps_of_the_specification(
     worlds: int,
     complete: bool,
 ) -> None:
-    found = check_refinement(ReadIndexCluster(servers, terms, commands, crashes), most)
+    found = check_refinement(ReadIndexRefinement(servers, terms, commands, crashes), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -47,7 +47,7 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def found_in(servers: int, terms: int) -> Deviation:
-    found = check_refinement(ReadIndexCluster(servers, terms), 5_000).deviation
+    found = check_refinement(ReadIndexRefinement(servers, terms), 5_000).deviation
     assert found is not None
     return found
 

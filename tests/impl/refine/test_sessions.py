@@ -10,7 +10,7 @@ from ballotproof.impl.raft import sessions
 from ballotproof.impl.raft.log import Index
 from ballotproof.impl.raft.sessions import Session, Sessions
 from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
-from ballotproof.impl.refine.raft.sessions import SessionCluster
+from ballotproof.impl.refine.raft.sessions import SessionRefinement
 
 Patch = pytest.MonkeyPatch
 
@@ -35,7 +35,7 @@ def test_every_event_is_steps_of_the_specification(
     worlds: int,
     complete: bool,
 ) -> None:
-    found = check_refinement(SessionCluster(servers, terms, commands, crashes), most)
+    found = check_refinement(SessionRefinement(servers, terms, commands, crashes), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -43,7 +43,7 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def found_in(servers: int, terms: int, commands: int) -> Deviation:
-    found = check_refinement(SessionCluster(servers, terms, commands), 30_000).deviation
+    found = check_refinement(SessionRefinement(servers, terms, commands), 30_000).deviation
     assert found is not None
     return found
 
@@ -52,7 +52,7 @@ def test_a_command_that_is_executed_twice(monkeypatch: Patch) -> None:
     def used(session: Session, index: Index, answered: int) -> Session:
         return Session(session.name, index)  # what was answered is forgotten
 
-    monkeypatch.setattr(sessions, "touch_session", used)
+    monkeypatch.setattr(sessions, "mark_used_and_drop_acknowledged", used)
     found = found_in(2, 1, 2)
     assert any("executed" in x for x in found.differences), str(found)
 
@@ -85,6 +85,6 @@ def test_an_answer_to_a_repeated_command_that_is_not_the_first(monkeypatch: Patc
         kept = tuple((n, bytes([r[0] + 1])) for n, r in session.responses)
         return Session(session.name, index, answered, kept)
 
-    monkeypatch.setattr(sessions, "touch_session", used)
+    monkeypatch.setattr(sessions, "mark_used_and_drop_acknowledged", used)
     found = found_in(2, 1, 2)
     assert found.differences, str(found)

@@ -10,11 +10,11 @@ import pytest
 
 from ballotproof.impl.core import Persist, Send
 from ballotproof.impl.paxos import single_decree as program
-from ballotproof.impl.refine.cluster_system import Crash, Event
+from ballotproof.impl.refine.cluster_transition_system import CrashPoint, ServerInputEvent
 from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.paxos.single_decree import (
-    ClusterWithNonMember,
-    SingleDecreeCluster,
+    RefinementWithNonMember,
+    SingleDecreeRefinement,
     split_vote_scenario,
 )
 
@@ -33,7 +33,7 @@ Effects = Sequence[program.Effect]
 def test_every_event_is_a_step_of_the_specification(
     servers: int, proposers: int, rounds: int, crashes: int, worlds: int, events: int
 ) -> None:
-    found = check_refinement(SingleDecreeCluster(servers, proposers, rounds, crashes))
+    found = check_refinement(SingleDecreeRefinement(servers, proposers, rounds, crashes))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert found.never == ()
@@ -41,7 +41,7 @@ def test_every_event_is_a_step_of_the_specification(
 
 
 def test_answers_of_a_server_that_is_no_member_are_nothing() -> None:
-    found = check_refinement(ClusterWithNonMember(2, 1, 1))
+    found = check_refinement(RefinementWithNonMember(2, 1, 1))
     assert found.deviation is None, str(found.deviation)
     assert found.complete
     assert found.never == ()
@@ -87,10 +87,10 @@ def test_a_value_that_is_learned_across_ballots(monkeypatch: pytest.MonkeyPatch)
     ) -> tuple[program.Server, program.Effects]:
         s = replace(s, votes=s.votes | {(sender, program.Vote(m.ballot, m.value))})
         by = {a for a, v in s.votes if v.value == m.value}
-        return program.learn(s, m.value) if len(by) >= s.quorum else (s, ())
+        return program.learn(s, m.value) if len(by) >= s.quorum_size else (s, ())
 
     monkeypatch.setattr(program, "on_accepted", on_accepted)
-    found = check_refinement(SingleDecreeCluster(2, 1, 2), 20_000).deviation
+    found = check_refinement(SingleDecreeRefinement(2, 1, 2), 20_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "learn"
@@ -98,25 +98,27 @@ def test_a_value_that_is_learned_across_ballots(monkeypatch: pytest.MonkeyPatch)
 
 def test_what_cannot_happen_is_no_beginning() -> None:
     with pytest.raises(ValueError, match="cannot happen"):
-        check_refinement(SingleDecreeCluster(), begin=[Event(2, program.Propose(b"a"))])
+        check_refinement(
+            SingleDecreeRefinement(), begin=[ServerInputEvent(2, program.Propose(b"a"))]
+        )
 
 
 def test_a_limit_is_said() -> None:
-    found = check_refinement(SingleDecreeCluster(), most_worlds=1_000)
+    found = check_refinement(SingleDecreeRefinement(), most_worlds=1_000)
     assert found.deviation is None
     assert not found.complete
     assert found.worlds >= 1_000
 
 
 # -------------------------------------------------------------------------------- mistakes
-def deviation_of(cluster: SingleDecreeCluster) -> Deviation:
+def deviation_of(cluster: SingleDecreeRefinement) -> Deviation:
     found = check_refinement(cluster, most_worlds=200_000)
     assert found.deviation is not None
     assert not found.complete
     return found.deviation
 
 
-class Spoiled(SingleDecreeCluster):
+class Spoiled(SingleDecreeRefinement):
     """Cores whose effects are changed before the host sees them."""
 
     def __init__(self, change: Callable[[Effects], Effects], servers: int, rounds: int = 1) -> None:
@@ -147,7 +149,7 @@ def without_rounds(effects: Effects) -> Effects:
 
 def test_a_promise_given_before_it_is_stored_is_forgotten() -> None:
     wrong = deviation_of(Spoiled(late, servers=2))
-    assert wrong.events[-1].crash == Crash(1)
+    assert wrong.events[-1].crash == CrashPoint(1)
     assert "promised" in str(wrong)
 
 
@@ -164,7 +166,7 @@ def test_a_round_that_is_not_stored_is_used_twice() -> None:
     class TwoClients(Spoiled):
         def __init__(self) -> None:
             super().__init__(without_rounds, servers=3)
-            other = SingleDecreeCluster(3, 2, 1)
+            other = SingleDecreeRefinement(3, 2, 1)
             self.value, self.ballot, self.model = other.value, other.ballot, other.model
 
         def inputs(self, core: program.Server) -> list[program.Input]:
@@ -186,7 +188,7 @@ def test_a_vote_against_a_promise_is_refused(monkeypatch: pytest.MonkeyPatch) ->
         return replace(s, durable=durable), (Persist(durable), *told)
 
     monkeypatch.setattr(program, "on_accept", on_accept)
-    wrong = deviation_of(SingleDecreeCluster(2, 2, 1))
+    wrong = deviation_of(SingleDecreeRefinement(2, 2, 1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "accept"
 
@@ -202,14 +204,14 @@ def test_a_value_of_ones_own_against_reported_votes_is_refused(
         return right(s, sender, replace(m, vote=None))
 
     monkeypatch.setattr(program, "on_promise", on_promise)
-    wrong = deviation_of(SingleDecreeCluster(2, 2, 1))
+    wrong = deviation_of(SingleDecreeRefinement(2, 2, 1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"
 
 
 def test_a_quorum_of_one_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(program.Server, "quorum", property(lambda s: 1))
-    wrong = deviation_of(SingleDecreeCluster(3, 1, 1))
+    monkeypatch.setattr(program.Server, "quorum_size", property(lambda s: 1))
+    wrong = deviation_of(SingleDecreeRefinement(3, 1, 1))
     assert wrong.refused is not None
     assert wrong.refused[0] == "propose"
     assert len(wrong.events) == 3
@@ -230,6 +232,6 @@ def test_a_promise_that_hides_a_vote_is_no_step(monkeypatch: pytest.MonkeyPatch)
         )
 
     monkeypatch.setattr(program, "on_prepare", on_prepare)
-    wrong = deviation_of(SingleDecreeCluster(2, 2, 1))
+    wrong = deviation_of(SingleDecreeRefinement(2, 2, 1))
     assert wrong.refused is None
     assert any("Promise" in x for x in wrong.differences)

@@ -15,7 +15,7 @@ from ballotproof.impl.raft.records import Snapshot
 from ballotproof.impl.raft.requests import Compact
 from ballotproof.impl.raft.server import Effects, Server
 from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
-from ballotproof.impl.refine.raft.snapshots import SnapshotCluster
+from ballotproof.impl.refine.raft.snapshots import SnapshotRefinement
 
 Patch = pytest.MonkeyPatch
 
@@ -41,7 +41,7 @@ def test_every_event_is_steps_of_the_specification(
     worlds: int,
     complete: bool,
 ) -> None:
-    found = check_refinement(SnapshotCluster(servers, terms, commands, crashes), most)
+    found = check_refinement(SnapshotRefinement(servers, terms, commands, crashes), most)
     assert found.deviation is None, str(found.deviation)
     assert found.complete == complete
     assert found.worlds - worlds in range(5)
@@ -51,7 +51,9 @@ def test_every_event_is_steps_of_the_specification(
 
 
 def found_in(servers: int, terms: int, commands: int, crashes: int = 0) -> Deviation:
-    found = check_refinement(SnapshotCluster(servers, terms, commands, crashes), 60_000).deviation
+    found = check_refinement(
+        SnapshotRefinement(servers, terms, commands, crashes), 60_000
+    ).deviation
     assert found is not None
     return found
 

@@ -17,7 +17,7 @@ from ballotproof.impl.paxos import single_decree
 from ballotproof.impl.paxos.multi import server
 from ballotproof.impl.raft.config import FIGURE_2
 from ballotproof.impl.raft.messages import AppendReply
-from ballotproof.impl.refine.paxos.simulated import (
+from ballotproof.impl.refine.paxos.checked_simulations import (
     RefinementCheckedSimulation,
     list_refinement_checked_simulations,
 )
@@ -35,7 +35,7 @@ def test_every_step_is_steps_of_the_specification() -> None:
     """And every action of the specification is taken."""
     taken: Counter[str] = Counter()
     steps = 0
-    actions = {*judge(3).spec.actions, "restart"}
+    actions = {*judge(3).spec.action_names, "restart"}
     for seed in (0, 2, 4, 1):
         kind = FIGURE_2_KINDS[seed % 2]
         there = judge(len(kind.program().nodes))
@@ -102,7 +102,7 @@ def test_every_step_of_paxos(
         there = judged[seed % 2].run(seed)
         assert there.steps > 20
         taken += there.taken
-    assert set(taken) == {*judged[0].make_checker().spec.actions} - never
+    assert set(taken) == {*judged[0].make_stepwise_refinement_checker().spec.action_names} - never
 
 
 def deviates(judged: RefinementCheckedSimulation) -> Deviates:
@@ -132,7 +132,7 @@ def test_a_value_of_ones_own_against_reported_votes(monkeypatch: pytest.MonkeyPa
 
 
 def test_a_value_that_was_voted_for_once_is_learned(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(single_decree.Server, "quorum", property(lambda s: 1))
+    monkeypatch.setattr(single_decree.Server, "quorum_size", property(lambda s: 1))
     assert deviates(DECREE[0]).deviation.refused is not None
 
 

@@ -13,7 +13,10 @@ from ballotproof.impl.raft.requests import Propose
 from ballotproof.impl.raft.server import Effects, Server
 from ballotproof.impl.refine.exhaustive import check_refinement
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
-from ballotproof.impl.refine.raft.transfer import PreVoteTransferCluster, TransferCluster
+from ballotproof.impl.refine.raft.transfer import (
+    LeadershipTransferRefinement,
+    PreVoteTransferRefinement,
+)
 
 Patch = pytest.MonkeyPatch
 
@@ -21,15 +24,23 @@ Patch = pytest.MonkeyPatch
 @pytest.mark.parametrize(
     ("cluster", "most", "worlds", "complete"),
     [
-        (TransferCluster(2, 2), None, 1_615, True),
-        (TransferCluster(2, 2, 1), None, 13_399, True),
-        (TransferCluster(3, 2), 60_000, 60_000, False),
-        (PreVoteTransferCluster(2, 2), 60_000, 60_000, False),
+        (LeadershipTransferRefinement(2, 2), None, 1_615, True),
+        (LeadershipTransferRefinement(2, 2, 1), None, 13_399, True),
+        (LeadershipTransferRefinement(3, 2), 60_000, 60_000, False),
+        (PreVoteTransferRefinement(2, 2), 60_000, 60_000, False),
         pytest.param(
-            TransferCluster(3, 2, 0, 1), 1_000_000, 1_000_000, False, marks=pytest.mark.slow
+            LeadershipTransferRefinement(3, 2, 0, 1),
+            1_000_000,
+            1_000_000,
+            False,
+            marks=pytest.mark.slow,
         ),
         pytest.param(
-            PreVoteTransferCluster(2, 2, 1, 1), 1_000_000, 1_000_000, False, marks=pytest.mark.slow
+            PreVoteTransferRefinement(2, 2, 1, 1),
+            1_000_000,
+            1_000_000,
+            False,
+            marks=pytest.mark.slow,
         ),
     ],
     ids=lambda x: x.model.name if isinstance(x, ReplicationCluster) else str(x),
@@ -48,7 +59,7 @@ def test_every_event_is_steps_of_the_specification(
 
 def test_an_order_before_the_successor_has_the_whole_log(monkeypatch: Patch) -> None:
     monkeypatch.setattr(transfer, "is_caught_up", lambda s, node: True)
-    found = check_refinement(TransferCluster(2, 2, 1), 20_000).deviation
+    found = check_refinement(LeadershipTransferRefinement(2, 2, 1), 20_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "timeout_now"
@@ -62,7 +73,7 @@ def test_commands_taken_while_handing_over(monkeypatch: Patch) -> None:
         return replace(after, transfer=s.transfer), effects
 
     monkeypatch.setattr(program, "propose", propose)
-    found = check_refinement(TransferCluster(2, 2, 1), 20_000).deviation
+    found = check_refinement(LeadershipTransferRefinement(2, 2, 1), 20_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "client_request"
@@ -73,7 +84,7 @@ def test_an_old_order_is_carried_out(monkeypatch: Patch) -> None:
         return elections.campaign(s, handed_over=True) if s.term < 3 else (s, ())
 
     monkeypatch.setattr(program, "on_timeout_now", on_timeout_now)
-    found = check_refinement(TransferCluster(2, 3), 30_000).deviation
+    found = check_refinement(LeadershipTransferRefinement(2, 3), 30_000).deviation
     assert found is not None
     assert found.refused is not None, str(found)
     assert found.refused[0] == "handle_timeout_now"
@@ -82,6 +93,6 @@ def test_an_old_order_is_carried_out(monkeypatch: Patch) -> None:
 def test_an_election_that_claims_to_be_by_order(monkeypatch: Patch) -> None:
     """Loyalty is set aside by a leader's order, and by nothing else (thesis, 4.2.3)."""
     monkeypatch.setattr(pre_vote, "campaign", lambda s: elections.campaign(s, handed_over=True))
-    found = check_refinement(PreVoteTransferCluster(2, 2), 20_000).deviation
+    found = check_refinement(PreVoteTransferRefinement(2, 2), 20_000).deviation
     assert found is not None
     assert any("ordered" in x for x in found.differences), str(found)

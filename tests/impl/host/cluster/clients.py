@@ -16,7 +16,7 @@ from ballotproof.impl.refine.cluster.local_read_workload import LocalReadWorkloa
 from ballotproof.impl.refine.cluster.trace_validation import (
     convert_traces_to_spec_logs,
     read_trace,
-    validate_logs,
+    validate_logs_against_specs,
 )
 from benchmarks.servers import eventually
 
@@ -80,7 +80,7 @@ class Clients:
 
     def conformed(self):
         """When they have ended: how often each action of the specifications was taken."""
-        return validate_logs(
+        return validate_logs_against_specs(
             convert_traces_to_spec_logs(
                 [read_trace(x) for x in self.cluster.folder.glob("*.trace")]
             )

@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from ballotproof.cluster_commands import read_config
-from ballotproof.impl.cluster.backup import read_backup
+from ballotproof.impl.cluster.backup import verify_and_decode_backup
 from ballotproof.impl.host.cluster import admin, data_directory
 from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.host.cluster.restart_hints import HintFile
@@ -77,7 +77,9 @@ class DisasterRun(Run):
             self.pause(n, mend)
             eventually(partial(is_stopped, self.processes[n].pid), PATIENCE_S)
             shutil.copytree(self.data(n), copy)
-        last = read_backup(data_directory.build_backup_from_stores([copy])).groups[0][0]
+        last = verify_and_decode_backup(data_directory.build_backup_from_stores([copy])).groups[0][
+            0
+        ]
         eventually(lambda: self.has_seen_beyond(lagging, n, last), PATIENCE_S)
         with ExitStack() as mend:
             self.pause(lagging, mend)

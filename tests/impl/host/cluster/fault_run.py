@@ -85,7 +85,7 @@ def serve(namespace, file, log, new, crowd):
     StateMachine.may_be_slow_to_apply = lambda machine, _: machine.index % 5 == 0
     replica.SLOW_SNAPSHOT_BYTES = 0
     try:
-        server_process.run(read_config(file), new=new)
+        server_process.serve_until_signal(read_config(file), new=new)
     except DiskFull:
         sys.exit(FULL)
     except StorageFailure as error:

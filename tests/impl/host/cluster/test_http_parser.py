@@ -65,13 +65,13 @@ def test_an_offer_to_upgrade_changes_nothing_wherever_the_request_is_cut():
 
 
 def test_known_heads_change_nothing(monkeypatch):
-    chance, known, parsings, parse = Random(0), {}, Counter(), RequestParser._parse
+    chance, known, parsings, parse = Random(0), {}, Counter(), RequestParser._parse_without_cache
 
     def counted(self, data):
         parsings[type(self.known)] += 1
         return parse(self, data)
 
-    monkeypatch.setattr(RequestParser, "_parse", counted)
+    monkeypatch.setattr(RequestParser, "_parse_without_cache", counted)
     for _ in range(2000):
         parts = drawn(chance)
         assert read(known, parts) == read(Forgetful(), parts), parts

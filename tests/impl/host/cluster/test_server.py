@@ -21,8 +21,8 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from ballotproof import cluster_commands
 from ballotproof.cluster_commands import read_config
-from ballotproof.impl.cluster.api import Put
 from ballotproof.impl.cluster.backup import encode_backup
+from ballotproof.impl.cluster.request_types_and_json import Put
 from ballotproof.impl.cluster.state_machine import StateMachine
 from ballotproof.impl.host.cluster import data_directory, node_host
 from ballotproof.impl.host.cluster.client import Client, RequestFailed
@@ -375,7 +375,7 @@ def test_a_store_of_version_1_is_converted(tmp_path, name):
         int, re.search(rb"raft, s(\d) of (\d)", (data / "identity").read_bytes()).groups()
     )
     config = replace(read_config(Ours(tmp_path, count).files[me - 1]), data=data)
-    with pytest.raises(data_directory.LegacyStoreError) as found:
+    with pytest.raises(data_directory.LegacyStoreNeedsUpgrade) as found:
         data_directory.open_store(config)
     durable = found.value.disk.state.durable
     data_directory.convert_legacy_store(config, found.value.disk)

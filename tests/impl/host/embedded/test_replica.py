@@ -22,7 +22,7 @@ import pytest
 from msgspec import Struct
 
 from ballotproof.impl.embedded.consistency_audit import StartAudit
-from ballotproof.impl.embedded.state_machine import encode_operation
+from ballotproof.impl.embedded.state_machine import encode_as_invoke_command
 from ballotproof.impl.host.cluster import data_directory
 from ballotproof.impl.host.cluster.config import InvalidConfiguration
 from ballotproof.impl.host.storage.failures import StorageFailure
@@ -145,7 +145,7 @@ def test_an_audit_moves_no_method_to_another_thread_and_keeps_the_context(tmp_pa
     async def call_and_close(replica: AsyncReplica[Shop]) -> None:
         async with replica:
             await replica.call(
-                Shop.add_price, encode_operation(StartAudit(())).call
+                Shop.add_price, encode_as_invoke_command(StartAudit(())).call
             )  # like an audit
             while not (replica.status().snapshot_commands or replica.status().problem):
                 await replica.call(Shop.add_price, b"")

@@ -8,9 +8,9 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from ballotproof.impl.host.live.client import Client
-from ballotproof.impl.host.live.disk import open_or_create_server_store
-from ballotproof.impl.host.live.journal import Journal
 from ballotproof.impl.host.live.server import Server
+from ballotproof.impl.host.live.stored_state import open_or_create_server_store
+from ballotproof.impl.host.live.trace_file_writer import TraceFileWriter
 from ballotproof.impl.host.storage.owner import Owner
 from ballotproof.impl.host.transport.address import Address
 from ballotproof.impl.host.transport.security import Credentials, TlsContexts
@@ -58,7 +58,7 @@ class Cluster:
             self.folder / name, identity, new=new, owner=Owner(name, self.name)
         )
         lines = LiveServerLogFormat(len(self.addresses)) if self.logs else None
-        journal = Journal(self.log(n) if self.logs else None, lines, stored.state.stamp)
+        journal = TraceFileWriter(self.log(n) if self.logs else None, lines, stored.state.stamp)
         security = self.security(f"s{n + 1}")
         server = Server(n, self.addresses, stored, journal, security, TICK_S, new=new)
         self.running[n] = server, asyncio.ensure_future(server.run())

@@ -9,8 +9,16 @@ from typing import Any
 
 import pytest
 
-from ballotproof.impl.host.live.disk import Disk, StepRecord, open_or_create_server_store
-from ballotproof.impl.host.live.journal import IncompleteTraceError, Journal, TimestampedLines
+from ballotproof.impl.host.live.stored_state import (
+    Disk,
+    RecordWithTraceLines,
+    open_or_create_server_store,
+)
+from ballotproof.impl.host.live.trace_file_writer import (
+    IncompleteTraceError,
+    TimestampedTraceLines,
+    TraceFileWriter,
+)
 from ballotproof.impl.host.simulator.simulator import Observed
 from ballotproof.impl.raft.records import Record
 from ballotproof.impl.refine.raft.live_server_log import TERMS, LiveServerLogFormat, TooManyTerms
@@ -36,15 +44,15 @@ def ats(path: Path) -> list[int]:
     return [json.loads(line).get("at", 0) for line in path.read_text().splitlines()]
 
 
-def started(folder: Path, *, new: bool = False) -> tuple[Disk, Journal]:
+def started(folder: Path, *, new: bool = False) -> tuple[Disk, TraceFileWriter]:
     stored = open_or_create_server_store(folder / "disk", "s1", new=new)
-    return stored, Journal(folder / "log", Plain(), stored.state.stamp)
+    return stored, TraceFileWriter(folder / "log", Plain(), stored.state.stamp)
 
 
-def take(stored: Disk, journal: Journal, lines: int, *, stores: bool) -> None:
+def take(stored: Disk, journal: TraceFileWriter, lines: int, *, stores: bool) -> None:
     stamp = journal.timestamp_step_lines(step(lines))
     if stores:
-        stored.persist(StepRecord(Record(1, None), stamp))
+        stored.persist(RecordWithTraceLines(Record(1, None), stamp))
         stored.sync()
     journal.write(stamp)
 
@@ -112,7 +120,7 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
         log.write_bytes(altered)
         stored = open_or_create_server_store(tmp_path / "disk", "s1", new=False)
         with pytest.raises(IncompleteTraceError, match="lacks what this server did up to 1"):
-            Journal(log, Plain(), stored.state.stamp)
+            TraceFileWriter(log, Plain(), stored.state.stamp)
         stored.close()
     for altered, said in (
         (b"{}\n" + whole, "a log of something else"),
@@ -121,16 +129,16 @@ def test_lines_that_cannot_be_made_again(tmp_path: Path) -> None:
         log.write_bytes(altered)
         stored = open_or_create_server_store(tmp_path / "disk", "s1", new=False)
         with pytest.raises(IncompleteTraceError, match=said):
-            Journal(log, Plain(), stored.state.stamp)
+            TraceFileWriter(log, Plain(), stored.state.stamp)
         stored.close()
 
 
 def test_what_was_done_without_a_log_is_missing_in_it(tmp_path: Path) -> None:
     stored = open_or_create_server_store(tmp_path / "disk", "s1", new=True)
-    journal = Journal(None, None, stored.state.stamp)
+    journal = TraceFileWriter(None, None, stored.state.stamp)
     take(stored, journal, 1, stores=True)
     with pytest.raises(IncompleteTraceError, match="lacks what this server did"):
-        Journal(tmp_path / "log", Plain(), stored.state.stamp)
+        TraceFileWriter(tmp_path / "log", Plain(), stored.state.stamp)
     stored.close()
 
 
@@ -140,11 +148,11 @@ def test_a_log_with_unseen_client_requests_is_continued_and_merged(tmp_path: Pat
     unseen = ["become_leader", "client_request", "advance_commit"]
     old.write_text(json.dumps(head | {"unseen": unseen}) + "\n")
     for path in (old, new):
-        Journal(path, LiveServerLogFormat(3), TimestampedLines()).close()
+        TraceFileWriter(path, LiveServerLogFormat(3), TimestampedTraceLines()).close()
     assert read_logs([new]).head.unseen == ["become_leader", "advance_commit"]
     assert set(read_logs([new, old]).head.unseen or ()) == set(unseen)
     with pytest.raises(IncompleteTraceError, match="a log of something else"):
-        Journal(old, LiveServerLogFormat(5), TimestampedLines())
+        TraceFileWriter(old, LiveServerLogFormat(5), TimestampedTraceLines())
 
 
 def test_a_log_has_an_end() -> None:

@@ -14,7 +14,7 @@ from ballotproof.impl.embedded import state_machine
 from ballotproof.impl.embedded.replicated_class import ReplicatedClass
 from ballotproof.impl.embedded.service import validate_and_encode_call
 from ballotproof.impl.embedded.state_machine import ObjectStateMachine
-from ballotproof.impl.host.simulator.replicated_objects import ReplicatedObjectCluster
+from ballotproof.impl.host.simulator.replicated_objects import SimulatedObjectCluster
 from ballotproof.raft import (
     CommandFailed,
     Diverged,
@@ -205,11 +205,11 @@ def test_members_change_under_faults(seed: int) -> None:
 
 
 # ---------------------------------------------- what a real replica does, without the reference
-def start_unobserved() -> ReplicatedObjectCluster:
-    return ReplicatedObjectCluster(3, 1, partial(ObjectStateMachine, ReplicatedClass(Ledger), None))
+def start_unobserved() -> SimulatedObjectCluster:
+    return SimulatedObjectCluster(3, 1, partial(ObjectStateMachine, ReplicatedClass(Ledger), None))
 
 
-def call_on(cluster: ReplicatedObjectCluster, n: int, method: Any, *arguments: object) -> Any:
+def call_on(cluster: SimulatedObjectCluster, n: int, method: Any, *arguments: object) -> Any:
     request = validate_and_encode_call(
         cluster.services[n].machine.definition, method, arguments, {}
     )
@@ -218,7 +218,9 @@ def call_on(cluster: ReplicatedObjectCluster, n: int, method: Any, *arguments: o
     def finish(value: object, error: object) -> None:
         answers.append(error or value)
 
-    cluster.run_on_service(n, lambda x: x.submit(request, finish, cluster.now + 10_000))
+    cluster.call_service_and_wake_server(
+        n, lambda x: x.submit(request, finish, cluster.now + 10_000)
+    )
     cluster.run_until(lambda: answers)
     return answers[0]
 
@@ -278,8 +280,8 @@ def test_no_result_or_exception_stops_a_replica() -> None:
 
 def test_a_leader_announces_an_audit_before_it_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = start_unobserved()
-    leader, told, announced = cluster.leader(), dict[int, int](), list[bool]()
-    start_audit = ObjectStateMachine._start_audit
+    leader, told, announced = cluster.wait_for_leader(), dict[int, int](), list[bool]()
+    start_audit = ObjectStateMachine._snapshot_and_hash_for_audit
 
     def record_commits(sender: int, to: int, letters: Any) -> None:
         for _, message in letters if sender == leader else ():
@@ -291,7 +293,7 @@ def test_a_leader_announces_an_audit_before_it_pauses(monkeypatch: pytest.Monkey
         start_audit(self, *given)
 
     cluster.tap, cluster.delay, cluster.sync = record_commits, (1, 1), (1, 1)
-    monkeypatch.setattr(ObjectStateMachine, "_start_audit", record_audit)
+    monkeypatch.setattr(ObjectStateMachine, "_snapshot_and_hash_for_audit", record_audit)
     for n in range(3):
         call_on(cluster, leader, Ledger.append, Item(n))
         cluster.run(2000)

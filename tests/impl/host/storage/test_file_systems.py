@@ -1,10 +1,9 @@
 """On each family of file systems: whatever fails, and whenever the process and then the power go,
 what a store was heard to hold is there.
 
-A sync that fails may leave in memory what is on no disk (:mod:`..storage.file_systems`). So a
-server
-that starts again must not rely on what it reads until it is stored, or its next vote may contradict
-one that it remembered and then lost.
+A sync that fails may leave in memory what is on no disk (:mod:`..storage.fsync_failure_behaviour`).
+So a server that starts again must not rely on what it reads until it is stored, or its next vote
+may contradict one that it remembered and then lost.
 """
 
 from __future__ import annotations
@@ -136,8 +135,8 @@ def test_a_pool_that_waited_goes_on_with_what_it_has() -> None:
 
 
 def test_what_a_failed_sync_leaves() -> None:
-    """The table of :mod:`..storage.file_systems`, by what is read, and what the next sync
-    stores."""
+    """The table of :mod:`..storage.fsync_failure_behaviour`, by what is read, and what the next
+    sync stores."""
     found = {}
     for family in FileSystemKind:
         for fault in (Fault.IO, Fault.GONE):

@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from ballotproof.impl.host.live.disk import FORM, StoredState
+from ballotproof.impl.host.live.stored_state import FORM, StoredState
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.impl.host.storage.files import RealFiles
 from ballotproof.impl.host.storage.in_memory_files import InMemoryFiles

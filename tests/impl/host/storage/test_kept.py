@@ -183,10 +183,14 @@ def test_what_paxos_persists_comes_back_as_it_was() -> None:
     noop = messages.Vote(ballot, messages.Noop())
     command = messages.Vote(ballot, messages.Execute(b"c"))
     comes_back(
-        Format(server.initial_durable_state((1, 2, 3)), server.Record, server.apply_record),
-        server.Record(1, ballot, 0, votes=((1, noop),)),
-        server.Record(1, ballot, 1, chosen=(messages.Reconfigure((1, 2)),)),
-        server.Record(1, None, 4, messages.Snapshot(4, ((1, (1, 2)),), b"y"), (), ((6, command),)),
+        Format(
+            server.initial_durable_state((1, 2, 3)), server.DurableStateUpdate, server.apply_record
+        ),
+        server.DurableStateUpdate(1, ballot, 0, votes=((1, noop),)),
+        server.DurableStateUpdate(1, ballot, 1, chosen=(messages.Reconfigure((1, 2)),)),
+        server.DurableStateUpdate(
+            1, None, 4, messages.Snapshot(4, ((1, (1, 2)),), b"y"), (), ((6, command),)
+        ),
     )
 
 

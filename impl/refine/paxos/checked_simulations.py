@@ -28,7 +28,7 @@ class RefinementCheckedSimulation:
     specification: str
     kind: Kind
 
-    def make_checker(self) -> Stepwise:
+    def make_stepwise_refinement_checker(self) -> Stepwise:
         """Create the checker for one run."""
         program = self.kind.program()
         match program:
@@ -44,7 +44,7 @@ class RefinementCheckedSimulation:
 
     def run(self, seed: int) -> Stepwise:
         """Simulate and check one run. **Errors** Deviates."""
-        checker = self.make_checker()
+        checker = self.make_stepwise_refinement_checker()
         run_of(seed, self.kind).run(checker)
         return checker
 

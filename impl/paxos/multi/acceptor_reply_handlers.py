@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ...core import NodeId, Send
-from .learners import execute_next_slot, learn
+from .learners import execute_next_slot, learn_and_execute_chosen_entries
 from .messages import Accepted, Missing, Promise
 from .server import Effects, Server
 
@@ -21,7 +21,7 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
     """
     if s.leading is None or s.leading.ballot != m.ballot:
         return s, ()
-    s = learn(s, m.through - len(m.chosen) + 1, m.chosen)
+    s = learn_and_execute_chosen_entries(s, m.through - len(m.chosen) + 1, m.chosen)
     leading = s.leading
     if s.last_executed_slot < m.through or leading is None:
         return s, (Send(sender, Missing(s.last_executed_slot + 1)),)

@@ -47,7 +47,9 @@ class ReadTraceConverter:
     def heartbeat_round_to_json(self, term: int, number: int) -> Line:
         return {"term": f"t{term}", "number": number, "began": self.began.get((term, number), 0)}
 
-    def log_lines_for_step(self, node: NodeId, old: RaftStateSummary, x: Step) -> Iterator[Line]:
+    def emit_round_and_read_lines_for_step(
+        self, node: NodeId, old: RaftStateSummary, x: Step
+    ) -> Iterator[Line]:
         """Yield a step's lines. Many messages echo a round, but only the first changes anything."""
         s, new = format_server_name(node), x.after
         for _, m in x.sent:
@@ -58,13 +60,15 @@ class ReadTraceConverter:
                         "echo", s=s, m=self.heartbeat_round_to_json(m.term, m.round)
                     )
         if new.role is Role.LEADER:
-            yield from self.emit_leader_lines(node, old, x)
+            yield from self.emit_leader_round_and_read_lines(node, old, x)
         for name, index in x.ready:
             yield make_log_line(
                 "grant", s=s, p=self.pending.pop((node, name), {}) | {"index": index}
             )
 
-    def emit_leader_lines(self, node: NodeId, old: RaftStateSummary, x: Step) -> Iterator[Line]:
+    def emit_leader_round_and_read_lines(
+        self, node: NodeId, old: RaftStateSummary, x: Step
+    ) -> Iterator[Line]:
         s, new, term = format_server_name(node), x.after, f"t{x.after.term}"
         if x.received is not None:
             sender, m = x.received

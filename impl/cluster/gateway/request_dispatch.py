@@ -9,10 +9,10 @@ from functools import partial
 
 from msgspec import Struct
 
-from ..api import Answer
-from ..errors import EtcdError, GrpcCode, RequestError, RetryRequest
+from ..errors import EtcdError, GrpcCode, RequestError, StaleRequestRetry
 from ..maintenance import Maintenance
 from ..node import Node
+from ..request_types_and_json import Answer
 from . import auth, health, kv, large_responses, leases, members, ranges
 from .request_context import GatewayState, RequestContext, ResponseWriter, Route, send_error
 
@@ -93,9 +93,11 @@ class Gateway:
                 node.tasks[putting] = None
                 node.first.enqueue_write(put, node.first.machine.state.access.revision, putting)
             else:
-                self.start_task(route, call, LONG_MS if route in LONG else limits.request_ms)
+                self.start_route_handler_task(
+                    route, call, LONG_MS if route in LONG else limits.request_ms
+                )
 
-    def start_task(self, route: Route, call: RequestContext, within_ms: int) -> None:
+    def start_route_handler_task(self, route: Route, call: RequestContext, within_ms: int) -> None:
         steps, done = _run_with_retries(route, call), partial(self.send_request_result, call)
         self.node.start_task(steps, done, within_ms, uses_state=route not in PROMPT)
 
@@ -112,7 +114,7 @@ class Gateway:
             if (
                 size := large_responses.estimate_response_size(result)
             ) > large_responses.PIECE_BYTES:
-                self.start_task(
+                self.start_route_handler_task(
                     partial(large_responses.send_in_chunks, result, size), call, LONG_MS
                 )
                 return
@@ -132,7 +134,7 @@ class PendingPut(Struct, eq=False):
     deadline: int
     over: bool = False
 
-    def resume(self, value: Answer | RequestError | RetryRequest | None = None) -> None:
+    def resume(self, value: Answer | RequestError | StaleRequestRetry | None = None) -> None:
         if self.over:
             return
         self.over, call, gateway = True, self.call, self.gateway
@@ -143,12 +145,12 @@ class PendingPut(Struct, eq=False):
             call.client.respond(
                 200, call.service.encode_header_only_response(value["header"]["revision"])
             )
-        elif isinstance(value, RetryRequest):
-            gateway.start_task(kv.handle_put, call, self.deadline - call.node.now)
+        elif isinstance(value, StaleRequestRetry):
+            gateway.start_route_handler_task(kv.handle_put, call, self.deadline - call.node.now)
         else:
             gateway.send_request_result(call, value)
 
-    def end(self, result: RequestError) -> None:
+    def end_with_result(self, result: RequestError) -> None:
         self.resume(result)
 
 
@@ -156,7 +158,7 @@ async def _run_with_retries(route: Route, call: RequestContext) -> Answer | None
     while True:
         try:
             return await route(call)
-        except RetryRequest:
+        except StaleRequestRetry:
             if call.fresh:
                 await call.node.sleep_before_polling()
         except RequestError:

@@ -37,7 +37,7 @@ def authenticate_peer(
     if security.is_enabled and name not in certified:
         names = ", ".join(sorted(certified)) or "nobody"
         raise MalformedFrame(f"it claims to be {name}, but its certificate names {names}")
-    cluster.verify_peer(name, hello.cluster, certified)
+    cluster.require_same_cluster(name, hello.cluster, certified)
 
 
 def echo_heartbeat(transport: WriteTransport, cluster: ClusterIdentity) -> None:

@@ -3,10 +3,10 @@ servers.
 
 **Crash safety** If a step were stored but not logged, or logged but not stored, the server's later
 steps could not be validated. So the lines of a step that stores something are part of its record
-(:class:`TimestampedLines`). They are written to the file after the record is stored, and before any
-message of the step is sent. On restart the file is repaired from the store: a partial line is
-removed, and the missing lines of the last stored step are added. A step that stored nothing and is
-not in the file had no visible effect.
+(:class:`TimestampedTraceLines`). They are written to the file after the record is stored, and
+before any message of the step is sent. On restart the file is repaired from the store: a partial
+line is removed, and the missing lines of the last stored step are added. A step that stored nothing
+and is not in the file had no visible effect.
 
 The file is not synced. After a power failure it may lack lines from before the last step. It is
 then rejected (:class:`IncompleteTraceError`), because it no longer shows what happened.
@@ -24,7 +24,7 @@ from msgspec import Struct
 
 from ..simulator.results import Observed
 
-__all__ = ["IncompleteTraceError", "Journal", "TimestampedLines", "TraceFormat"]
+__all__ = ["IncompleteTraceError", "TimestampedTraceLines", "TraceFileWriter", "TraceFormat"]
 
 Line = Mapping[str, Any]
 
@@ -44,7 +44,7 @@ class IncompleteTraceError(Exception):
     start a new one with a server whose disk is empty."""
 
 
-class TimestampedLines(Struct, frozen=True):
+class TimestampedTraceLines(Struct, frozen=True):
     """The trace lines of a stored step. ``at`` is the clock after them. ``before`` is the clock
     after the preceding line, which the file must contain."""
 
@@ -62,7 +62,7 @@ def is_compatible_trace_header(found: Line, head: Line) -> bool:
     return found == head
 
 
-class Journal:
+class TraceFileWriter:
     """Writes the trace of a server; it is opened with the last stored step. ``clock`` is the time
     of the last line or the last received message, whichever is later.
 
@@ -70,7 +70,7 @@ class Journal:
     """
 
     def __init__(
-        self, path: Path | None, lines: TraceFormat | None, stored: TimestampedLines
+        self, path: Path | None, lines: TraceFormat | None, stored: TimestampedTraceLines
     ) -> None:
         """**Errors** IncompleteTraceError; OSError."""
         if (path is None) != (lines is None):
@@ -89,7 +89,9 @@ class Journal:
                     path.unlink()
                 raise
 
-    def repair_trace_after_crash(self, path: Path, head: Line, stored: TimestampedLines) -> None:
+    def repair_trace_after_crash(
+        self, path: Path, head: Line, stored: TimestampedTraceLines
+    ) -> None:
         content, first = path.read_bytes(), msgspec.json.encode(head)
         whole = content[: content.rfind(b"\n") + 1]
         found = [self.parse_line(path, i, text) for i, text in enumerate(whole.splitlines(), 1)]
@@ -120,21 +122,21 @@ class Journal:
         """Advance the clock to a message's send time, so that its effects get later timestamps."""
         self.clock = max(self.clock, at)
 
-    def timestamp_step_lines(self, x: Observed) -> TimestampedLines:
+    def timestamp_step_lines(self, x: Observed) -> TimestampedTraceLines:
         """Give the lines of a step the next timestamps. The caller must then call :meth:`write`."""
         before = self.last
         if self.lines is None:
             self.clock += 1
             self.last = self.clock
-            return TimestampedLines(self.clock, self.clock)
+            return TimestampedTraceLines(self.clock, self.clock)
         texts = []
         for line in self.lines.lines_of(x):
             self.clock += 1
             self.last = self.clock
             texts.append(msgspec.json.encode({**line, "at": self.clock}).decode())
-        return TimestampedLines(self.last, before, tuple(texts))
+        return TimestampedTraceLines(self.last, before, tuple(texts))
 
-    def write(self, stamp: TimestampedLines) -> None:
+    def write(self, stamp: TimestampedTraceLines) -> None:
         """Append the lines of a step. **Errors** OSError; the server must then stop."""
         self.append_lines(stamp.lines)
 

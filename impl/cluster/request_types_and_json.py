@@ -33,10 +33,10 @@ __all__ = [
     "Put",
     "Range",
     "Txn",
+    "convert_response_for_json",
     "encode_response",
     "parse_plain_put",
     "parse_request",
-    "response_to_json_value",
 ]  # fmt: skip
 
 Int = Annotated[int, Meta(ge=-(1 << 63), le=(1 << 63) - 1)]
@@ -195,7 +195,7 @@ def encode_response(answer: Answer) -> bytes:
     >>> encode_response({"count": 1, "more": False, "kvs": [KeyValue(b"a", mod_revision=2)]})
     b'{"count":"1","kvs":[{"key":"YQ==","mod_revision":"2"}]}'
     """
-    return msgspec.json.encode(response_to_json_value(answer))
+    return msgspec.json.encode(convert_response_for_json(answer))
 
 
 class JsonKeyValue(Struct, omit_defaults=True, gc=False):
@@ -211,17 +211,17 @@ def _number_to_string_or_none(number: int) -> str | None:
     return str(number) if number else None
 
 
-def response_to_json_value(x: Any) -> object:
+def convert_response_for_json(x: Any) -> object:
     """Convert part of a response to its JSON form, ready to be encoded."""
     kind = type(x)
     if kind is dict:
         return {
-            k: str(v) if type(v) is int else response_to_json_value(v)
+            k: str(v) if type(v) is int else convert_response_for_json(v)
             for k, v in x.items()
             if v or v == {}
         }
     if kind is list:
-        return [response_to_json_value(v) for v in x]
+        return [convert_response_for_json(v) for v in x]
     if kind is KeyValue:
         numbers = (
             _number_to_string_or_none(x.create_revision),

@@ -59,7 +59,7 @@ class FileSystemKind(Enum):
         return self in (FileSystemKind.EXT4, FileSystemKind.XFS, FileSystemKind.ZFS)
 
     @property
-    def is_readable_after_abort(self) -> bool:
+    def is_readable_after_metadata_failure(self) -> bool:
         """Whether it can still be read after it failed to write its own metadata."""
         return self not in (FileSystemKind.XFS, FileSystemKind.ZFS)
 

@@ -11,32 +11,32 @@ from ...raft import records
 from ..storage.files import RealFiles
 from ..storage.kept import Format, Kept
 from ..storage.owner import Owner
-from .journal import TimestampedLines
+from .trace_file_writer import TimestampedTraceLines
 
-__all__ = ["Disk", "StepRecord", "StoredState", "open_or_create_server_store"]
+__all__ = ["Disk", "RecordWithTraceLines", "StoredState", "open_or_create_server_store"]
 
 
 class StoredState(Struct, frozen=True):
     """Everything that is stored. ``stamp`` belongs to the last step."""
 
     durable: records.Durable = records.Durable()
-    stamp: TimestampedLines = TimestampedLines()
+    stamp: TimestampedTraceLines = TimestampedTraceLines()
 
 
-class StepRecord(Struct, frozen=True):
+class RecordWithTraceLines(Struct, frozen=True):
     """The record that one step stores."""
 
     record: records.Record
-    stamp: TimestampedLines
+    stamp: TimestampedTraceLines
 
 
-def apply_record(stored: StoredState, step: StepRecord) -> StoredState:
+def apply_record(stored: StoredState, step: RecordWithTraceLines) -> StoredState:
     return StoredState(records.written(stored.durable, step.record), step.stamp)
 
 
-FORM = Format(StoredState(), StepRecord, apply_record)
+FORM = Format(StoredState(), RecordWithTraceLines, apply_record)
 
-Disk = Kept[StoredState, StepRecord]
+Disk = Kept[StoredState, RecordWithTraceLines]
 
 
 def open_or_create_server_store(

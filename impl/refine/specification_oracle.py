@@ -27,7 +27,7 @@ class SpecificationOracle:
         self.taken: dict[tuple[Snapshot, str, tuple[Any, ...]], Snapshot | None] = {}
 
     @property
-    def actions(self) -> tuple[str, ...]:
+    def action_names(self) -> tuple[str, ...]:
         """The names of all actions, in source order."""
         return tuple(self.execution.actions)
 
@@ -43,7 +43,7 @@ class SpecificationOracle:
         """The fields that are sets."""
         return tuple(name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Set)
 
-    def elements(self, sort: type[Any]) -> tuple[Any, ...]:
+    def elements_of_sort(self, sort: type[Any]) -> tuple[Any, ...]:
         """Return the elements of a sort, in order."""
         found: tuple[Any, ...] = self.execution.universe.elements[sort]
         return found
@@ -87,7 +87,9 @@ class SpecificationOracle:
             raise UsageError(f"{self.execution.protocol.__name__} has no action {action}")
         return self.execution.take(state, action, arguments)
 
-    def take_steps(self, state: Snapshot, actions: Sequence[Action]) -> Snapshot | int:
+    def state_after_steps_or_disabled_index(
+        self, state: Snapshot, actions: Sequence[Action]
+    ) -> Snapshot | int:
         """Return the state after all these steps, or the position of the first disabled one."""
         for i, (name, arguments) in enumerate(actions):
             after = self.take_step(state, name, arguments)

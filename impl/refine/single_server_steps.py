@@ -20,7 +20,7 @@ from ...spec.lang.execute import Execution, map_keys, node_sort
 from ...spec.lang.network import Network, SetNetwork
 from ...spec.lang.protocol import Disabled, restart_hook
 from ...spec.lang.values import Map, Set, elements
-from .specification import Action
+from .specification_oracle import Action
 
 __all__ = ["NonLocalAccessError", "SingleServerStepChecker", "server_owning_key"]
 
@@ -164,7 +164,7 @@ class SingleServerStepChecker:
             self.usable = self.usable and bool(self.servers) and not has_hook
         self.blank = blank
 
-    def local_state(
+    def build_single_server_state(
         self, server: Any, fields: Mapping[str, Any], given: Sequence[Any], shown: str = ""
     ) -> Any:
         """Build one server's part of these fields, as an object of the specification's class. The
@@ -188,7 +188,7 @@ class SingleServerStepChecker:
             state.__dict__[name] = SingleServerSet(given)
         return state
 
-    def entries(self, state: Any) -> list[Any]:
+    def list_map_entries_and_constants(self, state: Any) -> list[Any]:
         constants = [state.__dict__[name] for name in self.constants]
         return [*(state.__dict__[name].entries() for name in self.maps), *constants]
 
@@ -204,7 +204,7 @@ class SingleServerStepChecker:
             if name == "restart":
                 if arguments[0] is not server:
                     raise NonLocalAccessError
-                self.restart(start, server)
+                self.reset_volatile_fields(start, server)
                 continue
             try:
                 self.execution.actions[name](start, *arguments)
@@ -213,9 +213,11 @@ class SingleServerStepChecker:
         out = frozenset[Any]().union(
             *(start.__dict__[name].out for name in (*self.networks, *self.sets))
         )
-        return out == sent and self.entries(start) == self.entries(end)
+        return out == sent and self.list_map_entries_and_constants(
+            start
+        ) == self.list_map_entries_and_constants(end)
 
-    def restart(self, state: Any, server: Any) -> None:
+    def reset_volatile_fields(self, state: Any, server: Any) -> None:
         for name, (_, persists) in self.execution.fields.items():
             if persists == "volatile":
                 entries = state.__dict__[name].entries()

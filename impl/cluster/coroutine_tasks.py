@@ -26,7 +26,7 @@ class Waiter(Protocol):
     over: bool
 
     def resume(self, value: Any = None) -> None: ...
-    def end(self, result: Any) -> None: ...
+    def end_with_result(self, result: Any) -> None: ...
 
 
 class Task:
@@ -54,13 +54,13 @@ class Task:
         try:
             keep = steps.throw(value) if isinstance(value, Exception) else steps.send(value)
         except StopIteration as stop:
-            self.end(stop.value)
+            self.end_with_result(stop.value)
         except RequestError as failure:
-            self.end(failure)
+            self.end_with_result(failure)
         else:
             keep(self)
 
-    def end(self, result: object) -> None:
+    def end_with_result(self, result: object) -> None:
         if not self.over:
             self.over = True
             del self.running[self]

@@ -17,12 +17,12 @@ from ..core import Deliver, NodeId, Persist, Receive, Send, SetTimer
 __all__ = [
     "CLIENTS",
     "ClusterTransitionSystem",
-    "Crash",
-    "Event",
+    "CrashPoint",
     "ExplorableCluster",
     "InternTable",
     "LocalTransition",
     "Packet",
+    "ServerInputEvent",
     "TimedCluster",
     "World",
     "iterate_set_bit_positions",
@@ -46,19 +46,19 @@ class Packet:
 
 
 @dataclass(frozen=True, slots=True)
-class Crash:
+class CrashPoint:
     """A server stops after ``effects`` effects of a step, and restarts."""
 
     effects: int
 
 
 @dataclass(frozen=True, slots=True)
-class Event:
+class ServerInputEvent:
     """A server received an input, and possibly crashed while handling it."""
 
     node: NodeId
     given: Any
-    crash: Crash | None = None
+    crash: CrashPoint | None = None
 
     def __str__(self) -> str:
         crash = "" if self.crash is None else f", and crashes after {self.crash.effects} effects"
@@ -141,7 +141,7 @@ class InternTable(Generic[T]):
 
 
 @dataclass(frozen=True, slots=True)
-class StepOutcome:
+class StepOutcomeWithCrashPoints:
     """The result of one input to one core.
 
     It holds the next core state and, for each prefix of the effects, the disk, the packets sent,
@@ -149,7 +149,7 @@ class StepOutcome:
     the one without a crash.
     """
 
-    event: Event
+    event: ServerInputEvent
     core: int
     disks: tuple[int, ...]
     sent: tuple[int, ...]
@@ -162,14 +162,14 @@ class LocalTransition:
     """An event's effect, independent of the world: the core at position ``place`` changes state,
     and these packets are sent or count as sent."""
 
-    event: Event
+    event: ServerInputEvent
     place: int
     before: int
     after: int
     packets: int
 
 
-Row = tuple[list[StepOutcome], dict[int, tuple[int, StepOutcome]]]
+Row = tuple[list[StepOutcomeWithCrashPoints], dict[int, tuple[int, StepOutcomeWithCrashPoints]]]
 """For one server in one state: the outcomes of its external inputs, and of each packet it has
 received. The latter come with the packets sent if that is the only effect, or else -1."""
 
@@ -183,7 +183,9 @@ class ClusterTransitionSystem:
     disks: InternTable[Any] = field(default_factory=InternTable)
     packets: InternTable[Packet] = field(default_factory=InternTable)
     moves: list[LocalTransition] = field(default_factory=list)
-    _outcomes: dict[tuple[int, int, int, Hashable], StepOutcome] = field(default_factory=dict)
+    _outcomes: dict[tuple[int, int, int, Hashable], StepOutcomeWithCrashPoints] = field(
+        default_factory=dict
+    )
     _rests: dict[tuple[int, int, int], tuple[int, int]] = field(default_factory=dict)
     _inputs: dict[int, tuple[Any, ...]] = field(default_factory=dict)
     _recovered: dict[tuple[int, int], int] = field(default_factory=dict)
@@ -239,7 +241,7 @@ class ClusterTransitionSystem:
             if row is None:
                 own = [
                     self.get_cached_step_outcome(place, core, disk, given)
-                    for given in self.inputs(core)
+                    for given in self.cached_external_inputs(core)
                 ]
                 row = self._rows[place, core, disk] = own, {}
             receipts.append(row[1])
@@ -247,7 +249,7 @@ class ClusterTransitionSystem:
                 if self.timed is None or self.are_clocks_within_skew(world, place, out.core):
                     after(world, place, out, found)
             if may_crash:
-                move, fresh = self.build_idle_crash_transition(place, core, disk)
+                move, fresh = self.build_crash_between_steps_transition(place, core, disk)
                 found.append(
                     (
                         move,
@@ -281,7 +283,7 @@ class ClusterTransitionSystem:
             if (to := self.get_receiver_and_input(i)[0]) != CLIENTS
         )
 
-    def clocks(self, world: World) -> tuple[int, ...]:
+    def server_clock_values(self, world: World) -> tuple[int, ...]:
         """Return the servers' clock values, or nothing if they have no clocks."""
         if self.timed is None:
             return ()
@@ -297,7 +299,7 @@ class ClusterTransitionSystem:
         cores = (*world[:place], core, *world[place + 1 : self.size])
         near = self._near.get(cores)
         if near is None:
-            shown = self.clocks(cores)
+            shown = self.server_clock_values(cores)
             near = self._near[cores] = max(shown) - min(shown) <= self.timed.skew
         return near
 
@@ -310,13 +312,15 @@ class ClusterTransitionSystem:
             self._arrivals.append((place, Receive(p.sender, p.message)))
         return self._arrivals[packet]
 
-    def build_idle_crash_transition(self, place: int, core: int, disk: int) -> tuple[int, int]:
+    def build_crash_between_steps_transition(
+        self, place: int, core: int, disk: int
+    ) -> tuple[int, int]:
         """Return the move for a crash between steps, and the restarted core."""
         key = (place, core, disk)
         found = self._rests.get(key)
         if found is None:
             event, fresh = (
-                Event(self.cluster.nodes[place], None, Crash(0)),
+                ServerInputEvent(self.cluster.nodes[place], None, CrashPoint(0)),
                 self.restart_core_from_disk(place, disk),
             )
             found = self._rests[key] = (
@@ -329,13 +333,17 @@ class ClusterTransitionSystem:
         self.moves.append(move)
         return len(self.moves) - 1
 
-    def inputs(self, core: int) -> tuple[Any, ...]:
+    def cached_external_inputs(self, core: int) -> tuple[Any, ...]:
         if core not in self._inputs:
             self._inputs[core] = tuple(self.cluster.inputs(self.cores[core]))
         return self._inputs[core]
 
     def add_successors(
-        self, world: World, place: int, out: StepOutcome, found: list[tuple[int, World]]
+        self,
+        world: World,
+        place: int,
+        out: StepOutcomeWithCrashPoints,
+        found: list[tuple[int, World]],
     ) -> None:
         """Add an input's successors: after all its effects, and after a crash between any two."""
         sent = world[-3] | out.sent[-1]
@@ -366,13 +374,13 @@ class ClusterTransitionSystem:
 
     def get_cached_step_outcome(
         self, place: int, core: int, disk: int, given: Hashable
-    ) -> StepOutcome:
+    ) -> StepOutcomeWithCrashPoints:
         key = (place, core, disk, given)
         if key not in self._outcomes:
             self._outcomes[key] = self._run_step(place, core, disk, given)
         return self._outcomes[key]
 
-    def _run_step(self, place: int, core: int, disk: int, given: Any) -> StepOutcome:
+    def _run_step(self, place: int, core: int, disk: int, given: Any) -> StepOutcomeWithCrashPoints:
         node = self.cluster.nodes[place]
         after, effects = self.cluster.step(self.cores[core], given)
         on_disk = self.disks[disk]
@@ -401,7 +409,13 @@ class ClusterTransitionSystem:
         cut_short = disks[:-1] if self.cluster.crashes else []
         moves = [
             self.register_transition(
-                LocalTransition(Event(node, given, Crash(k)), place, core, fresh, sent[k] | lost[k])
+                LocalTransition(
+                    ServerInputEvent(node, given, CrashPoint(k)),
+                    place,
+                    core,
+                    fresh,
+                    sent[k] | lost[k],
+                )
             )
             for k, fresh in enumerate(
                 self.restart_core_from_disk(place, disk) for disk in cut_short
@@ -409,10 +423,12 @@ class ClusterTransitionSystem:
         ]
         moves.append(
             self.register_transition(
-                LocalTransition(Event(node, given), place, core, done, sent[-1])
+                LocalTransition(ServerInputEvent(node, given), place, core, done, sent[-1])
             )
         )
-        return StepOutcome(Event(node, given), done, tuple(disks), tuple(sent), lost, tuple(moves))
+        return StepOutcomeWithCrashPoints(
+            ServerInputEvent(node, given), done, tuple(disks), tuple(sent), lost, tuple(moves)
+        )
 
 
 def iterate_set_bit_positions(mask: int) -> Iterator[int]:
