@@ -38,7 +38,7 @@ def read_by(said: Iterable[n.Expr]) -> set[Component]:
 
 
 def watched(claims: Sequence[n.Property], refinements: Sequence[n.Refinement]) -> set[Component]:
-    said = [e for p in claims for s in p.body for e in walk.expressions_of(s)]
+    said = [e for p in claims for s in p.body for e in walk.direct_expressions(s)]
     for r in refinements:
         said += [*(b.value for b in r.bindings), *(e for _, e in r.mapping)]
     return read_by(said)
@@ -50,7 +50,7 @@ def free_actions(spec: n.Spec) -> list[str]:
     visible = watched(spec.properties, spec.refinements)
     writes = {a.name: components_written(spec, a) for a in spec.actions}
     reads = {
-        a.name: read_by(e for s in walk.statements_in(a.body) for e in walk.expressions_of(s))
+        a.name: read_by(e for s in walk.statements_in(a.body) for e in walk.direct_expressions(s))
         for a in spec.actions
     }
 

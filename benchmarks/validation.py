@@ -52,7 +52,7 @@ TIMED = {
     },
     "tla": {"tla.native.search.TlaSearch._cross_check_with_evaluator": 1},
     "simulate": SEARCH,
-    "bound": SEARCH | {"bound.simulate_circuit": 1},
+    "bound": SEARCH | {"bound.validate_circuit_by_random_walks": 1},
     "prove": {"prove.cross_check_encodings_with_python": 1},
 }
 """For each command, the functions whose time is added, or subtracted."""

@@ -32,7 +32,7 @@ from .languages.python import LoadedProtocol
 from .native.search.memory_budget import resident_memory_bytes, total_memory_bytes
 from .search_plan import Plan
 from .system_loading import Engine
-from .validation.circuit import simulate_circuit
+from .validation.circuit import validate_circuit_by_random_walks
 
 __all__ = ["check_bounded", "expected_verdict_within_bound", "properties_if_all_unsupported"]
 
@@ -113,7 +113,9 @@ def check_bounded(
             exploration.stopped = StopReason.TIME
         if result.finding is None and result.unrolling is not None:
             asked = PropertyChecker(system, names)
-            simulated = simulate_circuit(system, asked, result.unrolling, result.refuted)
+            simulated = validate_circuit_by_random_walks(
+                system, asked, result.unrolling, result.refuted
+            )
             loaded.cross_check(system, asked, simulated)
         return exploration
 

@@ -31,7 +31,7 @@ from ..ir.wellformed import LoweringStage, check_wellformed
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from ..passes.memoise import memoise_per_spec
-from ..passes.premise import premise_of
+from ..passes.premise import extract_vacuity_premise
 from ..passes.strict_quantifiers import order_dependent_spans
 from .codec import Codec, all_record_sorts
 from .prelude import UnexpectedNoneError
@@ -644,7 +644,7 @@ def _invariant_premises(spec: n.Spec) -> dict[str, n.Expr]:
         spec, actions=(), properties=spec.properties_of_kind(Kind.INVARIANT), refinements=()
     )
     for p in inline(alone, sparing=True).properties:
-        condition = premise_of(p.value)
+        condition = extract_vacuity_premise(p.value)
         if condition is not None:
             found[p.name] = condition
     return found

@@ -19,7 +19,7 @@ from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import format_full_report
 from ..answers.verdict import ExitCode, headline, holds_vacuously
 from ..frontend.discover import FoundModel, FoundProof
-from ..frontend.specification_files import has_configuration
+from ..frontend.specification_files import has_matching_cfg_file
 from ..tla_model import DiscoveredTlaModel, TlaModel
 from .common import error_message_and_exit_code
 from .options import Options, ProveOptions
@@ -98,7 +98,7 @@ def _check_python_model(found: FoundModel, at: SourceLocation, options: Options)
 
 
 def _check_tla_module(name: str, file: Path, at: SourceLocation, options: Options) -> ReportEntry:
-    if not has_configuration(file):
+    if not has_matching_cfg_file(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
     result = prepare_check(replace(options, quiet=True)).check_model(
         DiscoveredTlaModel(str(file), TlaModel(file))

@@ -32,8 +32,8 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
     notation = notation_of(system)
     name = model.protocol.__name__ if isinstance(model, Model) else model.name
     lines = [
-        f"digraph {_quote([name], '')} {{",
-        f"  label={_quote([model.name])}; labelloc=t;",
+        f"digraph {_quote_for_dot([name], '')} {{",
+        f"  label={_quote_for_dot([model.name])}; labelloc=t;",
         '  node [shape=box, fontname="monospace", fontsize=10];',
         '  edge [fontname="monospace", fontsize=10];',
     ]
@@ -60,8 +60,10 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
         broken = [f"breaks {b.name}" for b in claims.check_state(visit.state)]
         look = ", color=red" * bool(broken) + ", peripheries=2" * (not visit.depth)
         look += ", style=dotted" * (not is_expanded(visit.state))
-        whole = _quote(notation.format_whole_state(system.show(visit.state)), r"\n")
-        lines.append(f"  {visit.number} [label={_quote(label + broken)}, tooltip={whole}{look}];")
+        whole = _quote_for_dot(notation.format_whole_state(system.show(visit.state)), r"\n")
+        lines.append(
+            f"  {visit.number} [label={_quote_for_dot(label + broken)}, tooltip={whole}{look}];"
+        )
 
     for visit in states.visits:
         declare(visit, notation.format_whole_state(system.show(visit.state)))
@@ -81,11 +83,11 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
                 declare(target, notation.differences(before, after))
             if target is not source or broken:
                 edge = f"{source.number} -> {target.number}"
-                lines.append(f"  {edge} [label={_quote(label + broken)}{look}];")
+                lines.append(f"  {edge} [label={_quote_for_dot(label + broken)}{look}];")
     return "\n".join([*lines, "}", ""])
 
 
-def _quote(lines: Iterable[str], end: str = r"\l") -> str:
+def _quote_for_dot(lines: Iterable[str], end: str = r"\l") -> str:
     """Quote lines as a DOT string, in which backslashes and HTML entities are special."""
     escapes = {ord("\\"): r"\\", ord('"'): r"\"", ord("&"): "&amp;", ord("\n"): " "}
     return '"' + "".join(line.translate(escapes) + end for line in lines) + '"'

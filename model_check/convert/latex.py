@@ -61,7 +61,9 @@ def export_latex(spec: n.Spec) -> str:
 
 def _typeset_sections(spec: n.Spec) -> dict[str, list[str]]:
     made = {
-        "Sorts and constants": [_typeset_line(x) for x in _sorts_and_constants(spec)],
+        "Sorts and constants": [
+            _typeset_line(x) for x in _format_sort_and_constant_declarations(spec)
+        ],
         "Records": [_typeset_line(_format_signature(r.name, r.fields)) for r in spec.records],
         "State": [
             _typeset_line(
@@ -76,7 +78,9 @@ def _typeset_sections(spec: n.Spec) -> dict[str, list[str]]:
             for f in spec.functions
         ],
         "Actions": [
-            _typeset_definition(_signature_of(a), a.doc, format_statements(a.body))
+            _typeset_definition(
+                _format_action_or_property_signature(a), a.doc, format_statements(a.body)
+            )
             for a in (spec.init, *spec.actions)
         ],
     }
@@ -84,7 +88,7 @@ def _typeset_sections(spec: n.Spec) -> dict[str, list[str]]:
         title = p.kind.value.replace("_", " ").capitalize()
         title += "s" * title.endswith(("nt", "tion"))
         made.setdefault(title, []).append(
-            _typeset_definition(_signature_of(p), p.doc, format_property(p))
+            _typeset_definition(_format_action_or_property_signature(p), p.doc, format_property(p))
         )
     for r in spec.refinements:
         body = (*r.bindings, *(n.Let(f"{r.abstract.name}.{f}", e) for f, e in r.mapping))
@@ -94,7 +98,7 @@ def _typeset_sections(spec: n.Spec) -> dict[str, list[str]]:
     return made
 
 
-def _sorts_and_constants(spec: n.Spec) -> Iterator[str]:
+def _format_sort_and_constant_declarations(spec: n.Spec) -> Iterator[str]:
     for sort in spec.sorts:
         if isinstance(sort, ir.SubsetSort):
             yield f"{sort} ⊆ Set({sort.of})"
@@ -125,7 +129,7 @@ def _format_sort(sort: ir.Sort) -> str:
             return str(sort)
 
 
-def _signature_of(part: n.Action | n.Property) -> str:
+def _format_action_or_property_signature(part: n.Action | n.Property) -> str:
     return _format_signature(part.name, [(p.name, p.sort) for p in part.parameters])
 
 

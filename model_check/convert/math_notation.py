@@ -38,7 +38,9 @@ def format_property(p: n.Property) -> list[str]:
     if p.kind is n.PropertyKind.LEADS_TO:
         return list(format_statements(p.body, _format_leads_to))
     return list(
-        format_statements(p.body, lambda e: _wrap_expression(e, prefix=PREFIX.get(p.kind, "")))
+        format_statements(
+            p.body, lambda e: _format_and_wrap_lines(e, prefix=PREFIX.get(p.kind, ""))
+        )
     )
 
 
@@ -49,26 +51,28 @@ def format_statements(
     for s in body:
         match s:
             case n.Return(value):
-                yield from ["stop"] if value is None else (returned or _wrap_expression)(value)
+                yield from (
+                    ["stop"] if value is None else (returned or _format_and_wrap_lines)(value)
+                )
             case n.Require(condition):
-                yield f"when {_format(condition)}"
+                yield f"when {_format_expr(condition)}"
             case n.Choose(name, _, domain):
-                yield f"when {_format_name(name)} ∈ {_format(domain)}"
+                yield f"when {_format_name(name)} ∈ {_format_expr(domain)}"
             case n.Let(name, value):
-                yield f"{_format_name(name)} ≔ {_format(value)}"
+                yield f"{_format_name(name)} ≔ {_format_expr(value)}"
             case n.Assign(field, value):
                 place: n.Expr = n.Field(field, value.sort)
                 while isinstance(value, n.MapPut) and value.of == place:
                     place, value = n.MapGet(place, value.key, value.value.sort), value.value
-                yield f"{_format(place)} ← {_format(value)}"
+                yield f"{_format_expr(place)} ← {_format_expr(value)}"
             case n.Branch(test, then, orelse):
-                yield f"if {_format(test)}:"
+                yield f"if {_format_expr(test)}:"
                 yield from (f"  {line}" for line in format_statements(then, returned))
                 if orelse:
                     yield "otherwise:"
                     yield from (f"  {line}" for line in format_statements(orelse, returned))
             case n.Loop(name, _, domain, inner):
-                yield f"for each {_format_name(name)} ∈ {_format(domain)}:"
+                yield f"for each {_format_name(name)} ∈ {_format_expr(domain)}:"
                 yield from (f"  {line}" for line in format_statements(inner, returned))
             case n.EffectCall(function, args):
                 yield f"{_format_name(function)}({_format_list(args)})"
@@ -80,10 +84,10 @@ def _format_leads_to(pair: n.Expr) -> list[str]:
     halves = (
         pair.items if isinstance(pair, n.Tuple) else [n.TupleItem(pair, i, BOOL) for i in (0, 1)]
     )
-    return [" ⤳ ".join(_format(half, IMPLIES + 1) for half in halves)]
+    return [" ⤳ ".join(_format_expr(half, IMPLIES + 1) for half in halves)]
 
 
-def _wrap_expression(e: n.Expr, needed: int = SCOPE, prefix: str = "") -> list[str]:
+def _format_and_wrap_lines(e: n.Expr, needed: int = SCOPE, prefix: str = "") -> list[str]:
     """Format on one line if that fits, and otherwise with one quantifier or operand per line."""
     text, tightness = _format_with_precedence(e)
     lines = [text] if len(prefix + text) <= WIDTH else [*_format_on_multiple_lines(e)] or [text]
@@ -102,12 +106,12 @@ def _format_on_multiple_lines(e: n.Expr) -> Iterator[str]:
         case n.And(parts) | n.Or(parts):
             sign, level = ("∧ ", AND) if isinstance(e, n.And) else ("∨ ", OR)
             for i, part in enumerate(parts):
-                first, *rest = _wrap_expression(part, level)
+                first, *rest = _format_and_wrap_lines(part, level)
                 yield f"{sign * bool(i)}{first}"
                 yield from (f"  {line}" for line in rest)
         case n.Implies(left, right):
-            yield f"{_format(left, IMPLIES + 1)} ⇒"
-            yield from (f"  {line}" for line in _wrap_expression(right))
+            yield f"{_format_expr(left, IMPLIES + 1)} ⇒"
+            yield from (f"  {line}" for line in _format_and_wrap_lines(right))
         case _:
             pass
 
@@ -118,16 +122,16 @@ def _format_quantifier(e: n.Fold) -> tuple[str, list[str]]:
     head = f"{sign} {_format_binders(e.generators)} :"
     given = [g.where for g in e.generators if g.where is not None]
     if not given:
-        return head, _wrap_expression(e.body)
+        return head, _format_and_wrap_lines(e.body)
     level = IMPLIES + 1 if len(given) == 1 and e.op is n.FoldOp.ALL else AND
-    such = " ∧ ".join(_format(where, level) for where in given)
+    such = " ∧ ".join(_format_expr(where, level) for where in given)
     such += " ⇒" if e.op is n.FoldOp.ALL else " ∧"
-    body = _format(e.body, IMPLIES if e.op is n.FoldOp.ALL else AND)
+    body = _format_expr(e.body, IMPLIES if e.op is n.FoldOp.ALL else AND)
     if len(such) + len(body) < WIDTH:
         return head, [f"{such} {body}"]
     return head, [
         such,
-        *(f"  {x}" for x in _wrap_expression(e.body, SCOPE if e.op is n.FoldOp.ALL else AND)),
+        *(f"  {x}" for x in _format_and_wrap_lines(e.body, SCOPE if e.op is n.FoldOp.ALL else AND)),
     ]
 
 
@@ -135,7 +139,7 @@ def _format_binders(generators: Iterable[n.Generator]) -> str:
     """Format ``v, w ∈ Value, q ∈ Quorum``: adjacent variables share their domain."""
     groups: list[tuple[list[str], str]] = []
     for g in generators:
-        domain = _format(g.domain, JOIN)
+        domain = _format_expr(g.domain, JOIN)
         if groups and groups[-1][1] == domain:
             groups[-1][0].append(_format_name(g.name))
         else:
@@ -152,24 +156,22 @@ def _format_name(name: str) -> str:
 
 
 def _format_list(parts: Iterable[n.Expr]) -> str:
-    return ", ".join(_format(e) for e in parts)
+    return ", ".join(_format_expr(e) for e in parts)
 
 
-def _format(e: n.Expr, needed: int = SCOPE) -> str:
+def _format_expr(e: n.Expr, needed: int = SCOPE) -> str:
     """Format ``e``, in parentheses if its precedence is lower than ``needed``."""
     text, tightness = _format_with_precedence(e)
     return f"({text})" if tightness < needed else text
 
 
 def _format_infix(sign: str, e: n.Binary, level: int) -> tuple[str, int]:
-    return (
-        f"{_format(e.left, level + (level == COMPARE))} {sign} {_format(e.right, level + 1)}",
-        level,
-    )
+    left = _format_expr(e.left, level + (level == COMPARE))
+    return f"{left} {sign} {_format_expr(e.right, level + 1)}", level
 
 
 def _join_operands(sign: str, parts: tuple[n.Expr, ...], level: int) -> tuple[str, int]:
-    return f" {sign} ".join(_format(p, level) for p in parts), level
+    return f" {sign} ".join(_format_expr(p, level) for p in parts), level
 
 
 def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
@@ -188,17 +190,17 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
         case n.Record():
             return f"{e.sort.name}({_format_list(e.args)})", ATOM
         case n.Attr():
-            return f"{_format(e.of, ATOM)}.{e.name}", ATOM
+            return f"{_format_expr(e.of, ATOM)}.{e.name}", ATOM
         case n.IsRecord():
-            return f"{_format(e.of, JOIN)} ∈ {e.record}", COMPARE
+            return f"{_format_expr(e.of, JOIN)} ∈ {e.record}", COMPARE
         case n.Cast() | n.Some() | n.Unwrap() | n.SubsetMembers():
             return _format_with_precedence(e.of)
         case n.Tuple():
             return f"({_format_list(e.items)})", ATOM
         case n.TupleItem():
-            return f"{_format(e.of, ATOM)}.{e.index}", ATOM
+            return f"{_format_expr(e.of, ATOM)}.{e.index}", ATOM
         case n.IsNone():
-            return f"{_format(e.of, JOIN)} = ⊥", COMPARE
+            return f"{_format_expr(e.of, JOIN)} = ⊥", COMPARE
         case n.Not():
             return _format_negation(e.of)
         case n.And():
@@ -207,12 +209,13 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
             return _join_operands("∨", e.parts, OR)
         case n.Implies():
             return (
-                f"{_format(e.left, IMPLIES + 1)} ⇒ {_format(e.right, IMPLIES)}",
+                f"{_format_expr(e.left, IMPLIES + 1)} ⇒ {_format_expr(e.right, IMPLIES)}",
                 IMPLIES,
             )
         case n.If():
             return (
-                f"if {_format(e.test)} then {_format(e.then)} else {_format(e.orelse)}",
+                f"if {_format_expr(e.test)} then {_format_expr(e.then)} "
+                f"else {_format_expr(e.orelse)}",
                 SCOPE,
             )
         case n.Eq():
@@ -229,7 +232,7 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
             return _format_infix("·", e, PRODUCT)
         case n.Div():
             return (
-                f"⌊{_format(e.left, PRODUCT)} / {_format(e.right, PRODUCT + 1)}⌋",
+                f"⌊{_format_expr(e.left, PRODUCT)} / {_format_expr(e.right, PRODUCT + 1)}⌋",
                 ATOM,
             )
         case n.Mod():
@@ -239,30 +242,30 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
         case n.Max():
             return f"max({_format_list((e.left, e.right))})", ATOM
         case n.MapGet():
-            key = _format_list(e.key.items) if isinstance(e.key, n.Tuple) else _format(e.key)
-            return f"{_format(e.of, ATOM)}[{key}]", ATOM
+            key = _format_list(e.key.items) if isinstance(e.key, n.Tuple) else _format_expr(e.key)
+            return f"{_format_expr(e.of, ATOM)}[{key}]", ATOM
         case n.MapPut():
             return (
-                f"{_format(e.of, ATOM)}[{_format(e.key)} ↦ {_format(e.value)}]",
+                f"{_format_expr(e.of, ATOM)}[{_format_expr(e.key)} ↦ {_format_expr(e.value)}]",
                 ATOM,
             )
         case n.ConstantMap():
-            return f"[_ ↦ {_format(e.value)}]", ATOM
+            return f"[_ ↦ {_format_expr(e.value)}]", ATOM
         case n.MapComprehension():
-            return f"[{', '.join(e.names)} ↦ {_format(e.value)}]", ATOM
+            return f"[{', '.join(e.names)} ↦ {_format_expr(e.value)}]", ATOM
         case n.In():
             return (
-                f"{_format(e.of, JOIN)} ∈ {_format(e.collection, JOIN)}",
+                f"{_format_expr(e.of, JOIN)} ∈ {_format_expr(e.collection, JOIN)}",
                 COMPARE,
             )
         case n.WithElement():
             return (
-                f"{_format(e.collection, JOIN)} ∪ {{{_format(e.element)}}}",
+                f"{_format_expr(e.collection, JOIN)} ∪ {{{_format_expr(e.element)}}}",
                 JOIN,
             )
         case n.WithoutElement():
             return (
-                f"{_format(e.collection, JOIN)} ∖ {{{_format(e.element)}}}",
+                f"{_format_expr(e.collection, JOIN)} ∖ {{{_format_expr(e.element)}}}",
                 JOIN,
             )
         case n.BagCount():
@@ -278,13 +281,13 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
         case n.SetOf():
             return f"{{{_format_list(e.items)}}}" if e.items else "∅", ATOM
         case n.Size():
-            return f"|{_format(e.of)}|", ATOM
+            return f"|{_format_expr(e.of)}|", ATOM
         case n.SeqItem():
-            return f"{_format(e.of, ATOM)}[{_format(e.index)}]", ATOM
+            return f"{_format_expr(e.of, ATOM)}[{_format_expr(e.index)}]", ATOM
         case n.Slice():
-            low = "0" if e.low is None else _format(e.low)
-            high = "" if e.high is None else _format(e.high)
-            return f"{_format(e.of, ATOM)}[{low}, {high})", ATOM
+            low = "0" if e.low is None else _format_expr(e.low)
+            high = "" if e.high is None else _format_expr(e.high)
+            return f"{_format_expr(e.of, ATOM)}[{low}, {high})", ATOM
         case n.Concat():
             return _format_infix("∘", e, SUM)
         case n.Seq():
@@ -292,14 +295,14 @@ def _format_with_precedence(e: n.Expr) -> tuple[str, int]:
         case n.WholeSort():
             return str(e.of), ATOM
         case n.Range():
-            return f"[{_format(e.low)}, {_format(e.high)})", ATOM
+            return f"[{_format_expr(e.low)}, {_format_expr(e.high)})", ATOM
         case n.ClassFilter():
-            return f"{e.record} ∩ {_format(e.collection, JOIN + 1)}", JOIN
+            return f"{e.record} ∩ {_format_expr(e.collection, JOIN + 1)}", JOIN
         case n.Fold():
             return _format_fold(e)
         case n.LetIn():
             return (
-                f"let {_format_name(e.name)} = {_format(e.value)} in {_format(e.body)}",
+                f"let {_format_name(e.name)} = {_format_expr(e.value)} in {_format_expr(e.body)}",
                 SCOPE,
             )
         case n.Call():
@@ -315,22 +318,22 @@ def _format_negation(e: n.Expr) -> tuple[str, int]:
             return _format_infix("≠", e, COMPARE)
         case n.In():
             return (
-                f"{_format(e.of, JOIN)} ∉ {_format(e.collection, JOIN)}",
+                f"{_format_expr(e.of, JOIN)} ∉ {_format_expr(e.collection, JOIN)}",
                 COMPARE,
             )
         case n.IsNone():
-            return f"{_format(e.of, JOIN)} ≠ ⊥", COMPARE
+            return f"{_format_expr(e.of, JOIN)} ≠ ⊥", COMPARE
         case n.IsRecord():
-            return f"{_format(e.of, JOIN)} ∉ {e.record}", COMPARE
+            return f"{_format_expr(e.of, JOIN)} ∉ {e.record}", COMPARE
         case n.Fold(op=n.FoldOp.ANY):
             text, _ = _format_fold(e)
             return f"∄{text.removeprefix('∃')}", SCOPE
         case _:
-            return f"¬{_format(e, ATOM)}", NOT
+            return f"¬{_format_expr(e, ATOM)}", NOT
 
 
 def _format_fold(e: n.Fold) -> tuple[str, int]:
-    such = "".join(f", {_format(g.where, AND)}" for g in e.generators if g.where is not None)
+    such = "".join(f", {_format_expr(g.where, AND)}" for g in e.generators if g.where is not None)
     over = _format_binders(e.generators) + such
     match e.op:
         case n.FoldOp.ALL | n.FoldOp.ANY:
@@ -339,16 +342,16 @@ def _format_fold(e: n.Fold) -> tuple[str, int]:
         case n.FoldOp.SUM if isinstance(e.body, n.Literal) and e.body.value == 1:
             return f"|{{{over}}}|", ATOM
         case n.FoldOp.LOOP:
-            return f"loop({_format(e.body)} : {over})", ATOM
+            return f"loop({_format_expr(e.body)} : {over})", ATOM
         case n.FoldOp.SUM:
-            return f"∑({_format(e.body)} : {over})", ATOM
+            return f"∑({_format_expr(e.body)} : {over})", ATOM
         case n.FoldOp.MIN | n.FoldOp.MAX:
-            default = "" if e.default is None else f", or {_format(e.default)}"
-            return f"{e.op.value}{{{_format(e.body)} : {over}}}{default}", ATOM
+            default = "" if e.default is None else f", or {_format_expr(e.default)}"
+            return f"{e.op.value}{{{_format_expr(e.body)} : {over}}}{default}", ATOM
         case n.FoldOp.SET:
-            return f"{{{_format(e.body)} : {over}}}", ATOM
+            return f"{{{_format_expr(e.body)} : {over}}}", ATOM
         case n.FoldOp.SEQ:
-            return f"⟨{_format(e.body)} : {over}⟩", ATOM
+            return f"⟨{_format_expr(e.body)} : {over}⟩", ATOM
         case _:
             assert_never(e.op)
 

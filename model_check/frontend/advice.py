@@ -28,9 +28,9 @@ __all__ = [
     "advise_on_decorator",
     "advise_on_diagnostic",
     "advise_on_import_error",
-    "advise_on_type",
     "advise_on_unordered_list",
     "advise_on_unordered_loop",
+    "advise_on_unsupported_type",
     "suggest_initial_value",
 ]
 
@@ -117,16 +117,16 @@ def stores_parameter_in_field(action: ast.AST, field: str, name: str) -> bool:
 
 def suggest_all_values_call(sort: ir.Sort) -> str:
     """Write the call of ``all_values`` for a record or a union, with the bounds that it needs."""
-    parts: list[ir.Sort] = list(ir.records_of(sort))
+    parts: list[ir.Sort] = list(ir.record_alternatives(sort))
     for part in parts:  # the list grows during iteration
         parts += inner_sorts(part)
     bounds = ", ints=range(3)" * (ir.INT in parts)
     bounds += ", max_length=1" * any(isinstance(x, ir.SeqSort) for x in parts)
-    return f"all_values({' | '.join(x.name for x in ir.records_of(sort))}{bounds})"
+    return f"all_values({' | '.join(x.name for x in ir.record_alternatives(sort))}{bounds})"
 
 
 # --------------------------------------------------------------------------------------- types
-def advise_on_type(annotation: Any) -> str | None:
+def advise_on_unsupported_type(annotation: Any) -> str | None:
     """Suggest a replacement for an unsupported type."""
     origin = typing.get_origin(annotation)
     name = getattr(annotation, "__name__", "")
@@ -371,7 +371,7 @@ def _advise_on_non_iterable(node: ast.AST, values: Values, ask: Ask) -> str | No
     return f"iterate over its keys: `for k in {key}`" if key is not None else None
 
 
-def _advise_on_list(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_tuple_instead_of_list(node: ast.AST, values: Values, ask: Ask) -> str | None:
     match node:
         case ast.ListComp(elt=elt, generators=generators):
             of = generators[0].iter
@@ -389,7 +389,7 @@ def _advise_on_list(node: ast.AST, values: Values, ask: Ask) -> str | None:
             return None
 
 
-def _advise_on_dict(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_map_instead_of_dict(node: ast.AST, values: Values, ask: Ask) -> str | None:
     return f"write `Map({ast.unparse(node)})`" if isinstance(node, ast.DictComp) else None
 
 
@@ -424,7 +424,7 @@ def _advise_on_type_mismatch(node: ast.AST, values: Values, ask: Ask) -> str | N
             return None
 
 
-def _advise_on_unordered_sort(node: ast.AST, values: Values, ask: Ask) -> str | None:
+def _advise_on_missing_total_order(node: ast.AST, values: Values, ask: Ask) -> str | None:
     name = values["types"]
     if not (isinstance(cls := ask(name), type) and issubclass(cls, Sort)):
         return None
@@ -506,7 +506,7 @@ ADVICE: dict[Diagnostic, Callable[[ast.AST, Values, Ask], str | None]] = {
     Diagnostic.ARITHMETIC: _advise_on_arithmetic,
     Diagnostic.ASSIGN_TARGET: _advise_on_assignment_target,
     Diagnostic.CONDITION_NOT_BOOL: _advise_on_non_boolean_condition,
-    Diagnostic.DICT_DISPLAY: _advise_on_dict,
+    Diagnostic.DICT_DISPLAY: _advise_map_instead_of_dict,
     Diagnostic.EXPECTED: _advise_on_type_mismatch,
     Diagnostic.EXPRESSION: _advise_on_unsupported_expression,
     Diagnostic.EXPRESSION_STATEMENT: _advise_on_unused_expression,
@@ -514,10 +514,10 @@ ADVICE: dict[Diagnostic, Callable[[ast.AST, Values, Ask], str | None]] = {
     Diagnostic.FOREIGN_OBJECT: _advise_on_python_object,
     Diagnostic.INCOMPARABLE: _advise_on_incomparable_types,
     Diagnostic.IS_NOT_NONE: _advise_on_is_operator,
-    Diagnostic.LIST_DISPLAY: _advise_on_list,
+    Diagnostic.LIST_DISPLAY: _advise_tuple_instead_of_list,
     Diagnostic.NOT_ITERABLE: _advise_on_non_iterable,
     Diagnostic.NO_FIELD: _advise_on_missing_field,
-    Diagnostic.NO_ORDER: _advise_on_unordered_sort,
+    Diagnostic.NO_ORDER: _advise_on_missing_total_order,
     Diagnostic.SET_METHOD: _advise_on_collection_method,
     Diagnostic.STATEMENT: _advise_on_unsupported_statement,
 }

@@ -27,7 +27,7 @@ from ...spec.lang.source import (
 from ...spec.lang.stored_types import adopt_record_class, is_named_tuple, is_string_type
 from ...spec.lang.values import Bag, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder
 from ..ir import sorts as ir
-from .advice import advise_on_type
+from .advice import advise_on_unsupported_type
 from .coercion import join_sorts
 from .duplicates import check_class_duplicates
 from .python_sorts import (
@@ -77,7 +77,7 @@ class AnnotationTranslator:
         """Whether this translation has inferred more than it started with."""
         return any(self.local_sorts.get(x) != sort for x, sort in self.new_locals.items())
 
-    def register_python_sort(self, sort: S) -> S:
+    def note_python_sort_used(self, sort: S) -> S:
         """Note that the specification has a sort of :mod:`.python_sorts`, and return it."""
         self.has_python_sorts = True
         return sort
@@ -86,35 +86,35 @@ class AnnotationTranslator:
         """Return the enumeration of all strings that the specification writes."""
         return ir.EnumSort(ir.STRINGS, self.strings or (ir.enum_member_name_for_string(""),))
 
-    def class_of(self, sort: ir.Sort) -> type[Any] | None:
+    def python_class_of_sort(self, sort: ir.Sort) -> type[Any] | None:
         """Return the class of a record, sort or enumeration; None for any other sort."""
         known = (*self.records.items(), *self.elements.items(), *self.enums.items())
         return next((cls for cls, its in known if its == sort), None)
 
     def translate_hashable_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of the elements of a set, or of the keys of a dict."""
-        if not is_hashable(sort := self.value_sort(annotation, fail)):
+        if not is_hashable(sort := self.translate_value_type(annotation, fail)):
             raise fail(Diagnostic.UNHASHABLE, type=show_type(annotation))
         return sort
 
-    def _container_sort(
+    def _translate_container_type(
         self, origin: Any, arguments: tuple[Any, ...], fail: Fail
     ) -> ir.Sort | None:
         if origin is list and len(arguments) == 1:
-            return ListSort(self.value_sort(arguments[0], fail))
+            return ListSort(self.translate_value_type(arguments[0], fail))
         if origin is deque and len(arguments) == 1:
-            return DequeSort(self.value_sort(arguments[0], fail))
+            return DequeSort(self.translate_value_type(arguments[0], fail))
         if origin in (set, Set) and len(arguments) == 1:
             of = self.translate_hashable_type(arguments[0], fail)
             return MutableSetSort(of) if origin is set else NonFieldSetSort(of)
         if origin in (dict, Map) and len(arguments) == 2:
-            key = (self.key_sort if origin is Map else self.translate_hashable_type)(
+            key = (self.translate_map_key_type if origin is Map else self.translate_hashable_type)(
                 arguments[0], fail
             )
-            return DictSort(key, self.value_sort(arguments[1], fail), origin is Map)
+            return DictSort(key, self.translate_value_type(arguments[1], fail), origin is Map)
         return None
 
-    def value_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def translate_value_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of a value: a local, parameter, field or collection element.
 
         ``fail(diagnostic, **values)`` builds an error located at the annotation.
@@ -122,8 +122,8 @@ class AnnotationTranslator:
         origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
         if origin in (Bag, Network):
             raise fail(Diagnostic.NESTED_STATE, type=show_type(annotation))
-        if (container := self._container_sort(origin, arguments, fail)) is not None:
-            return self.register_python_sort(container)
+        if (container := self._translate_container_type(origin, arguments, fail)) is not None:
+            return self.note_python_sort_used(container)
         if is_string_type(annotation):
             return self.string_sort()
         if annotation is bool:
@@ -131,33 +131,33 @@ class AnnotationTranslator:
         if annotation is int:
             return ir.INT
         if origin is tuple and len(arguments) == 2 and arguments[1] is Ellipsis:
-            return ir.SeqSort(self.value_sort(arguments[0], fail))
+            return ir.SeqSort(self.translate_value_type(arguments[0], fail))
         if origin is tuple and arguments:
-            return ir.TupleSort(tuple(self.value_sort(a, fail) for a in arguments))
+            return ir.TupleSort(tuple(self.translate_value_type(a, fail) for a in arguments))
         if origin is frozenset:
             return ir.SetSort(self.translate_hashable_type(arguments[0], fail))
         if origin in (typing.Union, UnionType):
             rest = [a for a in arguments if a is not type(None)]
-            inner = self._union_sort(rest, annotation, fail)
+            inner = self._translate_union_type(rest, annotation, fail)
             return ir.OptionSort(inner) if len(rest) < len(arguments) else inner
         if isinstance(annotation, type) and annotation not in (Sort, TotalOrder, Enum):
             if issubclass(annotation, Sort):
-                return self.element_sort(annotation)
+                return self.translate_sort_class(annotation)
             if issubclass(annotation, Enum):
-                return self.enum_sort(annotation)
+                return self.translate_enum_class(annotation)
             if adopt_record_class(annotation):
-                return self.record_sort(annotation, fail)
+                return self.translate_record_class(annotation, fail)
         raise fail(Diagnostic.FIELD_TYPE, type=show_type(annotation)).advised(
-            advise_on_type(annotation)
+            advise_on_unsupported_type(annotation)
         )
 
-    def _union_sort(self, parts: list[Any], annotation: Any, fail: Fail) -> ir.Sort:
+    def _translate_union_type(self, parts: list[Any], annotation: Any, fail: Fail) -> ir.Sort:
         if len(parts) == 1:
-            return self.value_sort(parts[0], fail)
-        records = [self.value_sort(p, fail) for p in parts]
+            return self.translate_value_type(parts[0], fail)
+        records = [self.translate_value_type(p, fail) for p in parts]
         if not all(isinstance(r, ir.RecordSort) for r in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
-            raise error.advised(advise_on_type(annotation))
+            raise error.advised(advise_on_unsupported_type(annotation))
         if any(join_sorts(a, b) is None for a in records for b in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
             raise error.advised(
@@ -165,12 +165,13 @@ class AnnotationTranslator:
             )
         return ir.UnionSort(tuple(typing.cast("list[ir.RecordSort]", records)))
 
-    def field_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def translate_state_field_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of a state field. For a Network, return the sort of its messages."""
         origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
         if origin is Map:
             return ir.MapSort(
-                self.key_sort(arguments[0], fail), self.value_sort(arguments[1], fail)
+                self.translate_map_key_type(arguments[0], fail),
+                self.translate_value_type(arguments[1], fail),
             )
         if origin is Set:
             return ir.SetSort(self.translate_hashable_type(arguments[0], fail))
@@ -178,18 +179,18 @@ class AnnotationTranslator:
             return ir.BagSort(self.translate_hashable_type(arguments[0], fail))
         if origin is Network:
             return self.translate_hashable_type(arguments[0], fail)
-        return self.field_or_local_sort(annotation, fail)
+        return self.translate_value_or_counter_type(annotation, fail)
 
-    def field_or_local_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def translate_value_or_counter_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of a whole field or local, which may also be a ``Counter``."""
         if typing.get_origin(annotation) is Counter:
             key = self.translate_hashable_type(typing.get_args(annotation)[0], fail)
-            return self.register_python_sort(CounterSort(key, ir.INT))
-        return self.value_sort(annotation, fail)
+            return self.note_python_sort_used(CounterSort(key, ir.INT))
+        return self.translate_value_type(annotation, fail)
 
-    def key_sort(self, annotation: Any, fail: Fail) -> ir.Sort:
+    def translate_map_key_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the key type of a map."""
-        sort = self.value_sort(annotation, fail)
+        sort = self.translate_value_type(annotation, fail)
         parts = sort.items if isinstance(sort, ir.TupleSort) else (sort,)
         finite = ir.ElementSort | ir.SubsetSort | ir.EnumSort
         if not all(isinstance(p, finite) and p != self.string_sort() for p in parts):
@@ -198,11 +199,11 @@ class AnnotationTranslator:
             raise error.advised(numbers if sort == ir.INT else None)
         return sort
 
-    def element_sort(self, cls: type[Any]) -> ir.ElementSort | ir.SubsetSort:
+    def translate_sort_class(self, cls: type[Any]) -> ir.ElementSort | ir.SubsetSort:
         if cls not in self.elements:
             self._register_class(cls, own_sorts=True)
             if issubclass(cls, SubsetOf):
-                base = self.element_sort(cls.base())
+                base = self.translate_sort_class(cls.base())
                 assert isinstance(base, ir.ElementSort)
                 self.elements[cls] = ir.SubsetSort(cls.__name__, base, issubclass(cls, QuorumOf))
             else:
@@ -211,15 +212,19 @@ class AnnotationTranslator:
 
     def sort_of_iterable_class(self, cls: type[Any]) -> ir.Sort:
         """Translate a sort or enumeration class, that is, a class that can be iterated over."""
-        return self.enum_sort(cls) if issubclass(cls, Enum) else self.element_sort(cls)
+        return (
+            self.translate_enum_class(cls)
+            if issubclass(cls, Enum)
+            else self.translate_sort_class(cls)
+        )
 
-    def enum_sort(self, cls: type[Enum]) -> ir.EnumSort:
+    def translate_enum_class(self, cls: type[Enum]) -> ir.EnumSort:
         if cls not in self.enums:
             self._register_class(cls)
             self.enums[cls] = ir.EnumSort(cls.__name__, tuple(m.name for m in cls))
         return self.enums[cls]
 
-    def record_sort(self, cls: type[Any], fail: Fail) -> ir.RecordSort:
+    def translate_record_class(self, cls: type[Any], fail: Fail) -> ir.RecordSort:
         """Translate a record class. **Errors** at the first field whose type is not a value
         type."""
         if cls not in self.records:
@@ -232,20 +237,22 @@ class AnnotationTranslator:
                 parts = []
                 for f in fields(cls):
                     at = member_span(cls, f.name)
-                    parts.append((f.name, self.value_sort(hints[f.name], error_factory(at))))
+                    parts.append(
+                        (f.name, self.translate_value_type(hints[f.name], error_factory(at)))
+                    )
             finally:
                 self._open.pop()
             sort = ir.RecordSort(cls.__name__, tuple(parts))
             if is_named_tuple(cls):
-                sort = self.register_python_sort(NamedTupleSort(sort.name, sort.fields))
+                sort = self.note_python_sort_used(NamedTupleSort(sort.name, sort.fields))
             elif not cls.__dataclass_params__.frozen:
-                sort = self.register_python_sort(MutableRecordSort(sort.name, sort.fields))
+                sort = self.note_python_sort_used(MutableRecordSort(sort.name, sort.fields))
             self.records[cls] = sort
         return self.records[cls]
 
     def _register_class(self, cls: type[Any], *, own_sorts: bool = False) -> None:
         """Validate a class and register it under its name. **Errors** BP134, BP136."""
-        _check_class_body(cls, own_sorts=own_sorts)
+        _refuse_class_with_behaviour(cls, own_sorts=own_sorts)
         check_value_class(cls, (*self.records, *self._open))
         other = self._named.setdefault(cls.__name__, cls)
         if other is not cls:
@@ -254,7 +261,7 @@ class AnnotationTranslator:
             )
 
 
-def _check_class_body(cls: type[Any], *, own_sorts: bool = False) -> None:
+def _refuse_class_with_behaviour(cls: type[Any], *, own_sorts: bool = False) -> None:
     """Refuse a record, sort or enumeration whose body defines behaviour, because only the Python
     engine would run it. **Errors** BP134, BP137, BP140."""
     file, node = class_ast(cls)

@@ -12,15 +12,15 @@ from .scope import Scope
 
 __all__ = [
     "bool_to_int",
-    "fold_left",
     "fresh_variable",
     "make_assertion",
     "make_bool_literal",
     "make_generator",
     "make_int_literal",
+    "make_left_fold",
     "make_let_expression",
+    "make_reversed_sequence",
     "make_tuple",
-    "reverse_sequence",
     "tuple_items",
     "unwrap_from_option",
     "widen_to_sort",
@@ -96,7 +96,7 @@ def unwrap_from_option(e: n.Expr, sort: ir.Sort) -> n.Expr:
     return n.TupleItem(inner, 0, sort, span=e.span) if isinstance(sort, ir.OptionSort) else inner
 
 
-def fold_left(
+def make_left_fold(
     scope: Scope, first: n.Expr, rounds: n.Generator, step: Callable[[n.Expr], n.Expr]
 ) -> n.Expr:
     """Build a loop whose value starts as ``first`` and is replaced by ``step`` in each round."""
@@ -125,7 +125,7 @@ def make_assertion(scope: Scope, test: n.Expr, span: Span) -> n.Stmt:
     )
 
 
-def reverse_sequence(items: n.Expr, scope: Scope) -> n.Expr:
+def make_reversed_sequence(items: n.Expr, scope: Scope) -> n.Expr:
     """Build a sequence in reverse order."""
     assert isinstance(items.sort, ir.SeqSort)
     at, length = items.span, n.Size(items, span=items.span)

@@ -19,11 +19,11 @@ __all__ = [
     "Facts",
     "cast_with_type_test",
     "element_sort_of",
-    "filter_by_sort",
     "has_unknown_element_sort",
     "int_literal",
     "is_ordered_domain",
     "join_sorts",
+    "make_filter_to_element_sort",
     "make_nonempty_test",
     "merge_narrowings",
     "narrow_to_sort",
@@ -68,11 +68,11 @@ def join_sorts(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
             return None
         sorts = [join_sorts(x, y) for x, y in zip(a.items, b.items, strict=True)]
         return None if None in sorts else ir.TupleSort(tuple(s for s in sorts if s is not None))
-    records = [r for s in (a, b) for r in ir.records_of(s)]
+    records = [r for s in (a, b) for r in ir.record_alternatives(s)]
     lengths = [len(r.fields) for r in set(records) if isinstance(r, NamedTupleSort)]
     if len(set(lengths)) < len(lengths):  # they could be equal in Python
         return None
-    if len(records) > 1 and all(ir.records_of(s) for s in (a, b)):
+    if len(records) > 1 and all(ir.record_alternatives(s) for s in (a, b)):
         return ir.UnionSort(tuple(dict.fromkeys(records)))
     return None
 
@@ -247,11 +247,13 @@ def cast_with_type_test(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr
             n.Tuple(tuple(x for _, x in parts), sort, span=span),
         )
     elif isinstance(sort, ir.SetSort | ir.SeqSort) and not is_mutable(sort):
-        kept = filter_by_sort(e, sort)
+        kept = make_filter_to_element_sort(e, sort)
         if kept is None:
             return None
         return n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span), kept
-    elif common := tuple(r for r in ir.records_of(e.sort) if r in ir.records_of(sort)):
+    elif common := tuple(
+        r for r in ir.record_alternatives(e.sort) if r in ir.record_alternatives(sort)
+    ):
         tests = [n.Or(tuple(n.IsRecord(e, r, span=span) for r in common), span=span)]
         result = narrow_to_sort(e, union_of_records(common))
     else:
@@ -260,7 +262,7 @@ def cast_with_type_test(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr
     return (n.And(asked, span=span) if len(asked) > 1 else next(iter(asked), None)), result
 
 
-def filter_by_sort(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
+def make_filter_to_element_sort(e: n.Expr, sort: ir.SetSort | ir.SeqSort) -> n.Expr | None:
     """Filter a collection to the elements that a collection of ``sort`` can hold."""
     of = element_sort_of(e)
     each = n.Var(f"each {of}", of, span=e.span)

@@ -12,10 +12,10 @@ from .builders import make_tuple
 from .coercion import NOTHING
 from .context import MethodContext
 
-__all__ = ["is_literal", "make_literal", "make_string", "translate_python_constant"]
+__all__ = ["can_be_ir_literal", "make_literal", "make_string_literal", "translate_python_constant"]
 
 
-def is_literal(value: Any) -> bool:
+def can_be_ir_literal(value: Any) -> bool:
     """Return whether a Python value can be an IR literal. A subclass of int may override operators,
     and a combination of flags is not a member, so neither can."""
     if isinstance(value, Enum):
@@ -26,12 +26,12 @@ def is_literal(value: Any) -> bool:
 def make_literal(m: MethodContext, value: bool | int | Enum, span: Span) -> n.Expr:
     """Build the IR literal for a constant from the source, the module or the class."""
     if isinstance(value, Enum):
-        sort = m.declared.annotations.enum_sort(type(value))
+        sort = m.declared.annotations.translate_enum_class(type(value))
         return n.Literal(sort.members.index(value.name), sort, span=span)
     return n.Literal(value, ir.BOOL if isinstance(value, bool) else ir.INT, span=span)
 
 
-def make_string(m: MethodContext, text: str, span: Span) -> n.Expr:
+def make_string_literal(m: MethodContext, text: str, span: Span) -> n.Expr:
     """Build the literal for a string. A new one is noted, and the protocol translated again."""
     annotations, member = m.declared.annotations, ir.enum_member_name_for_string(text)
     known = member in annotations.strings
@@ -45,10 +45,10 @@ def translate_python_constant(m: MethodContext, value: Any, span: Span) -> n.Exp
     """Translate an immutable object, or return None if it is not a value of the language."""
     if value is None:
         return n.Literal(None, NOTHING, span=span)
-    if is_literal(value):
+    if can_be_ir_literal(value):
         return make_literal(m, value, span)
     if type(value) is str:
-        return make_string(m, value, span)
+        return make_string_literal(m, value, span)
     if type(value) not in (tuple, frozenset):
         return None
     listed = value if type(value) is tuple else sorted(value, key=repr)

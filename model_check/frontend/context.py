@@ -37,7 +37,7 @@ from ..ir.sorts import NEVER, is_subsort
 from .advice import advise_on_diagnostic, stores_parameter_in_field, suggest_all_values_call
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
-from .cross_step_aliases import SharingFacts
+from .cross_step_aliases import CrossStepSharingFacts
 from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_part_sorts
 from .scope import Scope
 
@@ -133,7 +133,7 @@ class ProtocolContext:
     recursing: list[Callable[..., Any]] = field(default_factory=list)  # those marked @recursive
     names: dict[Callable[..., Any], str] = field(default_factory=dict)  # the helpers' IR names
     truth_only: set[str] = field(default_factory=set)  # helpers usable only as conditions
-    sharing: SharingFacts = field(default_factory=SharingFacts)
+    sharing: CrossStepSharingFacts = field(default_factory=CrossStepSharingFacts)
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
     errors: ErrorCollector = field(default_factory=ErrorCollector)
     unknown_names: set[str] = field(default_factory=set)  # members whose declaration has an error
@@ -239,7 +239,7 @@ class MethodContext:
             return f"Set[{e.sort.of}]"
         return show_sort(e.sort)
 
-    def show_domain(self, domain: n.Expr) -> str:
+    def format_domain_type(self, domain: n.Expr) -> str:
         """Name what a loop or comprehension ranges over."""
         return str(domain.of) if isinstance(domain, n.WholeSort) else self.show_type(domain)
 
@@ -268,7 +268,7 @@ class MethodContext:
         if isinstance(sort, ir.SetSort) and isinstance(sort.of, ir.ElementSort | ir.EnumSort):
             domain = f"subsets({sort.of})"
         error = partial(Diagnostic.PARAMETER_WITHOUT_DOMAIN.error, at, name=name, type=sort)
-        if not ir.records_of(sort):
+        if not ir.record_alternatives(sort):
             return error(domain=domain)
         anything = suggest_all_values_call(sort)
         if domain == "..." or stores_parameter_in_field(self.node, domain, name):
@@ -369,7 +369,7 @@ class MethodContext:
             return error.advised(f"write `{self.self_name}.{node.id}`")
         return error.advised(suggest_import(node.id) or suggest_close_name(node.id, known, text))
 
-    def check_defined(self, node: ast.expr, scope: Scope) -> None:
+    def check_global_name_defined(self, node: ast.expr, scope: Scope) -> None:
         """Raise an error if ``node`` is an undefined name."""
         if isinstance(node, ast.Name) and node.id not in scope.locals:
             if self.lookup_global(node.id) is Missing:
@@ -384,11 +384,11 @@ class MethodContext:
         self, node: ast.expr, scope: Scope, *, name: str, example: str
     ) -> ir.RecordSort:
         """Resolve an argument of ``name`` that must be a record class. **Errors** BP410."""
-        self.check_defined(node, scope)
+        self.check_global_name_defined(node, scope)
         cls = self.resolve_class(node, scope)
         if not is_record_class(cls):
             raise self.make_error(Diagnostic.ISINSTANCE, node, name=name, example=example)
-        return self.declared.annotations.record_sort(cls, self.error_factory(node))
+        return self.declared.annotations.translate_record_class(cls, self.error_factory(node))
 
     def type_hints(self) -> dict[str, Any]:
         """Return the method's valid type hints, and record errors for the others."""
@@ -409,7 +409,9 @@ class MethodContext:
             raise self.make_error(Diagnostic.UNKNOWN_NAME, part, name=error.name) from None
         except Exception:
             raise self.make_error(Diagnostic.FIELD_TYPE, part, type=ast.unparse(part)) from None
-        return self.declared.annotations.field_or_local_sort(found, self.error_factory(annotation))
+        return self.declared.annotations.translate_value_or_counter_type(
+            found, self.error_factory(annotation)
+        )
 
     # ------------------------------------------------------------------------------ state
     def is_self(self, node: ast.expr, scope: Scope) -> bool:
@@ -418,7 +420,7 @@ class MethodContext:
     def is_next_state_parameter(self, node: ast.expr, scope: Scope) -> bool:
         return _is_unshadowed_name(node, self.after_name, scope)
 
-    def read_field(self, name: str, node: ast.AST, *, after: bool = False) -> n.Expr:
+    def make_field_read(self, name: str, node: ast.AST, *, after: bool = False) -> n.Expr:
         sort = self.declared.fields.get(name)
         if sort is None:
             raise self.undeclared_field_error(name, node)
@@ -427,7 +429,7 @@ class MethodContext:
         self.reads[name] = None
         return n.Field(name, sort, span=self.span(node))
 
-    def write_field(self, field: str, value: n.Expr, span: Span) -> n.Stmt:
+    def make_field_assignment(self, field: str, value: n.Expr, span: Span) -> n.Stmt:
         self.writes[field] = None
         return n.Assign(field, value, span=span)
 
@@ -447,9 +449,9 @@ class MethodContext:
     # ------------------------------------------------------------------------------- mutable fields
     def mutable_field_kind(self, e: n.Expr) -> str | None:
         """Return Map, Set, Bag or Network if ``e`` is such a field, and None for a value."""
-        return self.declared.mutable_fields.get(self.field_name(e) or "")
+        return self.declared.mutable_fields.get(self.referenced_field_name(e) or "")
 
-    def field_name(self, e: n.Expr) -> str | None:
+    def referenced_field_name(self, e: n.Expr) -> str | None:
         """Return the name of the field that ``e`` is or aliases, or None."""
         if isinstance(e, n.Var):
             return self.aliases.get(e.name)
@@ -467,7 +469,7 @@ class MethodContext:
 
     def require_immutable_operand(self, e: n.Expr, node: ast.AST, operator: str) -> n.Expr:
         """Return ``e`` as an operand of ``operator``. **Errors** BP333 for a mutable field."""
-        kind, name = self.mutable_field_kind(e), self.field_name(e)
+        kind, name = self.mutable_field_kind(e), self.referenced_field_name(e)
         if kind is not None:
             raise self.make_error(
                 Diagnostic.STATE_OPERATOR, node, name=name, kind=kind, operator=operator
@@ -476,7 +478,7 @@ class MethodContext:
 
     def require_immutable(self, e: n.Expr, node: ast.AST) -> n.Expr:
         """Return ``e`` for use as a value. **Errors** BP414 for a mutable field."""
-        kind, name = self.mutable_field_kind(e), self.field_name(e)
+        kind, name = self.mutable_field_kind(e), self.referenced_field_name(e)
         if kind is not None:
             advice = f"write `frozenset(self.{name})` for the elements that it has now"
             if kind == "Map":

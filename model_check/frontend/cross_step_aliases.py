@@ -15,7 +15,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
 from ..ir import sorts as ir
 
-__all__ = ["CrossStepAlias", "FieldObjects", "SharingFacts"]
+__all__ = ["CrossStepAlias", "CrossStepSharingFacts", "FieldObjects"]
 
 FieldObjects = tuple[Hashable, ir.Sort]
 """The objects of one sort that a field holds between steps: its name, and that sort."""
@@ -32,14 +32,14 @@ class CrossStepAlias(NamedTuple):
 
 
 @dataclass
-class SharingFacts:
+class CrossStepSharingFacts:
     """What the steps of a protocol do to the objects that outlive them."""
 
     shared: dict[FieldObjects, tuple[Span, tuple[str, ...]]] = field(default_factory=dict)
     moves: list[tuple[FieldObjects, FieldObjects]] = field(default_factory=list)
     changes: list[tuple[FieldObjects, Span, str]] = field(default_factory=list)
 
-    def add_sharing(self, fields: Iterable[str], sort: ir.Sort, at: Span) -> None:
+    def record_fields_sharing_object(self, fields: Iterable[str], sort: ir.Sort, at: Span) -> None:
         """Record that a step ends with one object in these fields."""
         names = tuple(fields)
         for name in names:

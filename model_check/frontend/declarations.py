@@ -50,7 +50,11 @@ def read_constants(d: ProtocolContext) -> None:
         fail = error_factory(member_span(d.protocol, name))
         try:
             is_map = get_origin(const.annotation()) is Map
-            sort_of = d.annotations.field_sort if is_map else d.annotations.value_sort
+            sort_of = (
+                d.annotations.translate_state_field_type
+                if is_map
+                else d.annotations.translate_value_type
+            )
             d.constants[name] = sort_of(const.annotation(), fail)
         except SpecError as error:
             d.errors.add(error)
@@ -73,7 +77,7 @@ def read_fields(d: ProtocolContext) -> None:
 def _read_field(d: ProtocolContext, name: str, annotation: Any) -> None:
     inner, persists = persistence(annotation)
     span = member_span(d.protocol, name)
-    sort = d.annotations.field_sort(inner, error_factory(span))
+    sort = d.annotations.translate_state_field_type(inner, error_factory(span))
     if isinstance(sort, DictSort) and is_total_dict(d.protocol, name, inner):
         d.total_dicts[name], sort = sort, ir.MapSort(sort.key, sort.value)
     kind = get_origin(inner)
@@ -110,7 +114,7 @@ def _channel_key_sort(d: ProtocolContext, name: str, messages: ir.Sort) -> ir.Tu
         return Diagnostic.FIFO_WITHOUT_ENDS.error(member_span(d.protocol, name), record=record)
 
     found: tuple[ir.Sort, ...] = ()
-    for record in ir.records_of(messages):
+    for record in ir.record_alternatives(messages):
         ends = (record.field("source"), record.field("dest"))
         own = tuple(s for s in ends if isinstance(s, ir.ElementSort))
         if len(own) < len(ends) or own != (found or own):
@@ -169,25 +173,25 @@ def _check_shadowed_methods(d: ProtocolContext) -> None:
             members.setdefault(name, []).append((cls, value))
     for name, ((cls, value), *hidden) in members.items():
         inner = getattr(value, "fget", None) or getattr(value, "__func__", value)
-        if _method_kind(value) or _method_kind(inner):
+        if _decorator_kind_of_method(value) or _decorator_kind_of_method(inner):
             if not inspect.isfunction(value):
                 error = Diagnostic.DECORATOR.error(_member_or_class_span(cls, name), name=name)
                 d.errors.add(
                     error.advised(f"define {name}() with a plain `def` under its decorator")
                 )
         elif value is not None and name != "init":
-            for base, old in [x for x in hidden if _method_kind(x[1])][:1]:
+            for base, old in [x for x in hidden if _decorator_kind_of_method(x[1])][:1]:
                 error = Diagnostic.OVERRIDE_NOT_MARKED.error(
                     _member_or_class_span(cls, name),
                     name=name,
-                    kind=_method_kind(old),
+                    kind=_decorator_kind_of_method(old),
                     base=base.__name__,
                 )
                 advice = f"mark it, rename it, or write `{name} = None` to remove that method"
                 d.errors.add(error.advised(advice))
 
 
-def _method_kind(member: object) -> str | None:
+def _decorator_kind_of_method(member: object) -> str | None:
     kind = inspect.getattr_static(member, "__kind__", None)
     return kind if isinstance(kind, str) else None
 

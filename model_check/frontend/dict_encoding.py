@@ -26,14 +26,14 @@ from .python_sorts import DictSort
 from .scope import Scope
 
 __all__ = [
-    "has_key",
     "make_dict_lookup",
+    "make_dict_with_entry",
+    "make_dict_without_key",
+    "make_has_key_test",
     "map_to_pairs",
     "match_dict_lookup",
     "rewrite_dicts_as_maps",
     "underlying_map",
-    "with_entry",
-    "without_key",
 ]  # fmt: skip
 
 
@@ -82,7 +82,9 @@ def _fresh_key_value_variable(
     return pair, n.TupleItem(pair, 0, sort.key, span=at), n.TupleItem(pair, 1, sort.value, span=at)
 
 
-def has_key(m: MethodContext, entries: n.Expr, key: n.Expr, scope: Scope, at: Span) -> n.Expr:
+def make_has_key_test(
+    m: MethodContext, entries: n.Expr, key: n.Expr, scope: Scope, at: Span
+) -> n.Expr:
     """Build ``key in entries``."""
     if underlying_map(m.declared, entries) is not None:
         return make_let_expression(scope, key, lambda _: make_bool_literal(True, at))
@@ -153,17 +155,19 @@ def rewrite_dicts_as_maps(d: ProtocolContext, loop: n.Loop) -> tuple[n.Stmt, ...
     return tuple(map_statement_expressions(rewrite, s) for s in loop.body)
 
 
-def without_key(entries: n.Expr, key: n.Expr, scope: Scope, at: Span) -> n.Expr:
+def make_dict_without_key(entries: n.Expr, key: n.Expr, scope: Scope, at: Span) -> n.Expr:
     """Build the set of pairs without the one for this key, which need not be there."""
     pair, its, _ = _fresh_key_value_variable(entries, scope, at)
     others = make_generator(pair, entries, n.Not(n.Eq(its, key, span=at), span=at))
     return n.Fold(n.FoldOp.SET, pair, (others,), entries.sort, span=at)
 
 
-def with_entry(entries: n.Expr, key: n.Expr, value: n.Expr, scope: Scope, at: Span) -> n.Expr:
+def make_dict_with_entry(
+    entries: n.Expr, key: n.Expr, value: n.Expr, scope: Scope, at: Span
+) -> n.Expr:
     """Build the map, or the set of pairs, in which this key has this value."""
     if isinstance(sort := entries.sort, ir.MapSort):
         return n.MapPut(entries, key, value, sort, span=at)
     assert isinstance(sort, DictSort)
     pair = n.Tuple((key, value), sort.pair_sort, span=at)
-    return n.WithElement(without_key(entries, key, scope, at), pair, sort, span=at)
+    return n.WithElement(make_dict_without_key(entries, key, scope, at), pair, sort, span=at)

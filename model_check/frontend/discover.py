@@ -41,7 +41,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import class_span
-from .import_effects import effects_of
+from .import_effects import recorded_import_effects
 from .importing import (
     PROOFS,
     SPEC,
@@ -144,16 +144,16 @@ def shipped_models(modules: Iterable[str] | None = None) -> list[FoundModel]:
     found = []
     for name in shipped_modules() if modules is None else modules:
         module = import_with_diagnostics(partial(importlib.import_module, f"{SPEC}.{name}"))
-        found += _models_of(module, name)
+        found += _read_and_validate_models(module, name)
     return found
 
 
 def read_models_or_proofs_list(module: ModuleType, name: str) -> Any:
     """Return ``MODELS`` or ``PROOFS`` as the module left it: an importer may change the list."""
-    return effects_of(module).lists.get(name) or getattr(module, name, ())
+    return recorded_import_effects(module).lists.get(name) or getattr(module, name, ())
 
 
-def _models_of(module: ModuleType, name: str) -> list[FoundModel]:
+def _read_and_validate_models(module: ModuleType, name: str) -> list[FoundModel]:
     models = read_models_or_proofs_list(module, "MODELS")
     if not isinstance(models, list | tuple) or not all(isinstance(m, Model) for m in models):
         raise Diagnostic.NO_MODELS.error(_span_of_model_list(module), name=name)
@@ -202,11 +202,11 @@ def shipped_proofs(modules: Iterable[str] | None = None) -> list[FoundProof]:
     found = []
     for name in shipped_modules(PROOFS) if modules is None else modules:
         module = import_with_diagnostics(partial(importlib.import_module, f"{PROOFS}.{name}"))
-        found += _proofs_of(module, name)
+        found += _read_and_validate_proofs(module, name)
     return found
 
 
-def _proofs_of(module: ModuleType, name: str) -> list[FoundProof]:
+def _read_and_validate_proofs(module: ModuleType, name: str) -> list[FoundProof]:
     proofs = read_models_or_proofs_list(module, "PROOFS")
     if not isinstance(proofs, list | tuple) or not all(isinstance(p, Proof) for p in proofs):
         raise Diagnostic.NO_PROOFS.error(_span_of_model_list(module, "PROOFS"), name=name)
@@ -240,11 +240,12 @@ def find_proofs(target: str) -> list[FoundProof]:
         left, _, slug = left.rpartition("/")
     if separator or left.lower().endswith(".py") or left in example_modules():
         shown, module = _import_target(left)
-        proofs = _proofs_of(module, shown)
+        proofs = _read_and_validate_proofs(module, shown)
         chosen = [
             p
             for p in proofs
-            if (not name or name in _class_names_of(p)) and slug in ("", slug_of(p.proof.name))
+            if (not name or name in _protocol_and_proof_class_names(p))
+            and slug in ("", slug_of(p.proof.name))
         ]
         if not chosen:
             known = list(dict.fromkeys(f"{left}::{p.proof.protocol.__name__}" for p in proofs))
@@ -265,13 +266,15 @@ def find_proofs(target: str) -> list[FoundProof]:
         found = [
             f
             for f in found
-            if any(fnmatch.fnmatchcase(c.lower(), pattern) for c in _class_names_of(f))
+            if any(
+                fnmatch.fnmatchcase(c.lower(), pattern) for c in _protocol_and_proof_class_names(f)
+            )
         ]
     if found:
         return found
     every = shipped_proofs()
     modules = list(dict.fromkeys(f.module for f in every))  # the others hold shared lemmas
-    classes = [c for f in every for c in _class_names_of(f)]
+    classes = [c for f in every for c in _protocol_and_proof_class_names(f)]
     known = [*modules, *(part for m in modules for part in m.split(".")), *classes]
     raise UsageError(
         f"there is no proof of {target!r}{_did_you_mean(target, known)}\n"
@@ -292,7 +295,7 @@ def _refuse_tla_target(target: str) -> None:
         )
 
 
-def _class_names_of(found: FoundProof) -> tuple[str, str]:
+def _protocol_and_proof_class_names(found: FoundProof) -> tuple[str, str]:
     return found.proof.of.__name__, found.proof.protocol.__name__
 
 
@@ -410,7 +413,7 @@ def _did_you_mean(word: str, known: Iterable[str]) -> str:
 # ------------------------------------------------------------------------------ in one module
 def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     shown, module = _import_target(place)
-    models = _models_of(module, shown)
+    models = _read_and_validate_models(module, shown)
     protocols = protocols_in(module)
     if name is not None:
         protocol = _find_protocol_class(module, name, place)
@@ -476,7 +479,7 @@ def _has_imported_models(module: ModuleType) -> bool:
 
 def _is_model_defined_in(module: ModuleType, found: FoundModel) -> bool:
     """Whether a module has itself added this model to the list that it imported."""
-    if (effects := effects_of(module)).lists:
+    if (effects := recorded_import_effects(module)).lists:
         received = effects.received.get(id(vars(module)["MODELS"]), ())
         return not any(found.model is x for x in received)
     span, file = found.model.span, getattr(module, "__file__", None)

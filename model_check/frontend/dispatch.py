@@ -38,10 +38,10 @@ from .context import MethodContext
 from .dict_encoding import map_to_pairs
 from .error_recovery import (
     depends_on_earlier_error,
-    header_nodes,
     make_placeholder_statements,
     mark_names_unknown,
     nested_blocks,
+    nodes_outside_nested_blocks,
 )
 from .local_type_inference import infer_from_insertions
 from .places import snapshot_invalidated_references
@@ -68,14 +68,14 @@ __all__ = [
     "TranslatedIterable",
     "builtin_name",
     "conditional_branches",
-    "describe_node",
-    "has_length",
-    "keyword_node",
+    "make_node_spanning_keyword",
+    "make_truthiness_test",
+    "node_type_in_words",
     "register_builtin",
     "register_expression",
     "register_iterator_function",
     "register_statement",
-    "to_bool",
+    "sort_supports_len",
     "translate_block",
     "translate_condition",
     "translate_expression",
@@ -214,10 +214,10 @@ def translate_without_narrowing(
         return m.evaluated[node]
     read = EXPRESSIONS.get(type(node))
     if read is None:
-        raise m.unsupported_error(node, f"this {describe_node(node)}")
+        raise m.unsupported_error(node, f"this {node_type_in_words(node)}")
     e = read(m, node, scope, expect)
     if is_mutable(strip_optional(e.sort)):
-        m.declared.annotations.register_python_sort(
+        m.declared.annotations.note_python_sort_used(
             e.sort
         )  # so that :mod:`.shared_mutation` checks this protocol
     elif type(strip_optional(e.sort)) is ir.SetSort and may_be_untracked_mutable_set(node, scope):
@@ -227,14 +227,14 @@ def translate_without_narrowing(
 
 def translate_condition(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
     """Translate a condition. Sets, bags and sequences are true when not empty, as in Python."""
-    return to_bool(m, translate_value_or_condition(m, node, scope), node)
+    return make_truthiness_test(m, translate_value_or_condition(m, node, scope), node)
 
 
-def to_bool(m: MethodContext, e: n.Expr, node: ast.expr) -> n.Expr:
+def make_truthiness_test(m: MethodContext, e: n.Expr, node: ast.expr) -> n.Expr:
     """Build the IR for Python's ``bool(e)``."""
     if e.sort == ir.BOOL:
         return e
-    if has_length(e.sort):
+    if sort_supports_len(e.sort):
         return make_nonempty_test(e)
     if e.sort == ir.INT:
         return n.Not(n.Eq(e, make_int_literal(0, e.span), span=e.span), span=e.span)
@@ -242,14 +242,14 @@ def to_bool(m: MethodContext, e: n.Expr, node: ast.expr) -> n.Expr:
         return force_evaluation(e, make_bool_literal(False, e.span))
     if isinstance(e.sort, ir.OptionSort):
         present = n.Not(n.IsNone(e, span=e.span), span=e.span)
-        if all(_is_always_truthy(m, x) for x in ir.records_of(e.sort.of) or [e.sort.of]):
+        if all(_is_always_truthy(m, x) for x in ir.record_alternatives(e.sort.of) or [e.sort.of]):
             return present
-        if e.sort.of in (ir.BOOL, ir.INT) or has_length(e.sort.of):
-            return n.And((present, to_bool(m, unwrap_optional(e), node)), span=e.span)
+        if e.sort.of in (ir.BOOL, ir.INT) or sort_supports_len(e.sort.of):
+            return n.And((present, make_truthiness_test(m, unwrap_optional(e), node)), span=e.span)
     raise m.make_error(Diagnostic.CONDITION_NOT_BOOL, node, type=m.show_type(e))
 
 
-def has_length(sort: ir.Sort) -> bool:
+def sort_supports_len(sort: ir.Sort) -> bool:
     """Return whether ``len`` of a value is the size of what represents it."""
     is_dict = isinstance(sort, DictSort) and not sort.is_map
     return is_dict or isinstance(sort, (*COLLECTIONS, UnorderedListSort))
@@ -258,7 +258,7 @@ def has_length(sort: ir.Sort) -> bool:
 def _is_always_truthy(m: MethodContext, sort: ir.Sort) -> bool:
     if isinstance(sort, NamedTupleSort | ir.TupleSort):
         return True
-    cls = m.declared.annotations.class_of(sort)
+    cls = m.declared.annotations.python_class_of_sort(sort)
     names = ("__bool__", "__len__")
     return cls is not None and not any(x in vars(base) for base in cls.__mro__ for x in names)
 
@@ -317,15 +317,19 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                 except SpecError as error:
                     if not _is_cascading_error(m, node):
                         m.errors.add(error)
-                    infer_from_insertions(m, header_nodes(node), partial(_sort_of, m, scope))
-                    mark_names_unknown(m, header_nodes(node), scope)
+                    infer_from_insertions(
+                        m,
+                        nodes_outside_nested_blocks(node),
+                        partial(_infer_expression_sort, m, scope),
+                    )
+                    mark_names_unknown(m, nodes_outside_nested_blocks(node), scope)
                     for inner in nested_blocks(node):
                         translate_block(m, inner, scope.fork())
                     result += make_placeholder_statements(m, node, scope)
     return tuple(result)
 
 
-def _sort_of(m: MethodContext, scope: Scope, node: ast.expr) -> ir.Sort:
+def _infer_expression_sort(m: MethodContext, scope: Scope, node: ast.expr) -> ir.Sort:
     return translate_expression(m, node, scope).sort
 
 
@@ -338,7 +342,9 @@ def _is_cascading_error(m: MethodContext, node: ast.stmt) -> bool:
 def _translate_statement(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
     if type(node) not in STATEMENTS:
         word = _statement_keyword(node)
-        raise m.make_error(Diagnostic.STATEMENT, keyword_node(node, word), statement=word)
+        raise m.make_error(
+            Diagnostic.STATEMENT, make_node_spanning_keyword(node, word), statement=word
+        )
     result: list[n.Stmt] = []
     for prelude in PRELUDES:
         statements, is_complete = prelude(m, node, scope)
@@ -361,7 +367,7 @@ def _statement_keyword(node: ast.stmt) -> str:
             return ast.unparse(node).split()[0].rstrip(":")
 
 
-def keyword_node(node: ast.stmt, word: str) -> ast.stmt:
+def make_node_spanning_keyword(node: ast.stmt, word: str) -> ast.stmt:
     """Return a node that spans only a statement's keyword, to underline in a diagnostic."""
     end = node.col_offset + len(word)
     return ast.Pass(
@@ -369,6 +375,6 @@ def keyword_node(node: ast.stmt, word: str) -> ast.stmt:
     )
 
 
-def describe_node(node: ast.AST) -> str:
+def node_type_in_words(node: ast.AST) -> str:
     """Describe the type of a syntax node in words: ``Starred`` becomes "starred"."""
     return re.sub(r"(?<!^)(?=[A-Z])", " ", type(node).__name__).lower()

@@ -48,12 +48,12 @@ def check_duplicate_definitions(protocol: type[Protocol], errors: ErrorCollector
     _check_shadowing_by_bases(protocol, errors)
     for file in files:
         classes = [x for x in tree_of(file).body if not isinstance(x, ast.AnnAssign)]
-        _check_block_for_duplicates(file, classes, {}, _module_definitions, errors)
+        _check_block_for_duplicates(file, classes, {}, _names_defined_by_module_statement, errors)
 
 
 def check_class_duplicates(file: str, body: Iterable[ast.stmt], errors: ErrorCollector) -> None:
     """Record an error for each name that a class body defines again, by any kind of statement."""
-    _check_block_for_duplicates(file, body, {}, _class_definitions, errors)
+    _check_block_for_duplicates(file, body, {}, _names_defined_by_class_statement, errors)
 
 
 def _check_block_for_duplicates(
@@ -71,7 +71,7 @@ def _check_block_for_duplicates(
             if before and not whole:
                 errors.add(Diagnostic.DEFINED_TWICE.error(span, name=name, line=line))
             first[name] = span.line, "both" if whole else part
-        if defined is _class_definitions:
+        if defined is _names_defined_by_class_statement:
             # Only one branch of a statement runs, so branches do not redefine each other's names.
             branches = [dict(first) for _ in _same_scope_blocks(statement)]
             for block, names in zip(_same_scope_blocks(statement), branches, strict=True):
@@ -89,18 +89,18 @@ def _same_scope_blocks(statement: ast.stmt) -> list[list[ast.stmt]]:
     return [block for block in (*blocks, *(x.body for x in inner)) if block]
 
 
-def _module_definitions(file: str, statement: ast.stmt) -> Iterator[Given]:
+def _names_defined_by_module_statement(file: str, statement: ast.stmt) -> Iterator[Given]:
     """Yield the classes, functions, and MODELS or PROOFS lists that a statement defines."""
     match statement:
         case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef():
             yield statement.name, name_span(file, statement), "both"
         case ast.Assign(targets=[ast.Name(id="MODELS" | "PROOFS")]):
-            yield from _class_definitions(file, statement)
+            yield from _names_defined_by_class_statement(file, statement)
         case _:
             pass
 
 
-def _class_definitions(file: str, statement: ast.stmt) -> Iterator[Given]:
+def _names_defined_by_class_statement(file: str, statement: ast.stmt) -> Iterator[Given]:
     """Yield the names that a statement in a class defines, except from their previous value."""
     match statement:
         case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.ClassDef():

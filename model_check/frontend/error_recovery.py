@@ -31,7 +31,7 @@ def nested_blocks(node: ast.stmt) -> list[list[ast.stmt]]:
             return []
 
 
-def header_nodes(node: ast.stmt) -> list[ast.AST]:
+def nodes_outside_nested_blocks(node: ast.stmt) -> list[ast.AST]:
     """Return the nodes of a statement that are not in its blocks."""
     inside = {id(s) for block in nested_blocks(node) for s in block}
     found: list[ast.AST] = [node]
@@ -42,7 +42,7 @@ def header_nodes(node: ast.stmt) -> list[ast.AST]:
 
 def depends_on_earlier_error(m: MethodContext, node: ast.stmt) -> bool:
     """Return whether a statement mentions a name that an earlier error has left unknown."""
-    for part in header_nodes(node):
+    for part in nodes_outside_nested_blocks(node):
         match part:
             case ast.Name(id=name) if name in m.unknown_names:
                 return True
@@ -104,7 +104,7 @@ def make_placeholder_statements(m: MethodContext, node: ast.stmt, scope: Scope) 
                 part, node
             ):
                 sort, span = m.declared.fields[name], m.span(part)
-                result.append(m.write_field(name, n.Field(name, sort, span=span), span))
+                result.append(m.make_field_assignment(name, n.Field(name, sort, span=span), span))
             case _:
                 pass
     if isinstance(node, ast.Return):

@@ -24,7 +24,11 @@ from ..ir.walk import (
     subexpressions,
     variable_names,
 )
-from .constructs.networks import deliverable_messages, remove_message, translate_send
+from .constructs.networks import (
+    make_deliverable_messages_expr,
+    make_message_removal_statements,
+    translate_send,
+)
 from .context import MethodContext, ProtocolContext
 from .functions import translate_helper
 from .scope import NameAllocator, Scope
@@ -45,11 +49,13 @@ def make_network_fault_actions(d: ProtocolContext, actions: list[n.Action]) -> l
         span = span_of(d.protocol.init)
         message = n.Var("m", d.messages[network], span=span)
         parameter = n.Parameter("m", message.sort, drawn=True, span=span)
-        choose = n.Choose("m", message.sort, deliverable_messages(m, network, m.node), span=span)
+        choose = n.Choose(
+            "m", message.sort, make_deliverable_messages_expr(m, network, m.node), span=span
+        )
         of = f"_{network}" if len(d.network_of) > 1 else ""
         wanted: dict[str, list[n.Stmt]] = {}
         if isinstance(model, BagNetwork | FifoNetwork) and model.loses:
-            wanted["lose"] = remove_message(m, network, message, m.node)
+            wanted["lose"] = make_message_removal_statements(m, network, message, m.node)
         if isinstance(model, BagNetwork) and model.duplicates:
             wanted["duplicate"] = translate_send(
                 m, network, message, Scope({}, NameAllocator({"m"})), m.node
@@ -81,12 +87,15 @@ def make_restart_action(
         error = taken(member_span(d.protocol, "restarts"), what="field restarts")
         raise error.advised("rename the field, or remove restarts from the model")
     volatile = [f for f in d.declarations if f.persistence is n.Persistence.VOLATILE]
-    sort = d.annotations.element_sort(node_sort(d.protocol))
+    sort = d.annotations.translate_sort_class(node_sort(d.protocol))
     counter, node = n.Field("restarts", ir.INT, span=span), n.Var("node", sort, span=span)
     zero, one, limit = (n.Literal(i, ir.INT, span=span) for i in (0, 1, d.model.restarts))
     body: tuple[n.Stmt, ...] = (
         n.Require(n.Lt(counter, limit, span=span), span=span),
-        *(n.Assign(f.name, _reset_node_entries(d, f, node, init), span=f.span) for f in volatile),
+        *(
+            n.Assign(f.name, _make_field_reset_for_node(d, f, node, init), span=f.span)
+            for f in volatile
+        ),
         n.Assign("restarts", n.Add(counter, one, span=span), span=span),
     )
     if (hook := restart_hook(d.protocol)) is not None:
@@ -116,7 +125,7 @@ def _avoid_capture(node: n.Var, e: n.Expr) -> n.Expr:
     )
 
 
-def _reset_node_entries(
+def _make_field_reset_for_node(
     d: ProtocolContext, declaration: n.FieldDecl, node: n.Var, init: n.Action
 ) -> n.Expr:
     """Build the value of a field with the entries of ``node`` reset to their initial values."""

@@ -13,7 +13,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ..ir import nodes as n
-from ..ir.walk import expressions_of, subexpressions
+from ..ir.walk import direct_expressions, subexpressions
 from .context import ProtocolContext
 
 __all__ = ["check_reads_of_wrong_collection_kind", "definitely_assigned_fields"]
@@ -81,7 +81,7 @@ class _FieldFlowAnalysis:
                 self.d.errors.add(error or Diagnostic.READ_BEFORE_INIT.error(e.span, name=name))
 
     def field_reads(self, s: n.Stmt) -> Iterator[tuple[str, n.Expr]]:
-        for e in (e for root in expressions_of(s) for e in subexpressions(root)):
+        for e in (e for root in direct_expressions(s) for e in subexpressions(root)):
             if isinstance(e, n.Field):
                 yield e.name, e
             elif isinstance(e, n.Call):

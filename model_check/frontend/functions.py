@@ -23,8 +23,8 @@ from .coercion import NOTHING, strip_optional
 from .constants import translate_python_constant
 from .context import Callee, HelperHasEffectsError, MethodContext, ProtocolContext, getattr_static
 from .dispatch import (
-    describe_node,
-    keyword_node,
+    make_node_spanning_keyword,
+    node_type_in_words,
     translate_block,
     translate_expression,
     translate_value_or_condition,
@@ -47,7 +47,7 @@ __all__ = [
     "translate_effect_call",
     "translate_helper",
     "translate_parameters",
-    "translate_value_call",
+    "translate_value_returning_call",
 ]  # fmt: skip
 
 Function = Callable[..., Any]
@@ -63,7 +63,7 @@ class HoistedParameterChoice(ast.stmt):
 
 
 # ------------------------------------------------------------------------------------- calls
-def translate_value_call(
+def translate_value_returning_call(
     m: MethodContext,
     callee: Callee,
     node: ast.Call,
@@ -348,7 +348,7 @@ def _result_sort(m: MethodContext) -> ir.Sort | None:
         raise Diagnostic.HELPER_WITHOUT_RETURN_TYPE.error(span_of(m.method), name=m.name)
     if returns is None or returns is type(None):
         return None
-    return m.declared.annotations.value_sort(returns, m.error_factory(m.node.returns))
+    return m.declared.annotations.translate_value_type(returns, m.error_factory(m.node.returns))
 
 
 def _returns_value(function: ast.FunctionDef | ast.AsyncFunctionDef) -> bool:
@@ -414,7 +414,7 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
         if name in hints and argument.annotation is not None:
             with m.errors.catching():
                 fail = m.error_factory(argument.annotation)
-                sort = m.declared.annotations.value_sort(hints[name], fail)
+                sort = m.declared.annotations.translate_value_type(hints[name], fail)
         if sort is None:
             m.unknown_names.add(name)
             continue
@@ -457,9 +457,11 @@ def check_unsupported_function_features(m: MethodContext) -> None:
         m.errors.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
     for node in statements_in(m.node):
         if isinstance(node, ast.Global | ast.Nonlocal):
-            word = describe_node(node)
+            word = node_type_in_words(node)
             m.errors.add(
-                m.make_error(Diagnostic.STATEMENT, keyword_node(node, word), statement=word)
+                m.make_error(
+                    Diagnostic.STATEMENT, make_node_spanning_keyword(node, word), statement=word
+                )
             )
 
 

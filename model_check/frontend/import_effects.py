@@ -26,9 +26,9 @@ from ...spec.lang.values import Sort
 
 __all__ = [
     "ImportEffects",
-    "effects_of",
     "imported_modules",
     "is_importing_user_module",
+    "recorded_import_effects",
     "recording_effects",
 ]
 
@@ -57,7 +57,7 @@ _first_lists: dict[ModuleType, dict[str, tuple[object, ...]]] = {}
 """The ``MODELS`` and ``PROOFS`` of other modules, before an importer added to them."""
 
 
-def effects_of(module: ModuleType) -> ImportEffects:
+def recorded_import_effects(module: ModuleType) -> ImportEffects:
     """Return the effects of a user's module. Those of any other module are empty."""
     return _effects.get(module) or ImportEffects()
 
@@ -70,19 +70,19 @@ def imported_modules(module: ModuleType) -> list[ModuleType]:
     while waiting:
         if (one := waiting.pop()) not in found:
             found[one] = None
-            waiting += reversed(effects_of(one).imports)
+            waiting += reversed(recorded_import_effects(one).imports)
     return list(found)
 
 
 def is_importing_user_module() -> bool:
     """Whether the innermost import in progress is one of a user's module."""
-    return _Recorder.active is not None and _Recorder.active.by_user
+    return _ImportEffectRecorder.active is not None and _ImportEffectRecorder.active.by_user
 
 
-class _Recorder:
+class _ImportEffectRecorder:
     """Observes the import of one target, and of the user's modules that it imports."""
 
-    active: _Recorder | None = None
+    active: _ImportEffectRecorder | None = None
     _earlier_folders: ClassVar[set[str]] = set()
     """What earlier targets have added to ``sys.path``."""
 
@@ -94,28 +94,28 @@ class _Recorder:
         self._import, self._import_module = builtins.__import__, importlib.import_module
 
     @contextmanager
-    def intercept_imports(self) -> Generator[_Recorder]:
+    def intercept_imports(self) -> Generator[_ImportEffectRecorder]:
         """Intercept imports; a finder would not see those of modules that are already loaded."""
         builtins.__dict__["__import__"] = self._run_import_statement
         importlib.__dict__["import_module"] = self._run_import_module
-        _Recorder.active = self
+        _ImportEffectRecorder.active = self
         try:
             yield self
         finally:
-            _Recorder.active = None
+            _ImportEffectRecorder.active = None
             self._earlier_folders.update(Counter(sys.path) - self._other_folders)
             builtins.__dict__["__import__"] = self._import
             importlib.__dict__["import_module"] = self._import_module
 
     @contextmanager
     def record_module_execution(self, module: ModuleType) -> Generator[None]:
-        self._record_changes()
+        self._record_changed_module_globals()
         effects = _effects[module] = ImportEffects()
         self.executing.append(module)
         try:
             yield
         finally:
-            self._record_changes()
+            self._record_changed_module_globals()
             self.executing.pop()
         effects.lists = {x: tuple(_global_list_or_empty(module, x)) for x in LISTS}
 
@@ -165,7 +165,7 @@ class _Recorder:
         if file:
             effects.expected_files.setdefault(name, file)
 
-    def _record_changes(self) -> None:
+    def _record_changed_module_globals(self) -> None:
         """Attribute the changes since the last call to the module that is being executed."""
         for module, before in self._bindings.items():
             after = self._bindings[module] = dict(_assignable_values_by_path(module))
@@ -179,11 +179,14 @@ class _Recorder:
 @contextmanager
 def recording_effects(module: ModuleType) -> Generator[None]:
     """Record the effects of a user's module, which is executed inside this block."""
-    if _Recorder.active is not None:
-        with _Recorder.active.record_module_execution(module):
+    if _ImportEffectRecorder.active is not None:
+        with _ImportEffectRecorder.active.record_module_execution(module):
             yield
     else:
-        with _Recorder().intercept_imports() as recorder, recorder.record_module_execution(module):
+        with (
+            _ImportEffectRecorder().intercept_imports() as recorder,
+            recorder.record_module_execution(module),
+        ):
             yield
 
 
@@ -205,7 +208,7 @@ def _find_source_file(parts: Sequence[str], folders: Iterable[str]) -> Path | No
 
 def _assignable_values_by_path(module: ModuleType) -> Iterator[tuple[str, object]]:
     """Yield the globals of a module, and what can be assigned through them, each with a path."""
-    lists = effects_of(module).lists or _first_lists.setdefault(
+    lists = recorded_import_effects(module).lists or _first_lists.setdefault(
         module, {x: tuple(_global_list_or_empty(module, x)) for x in LISTS}
     )
     found = [(x, value) for x, value in vars(module).items() if x[:2] != "__" and x not in LISTS]

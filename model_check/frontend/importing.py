@@ -23,9 +23,9 @@ from ...spec.lang.errors import (
     shown_path,
 )
 from .import_effects import (
-    effects_of,
     imported_modules,
     is_importing_user_module,
+    recorded_import_effects,
     recording_effects,
 )
 
@@ -63,7 +63,7 @@ def refuse_cross_file_interference(target: ModuleType) -> None:
     a module with another target if only one of them changes it, or if one may read it before the
     change. **Errors** UsageError."""
     for module in imported_modules(target):
-        for name, file in effects_of(module).expected_files.items():
+        for name, file in recorded_import_effects(module).expected_files.items():
             refuse_module_name_clash(name, file)
     for other in list(_targets):
         _refuse_changes_to_shared_modules(target, other)
@@ -74,7 +74,7 @@ def refuse_cross_file_interference(target: ModuleType) -> None:
 def _refuse_changes_to_shared_modules(target: ModuleType, affected: ModuleType) -> None:
     used = imported_modules(affected)
     for module in imported_modules(target):
-        for changed, name in effects_of(module).changes.items():
+        for changed, name in recorded_import_effects(module).changes.items():
             if changed in used and module not in used[: used.index(changed)]:
                 culprit, victim = (shown_path(str(x.__file__)) for x in (module, affected))
                 raise CrossFileInterferenceError(
@@ -226,17 +226,17 @@ def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = 
         if (wrong := find_encoding_error(file)) is not None:
             raise wrong from None
         if not isinstance(error, SyntaxError):
-            raise _loading_error(error) from None
+            raise _wrap_exception_as_spec_error(error) from None
         line, column = error.lineno or 1, max(0, (error.offset or 1) - 1)
         span = Span(error.filename or str(path), line, column, line, column + 1)
         raise Diagnostic.NOT_PYTHON.error(span, error=error.msg) from None
     except ImportError as error:
         raise Diagnostic.IMPORT_FAILS.error(_user_code_span(error), error=error) from None
     except BaseException as error:  # SystemExit too: it is what the user's file does when imported
-        raise _loading_error(error) from None
+        raise _wrap_exception_as_spec_error(error) from None
 
 
-def _loading_error(error: BaseException) -> SpecError:
+def _wrap_exception_as_spec_error(error: BaseException) -> SpecError:
     said = f"{type(error).__name__}: {error}"
     span = _user_code_span(error)
     from .advice import advise_on_import_error  # noqa: PLC0415  # only for an error

@@ -6,7 +6,7 @@ import ast
 import inspect
 
 from .context import MethodContext
-from .error_recovery import header_nodes, nested_blocks
+from .error_recovery import nested_blocks, nodes_outside_nested_blocks
 from .python_sorts import DequeSort, DictSort, ListSort, MutableSetSort, NonFieldSetSort
 
 __all__ = [
@@ -52,12 +52,12 @@ def is_mutated_through_name(m: MethodContext, code: ast.AST, name: str) -> bool:
                 changed = [] if f in methods or f == "require" else given
             case _:
                 continue
-        if name in map(_root_name, changed):
+        if name in map(_base_name_of_access_chain, changed):
             return True
     return False
 
 
-def _root_name(node: ast.expr) -> str | None:
+def _base_name_of_access_chain(node: ast.expr) -> str | None:
     while isinstance(node, ast.Attribute | ast.Subscript):
         node = node.value
     return node.id if isinstance(node, ast.Name) else None
@@ -87,7 +87,7 @@ def has_single_reaching_definitions(
     its own or an enclosing block. ``outer`` says that an enclosing block has assigned it."""
     is_bound = outer
     for statement in block:
-        nodes = header_nodes(statement)
+        nodes = nodes_outside_nested_blocks(statement)
         if bindings := _find_binding_nodes(nodes, name):
             match [x for x in nodes if bindings[0] in ast.iter_child_nodes(x)]:
                 case [

@@ -85,11 +85,11 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
             sort = _try_infer_sort(m, value, scope)
             if not is_record_class(cls) or sort is None:
                 return {}
-            record = m.declared.annotations.record_sort(cls, m.error_factory(cls_node))
+            record = m.declared.annotations.translate_record_class(cls, m.error_factory(cls_node))
             inner = strip_optional(sort)
             if truth:
-                return {path: record} if record in ir.records_of(inner) else None
-            rest = tuple(r for r in ir.records_of(inner) if r != record)
+                return {path: record} if record in ir.record_alternatives(inner) else None
+            rest = tuple(r for r in ir.record_alternatives(inner) if r != record)
             if inner != sort:
                 return {path: ir.OptionSort(union_of_records(rest)) if rest else NOTHING}
             return {path: union_of_records(rest)} if rest else None
@@ -118,7 +118,7 @@ def _narrow_by_all_operands(
         if facts is None:
             return None
         found.update(facts)
-        scope = scope.with_narrowed(facts)
+        scope = scope.fork_with_narrowings(facts)
     return found
 
 
@@ -137,7 +137,7 @@ def _narrow_by_any_operand(
         if other is None:
             break
         before.update(other)
-        scope = scope.with_narrowed(other)
+        scope = scope.fork_with_narrowings(other)
     return merge_narrowings(ways) if ways else None
 
 

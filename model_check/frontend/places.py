@@ -32,7 +32,7 @@ from .context import (
     MethodContext,
     ProtocolContext,
 )
-from .dict_encoding import match_dict_lookup, underlying_map, with_entry
+from .dict_encoding import make_dict_with_entry, match_dict_lookup, underlying_map
 from .local_uses import is_mutated_through_name
 from .python_sorts import DictSort, is_mutable
 from .scope import LocalBinding, Scope
@@ -41,12 +41,12 @@ __all__ = [
     "ELEMENT",
     "PINNED",
     "lower_in_place_change",
-    "make_reference",
+    "make_alias_to_place",
     "replace_record_field",
     "replace_sequence_element",
-    "root_and_path",
     "save_in_temporary",
     "snapshot_invalidated_references",
+    "split_place_into_root_and_path",
 ]
 
 ELEMENT = "[]"
@@ -74,14 +74,14 @@ def _split_last_selector(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, str | N
             return None
 
 
-def root_and_path(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, tuple[str, ...]]:
+def split_place_into_root_and_path(d: ProtocolContext, e: n.Expr) -> tuple[n.Expr, tuple[str, ...]]:
     path: tuple[str, ...] = ()
     while (found := _split_last_selector(d, e)) is not None:
         e, path = found[0], path if found[1] is None else (found[1], *path)
     return e, path
 
 
-def _is_assignable(m: MethodContext, root: n.Expr, scope: Scope) -> bool:
+def _is_assignable_local(m: MethodContext, root: n.Expr, scope: Scope) -> bool:
     return isinstance(root, n.Var) and root.name in m.assignable_locals(scope)
 
 
@@ -102,19 +102,21 @@ def lower_in_place_change(
     ``replaces``.
     """
     d, at = m.declared, m.span(node)
-    root, path = root_and_path(d, place)
+    root, path = split_place_into_root_and_path(d, place)
     sort = place.sort
     changed = DictSort(sort.key, sort.value) if isinstance(sort, DictSort | ir.MapSort) else sort
     if (total := underlying_map(d, place)) is not None and not isinstance(new.sort, ir.MapSort):
-        advice = f"write it as `self.{m.field_name(total)}` here, so that it may lose keys"
+        advice = (
+            f"write it as `self.{m.referenced_field_name(total)}` here, so that it may lose keys"
+        )
         raise m.make_error(Diagnostic.READ_ONLY, node, target=ast.unparse(node), advice=advice)
     while (found := _split_last_selector(d, place)) is not None:
         new, place = _rebuild_with_replaced_part(d, place, new, scope, at), found[0]
     d.changes[id(at)] = InPlaceChange(at, changed, str(sort), root, path, replaces, stored)
     if isinstance(root, n.Field):
         m.check_may_write(node)
-        return m.write_field(root.name, new, at)
-    if isinstance(root, n.Var) and _is_assignable(m, root, scope):
+        return m.make_field_assignment(root.name, new, at)
+    if isinstance(root, n.Var) and _is_assignable_local(m, root, scope):
         return n.Let(root.name, new, span=at)
     if isinstance(root, n.Var) and root.name in m.parameters and m.is_in_value_returning_helper:
         raise HelperHasEffectsError
@@ -131,9 +133,9 @@ def _rebuild_with_replaced_part(
     """Build the value of which ``part`` selects a part, with ``new`` in its stead."""
     match part:
         case n.MapGet():
-            return with_entry(part.of, part.key, new, scope, at)
+            return make_dict_with_entry(part.of, part.key, new, scope, at)
         case n.Call():
-            return with_entry(part.args[0], part.args[1], new, scope, at)
+            return make_dict_with_entry(part.args[0], part.args[1], new, scope, at)
         case n.SeqItem():
             return replace_sequence_element(part.of, part.index, new, at)
         case n.Attr():
@@ -178,7 +180,7 @@ def save_in_temporary(
     def is_constant(x: n.Expr) -> bool:
         if isinstance(x, n.TupleItem | n.Attr | n.Tuple):
             return all(map(is_constant, x.items if isinstance(x, n.Tuple) else [x.of]))
-        return isinstance(x, n.Literal | n.Var) and not _is_assignable(m, x, scope)
+        return isinstance(x, n.Literal | n.Var) and not _is_assignable_local(m, x, scope)
 
     if is_constant(e):
         return e
@@ -187,7 +189,7 @@ def save_in_temporary(
     return kept
 
 
-def make_reference(
+def make_alias_to_place(
     m: MethodContext,
     name: str,
     place: n.Expr,
@@ -199,7 +201,7 @@ def make_reference(
     """Return the expression that a name for a mutable object stands for, and add the statements
     that fix its keys. Return None if ``place`` is not a part of a field or of a caller's local."""
     d, at = m.declared, replace(place.span)
-    root, path = root_and_path(d, place)
+    root, path = split_place_into_root_and_path(d, place)
     is_borrowed = isinstance(root, n.Var) and root.name in m.borrowed
     sort = strip_optional(place.sort) if optional else place.sort
     if not is_mutable(sort) or not (isinstance(root, n.Field) or is_borrowed):
@@ -230,7 +232,7 @@ def snapshot_invalidated_references(
     for name, local in before.items():
         if scope.locals.get(name) is not local:
             continue
-        x = d.references.get(id(root_and_path(d, local.expr)[0].span))
+        x = d.references.get(id(split_place_into_root_and_path(d, local.expr)[0].span))
         if x is None or not isinstance(x.root, n.Field) or name in scope.maybe_unassigned:
             continue
         writes = (s for s in statements_in(tuple(translated)) if isinstance(s, n.Assign))

@@ -140,7 +140,7 @@ def _translate_abstract_field(
     """Translate the value that a refinement mapping gives to one abstract field."""
     sort, m.whole_values = other.fields[field], conditional_branches(node)
     if (network := resolve_network_field(m, node, scope)) and field in other.network_of:
-        return m.coerce(m.read_field(network[0], node), sort, node)  # it may be copied whole
+        return m.coerce(m.make_field_read(network[0], node), sort, node)  # it may be copied whole
     e = translate_expression(m, node, scope, None if m.is_mutable_field(node, scope) else sort)
     if m.mutable_field_kind(e) not in (None, other.mutable_fields.get(field)):
         raise m.make_error(Diagnostic.EXPECTED, node, expected=sort, found=m.show_type(e))

@@ -171,7 +171,7 @@ def erase_python_sorts(nodes: T) -> T:
             return x
         if id(x) not in done:
             old: Any = x
-            done[id(x)] = _build_ir_representation(
+            done[id(x)] = _rebuild_without_python_sort(
                 x, {f.name: erase(getattr(x, f.name)) for f in dataclasses.fields(old)}
             )
         return done[id(x)]
@@ -180,7 +180,7 @@ def erase_python_sorts(nodes: T) -> T:
     return result
 
 
-def _build_ir_representation(old: Any, parts: dict[str, Any]) -> Any:
+def _rebuild_without_python_sort(old: Any, parts: dict[str, Any]) -> Any:
     if isinstance(old, DictSort):
         pair = ir.TupleSort((parts["key"], parts["value"]))
         return ir.SetSort(ir.NEVER if old.key == ir.NEVER else pair)

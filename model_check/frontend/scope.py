@@ -73,7 +73,7 @@ class Scope:
         inner.nested, inner.comprehension = True, self.comprehension
         return inner
 
-    def bind(self, name: str, expr: n.Expr) -> Scope:
+    def fork_with_binding(self, name: str, expr: n.Expr) -> Scope:
         """Return a child scope in which a comprehension variable refers to ``expr``."""
         inner = self.fork()
         inner.rebind(name, LocalBinding(expr))
@@ -94,7 +94,7 @@ class Scope:
         """Return the narrowed sorts of a name or attribute path, and of the paths below it."""
         return {t: s for t, s in self.narrowed.items() if t == path or t.startswith(f"{path}.")}
 
-    def with_narrowed(self, facts: dict[str, Sort]) -> Scope:
+    def fork_with_narrowings(self, facts: dict[str, Sort]) -> Scope:
         inner = self.fork()
         inner.narrowed.update(facts)
         return inner

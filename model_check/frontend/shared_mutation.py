@@ -7,13 +7,13 @@ has in the IR the value that its object has in Python. Only a change in place, o
 the place of a reference, can break that. So this flow-sensitive points-to analysis tracks the
 mutable objects that each field and local may hold, by origin and sort, through all helpers.
 
-- Every change is an ``InPlaceChange`` and passes through ``_SharingAnalysis.check_mutation``. It is
+- Every change is an ``InPlaceChange`` and passes through ``_SharingAnalysis.apply_mutation``. It is
   refused if another field or a constant may hold the object, or its own holder twice. Every other
   local that may hold it becomes stale.
 - Every statement passes through ``_SharingAnalysis.check_stale_reads``, which refuses a stale local
   and a reference whose place may have another object.
 - A value may hold every object of its operands, and an unknown name any object. The only
-  exceptions are the cases of ``_SharingAnalysis.objects_in``, such as ``COPYING``.
+  exceptions are the cases of ``_SharingAnalysis.objects_in_expression``, such as ``COPYING``.
 
 The sort says what is mutable, with two exceptions: an undeclared ``set`` (:mod:`.aliasing`), and a
 ``Set``, ``Bag`` or ``Network`` field, which has no second name where it can change. Sharing that
@@ -35,7 +35,7 @@ from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.source import text_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import children, expressions_of, subexpressions
+from ..ir.walk import children, direct_expressions, subexpressions
 from .context import InPlaceChange, ProtocolContext
 from .dict_encoding import match_dict_lookup, underlying_map
 from .places import PINNED
@@ -72,13 +72,13 @@ class _AbstractHeap:
     def copy(self) -> _AbstractHeap:
         return _AbstractHeap(dict(self.held), dict(self.stale), self.moved, dict(self.stores))
 
-    def objects_of(self, holder: Holder) -> Objects:
+    def objects_held_by(self, holder: Holder) -> Objects:
         """Return the objects of a holder. One that was never assigned may have any."""
         return (
             self.held[holder] if holder in self.held else _combine_object_sets(self.held.values())
         )
 
-    def record_store(self, holder: Holder, objects: Objects, at: Span) -> None:
+    def record_last_store_location(self, holder: Holder, objects: Objects, at: Span) -> None:
         for sort in sorted({sort for _, sort in objects}, key=str) if holder[0] is None else ():
             self.stores.pop((holder[1], sort), None)
             self.stores[holder[1], sort] = at
@@ -93,7 +93,7 @@ class _AbstractHeap:
 
 def check_shared_mutation(d: ProtocolContext, bodies: Iterable[tuple[n.Stmt, ...]]) -> None:
     """Record BP227 and BP228 for these actions and properties, and fill in ``d.sharing``."""
-    if _shares_nothing(d):
+    if _has_no_shareable_objects(d):
         return
     members = {**d.constants, **d.fields}
     for body in bodies:
@@ -105,7 +105,7 @@ def check_shared_mutation(d: ProtocolContext, bodies: Iterable[tuple[n.Stmt, ...
             _note_sharing_at_step_end(d, heap)
 
 
-def _shares_nothing(d: ProtocolContext) -> bool:
+def _has_no_shareable_objects(d: ProtocolContext) -> bool:
     """Return whether the only mutable objects are whole fields, each changed by its own name. A
     method that may change one cannot give it a second name (``_refuse_field_alias``)."""
     return (
@@ -125,7 +125,7 @@ def _note_sharing_at_step_end(d: ProtocolContext, heap: _AbstractHeap) -> None:
         own = {x for x in held[name] if x[1] == sort}
         others = [x for x in held if x != name and (own & held[x]) - {(TWICE, sort)}]
         if others or (TWICE, sort) in own:
-            d.sharing.add_sharing((name, *others), sort, at)
+            d.sharing.record_fields_sharing_object((name, *others), sort, at)
 
 
 def _fresh_objects(origin: Hashable, sort: ir.Sort) -> Objects:
@@ -166,14 +166,16 @@ class _SharingAnalysis:
                 self.check_reference_still_valid(reference.root, s.span, heap)
                 heap.moved -= {id(s.span)}
             self.check_stale_reads(s, heap)
-            values = [self.objects_in(e, heap, {}) for e in expressions_of(s)]
+            values = [self.objects_in_expression(e, heap, {}) for e in direct_expressions(s)]
             match s:
                 case n.Let() | n.Assign():
                     holder = (self.frame, s.name) if isinstance(s, n.Let) else (None, s.field)
                     if (change := self.d.changes.get(id(s.span))) is not None:
-                        self.check_mutation(holder, change, heap)
+                        self.apply_mutation(holder, change, heap)
                     else:
-                        heap.record_store(holder, values[0] - heap.held.get(holder, set()), s.span)
+                        heap.record_last_store_location(
+                            holder, values[0] - heap.held.get(holder, set()), s.span
+                        )
                         self.record_assignment(holder, values[0], s.value.sort, id(s), heap)
                         if (
                             not isinstance(s.value, n.Field)
@@ -248,7 +250,7 @@ class _SharingAnalysis:
             heap.held[holder] |= _fresh_objects(origin, sort)
         heap.stale.pop(holder, None)
 
-    def check_mutation(self, holder: Holder, change: InPlaceChange, heap: _AbstractHeap) -> None:
+    def apply_mutation(self, holder: Holder, change: InPlaceChange, heap: _AbstractHeap) -> None:
         self.check_reference_still_valid(change.root, change.span, heap)  # `clear()` reads nothing
         own = heap.held.get(holder, frozenset())
         changed = frozenset(x for x in own if x[1] == change.sort)
@@ -272,10 +274,10 @@ class _SharingAnalysis:
                 if frame is None or (limit is not None and frame[: len(limit)] != limit):
                     self.d.errors.add(error)
                 heap.stale.setdefault(other, error)
-        added = (self.objects_in(e, heap, {}) for e in change.stored)
+        added = (self.objects_in_expression(e, heap, {}) for e in change.stored)
         parts = mutable_part_sorts(change.sort) - {change.sort}
         inner = [frozenset(x for x in objects if x[1] in parts) for objects in added]
-        heap.record_store(holder, _combine_object_sets(inner), change.span)
+        heap.record_last_store_location(holder, _combine_object_sets(inner), change.span)
         heap.held[holder] = _combine_object_sets([own, *inner]) | {(id(change), x) for x in parts}
         if change.replaces is not None:
             self.invalidate_references(holder, (*change.path, change.replaces), heap)
@@ -295,7 +297,7 @@ class _SharingAnalysis:
         return (self.frame if isinstance(e, n.Var) else None), e.name
 
     def check_stale_reads(self, s: n.Stmt, heap: _AbstractHeap) -> None:
-        for e in (x for root in expressions_of(s) for x in subexpressions(root)):
+        for e in (x for root in direct_expressions(s) for x in subexpressions(root)):
             if isinstance(e, n.Var) and (
                 error := heap.stale.get(self.heap_key_of_local_or_field(e))
             ):
@@ -310,7 +312,9 @@ class _SharingAnalysis:
             error = Diagnostic.STALE_REFERENCE.error(at, name=x.name, root=root, place=place)
             self.d.errors.add(error)
 
-    def objects_in(self, e: n.Expr, heap: _AbstractHeap, bound: Mapping[str, Objects]) -> Objects:
+    def objects_in_expression(
+        self, e: n.Expr, heap: _AbstractHeap, bound: Mapping[str, Objects]
+    ) -> Objects:
         """Return the objects in the value of an expression that may have existed before."""
         match e:
             case n.Var() if not mutable_part_sorts(e.sort):
@@ -318,23 +322,27 @@ class _SharingAnalysis:
             case n.Var() if e.name in bound:
                 found = bound[e.name]
             case n.Var() | n.Field() | n.NextField() | n.Constant():
-                found = heap.objects_of(self.heap_key_of_local_or_field(e))
+                found = heap.objects_held_by(self.heap_key_of_local_or_field(e))
             case n.LetIn() if e.name.startswith(DEEP_COPY):  # shared among themselves as before
-                found = frozenset(x for x in self.objects_in(e.value, heap, bound) if x[0] == TWICE)
+                found = frozenset(
+                    x for x in self.objects_in_expression(e.value, heap, bound) if x[0] == TWICE
+                )
             case n.LetIn():
-                value = self.objects_in(e.value, heap, bound) | _fresh_objects(id(e), e.value.sort)
-                found = self.objects_in(e.body, heap, {**bound, e.name: value})
+                value = self.objects_in_expression(e.value, heap, bound) | _fresh_objects(
+                    id(e), e.value.sort
+                )
+                found = self.objects_in_expression(e.body, heap, {**bound, e.name: value})
             case n.Fold() if (total := underlying_map(self.d, e)) is not None:
-                found = self.objects_in(total, heap, bound)
+                found = self.objects_in_expression(total, heap, bound)
             case n.Fold():
                 found = self.objects_in_fold(e, heap, bound)
             case n.ConstantMap() | n.MapComprehension():
-                found = self.objects_in(e.value, heap, bound)
+                found = self.objects_in_expression(e.value, heap, bound)
                 found |= _mark_as_held_twice(
                     _fresh_objects(TWICE, e.value.sort) if isinstance(e, n.ConstantMap) else found
                 )
             case _:
-                parts = [self.objects_in(x, heap, bound) for x in children(e)]
+                parts = [self.objects_in_expression(x, heap, bound) for x in children(e)]
                 found = self.objects_in_operation(e, parts, heap)
         return _objects_possible_in_sort(found, e.sort) if found else found
 
@@ -354,13 +362,15 @@ class _SharingAnalysis:
         self, e: n.Fold, heap: _AbstractHeap, bound: Mapping[str, Objects]
     ) -> Objects:
         for g in e.generators:
-            elements = self.objects_in(g.domain, heap, bound) | _fresh_objects(id(g), g.sort)
+            elements = self.objects_in_expression(g.domain, heap, bound) | _fresh_objects(
+                id(g), g.sort
+            )
             bound = {**bound, g.name: _objects_possible_in_sort(elements, g.sort)}
             if g.where is not None:
-                self.objects_in(g.where, heap, bound)  # for the helpers that it calls
-        found = self.objects_in(e.body, heap, bound)
+                self.objects_in_expression(g.where, heap, bound)  # for the helpers that it calls
+        found = self.objects_in_expression(e.body, heap, bound)
         if e.default is not None:
-            found |= self.objects_in(e.default, heap, bound)
+            found |= self.objects_in_expression(e.default, heap, bound)
         if e.op is n.FoldOp.LOOP:  # without a round, its value is the initial one
             found |= bound[e.generators[0].name]
         is_filter = isinstance(e.body, n.Var) and [e.body.name] == [g.name for g in e.generators]

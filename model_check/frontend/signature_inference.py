@@ -37,4 +37,4 @@ def inferred_sort(
     sort = known.local_sorts.get((function, name))
     if sort is None or has_unknown_element_sort(sort):
         return None
-    return known.register_python_sort(sort) if mutable_part_sorts(sort) else sort
+    return known.note_python_sort_used(sort) if mutable_part_sorts(sort) else sort

@@ -104,7 +104,7 @@ def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> N
 
 def _find_protocol_member_problems(cls: type[Protocol]) -> Iterator[tuple[str, str]]:
     fields = field_names(cls)
-    for name, (_, value) in _resolve_attributes(cls).items():
+    for name, (_, value) in _attributes_with_defining_class(cls).items():
         if isinstance(value, Const) and (type(value) is not Const or value.name != name):
             yield name, f"a constant {name} that is not its own `Const[...]()`"
         elif name in fields and (inspect.isdatadescriptor(value) or inspect.isfunction(value)):
@@ -123,9 +123,9 @@ def _find_record_problems(cls: type[Any], others: Iterable[type[Any]]) -> Iterat
         return
     for name in sorted({"__eq__", "__init__"} - generated.keys() - vars(cls).keys()):
         yield f"no generated {name}"
-    attributes = _resolve_attributes(cls)
+    attributes = _attributes_with_defining_class(cls)
     intact = {name for name, value in generated.items() if vars(cls).get(name) is value}
-    if _is_constant_method(attributes.get("__post_init__", (cls, None))[1]):
+    if _is_method_returning_constant(attributes.get("__post_init__", (cls, None))[1]):
         intact.add("__post_init__")
     yield from _find_disallowed_special_methods(
         cls, NEVER_APPLIED | intact | {"__generated__", "__record__"}
@@ -171,7 +171,7 @@ def has_generated_order(cls: type[Any] | None) -> bool:
     return all(x in generated and generated[x] is members.get(x) for x in names)
 
 
-def _is_constant_method(value: object) -> bool:
+def _is_method_returning_constant(value: object) -> bool:
     """Return whether this is a plain method that takes only ``self`` and returns a constant."""
     if not inspect.isfunction(value):
         return False
@@ -187,15 +187,17 @@ def _find_sort_problems(cls: type[Sort]) -> Iterator[str]:
     ours -= SORT_OPTIONS | HARMLESS
     # Each element has these attributes itself, and only a data descriptor takes precedence.
     per_element = {"index", "members"} if issubclass(cls, SubsetOf) else {"index"}
-    for name, (owner, value) in _resolve_attributes(cls).items():
+    for name, (owner, value) in _attributes_with_defining_class(cls).items():
         intercepted = name in per_element and inspect.isdatadescriptor(value)
         if (name in ours or intercepted) and not _is_trusted_class(owner):
-            yield _describe_attribute(cls, owner, name)
+            yield _describe_attribute_origin(cls, owner, name)
 
 
 def _find_enum_problems(cls: type[Enum]) -> Iterator[str]:
     generated = {
-        name for name, found in _resolve_attributes(cls).items() if _is_dataclass_generated(*found)
+        name
+        for name, found in _attributes_with_defining_class(cls).items()
+        if _is_dataclass_generated(*found)
     }
     yield from _find_disallowed_special_methods(cls, NEVER_APPLIED | ON_ENUMS | generated)
     members = list(cls)
@@ -221,13 +223,13 @@ def _find_disallowed_special_methods(cls: type[Any], allowed: Iterable[str]) -> 
     """Describe the special methods of a class that neither Python nor the language provides."""
     accepted = HARMLESS.union(allowed)
     trusted = [base for base in cls.__mro__ if _is_trusted_class(base)]
-    for name, (owner, value) in _resolve_attributes(cls).items():
+    for name, (owner, value) in _attributes_with_defining_class(cls).items():
         if name[:2] == name[-2:] == "__" and name not in accepted and owner not in trusted:
             if _is_harmless_attribute(name, value, trusted):
                 continue
             # `enum` copies some methods of the base classes into each enumeration.
             if not any(name in vars(base) and vars(base)[name] is value for base in trusted[:-1]):
-                yield _describe_attribute(cls, owner, name)
+                yield _describe_attribute_origin(cls, owner, name)
 
 
 def _is_harmless_attribute(name: str, value: object, trusted: list[type[Any]]) -> bool:
@@ -239,7 +241,7 @@ def _is_harmless_attribute(name: str, value: object, trusted: list[type[Any]]) -
     return data and not any(name in vars(base) for base in trusted)
 
 
-def _resolve_attributes(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:
+def _attributes_with_defining_class(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:
     """Map each attribute that Python finds on a class to its defining class and its value."""
     return {name: (base, x) for base in reversed(cls.__mro__) for name, x in vars(base).items()}
 
@@ -248,5 +250,5 @@ def _is_trusted_class(cls: type[Any]) -> bool:
     return cls is Protocol or cls.__module__ in _TRUSTED_MODULES
 
 
-def _describe_attribute(cls: type[Any], owner: type[Any], name: str) -> str:
+def _describe_attribute_origin(cls: type[Any], owner: type[Any], name: str) -> str:
     return f"its own {name}" if owner is cls else f"{name} from its base class {owner.__name__}"

@@ -18,7 +18,7 @@ __all__ = [
     "explain_unpaired_tla_files",
     "files_without_models",
     "find_specifications",
-    "has_configuration",
+    "has_matching_cfg_file",
     "has_models",
     "imports_ballotproof",
     "is_protocol_file_without_models",
@@ -47,7 +47,7 @@ IMPORT = re.compile(
 def is_specification(file: Path) -> bool:
     """Whether a file in a project is checked: Python with models, or a configured TLA+ module."""
     if file.suffix == ".tla":
-        return has_configuration(file)
+        return has_matching_cfg_file(file)
     return file.suffix == ".py" and has_models(file)
 
 
@@ -61,7 +61,7 @@ def has_models(file: Path) -> bool:
     return defines_model_list(file) and imports_ballotproof(file)
 
 
-def has_configuration(module: Path) -> bool:
+def has_matching_cfg_file(module: Path) -> bool:
     """Whether a TLA+ module has a .cfg file of the same name."""
     return module.with_suffix(".cfg").is_file()
 

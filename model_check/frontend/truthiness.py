@@ -38,7 +38,7 @@ def is_used_only_as_condition(
         y
         for x in nodes
         for c in _children_used_as_conditions(method, x, returns_bool)
-        for y in _possible_results(c)
+        for y in _possible_result_subexpressions(c)
     }
     return all(x in tested for x in nodes if isinstance(x, ast.Name) and x.id == parameter)
 
@@ -63,10 +63,10 @@ def _children_used_as_conditions(
             return []
 
 
-def _possible_results(node: ast.expr) -> Iterator[ast.expr]:
+def _possible_result_subexpressions(node: ast.expr) -> Iterator[ast.expr]:
     """Yield the subexpressions that Python may return as the value of this expression."""
     if isinstance(node, ast.BoolOp | ast.IfExp):
         for part in node.values if isinstance(node, ast.BoolOp) else (node.body, node.orelse):
-            yield from _possible_results(part)
+            yield from _possible_result_subexpressions(part)
     else:
         yield node

@@ -181,7 +181,7 @@ def warn_of_unused_network(model: Model) -> Iterator[UnusedCodeWarning]:
 def warn_of_unlisted_models(file: str) -> Iterator[UnusedCodeWarning]:
     """Warn of models that are created at the top level of a file but never added to MODELS."""
     tree = tree_of(file)
-    if not any(_assigns_models(x) for x in ast.walk(tree) if isinstance(x, ast.stmt)):
+    if not any(_is_assignment_to_models_list(x) for x in ast.walk(tree) if isinstance(x, ast.stmt)):
         return
     yield from warn_of_overwritten_model_list(file, "MODELS")
     for statement in tree.body:
@@ -203,7 +203,7 @@ def warn_of_unlisted_models(file: str) -> Iterator[UnusedCodeWarning]:
                     )
             case ast.For(body=body) if not _is_name_read("MODELS", statement):
                 if not any(isinstance(x, ast.Break) for x in ast.walk(statement)):
-                    for x in filter(_assigns_models, body):
+                    for x in filter(_is_assignment_to_models_list, body):
                         message = (
                             "MODELS is replaced in each iteration, so only the last is checked"
                         )
@@ -241,7 +241,7 @@ def warn_of_overwritten_model_list(file: str, name: str) -> Iterator[UnusedCodeW
                 pass
 
 
-def _assigns_models(statement: ast.stmt) -> bool:
+def _is_assignment_to_models_list(statement: ast.stmt) -> bool:
     match statement:
         case ast.Assign([ast.Name("MODELS")]) | ast.AnnAssign(ast.Name("MODELS")):
             return True

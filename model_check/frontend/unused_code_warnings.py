@@ -160,7 +160,7 @@ def _warn_of_uncalled_helpers(
             advice = (
                 f"write `def {meant}(...)` to override that method"
                 if meant
-                else _suggest_decorator(method)
+                else _suggest_missing_decorator(method)
             )
             yield UnusedCodeWarning(f"{name}() is never called", span_of(method), advice)
 
@@ -181,7 +181,7 @@ def _reachable_attributes(parts: list[tuple[str, set[str]]], helpers: set[str]) 
     return reached
 
 
-def _suggest_decorator(method: Function) -> str:
+def _suggest_missing_decorator(method: Function) -> str:
     """Suggest the decorator that a method may lack: a property returns a bool, and an action
     returns nothing."""
     mine = method_ast(method)

@@ -126,7 +126,7 @@ class ActionFormulaBuilder:
 
         **Errors** Unsupported for a guard in or after a loop.
         """
-        guarded = [i for i, s in enumerate(action.body) if any(walk.guards_of([s]))]
+        guarded = [i for i, s in enumerate(action.body) if any(walk.guard_statements_in([s]))]
         guards = action.body[: max(guarded, default=-1) + 1]
         return self._execute_symbolically(
             op, replace(action, body=guards), given, lambda xs, _: body(xs)

@@ -124,7 +124,7 @@ def _unused_fallible_expressions(body: Block) -> tuple[n.Expr, ...]:
     """
 
     def evaluated_expressions(block: Block) -> list[n.Expr]:
-        return [e for s in walk.statements_in(block) for e in walk.expressions_of(s)]
+        return [e for s in walk.statements_in(block) for e in walk.direct_expressions(s)]
 
     every = evaluated_expressions(body)
     lost = Counter(map(id, every)) - Counter(
@@ -150,7 +150,7 @@ def erase_ghosts(body: Block, ghosts: frozenset[str], needed: Collection[n.Expr]
     places = {e.span for e in needed} - {n.NOWHERE}  # expanding a helper renames its locals
 
     def must_keep(s: n.Stmt) -> bool:
-        return any(e in needed or e.span in places for e in walk.expressions_of(s))
+        return any(e in needed or e.span in places for e in walk.direct_expressions(s))
 
     while True:
         made = _without_unused_locals(

@@ -115,7 +115,7 @@ class _MonotonicityAnalysis:
         """
         inside = list(walk.statements_in((s,)))
         changes = any(
-            self.monotonicity_of(e, scope) for x in inside for e in walk.expressions_of(x)
+            self.monotonicity_of(e, scope) for x in inside for e in walk.direct_expressions(x)
         )
         names = [x.name for x in inside if isinstance(x, n.Let)]
         return {x: BOTH if changes else scope.get(x, NONE) for x in names}

@@ -160,13 +160,13 @@ class _Printer:
                 assert_never(s)
 
     def format_assignment(self, s: n.Assign) -> str:
-        name = self.qualify_name(s.field)
+        name = self.prefix_self_if_ambiguous(s.field)
         v = s.value
         if isinstance(v, n.MapPut) and isinstance(v.of, n.Field) and v.of.name == s.field:
             return f"{name}[{self.format_key(v.key)}] := {self.format_expression(v.value)}"
         return f"{name} := {self.format_expression(v)}"
 
-    def qualify_name(self, name: str) -> str:
+    def prefix_self_if_ambiguous(self, name: str) -> str:
         return f"self.{name}" if name in self.shared else name
 
     def format_list(self, parts: Iterable[n.Expr]) -> str:
@@ -209,9 +209,9 @@ class _Printer:
             case n.Var():
                 return e.name, ATOM
             case n.Field() | n.Constant():
-                return self.qualify_name(e.name), ATOM
+                return self.prefix_self_if_ambiguous(e.name), ATOM
             case n.NextField():
-                return f"{self.qualify_name(e.name)}'", ATOM
+                return f"{self.prefix_self_if_ambiguous(e.name)}'", ATOM
             case n.Record():
                 return f"{e.sort.name}({self.format_list(e.args)})", ATOM
             case n.Attr():

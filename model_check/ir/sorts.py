@@ -35,7 +35,7 @@ __all__ = [
     "format_enum_member",
     "is_ordered",
     "is_subsort",
-    "records_of",
+    "record_alternatives",
     "string_for_enum_member",
 ]
 
@@ -208,7 +208,7 @@ def format_enum_member(sort: EnumSort, index: int) -> str:
     return text if is_plain and not text.startswith("_") else name
 
 
-def records_of(sort: Sort) -> tuple[RecordSort, ...]:
+def record_alternatives(sort: Sort) -> tuple[RecordSort, ...]:
     """Return the record sorts that a value of this sort can have."""
     match sort:
         case RecordSort():
@@ -225,7 +225,9 @@ def common_sort(a: Sort, b: Sort) -> Sort | None:
         case _ if a == b:
             return a
         case RecordSort() | UnionSort(), RecordSort() | UnionSort():
-            return UnionSort(tuple(dict.fromkeys((*records_of(a), *records_of(b)))))
+            return UnionSort(
+                tuple(dict.fromkeys((*record_alternatives(a), *record_alternatives(b))))
+            )
         case TupleSort(left), TupleSort(right) if len(left) == len(right):
             items = tuple(x for x in map(common_sort, left, right) if x is not None)
             return TupleSort(items) if len(items) == len(left) else None

@@ -16,10 +16,10 @@ from . import nodes as n
 __all__ = [
     "bound_names",
     "children",
-    "expressions_of",
+    "direct_expressions",
     "fields_read",
     "fields_written",
-    "guards_of",
+    "guard_statements_in",
     "map_children",
     "map_spec_expressions",
     "map_statement_expressions",
@@ -35,11 +35,13 @@ __all__ = [
 E = TypeVar("E", bound="n.Expr")
 
 
-def _child_attributes(cls: Any) -> tuple[str, ...]:
+def _expression_attribute_names(cls: Any) -> tuple[str, ...]:
     return tuple(f.name for f in fields(cls) if "Expr" in str(f.type))
 
 
-_PARTS: dict[Any, tuple[str, ...]] = {cls: _child_attributes(cls) for cls in get_args(n.AnyExpr)}
+_PARTS: dict[Any, tuple[str, ...]] = {
+    cls: _expression_attribute_names(cls) for cls in get_args(n.AnyExpr)
+}
 """For each class of expressions, the attributes that can hold expressions."""
 
 
@@ -114,7 +116,7 @@ def split_loop_fold(e: n.Fold) -> tuple[str, n.Expr, n.Generator]:
     return carried.name, carried.domain.items[0], rounds
 
 
-def expressions_of(s: n.Stmt) -> tuple[n.Expr, ...]:
+def direct_expressions(s: n.Stmt) -> tuple[n.Expr, ...]:
     """Return the expressions that a statement itself evaluates; not those of the blocks inside
     it."""
     match s:
@@ -211,7 +213,7 @@ def subexpressions(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
     if isinstance(root, n.Node):
         work = [root]
     else:
-        work = [e for s in statements_in(root) for e in expressions_of(s)][::-1]
+        work = [e for s in statements_in(root) for e in direct_expressions(s)][::-1]
     while work:
         e = work.pop()
         yield e
@@ -229,7 +231,7 @@ def may_raise_error(e: n.Expr) -> bool:
     )
 
 
-def guards_of(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:
+def guard_statements_in(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:
     """Yield the statements of a block that can disable an action, in order."""
     return (s for s in statements_in(body) if isinstance(s, n.Require | n.Choose))
 

@@ -32,7 +32,7 @@ from .sorts import (
     UnionSort,
     is_ordered,
     is_subsort,
-    records_of,
+    record_alternatives,
 )
 from .walk import children, subexpressions
 
@@ -48,7 +48,7 @@ class LoweringStage(Enum):
     INLINED = "inlined"  # no Call either: helpers are gone, properties are one expression
 
 
-def _is_same_container(a: Sort, b: Sort, related: Callable[[Sort, Sort], bool]) -> bool:
+def _containers_match(a: Sort, b: Sort, related: Callable[[Sort, Sort], bool]) -> bool:
     """Return whether both are options, sequences, sets or bags, with ``related`` elements."""
     for kind in (OptionSort, SeqSort, SetSort, BagSort):
         if isinstance(a, kind) and isinstance(b, kind):
@@ -205,7 +205,7 @@ class _Verifier:
             case n.Branch():
                 self.check_expression(s.test, b.scope)
                 self.require_sort(s.test, BOOL, s)
-                then, orelse = b.nested(), b.nested()
+                then, orelse = b.copy_for_nested_block(), b.copy_for_nested_block()
                 self.check_block(s.then, then)
                 self.check_block(s.orelse, orelse)
                 for name, sort in _scope_after_branch(s, then.scope, orelse.scope).items():
@@ -214,11 +214,11 @@ class _Verifier:
                 self.check_expression(s.domain, b.scope)
                 self.require_unbound(s.name, b.scope, s)
                 self.require_element_sort(s.domain, s.sort, s)
-                inner = b.nested()
+                inner = b.copy_for_nested_block()
                 inner.scope[s.name] = s.sort
                 self.check_block(s.body, inner)
             case n.EffectCall():
-                self.check_perform(s, b)
+                self.check_effect_call(s, b)
             case n.Return():
                 self.check_return(s, b)
             case _:
@@ -238,7 +238,7 @@ class _Verifier:
         b.waiting.pop(s.name, None)
         b.scope[s.name] = s.sort
 
-    def check_perform(self, s: n.EffectCall, b: _BlockContext) -> None:
+    def check_effect_call(self, s: n.EffectCall, b: _BlockContext) -> None:
         self.require(self.stage is LoweringStage.READ, s, "a helper call was not inlined")
         self.require(b.effects, s, "a property or helper with a value performs a helper")
         f = self.function_named(s.function, s)
@@ -405,7 +405,7 @@ class _Verifier:
         if isinstance(e, n.Call):
             self.check_call(e)
             return
-        implied = self.infer_sort(e)
+        implied = self.check_operands_and_infer_sort(e)
         if implied is not None:
             self.require(is_subsort(implied, e.sort), e, f"sort {e.sort}, implied {implied}")
 
@@ -436,7 +436,7 @@ class _Verifier:
             )
         return self.reads_after[f.name]
 
-    def infer_sort(self, e: n.Expr) -> Sort | None:
+    def check_operands_and_infer_sort(self, e: n.Expr) -> Sort | None:
         """Check the operands of an operation, and return the sort that they imply."""
         e = cast("n.AnyExpr", e)
         match e:
@@ -601,7 +601,7 @@ class _Verifier:
         return self.require_record_sort(e.sort, node)
 
     def require_record_sort(self, sort: Sort, node: n.Node) -> tuple[RecordSort, ...]:
-        return records_of(sort) or self.fail(node, f"{sort} is not a record")
+        return record_alternatives(sort) or self.fail(node, f"{sort} is not a record")
 
     def check_map_access(self, e: n.MapGet | n.MapPut) -> Sort:
         if not isinstance(e.of.sort, MapSort):
@@ -625,7 +625,7 @@ class _BlockContext:
     top: bool = False
     helper: bool = False
 
-    def nested(self) -> _BlockContext:
+    def copy_for_nested_block(self) -> _BlockContext:
         return _BlockContext(
             dict(self.scope), self.waiting, self.effects, self.result, False, self.helper
         )
@@ -682,7 +682,7 @@ def _are_comparable(a: Sort, b: Sort) -> bool:
         case MapSort(), MapSort():
             return a.key == b.key and _are_comparable(a.value, b.value)
         case _:
-            return is_subsort(a, b) or is_subsort(b, a) or _is_same_container(a, b, _are_comparable)
+            return is_subsort(a, b) or is_subsort(b, a) or _containers_match(a, b, _are_comparable)
 
 
 def _format_node(node: n.Node) -> str:

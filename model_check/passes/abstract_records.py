@@ -87,7 +87,7 @@ class RecordAbstraction:
         if isinstance(x, RecordSort) and x in self.records:
             result = ElementSort(f"{x.name}/whole")
         elif isinstance(x, n.Record) and x.sort in self.records:
-            result = _abstract_constructor(
+            result = _make_uninterpreted_constructor_call(
                 f"{x.sort.name}/", self._rewrite(x.sort), (), self._rewrite(x.args)
             )
         else:
@@ -101,7 +101,7 @@ class RecordAbstraction:
         return result
 
 
-def _abstract_constructor(
+def _make_uninterpreted_constructor_call(
     name: str, sort: Sort, keys: tuple[n.Expr, ...], rest: Sequence[n.Expr]
 ) -> n.Expr:
     """Build the element for a record's fields, with one map for each set of non-None fields."""
@@ -112,7 +112,9 @@ def _abstract_constructor(
         return n.MapGet(n.Constant(name, MapSort(key.sort, sort)), key, sort)
     part, *others = rest
     if not isinstance(part.sort, OptionSort):
-        return _abstract_constructor(f"{name}+", sort, (*keys, part), others)
-    absent = _abstract_constructor(f"{name}-", sort, keys, others)
-    present = _abstract_constructor(f"{name}+", sort, (*keys, n.Unwrap(part, part.sort.of)), others)
+        return _make_uninterpreted_constructor_call(f"{name}+", sort, (*keys, part), others)
+    absent = _make_uninterpreted_constructor_call(f"{name}-", sort, keys, others)
+    present = _make_uninterpreted_constructor_call(
+        f"{name}+", sort, (*keys, n.Unwrap(part, part.sort.of)), others
+    )
     return n.If(n.IsNone(part), absent, present, sort)

@@ -149,7 +149,7 @@ class _Inliner:
         self.sparing = sparing
 
     def inline_calls_in_premise(self, e: n.Expr) -> n.Expr:
-        """Inline the calls at the positions where :func:`~.premise.premise_of` looks."""
+        """Inline the calls where :func:`~.premise.extract_vacuity_premise` looks."""
         match e:
             case n.Call():
                 return self.inline_calls_in_premise(self.inline_call(e, e.args))
@@ -304,7 +304,9 @@ class _Inliner:
         after = dict(meaning)
         kept = _locals_defined_after(s, meaning)
         if not kept and (s.then or s.orelse):
-            then, orelse = (self.evaluate_for_errors(x, meaning, s) for x in (s.then, s.orelse))
+            then, orelse = (
+                self.block_to_error_check_expression(x, meaning, s) for x in (s.then, s.orelse)
+            )
             given = [(chosen, _make_conditional(test, then, orelse, BOOL, s))]
         for name, sort in kept.items():
             ending = n.Return(n.Var(name, sort, span=s.span), span=s.span)
@@ -322,7 +324,9 @@ class _Inliner:
             built = n.LetIn(name, value, built, built.sort, span=s.span)
         return built
 
-    def evaluate_for_errors(self, body: Block, meaning: Substitution, s: n.Stmt) -> n.Expr:
+    def block_to_error_check_expression(
+        self, body: Block, meaning: Substitution, s: n.Stmt
+    ) -> n.Expr:
         """Convert a block without results to True, keeping the run-time errors that it may
         raise."""
         ending = n.Return(n.Literal(True, BOOL, span=s.span), span=s.span)
@@ -351,7 +355,11 @@ class _Inliner:
             built = n.Fold(n.FoldOp.LOOP, body, (carried, rounds), sort, span=at)
         else:
             built = n.Fold(
-                n.FoldOp.ALL, self.evaluate_for_errors(s.body, inner, s), (rounds,), BOOL, span=at
+                n.FoldOp.ALL,
+                self.block_to_error_check_expression(s.body, inner, s),
+                (rounds,),
+                BOOL,
+                span=at,
             )
         value = self.block_to_expression(rest, {**meaning, **unpack_accumulator(after)}, result)
         return n.LetIn(after, built, value, value.sort, span=at)

@@ -8,10 +8,10 @@ from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, INT
 
-__all__ = ["premise_of"]
+__all__ = ["extract_vacuity_premise"]
 
 
-def premise_of(e: n.Expr) -> n.Expr | None:
+def extract_vacuity_premise(e: n.Expr) -> n.Expr | None:
     """Return the premise of a property, or None if it constrains every state.
 
     **In** the value of an invariant, without calls. **Out** a bool over the same state. For a
@@ -25,13 +25,13 @@ def premise_of(e: n.Expr) -> n.Expr | None:
         case n.Fold(op=n.FoldOp.ALL):
             return _premise_of_forall(e)
         case n.Implies():
-            inner = premise_of(e.right)
+            inner = extract_vacuity_premise(e.right)
             return e.left if inner is None else n.And((e.left, inner), span=e.span)
         case n.And():
-            found = [p for p in map(premise_of, e.parts) if p is not None]
+            found = [p for p in map(extract_vacuity_premise, e.parts) if p is not None]
             return n.Or(tuple(found), span=e.span) if found else None
         case n.LetIn():
-            inner = premise_of(e.body)
+            inner = extract_vacuity_premise(e.body)
             return None if inner is None else replace(e, body=inner, sort=BOOL)
         case n.If():
             return _premise_of_conditional(e)
@@ -40,14 +40,14 @@ def premise_of(e: n.Expr) -> n.Expr | None:
 
 
 def _premise_of_forall(e: n.Fold) -> n.Expr | None:
-    inner = premise_of(e.body)
-    if inner is None and not any(map(_may_be_empty, e.generators)):
+    inner = extract_vacuity_premise(e.body)
+    if inner is None and not any(map(_generator_may_be_empty, e.generators)):
         return None
     body = n.Literal(True, BOOL, span=e.span) if inner is None else inner
     return replace(e, op=n.FoldOp.ANY, body=body)
 
 
-def _may_be_empty(g: n.Generator) -> bool:
+def _generator_may_be_empty(g: n.Generator) -> bool:
     """Return whether a generator can be empty: it has a filter, or its domain can be empty."""
     return g.where is not None or (
         not isinstance(g.domain, n.WholeSort | n.SubsetMembers) and not _is_constant_range(g)
@@ -65,7 +65,7 @@ def _premise_of_conditional(e: n.If) -> n.Expr | None:
     """Return the premise of a conditional. A branch that is the literal True is vacuous."""
     if isinstance(e.then, n.Literal) and isinstance(e.orelse, n.Literal):
         if e.then.value is not e.orelse.value:  # as in `if bad: return False`, then `return True`
-            return premise_of(e.test if e.then.value else _negate(e.test))
+            return extract_vacuity_premise(e.test if e.then.value else _negate(e.test))
     then, orelse = _premise_of_branch(e.then), _premise_of_branch(e.orelse)
     if then is None and orelse is None:
         return None
@@ -83,4 +83,4 @@ def _negate(e: n.Expr) -> n.Expr:
 def _premise_of_branch(e: n.Expr) -> n.Expr | None:
     if isinstance(e, n.Literal) and e.value is True:
         return n.Literal(False, BOOL, span=e.span)
-    return premise_of(e)
+    return extract_vacuity_premise(e)

@@ -49,7 +49,7 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
     **In** a specification after ``inline``. **Out** None if there is no such quantifier. **Keeps**
     every value and every error; it adds the errors of the elements that Python would skip.
     """
-    unordered = _is_over_set_or_permutable if symmetric else _is_over_set
+    unordered = _has_undefined_or_permutable_order if symmetric else _iterates_in_undefined_order
     rewrite = partial(_make_quantifiers_strict, unordered)
 
     def rewrite_property(p: n.Property) -> n.Property:
@@ -79,7 +79,7 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
 
 def make_loop_guards_strict(body: Block) -> Block:
     """Postpone the guards of each loop over a set that can raise an error to the loop's end."""
-    return _make_loops_strict(body, _fresh_enabled_flags(), _is_over_set)
+    return _make_loops_strict(body, _fresh_enabled_flags(), _iterates_in_undefined_order)
 
 
 def _fresh_enabled_flags() -> Iterator[n.Var]:
@@ -92,7 +92,9 @@ def make_liveness_quantifiers_strict(spec: n.Spec) -> tuple[n.Property, ...]:
         replace(
             p,
             body=tuple(
-                walk.map_statement_expressions(partial(_make_quantifiers_strict, _is_over_set), x)
+                walk.map_statement_expressions(
+                    partial(_make_quantifiers_strict, _iterates_in_undefined_order), x
+                )
                 for x in p.body
             ),
         )
@@ -105,7 +107,9 @@ def make_liveness_quantifiers_strict(spec: n.Spec) -> tuple[n.Property, ...]:
 def has_fixed_order(g: n.Generator, *, symmetric: bool) -> bool:
     """Return whether Python defines the order of a generator and, if ``symmetric``, no permutation
     of elements changes it."""
-    return not (_is_over_set_or_permutable if symmetric else _is_over_set)(g)
+    return not (_has_undefined_or_permutable_order if symmetric else _iterates_in_undefined_order)(
+        g
+    )
 
 
 def fallible_quantifiers(body: Block) -> Iterator[n.Fold]:
@@ -123,7 +127,7 @@ def fallible_quantifiers(body: Block) -> Iterator[n.Fold]:
 def has_order_dependent_loop(action: n.Action) -> bool:
     """Return whether a permutation of elements can change which errors a loop of it raises."""
     statements = walk.statements_in(action.body)
-    return any(_is_order_dependent_loop(x, _is_over_set_or_permutable) for x in statements)
+    return any(_is_order_dependent_loop(x, _has_undefined_or_permutable_order) for x in statements)
 
 
 def order_dependent_spans(spec: n.Spec) -> list[Span]:
@@ -133,8 +137,12 @@ def order_dependent_spans(spec: n.Spec) -> list[Span]:
     loops = (x for body in bodies for x in walk.statements_in(body))
     folds = (e for body in bodies for e in walk.subexpressions(body) if isinstance(e, n.Fold))
     quantifiers = (e for e in folds if e.op in (n.FoldOp.ALL, n.FoldOp.ANY))
-    found = [x.span for x in loops if _is_order_dependent_loop(x, _is_over_set)]
-    found += [e.span for e in quantifiers if _rewrite_quantifier_as_count(e, _is_over_set) is not e]
+    found = [x.span for x in loops if _is_order_dependent_loop(x, _iterates_in_undefined_order)]
+    found += [
+        e.span
+        for e in quantifiers
+        if _rewrite_quantifier_as_count(e, _iterates_in_undefined_order) is not e
+    ]
     found += [at for r in spec.refinements for at in order_dependent_spans(r.abstract)]
     return list(dict.fromkeys(found))
 
@@ -265,23 +273,23 @@ def _is_bag_capacity_guard(guard: n.Require, following: n.Stmt) -> bool:
 
 
 def _has_guard(x: n.Stmt) -> bool:
-    return any(walk.guards_of((x,)))
+    return any(walk.guard_statements_in((x,)))
 
 
 def _loop_may_raise(loop: n.Loop) -> bool:
-    parts = (e for x in walk.statements_in(loop.body) for e in walk.expressions_of(x))
+    parts = (e for x in walk.statements_in(loop.body) for e in walk.direct_expressions(x))
     return any(_may_raise(e, frozenset()) for e in parts)
 
 
-def _is_over_set(g: n.Generator | n.Loop) -> bool:
+def _iterates_in_undefined_order(g: n.Generator | n.Loop) -> bool:
     """Return whether Python defines no order for a generator."""
     if isinstance(g.domain, n.WholeSort | n.SubsetMembers):
         return g.domain.as_set
     return isinstance(g.domain.sort, s.SetSort | s.BagSort)
 
 
-def _is_over_set_or_permutable(g: n.Generator | n.Loop) -> bool:
-    return _is_over_set(g) or _has_permutation_dependent_order(g)
+def _has_undefined_or_permutable_order(g: n.Generator | n.Loop) -> bool:
+    return _iterates_in_undefined_order(g) or _has_permutation_dependent_order(g)
 
 
 def _has_permutation_dependent_order(g: n.Generator | n.Loop) -> bool:

@@ -18,7 +18,7 @@ class BitParallelSimulation:
         self._values = [0, -1]  # indexed by literal; -1 is true in every lane
         self._inputs: dict[Literal, int] = {}
 
-    def set_input(self, literal: Literal, lane: int) -> None:
+    def set_input_true_in_lane(self, literal: Literal, lane: int) -> None:
         """Make an input true, before any later node is evaluated. Other literals are ignored."""
         self._inputs[literal] = self._inputs.get(literal, 0) | 1 << lane
 

@@ -23,14 +23,14 @@ from ..explore.system import State
 from .bit_parallel_simulation import BitParallelSimulation
 from .interpreter import InterpreterValidator
 
-__all__ = ["simulate_circuit"]
+__all__ = ["validate_circuit_by_random_walks"]
 
 BEHAVIOURS = 16
 
 ENGINE = "the formula"
 
 
-def simulate_circuit(
+def validate_circuit_by_random_walks(
     system: Interpreter,
     claims: PropertyChecker,
     unrolling: Unrolling,
@@ -45,7 +45,7 @@ def simulate_circuit(
     walks = _CircuitRandomWalks(InterpreterValidator(system, claims), unrolling)
     for depth, (layer, literals) in enumerate(zip(unrolling.layers, violated, strict=False)):
         try:
-            walks.advance(layer, literals, first=not depth)
+            walks.step_all_walks_and_compare(layer, literals, first=not depth)
         except SpecError as error:
             raise walks.validator.reference.python_only_error(error, ENGINE, None) from None
     return Exploration(expanded=list(walks.expanded), transitions=walks.transitions)
@@ -63,7 +63,9 @@ class _CircuitRandomWalks:
         self.transitions = 0
         self.taken = Counter[str]()
 
-    def advance(self, layer: UnrolledStep, violated: Mapping[str, Literal], *, first: bool) -> None:
+    def step_all_walks_and_compare(
+        self, layer: UnrolledStep, violated: Mapping[str, Literal], *, first: bool
+    ) -> None:
         """Take a step in each behaviour. Every input is set before the layer's state is read."""
         before = self.at
         moves: dict[int, tuple[StepChoice, State | None] | None]
@@ -74,7 +76,7 @@ class _CircuitRandomWalks:
         self.at = {}
         for i, move in moves.items():
             if move is not None:
-                self.simulation.set_input(move[0].selector, i)
+                self.simulation.set_input_true_in_lane(move[0].selector, i)
         for i, move in moves.items():
             if move is not None:
                 true = partial(self.simulation.is_true, i)
@@ -150,5 +152,5 @@ class _CircuitRandomWalks:
         reference = self.validator.reference
         fields = None if state is None else self.validator.field_values(state)
         return reference.disagreement_error(
-            f"in {ENGINE}, {what}", reference.member_span(member), fields
+            f"in {ENGINE}, {what}", reference.protocol_member_span(member), fields
         )

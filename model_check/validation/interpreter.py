@@ -112,12 +112,12 @@ class InterpreterValidator:
         for side, state in (*missing, *extra):
             what = f"a state is initial only in {side}"
             raise reference.disagreement_error(
-                what, reference.member_span("init"), self.field_values(state)
+                what, reference.protocol_member_span("init"), self.field_values(state)
             )
         for state in list(found)[:STEPS_PER_STATE] if self.claims.refinements else ():
             self._compare_refinements(state, None)
 
-    def compare(
+    def compare_state_and_its_steps(
         self, state: State, actions: Iterable[str] | None = None, *, every_step: bool = False
     ) -> None:
         """Compare the steps out of a state within the constraint, and the properties. With
@@ -272,4 +272,6 @@ class InterpreterValidator:
             raise self.reference.python_only_error(expected, engine, fields)
         other = True if agree else found
         what = f"{name}{where} is {expected} in plain Python, but {other} in {engine}"
-        raise self.reference.disagreement_error(what, self.reference.member_span(name), fields)
+        raise self.reference.disagreement_error(
+            what, self.reference.protocol_member_span(name), fields
+        )

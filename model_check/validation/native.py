@@ -15,10 +15,10 @@ from ..explore.system import State
 from ..ir.read_write_sets import components_written
 from .interpreter import InterpreterValidator
 
-__all__ = ["compare_native"]
+__all__ = ["compare_native_with_interpreter"]
 
 
-def compare_native(
+def compare_native_with_interpreter(
     validator: InterpreterValidator,
     probe: NativeCodeProbe,
     states: Sequence[State],
@@ -35,14 +35,16 @@ def compare_native(
         raise validator.reference.disagreement_error("native code cannot store a state", None, None)
     states = list(stored)
     _check_write_sets(validator, states)
-    if _find_difference(validator, probe, states, symmetry, complete) is None:
+    if _find_native_successor_mismatch(validator, probe, states, symmetry, complete) is None:
         return
     reference = validator.reference
     for some in (*([state] for state in states), states):  # isolate a single state if possible
-        if (found := _find_difference(validator, probe, some, symmetry, complete)) is not None:
+        if (
+            found := _find_native_successor_mismatch(validator, probe, some, symmetry, complete)
+        ) is not None:
             name, what = found
             raise reference.disagreement_error(
-                what, reference.member_span(name), validator.field_values(some[0])
+                what, reference.protocol_member_span(name), validator.field_values(some[0])
             )
     raise reference.disagreement_error("native code gives different answers each time", None, None)
 
@@ -56,17 +58,19 @@ def _check_write_sets(validator: InterpreterValidator, states: Sequence[State]) 
         written = components_written(system.spec, action)
         kept[action.name] = [c for c in system.cells.all_cells if c.dependency_key not in written]
     for state in cast("Sequence[Cells]", states):
-        with suppress(SpecError):  # as in _find_difference
+        with suppress(SpecError):  # as in _find_native_successor_mismatch
             for name, _, target in system.successor_tuples(state):
                 for cell in kept[name]:
                     if cast("Cells", target)[cell.number] != state[cell.number]:
                         what = f"{name} changes {cell.field}, but native code assumes otherwise"
                         raise reference.disagreement_error(
-                            what, reference.member_span(name), validator.field_values(state)
+                            what,
+                            reference.protocol_member_span(name),
+                            validator.field_values(state),
                         )
 
 
-def _find_difference(
+def _find_native_successor_mismatch(
     validator: InterpreterValidator,
     probe: NativeCodeProbe,
     states: Sequence[State],

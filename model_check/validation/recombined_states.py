@@ -60,7 +60,7 @@ def compare_native_on_recombined_states(
             action = system.actions[number]
             what = f"{broken[0]} is False, but native code does not notice that after {action}"
             raise reference.disagreement_error(
-                what, reference.member_span(broken[0]), validator.field_values(mixed)
+                what, reference.protocol_member_span(broken[0]), validator.field_values(mixed)
             )
 
 

@@ -103,7 +103,9 @@ class _CallCountingExecution(Execution):
             self._thawed[id(snapshot)] = snapshot, self.thaw(snapshot)
         return self._thawed[id(snapshot)][1]
 
-    def reset(self, suggested: Callable[[], Sequence[tuple[Any, ...]]] = tuple) -> None:
+    def reset_choice_sampling(
+        self, suggested: Callable[[], Sequence[tuple[Any, ...]]] = tuple
+    ) -> None:
         """Prepare for another method."""
         self.suggested, self.tried = suggested, None
 
@@ -239,8 +241,8 @@ class PythonReference:
     def initial_states(self) -> tuple[list[State], bool]:
         """Return the initial states, and whether these are all of them. **Errors** SpecError."""
         execution = self._execution
-        execution.reset()
-        span = self.member_span("init")
+        execution.reset_choice_sampling()
+        span = self.protocol_member_span("init")
         found = [
             self._encode_checked(snapshot, None, span) for snapshot in list(execution.initial())
         ]
@@ -255,7 +257,9 @@ class PythonReference:
         SpecError."""
         execution, sorts = self._execution, [p.sort for p in action.parameters]
         execution.may_sample = action.added is None
-        execution.reset(lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested])
+        execution.reset_choice_sampling(
+            lambda: [tuple(map(self.codec.decode, sorts, x)) for x in suggested]
+        )
         try:
             steps = list(execution.steps_of(action.name, self.to_snapshot(state)))
         finally:
@@ -311,7 +315,8 @@ class PythonReference:
             values = zip(self.spec.fields, expected[arguments], found[arguments], strict=True)
             field = next(f.name for f, python, other in values if python != other)
             python, other = (
-                render(self.show_state(x[arguments])[field]) for x in (expected, found)
+                render(self.decode_state_for_display(x[arguments])[field])
+                for x in (expected, found)
             )
             what = f"after {call}, {field} is {python} in plain Python, but {other} in {engine}"
             writes = (s for s in statements_in(action.body) if isinstance(s, n.Assign))
@@ -357,11 +362,11 @@ class PythonReference:
         return any(execution.tried is not None for execution in self._executions[1:])
 
     # ---------------------------------------------------------------------------- reporting
-    def show_state(self, state: State) -> Mapping[str, Any]:
+    def decode_state_for_display(self, state: State) -> Mapping[str, Any]:
         """Return the fields of a state as Python objects."""
         return self.codec.decode_for_display(state)
 
-    def member_span(self, member: str) -> Span | None:
+    def protocol_member_span(self, member: str) -> Span | None:
         """Return the span of a method or field of the protocol."""
         protocol = self.model.protocol
         method = getattr(protocol, member, None)
@@ -371,7 +376,9 @@ class PythonReference:
 
     def disagreement_error(self, what: str, span: Span | None, state: State | None) -> Disagreement:
         """Build the error for a difference in this state."""
-        return Disagreement(what, span, None if state is None else self.show_state(state))
+        return Disagreement(
+            what, span, None if state is None else self.decode_state_for_display(state)
+        )
 
     def python_only_error(self, error: SpecError, engine: str, state: State | None) -> Disagreement:
         """Build the error for a run-time error that plain Python raises and an engine does not."""

@@ -15,7 +15,7 @@ from .iteration_orders import (
     raise_errors_of_other_iteration_orders,
     raise_set_order_errors_in_states,
 )
-from .native import compare_native
+from .native import compare_native_with_interpreter
 from .recombined_states import compare_native_on_recombined_states, compare_on_recombined_states
 from .reference import PythonReference
 from .symmetry import compare_permuted_state
@@ -69,12 +69,12 @@ def validate_search(
     every_step = found.transitions <= SMALL_STEPS
 
     def compare(state: State, actions: Iterable[str] | None = None) -> None:
-        validator.compare(state, actions, every_step=every_step)
+        validator.compare_state_and_its_steps(state, actions, every_step=every_step)
         probed[state] = None
         for name in system.broken_invariants(state, checked):
             what = f"{name} is False in plain Python, but the search went on from this state"
             raise reference.disagreement_error(
-                what, reference.member_span(name), validator.field_values(state)
+                what, reference.protocol_member_span(name), validator.field_values(state)
             )
 
     validator.compare_initial()
@@ -105,7 +105,9 @@ def validate_search(
         if symmetry is not None:
             compare_permuted_state(validator, symmetry, state)
     if found.probe is not None and probed:
-        compare_native(validator, found.probe, list(probed), symmetry, complete=found.complete)
+        compare_native_with_interpreter(
+            validator, found.probe, list(probed), symmetry, complete=found.complete
+        )
     if not found.findings and not (every_step and len(validator.states) >= found.states > 0):
         compare_on_recombined_states(validator, list(validator.states), budget // CROSSOVER_SHARE)
     if found.probe is not None and holding:

@@ -25,7 +25,7 @@ def compare_permuted_state(
     image = permute(state)
     if image == state:
         return
-    validator.compare(image)
+    validator.compare_state_and_its_steps(image)
     expected = {(action, permute(target)) for action, _, target in system.successor_tuples(state)}
     found = {(action, target) for action, _, target in system.successor_tuples(image)}
     different = sorted({action for action, _ in expected ^ found})
@@ -35,7 +35,7 @@ def compare_permuted_state(
         what = f"{name} treats interchangeable elements differently, but the search used symmetry"
         reference = validator.reference
         raise reference.disagreement_error(
-            what, reference.member_span(name), validator.field_values(state)
+            what, reference.protocol_member_span(name), validator.field_values(state)
         )
 
 

@@ -122,7 +122,7 @@ def _circuit(spec: n.Spec, model: Model, count: int) -> Results:
     state = encoder.multiplex_next_state(options, None)
     simulation = BitParallelSimulation(circuit)
     for lane, (selector, _) in enumerate(options):
-        simulation.set_input(selector, lane)
+        simulation.set_input_true_in_lane(selector, lane)
 
     def results() -> Iterator[list[object]]:
         for number, action in enumerate(plain.actions[1 : count + 1]):

@@ -11,7 +11,7 @@ from ballotproof.model_check.convert.from_tla.actions import ActionTranslator
 from ballotproof.model_check.convert.from_tla.base_translator import BaseTranslator
 from ballotproof.model_check.convert.from_tla.expressions import ExpressionTranslator
 from ballotproof.model_check.convert.from_tla.types import TypeInference
-from ballotproof.model_check.convert.from_tla.values import ValueBuilder
+from ballotproof.model_check.convert.from_tla.values import ValueCodeBuilder
 
 
 class ImportMutant(NamedTuple):
@@ -28,7 +28,7 @@ APPLICATION = ExpressionTranslator, "translate_application"
 
 IMPORT_MUTANTS = {
     "a literal is the whole sort": ImportMutant(
-        (ValueBuilder, "make_set", "is_whole and (is_fixed or", "is_whole and (True or"),
+        (ValueCodeBuilder, "make_set", "is_whole and (is_fixed or", "is_whole and (True or"),
         "Node = {a, b} Primary = a Backup = b",
         r"""CONSTANTS Node, Primary, Backup  VARIABLE s
 Init == s = {Primary, Backup}
@@ -45,7 +45,7 @@ Next == \E S \in SUBSET Node : down' = S
 Inv == \E T \in Tolerated : down \subseteq T""",
     ),
     "a computed set is empty": ImportMutant(
-        (*DEFINED_SORT, 'self.narrowing.assume(f"{e.name} is not empty")', "pass"),
+        (*DEFINED_SORT, 'self.narrowing.record_assumption(f"{e.name} is not empty")', "pass"),
         "Node = {a, b, c}",
         r"""CONSTANT Node  VARIABLE up
 Quorum == {S \in SUBSET Node : Cardinality(S) >= 2}
@@ -84,7 +84,12 @@ Next == UNCHANGED x /\ n' = 1 - n
 Inv == x \in B!Slot /\ n \in {0, 1}""",
     ),
     "a function on part of a sort": ImportMutant(
-        (BaseTranslator, "apply_function", "not is_total and", 'f.how[:1] != ("field",) and'),
+        (
+            BaseTranslator,
+            "translate_function_lookup",
+            "not is_total and",
+            'f.how[:1] != ("field",) and',
+        ),
         "Node = {a, b, c} Voter = {a, b} Boss = a",
         r"""CONSTANTS Node, Voter, Boss  VARIABLE ok
 Init == ok = [n \in Voter |-> TRUE]

@@ -120,7 +120,7 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("truth_in_loop", (dispatch, "possible_result_variables", _giving(()))),
         _mutant("named_field", (assignments, "_track_alias_and_truthiness", _giving(None))),
         _mutant("inherited_hook", _ANY_CLASS),
-        _mutant("own_range", (collections, "_is_range", _range_by_spelling)),
+        _mutant("own_range", (collections, "_is_range_builtin", _range_by_spelling)),
         _mutant("keyword_field", (patterns, "_field_subpatterns", _parts_in_field_order)),
         _mutant("lost_index", _DROPS_OPERANDS),
         _mutant("extra_argument", (calls, "_pair_positional_arguments", _arguments_zipped)),
@@ -136,10 +136,10 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("init_only_field", _ANY_CLASS),
         _mutant("own_setattr", _ANY_PROTOCOL),
         _mutant("shared_constant", _ANY_PROTOCOL),
-        _mutant("int_subclass", (names, "is_literal", lambda x: isinstance(x, int))),
+        _mutant("int_subclass", (names, "can_be_ir_literal", lambda x: isinstance(x, int))),
         _mutant(
             "member_by_spelling",
-            (patterns, "_constant_enum_member", lambda _, x: [f"member {x.attr}"]),
+            (patterns, "_enum_member_of_value_pattern", lambda _, x: [f"member {x.attr}"]),
         ),
         _mutant(
             "guard_binds_in_loop", (control_flow, "_guarded_case_capture_names", _giving(set()))
@@ -148,7 +148,8 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("field_twice_in_pattern", (patterns, "_check_pattern_fields", _giving(None))),
         _mutant("super_in_generator", (calls, "_explain_invalid_super", _giving(None))),
         _mutant(
-            "unbound_in_comprehension", (collections, "comprehension_scope", lambda x, _: x.fork())
+            "unbound_in_comprehension",
+            (collections, "make_comprehension_scope", lambda x, _: x.fork()),
         ),
         _mutant("parameter_hides_global", (resolution, "local_names", _without_parameters)),
         _mutant("dead_global", (functions, "statements_in", _giving(()))),

@@ -23,7 +23,7 @@ from ballotproof.model_check.convert.from_tla.base_translator import BaseTransla
 from ballotproof.model_check.convert.from_tla.context import TranslationContext
 from ballotproof.model_check.convert.from_tla.expressions import ExpressionTranslator
 from ballotproof.model_check.convert.from_tla.types import TypeInference
-from ballotproof.model_check.convert.from_tla.values import ValueBuilder
+from ballotproof.model_check.convert.from_tla.values import ValueCodeBuilder
 from ballotproof.model_check.tla_model import DiscoveredTlaModel, TlaModel
 
 from ..model_check.tla.test_command import run
@@ -39,24 +39,29 @@ from .rewriting import rewritten
 
 ORIGIN = TranslationContext, "declare_constant", " from {origin or name}", ""
 OTHER_CLASS = (
-    ValueBuilder,
+    ValueCodeBuilder,
     "dispatch_on_record_class",
     "if record is not classes[-1] or",
     "if True or",
 )
-BOX = ValueBuilder, "dispatch_on_record_class", "if make_other is None or", "if True or"
+BOX = ValueCodeBuilder, "dispatch_on_record_class", "if make_other is None or", "if True or"
 UNBOXED = TypeInference, "may_be_record_as_pairs", 'form.of.box == "seq"', "False"
 NAMESAKE = (
     ExpressionTranslator,
-    "sort_for_named_set",
+    "declare_sort_for_named_set",
     "if owner and (",
     "if e.name == sort.name or owner and (",
 )
 CAST = BaseTranslator, "record_possibly_failing_cast", "self.risky.append(", "("
-KIND = operators, "expect_kind", "operand = t.cast_to_family(operand, kind)", "return operand"
+KIND = (
+    operators,
+    "cast_operand_to_kind",
+    "operand = t.cast_to_family(operand, kind)",
+    "return operand",
+)
 RECORDS_ONLY = (
     sets,
-    "make_function_membership_test",
+    "guard_test_with_is_function",
     "    parts = [",
     "    if records:\n        return test(x)\n    parts = [",
 )
@@ -68,11 +73,11 @@ EDITS = {
     "a bound name is that of a class": [
         (TranslationContext, "declare_local", ", *self.types.shadowed", "")],
     "recursion captures an argument of its instance": [
-        (definitions, "call_recursive_helper",
+        (definitions, "translate_recursive_helper_call",
             "may_read_bound_names(t, defined)", "not defined.scope.module")],
     "DOMAIN of a record or a sequence": [BOX, OTHER_CLASS],
     "EXCEPT of a record or a sequence": [
-        BOX, OTHER_CLASS, (ValueBuilder, "update_entry", '"seq") is not None', '"seq") is f')],
+        BOX, OTHER_CLASS, (ValueCodeBuilder, "make_except", '"seq") is not None', '"seq") is f')],
     "a record or a sequence is a function": [RECORDS_ONLY, BOX, OTHER_CLASS],
     "None is no function": [RECORDS_ONLY, OTHER_CLASS],
     "a function in a box is a record": [UNBOXED],

@@ -45,7 +45,7 @@ def test_validation_finds_constants_with_which_the_module_fails(name, tmp_path):
 
 @pytest.mark.parametrize("name", sorted(IMPORT_MUTANTS.keys() - EMPTY_SORTS))
 def test_the_comparison_needs_no_failing_run(name, tmp_path):
-    with patch.object(cross_check, "_find_violation", return_value=None):
+    with patch.object(cross_check, "_search_module_for_violation", return_value=None):
         done = prove_with_mutant(name, tmp_path)
     said = {70: "translation validation failed", 65: "which the import does not have"}
     assert said.get(done.exit_code, "no such exit code") in done.output, done.output

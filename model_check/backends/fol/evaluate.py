@@ -30,7 +30,7 @@ from ...ir.sorts import (
     SubsetSort,
     UnionSort,
     is_ordered,
-    records_of,
+    record_alternatives,
 )
 from . import terms as t
 from .cardinality import encode_cardinality_comparison
@@ -252,7 +252,9 @@ class SymbolicEvaluator:
     def _narrow_union(self, v: Value, sort: Sort) -> Value:
         """Narrow a union value that is known to be one of these records."""
         cases = [
-            (when, r) for when, r in guarded_record_alternatives(v) if r.sort in records_of(sort)
+            (when, r)
+            for when, r in guarded_record_alternatives(v)
+            if r.sort in record_alternatives(sort)
         ]
         if not cases:
             return self._unspecified_value(sort)
@@ -517,7 +519,7 @@ class SymbolicEvaluator:
             else:
                 self.raise_unsupported(e, f"iteration over {e.sort}")
         if isinstance(sort, RecordSort | UnionSort):
-            found = filter_families_by_record_class(found, records_of(sort))
+            found = filter_families_by_record_class(found, record_alternatives(sort))
         return [f for f in found if f.guard is not t.FALSE]
 
     def _integer_range_family(self, low: Term, high: Term) -> ElementFamily:

@@ -279,7 +279,7 @@ class _SymbolicExecutor:
             elif x is s and isinstance(s.domain.sort, SetSort):
                 reads = []  # Python evaluates it once, and iterates over that value
             else:
-                reads = list(walk.expressions_of(x))
+                reads = list(walk.direct_expressions(x))
             for e in reads:
                 self.reject_reads_of_loop_writes(e, changed, written, own)
             if isinstance(x, n.Assign):

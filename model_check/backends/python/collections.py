@@ -17,7 +17,7 @@ from ...ir.sorts import (
     Sort,
     SubsetSort,
     TupleSort,
-    records_of,
+    record_alternatives,
 )
 from .function_builder import EmittedIterable, FunctionBuilder, emit_expression
 from .source_text import format_connective, format_test_with_known_result, format_tuple
@@ -42,7 +42,7 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
     bag = isinstance(c.sort, BagSort)
     split = f.cells_of_split_field(c)
     if split is not None:
-        names = split.cell_variables(records_of(e.of.sort))
+        names = split.cell_variables(record_alternatives(e.of.sort))
         if len(names) == 1:
             return _format_membership_test(x, names[0], bag)
         return f.emit_with_single_evaluation(
@@ -52,7 +52,9 @@ def _emit_membership_test(e: n.In, f: FunctionBuilder) -> str:
             ),
         )
     match c:
-        case n.ClassFilter(collection=inner, record=record) if records_of(e.of.sort) == (record,):
+        case n.ClassFilter(collection=inner, record=record) if record_alternatives(e.of.sort) == (
+            record,
+        ):
             return emit_expression(n.In(e.of, inner, span=e.span), f)
         case n.Range():
             return f"({x} in range({emit_expression(c.low, f)}, {emit_expression(c.high, f)}))"
@@ -78,7 +80,7 @@ def _emit_bag_count(e: n.BagCount, f: FunctionBuilder) -> str:
     names = (
         [emit_expression(e.bag, f)]
         if split is None
-        else split.cell_variables(records_of(e.element.sort))
+        else split.cell_variables(record_alternatives(e.element.sort))
     )
     if len(names) == 1:
         return f"bag_count({names[0]}, {x})"
@@ -229,7 +231,7 @@ def _emit_class_filter(e: n.ClassFilter, f: FunctionBuilder) -> EmittedIterable:
         return EmittedIterable(name, bag)
     inner = emit_iterable(e.collection, f)
     assert isinstance(e.collection.sort, SetSort | BagSort)
-    if records_of(e.collection.sort.of) == (e.record,):
+    if record_alternatives(e.collection.sort.of) == (e.record,):
         return inner
     test = f"x{'[0]' * inner.pairs}[0] == {f.codec.tags[e.record]}"
     return EmittedIterable(f"[x for x in {inner.text} if {test}]", inner.pairs)

@@ -14,7 +14,7 @@ from ....spec.lang.errors import Span, Unsupported, shown_path
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.show import show_stmt
-from ...ir.sorts import RecordSort, records_of
+from ...ir.sorts import RecordSort, record_alternatives
 from ..state_layout import StateCell
 from .source_text import is_name_or_number, to_identifier, unique_name
 from .tables import ModuleSourceAndConstants
@@ -291,4 +291,4 @@ class FunctionBuilder:
             return [c.number for c in cells]
         if not (isinstance(value.collection, n.Field) and value.collection.name == s.field):
             return [c.number for c in cells]
-        return [c.number for c in cells if c.record in records_of(value.element.sort)]
+        return [c.number for c in cells if c.record in record_alternatives(value.element.sort)]

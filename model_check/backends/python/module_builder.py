@@ -70,7 +70,7 @@ def emit_module(
             r.name: module.emit_refinement_mapping(r, abstract[r.name]) for r in spec.refinements
         },
         counters={a.name: module.emit_guard_counting_action(a) for a in spec.actions if counting},
-        guards={a.name: tuple(walk.guards_of(a.body)) for a in spec.actions},
+        guards={a.name: tuple(walk.guard_statements_in(a.body)) for a in spec.actions},
         looping=[
             r for name, r in module.helpers.items() if _has_comprehension(spec.function(name))
         ],

@@ -21,7 +21,7 @@ from ...ir.sorts import (
     SubsetSort,
     TupleSort,
     UnionSort,
-    records_of,
+    record_alternatives,
 )
 from .collections import (
     conjuncts,
@@ -154,7 +154,7 @@ def _emit_choose(s: n.Choose, f: FunctionBuilder) -> None:
 def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
     """Emit the distinct values of a drawn parameter, in an order that is the same in every run."""
     assert isinstance(s.domain.sort, SetSort | BagSort | SeqSort | SubsetSort)
-    wanted = records_of(s.sort)
+    wanted = record_alternatives(s.sort)
     split = f.cells_of_split_field(s.domain)
     if split is not None:
         names = split.cell_variables(wanted)
@@ -164,7 +164,7 @@ def _emit_choice_domain(s: n.Choose, f: FunctionBuilder) -> EmittedIterable:
         domain = emit_iterable(s.domain, f)
         if isinstance(s.domain.sort, SeqSort) and not isinstance(s.domain, n.Range):
             domain = EmittedIterable(f"dict.fromkeys({domain.text})")
-        if set(records_of(s.domain.sort.of)) - set(wanted):
+        if set(record_alternatives(s.domain.sort.of)) - set(wanted):
             tags = sorted(f.codec.tags[r] for r in wanted)
             tag = f"x{'[0]' * domain.pairs}[0]"
             test = f"{tag} == {tags[0]}" if len(tags) == 1 else f"{tag} in {tuple(tags)}"
@@ -240,7 +240,7 @@ def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) ->
     match e:
         case n.WithElement() | n.WithoutElement():
             texts = _emit_value_for_each_cell(e.collection, field_name, f)
-            changed = records_of(e.element.sort)
+            changed = record_alternatives(e.element.sort)
             x = emit_expression(e.element, f)
             if len(changed) > 1:
                 x = f.assign_temporary(x, "value")
@@ -267,7 +267,7 @@ def _emit_union_or_difference(
     left = _emit_value_for_each_cell(e.left, field_name, f)
     assert isinstance(e.right.sort, SetSort)
     cells = f.module.cells.of_field[field_name]
-    there = records_of(e.right.sort.of)
+    there = record_alternatives(e.right.sort.of)
     right = (
         _emit_value_for_each_cell(e.right, field_name, f)
         if len(there) > 1

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...ir import nodes as n
-from ...ir.sorts import MapSort, RecordSort, TupleSort, records_of
+from ...ir.sorts import MapSort, RecordSort, TupleSort, record_alternatives
 from .function_builder import FunctionBuilder, emit_expression
 from .source_text import format_connective, format_not, format_test_with_known_result, format_tuple
 
@@ -165,7 +165,7 @@ def _emit_record(e: n.Record, f: FunctionBuilder) -> str:
 @emit_expression.register
 def _emit_record_field(e: n.Attr, f: FunctionBuilder) -> str:
     places: dict[int, list[int]] = {}
-    for record in records_of(e.of.sort):
+    for record in record_alternatives(e.of.sort):
         names = [name for name, _ in record.fields]
         places.setdefault(names.index(e.name) + 1, []).append(f.codec.tags[record])
     of = emit_expression(e.of, f)
@@ -196,7 +196,11 @@ def _emit_record_class_test(e: n.IsRecord, f: FunctionBuilder) -> str:
 @emit_expression.register
 def _emit_cast(e: n.Cast | n.Some | n.Unwrap, f: FunctionBuilder) -> str:
     if f.unguarded and not isinstance(e, n.Some):
-        tags = tuple(f.codec.tags[r] for r in records_of(e.sort)) if isinstance(e, n.Cast) else ()
+        tags = (
+            tuple(f.codec.tags[r] for r in record_alternatives(e.sort))
+            if isinstance(e, n.Cast)
+            else ()
+        )
         return f"check_narrowing({emit_expression(e.of, f)}, {tags})"
     if isinstance(e, n.Unwrap) and e.passed_on:
         at = e.span.file, e.span.line, e.span.column, e.span.end_line, e.span.end_column

@@ -19,7 +19,7 @@ from ...ir.sorts import (
     MapSort,
     SetSort,
     Sort,
-    records_of,
+    record_alternatives,
 )
 from ...passes.strict_quantifiers import make_loop_guards_strict
 from ..codec import Value
@@ -149,7 +149,7 @@ class ActionEncoder(ExpressionEncoder):
 
     def _has_record_class(self, value: Value, sort: Sort) -> bool:
         """Return whether a drawn record is of one of the parameter's classes."""
-        records = records_of(sort)
+        records = record_alternatives(sort)
         return not records or self.codec.records[value[0]] in records
 
     def _execute_statement(

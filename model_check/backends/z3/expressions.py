@@ -24,7 +24,7 @@ from ...ir.sorts import (
     SetSort,
     Sort,
     SubsetSort,
-    records_of,
+    record_alternatives,
 )
 from ...ir.walk import split_loop_fold
 from ...passes.strict_quantifiers import has_fixed_order
@@ -167,7 +167,7 @@ class ExpressionEncoder:
                 found = self.encode_as_cases(e.of, names, state)
                 return circuit.or_all(c for v, c in found.items() if v[0] == tag)
             case n.Cast():  # other classes may have fields of the same name, and of other sorts
-                tags = {self.codec.tags[r] for r in records_of(e.sort)}
+                tags = {self.codec.tags[r] for r in record_alternatives(e.sort)}
                 return {
                     v: c
                     for v, c in self.encode_as_cases(e.of, names, state).items()

@@ -19,7 +19,7 @@ from .fields import FieldWriter
 from .identifiers import attribute_name
 from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .restrictions import format_location
-from .sets import Comprehension
+from .sets import ComprehensionBuilder
 from .statements import (
     Assertion,
     Branch,
@@ -75,7 +75,7 @@ class ActionMethodInProgress:
     unnamed: bool = True
     nested: bool = False
 
-    def append(self, *more: Statement) -> ActionMethodInProgress:
+    def copy_and_append(self, *more: Statement) -> ActionMethodInProgress:
         return replace(self, body=(*self.body, *more))
 
 
@@ -88,7 +88,7 @@ class ActionTranslator:
         self.assertions: list[Assertion] = []
         self.drawn: dict[str, Type] = {}  # shared by all cases of Init, which become one method
 
-    def may_assign(self, e: s.Expr, scope: Scope) -> bool:
+    def may_assign_state(self, e: s.Expr, scope: Scope) -> bool:
         level = self.t.levels.level_of(e, scope)
         return bool(level & NOW if self.first else level & NEXT or count_uses(e, "Assert"))
 
@@ -108,13 +108,13 @@ class ActionTranslator:
             try:
                 found = (
                     self.translate_assigning_conjunct(e, scope, m)
-                    if self.may_assign(e, scope)
+                    if self.may_assign_state(e, scope)
                     else None
                 )
                 found = self.translate_guard(e, scope, m) if found is None else found
             except UnreachableCode:
                 self.t.notes.add(f"By the types, no step gets past line {e.at.line}.")
-                self.t.narrowing.assume(f"no step gets past {format_location(e.at)}")
+                self.t.narrowing.record_assumption(f"no step gets past {format_location(e.at)}")
                 self.t.narrowing.assumes_values = True
                 del self.t.risky[earlier:]
                 return []
@@ -147,11 +147,11 @@ class ActionTranslator:
         t, risks, earlier = self.t, self.t.risks, len(self.t.risky)
         test = t.translate_set_or_condition(e, scope)
         if test is FALSE and m.body:  # the case is dropped, with all that TLC evaluates before
-            before = "\n".join(StatementScheduler(t.helpers).schedule(m.body))
+            before = "\n".join(StatementScheduler(t.helpers).order_and_render_statements(m.body))
             if any(x.text in before for x in t.risky):
                 t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
         is_risky = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
-        if is_risky and not self.may_assign(e, scope) and self.has_branching_guard(e, scope):
+        if is_risky and not self.may_assign_state(e, scope) and self.has_branching_guard(e, scope):
             self.restore_context_of_method(m)
             later = len(t.risky)
             if (
@@ -197,14 +197,14 @@ class ActionTranslator:
                 return False
 
     def add_guard(self, test: TypedCode, m: ActionMethodInProgress) -> list[ActionMethodInProgress]:
-        if self.t.as_condition(test) is FALSE:
+        if self.t.flag_if_not_boolean(test) is FALSE:
             return []
         said: list[TypedCode] = []
         for part in test.how[1:] if test.how[:1] == ("and",) else [test]:
             how = part.how[1].how if part.how[:1] == ("not",) else part.how
             if how[:1] == ("class",) and how[1] in m.parameters and not m.nested:
                 self.record_conjuncts_skipped_by_narrowing(
-                    m.append(*map(GuardOrLocal, said)), how[1]
+                    m.copy_and_append(*map(GuardOrLocal, said)), how[1]
                 )
                 m = replace(
                     m, parameters={**m.parameters, **part.yes}, facts={**m.facts, **part.yes}
@@ -213,7 +213,7 @@ class ActionTranslator:
                 said[-1] = make_junction("and", [said[-1], part])
             elif part is not TRUE:
                 said.append(part)
-        return [m.append(*[GuardOrLocal(part) for part in said])]
+        return [m.copy_and_append(*[GuardOrLocal(part) for part in said])]
 
     def record_conjuncts_skipped_by_narrowing(
         self, m: ActionMethodInProgress, parameter: str
@@ -231,7 +231,7 @@ class ActionTranslator:
                 f"the conjuncts of {m.name} before the type test of {parameter}"
             )
 
-    def record_untranslated_assertions(self, checked: Sequence[ActionMethodInProgress]) -> None:
+    def record_omitted_assertions(self, checked: Sequence[ActionMethodInProgress]) -> None:
         """Declare as left out each ``Assert`` that is in none of the ``checked`` methods."""
         kept = {id(x) for m in checked for x in assertions_in(m.body)}
         self.t.asserts.update({x.at: None for x in self.assertions if id(x) not in kept})
@@ -243,7 +243,7 @@ class ActionTranslator:
         t = self.t
         match e:
             case s.Apply("/\\", parts):
-                alone = sum(self.may_assign(part, scope) for part in parts) == 1
+                alone = sum(self.may_assign_state(part, scope) for part in parts) == 1
                 ways = [m]
                 for part in parts:
                     ways = self.translate_conjuncts(
@@ -259,7 +259,7 @@ class ActionTranslator:
                 ):  # TLC always evaluates it
                     t.narrowing.partial.add(f"the message at {format_location(e.at)}")
                 self.assertions.append(Assertion(t.translate_condition(test, scope), e.at))
-                return [m.append(self.assertions[-1])]
+                return [m.copy_and_append(self.assertions[-1])]
             case _ if len(m.nexts) == len(t.names) and not count_uses(e, "Assert"):
                 return None
             case s.SubscriptedAction(action, subscript, angle):
@@ -278,9 +278,11 @@ class ActionTranslator:
                     )
                 ]
             case s.Quantified("\\E", bounds, body):
-                loops = Comprehension(t)
-                inside, _ = loops.bind(bounds, scope)
-                return self.translate_conjuncts([body], inside, self.add_parameters(loops, m))
+                loops = ComprehensionBuilder(t)
+                inside, _ = loops.add_loops_for_bounds(bounds, scope)
+                return self.translate_conjuncts(
+                    [body], inside, self.add_parameters_for_loops(loops, m)
+                )
             case s.If(test, then, orelse):
                 return self.translate_if_then_else(test, then, orelse, scope, m)
             case s.Case(arms, other):
@@ -296,18 +298,18 @@ class ActionTranslator:
                 inside = (
                     t.levels.let_scope(definitions, scope)
                     if m.nested
-                    else t.bind_let(e, scope, named)
+                    else t.bind_let_definitions(e, scope, named)
                 )
-                m = replace(m, used=t.used).append(
+                m = replace(m, used=t.used).copy_and_append(
                     *[GuardOrLocal(TypedCode(text, NEVER), name) for name, text in named]
                 )
                 return self.translate_conjunct(body, inside, m)
             case s.Apply():
-                return self.translate_application(e, scope, m)
+                return self.translate_assigning_application(e, scope, m)
             case _:
                 return None
 
-    def translate_application(
+    def translate_assigning_application(
         self, e: s.Apply, scope: Scope, m: ActionMethodInProgress
     ) -> list[ActionMethodInProgress] | None:
         t = self.t
@@ -322,10 +324,13 @@ class ActionTranslator:
             case "=", (left, right) if name := self.assigned_variable(left, scope, m):
                 return [self.add_assignment(name, t.translate(right, scope), m)]
             case "\\in", (left, right) if name := self.assigned_variable(left, scope, m):
-                loops, earlier = Comprehension(t), len(t.risky)
-                value = loops.iterate_over(name, right, scope)
+                loops, earlier = ComprehensionBuilder(t), len(t.risky)
+                value = loops.add_loops_over_set(name, right, scope)
                 loops.record_unevaluated_domains(right, earlier, 0)
-                return [self.add_assignment(name, value, x) for x in self.add_parameters(loops, m)]
+                return [
+                    self.add_assignment(name, value, x)
+                    for x in self.add_parameters_for_loops(loops, m)
+                ]
             case "\\subseteq", (left, right) if self.assigned_variable(left, scope, m):
                 return self.translate_conjunct(
                     s.Apply("\\in", (left, s.Apply("SUBSET", (right,)))), scope, m
@@ -367,13 +372,13 @@ class ActionTranslator:
             else attribute_name(found.name)
         )
 
-    def add_parameters(
-        self, loops: Comprehension, m: ActionMethodInProgress
+    def add_parameters_for_loops(
+        self, loops: ComprehensionBuilder, m: ActionMethodInProgress
     ) -> list[ActionMethodInProgress]:
         for x, over in loops.names:
             m = replace(m, parameters={**m.parameters, x.text: x.type}, used=self.t.used)
             draw = ParameterChoice(x.text, over)
-            m = replace(m, facts={**m.facts, draw.text: BOOL}).append(draw)
+            m = replace(m, facts={**m.facts, draw.text: BOOL}).copy_and_append(draw)
             if self.first:
                 self.drawn[x.text] = x.type
         return self.add_guard(make_junction("and", loops.tests), m)
@@ -396,7 +401,11 @@ class ActionTranslator:
                 nexts = {
                     n: partial(t.make_conditional, test, a.nexts[n], b.nexts[n]) for n in a.nexts
                 }
-                return [replace(m, nexts={**nexts, **m.nexts}).append(Branch(test, a.body, b.body))]
+                return [
+                    replace(m, nexts={**nexts, **m.nexts}).copy_and_append(
+                        Branch(test, a.body, b.body)
+                    )
+                ]
         del t.risky[earlier:], self.assertions[assertions:]
         found = self.translate_conjuncts([then], scope, self.add_guard(test, m))
         return found + self.translate_conjuncts([orelse], scope, self.add_guard(make_not(test), m))
@@ -404,8 +413,10 @@ class ActionTranslator:
     def add_assignment(
         self, name: str, value: Thing, m: ActionMethodInProgress
     ) -> ActionMethodInProgress:
-        made = FieldWriter(self.t, self.t.fields, self.first).assign(name, value)
-        return replace(m, nexts={**m.nexts, name: lambda: value}).append(*made)
+        made = FieldWriter(self.t, self.t.fields, self.first).generate_assignment_statements(
+            name, value
+        )
+        return replace(m, nexts={**m.nexts, name: lambda: value}).copy_and_append(*made)
 
     def record_init_choice_assumption(
         self, choice: ParameterChoice, made: ParameterChoice, *, is_needed: bool
@@ -418,7 +429,9 @@ class ActionTranslator:
         ):
             raise cannot_import_error("cases of an initial predicate with one name for two sets")
         if not is_needed and not is_never_empty(choice.over):
-            self.t.narrowing.assume("no case of the initial predicate chooses from an empty set")
+            self.t.narrowing.record_assumption(
+                "no case of the initial predicate chooses from an empty set"
+            )
             sources = self.t.narrowing.sources.get(choice.over.text, [])
             self.t.narrowing.not_empty += sources
             self.t.narrowing.has_dependent_choice |= not sources
@@ -435,7 +448,7 @@ class ActionTranslator:
                 and any(mentions_name(name, x.over.text) for name in m.parameters)
                 and not all(x in other.body for other in ways)
             ):
-                yield ParameterChoice(x.name, self.t.all_values_of_type(self.drawn[x.name]))
+                yield ParameterChoice(x.name, self.t.make_set_of_all_values(self.drawn[x.name]))
                 yield GuardOrLocal(TypedCode(x.text, BOOL))
             else:
                 yield x
@@ -515,7 +528,7 @@ def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
             )
     finally:
         t.nexts, t.state = nexts, "self"
-    actions.record_untranslated_assertions([])
+    actions.record_omitted_assertions([])
     return make_junction(
         "or", {x.text: x for x in (reachability_condition(m.body) for m in ways)}.values()
     )

@@ -14,12 +14,17 @@ from functools import partial
 from .statements import Branch, FieldUpdate, Statement
 from .typed_code import TRUE, Thing, TypedCode, add_integer_offset, make_comparison, make_junction
 from .types import INT, NEVER, make_type, only_alternative
-from .values import ValueBuilder
+from .values import ValueCodeBuilder
 
-__all__ = ["OPERATORS", "bag_update_statements", "singleton_bag", "translate_bag_add_or_remove"]
+__all__ = [
+    "OPERATORS",
+    "bag_update_statements",
+    "make_singleton_bag",
+    "translate_bag_add_or_remove",
+]
 
 
-def singleton_bag(t: ValueBuilder, thing: Thing) -> TypedCode:
+def make_singleton_bag(t: ValueCodeBuilder, thing: Thing) -> TypedCode:
     items = t.to_code(thing)
     if items.how[:1] != ("set",) or len(items.how) != 2:
         raise t.types.retry_without_bags()
@@ -29,7 +34,7 @@ def singleton_bag(t: ValueBuilder, thing: Thing) -> TypedCode:
 
 
 def translate_bag_add_or_remove(
-    how: str, t: ValueBuilder, bag: TypedCode, other: TypedCode
+    how: str, t: ValueCodeBuilder, bag: TypedCode, other: TypedCode
 ) -> TypedCode:
     if other.how[:1] != ("one",) or bag.how[:1] not in (("field",), ("add",), ("remove",), ("if",)):
         raise t.types.retry_without_bags()
@@ -38,35 +43,43 @@ def translate_bag_add_or_remove(
     return TypedCode(f"{how}({bag.text}, {other.text})", type_, how=(how, bag, other.how[1]))
 
 
-def bag_contains(t: ValueBuilder, x: TypedCode, bag: TypedCode) -> TypedCode:
+def make_bag_membership_test(t: ValueCodeBuilder, x: TypedCode, bag: TypedCode) -> TypedCode:
     if bag.how[:1] == ("add",):
-        return make_junction("or", [bag_contains(t, x, bag.how[1]), t.make_equality(x, bag.how[2])])
-    test = make_comparison(x, "in", t.domain(bag))
+        return make_junction(
+            "or", [make_bag_membership_test(t, x, bag.how[1]), t.make_equality(x, bag.how[2])]
+        )
+    test = make_comparison(x, "in", t.make_domain(bag))
     return TRUE if test.text in t.facts else test
 
 
-def bag_size(t: ValueBuilder, bag: TypedCode) -> TypedCode:
+def translate_bag_cardinality(t: ValueCodeBuilder, bag: TypedCode) -> TypedCode:
     match bag.how:
         case ("field", _) if only_alternative(bag.type).kind == "bag":
             return TypedCode(f"len({bag.text})", INT)
         case ("add", base, _):
-            return add_integer_offset(bag_size(t, base), 1)
+            return add_integer_offset(translate_bag_cardinality(t, base), 1)
         case ("remove", base, x):
-            before = bag_size(t, base)
+            before = translate_bag_cardinality(t, base)
             return t.to_code(
                 t.make_conditional(
-                    bag_contains(t, x, base), lambda: add_integer_offset(before, -1), lambda: before
+                    make_bag_membership_test(t, x, base),
+                    lambda: add_integer_offset(before, -1),
+                    lambda: before,
                 )
             )
         case ("if", test, a, b):
             return t.to_code(
-                t.make_conditional(test, lambda: bag_size(t, a), lambda: bag_size(t, b))
+                t.make_conditional(
+                    test,
+                    lambda: translate_bag_cardinality(t, a),
+                    lambda: translate_bag_cardinality(t, b),
+                )
             )
         case _:
             raise t.types.retry_without_bags()
 
 
-def bag_update_statements(t: ValueBuilder, name: str, bag: TypedCode) -> tuple[Statement, ...]:
+def bag_update_statements(t: ValueCodeBuilder, name: str, bag: TypedCode) -> tuple[Statement, ...]:
     match bag.how:
         case ("field", text) if text == f"self.{name}":
             return ()
@@ -81,7 +94,7 @@ def bag_update_statements(t: ValueBuilder, name: str, bag: TypedCode) -> tuple[S
         case ("add" | "remove" as how, base, x):
             made, test = (
                 FieldUpdate(name, (), how, x.text),
-                TRUE if how == "add" else bag_contains(t, x, base),
+                TRUE if how == "add" else make_bag_membership_test(t, x, base),
             )
             return (
                 *bag_update_statements(t, name, base),
@@ -91,25 +104,25 @@ def bag_update_statements(t: ValueBuilder, name: str, bag: TypedCode) -> tuple[S
             raise t.types.retry_without_bags()
 
 
-def expect_bag(t: ValueBuilder, bag: TypedCode) -> TypedCode:
+def require_bag_or_retry(t: ValueCodeBuilder, bag: TypedCode) -> TypedCode:
     """Only a ``Bag`` is known to have positive counts; any other function may have zeros."""
     if only_alternative(bag.type).kind != "bag":
         raise t.types.retry_without_bags()
     return bag
 
 
-def remove_copy(t: ValueBuilder, bag: TypedCode, x: TypedCode) -> TypedCode:
-    return translate_bag_add_or_remove("remove", t, bag, singleton_bag(t, t.make_set([x])))
+def translate_bag_remove(t: ValueCodeBuilder, bag: TypedCode, x: TypedCode) -> TypedCode:
+    return translate_bag_add_or_remove("remove", t, bag, make_singleton_bag(t, t.make_set([x])))
 
 
 OPERATORS: dict[str, Callable[..., Thing]] = {
     "EmptyBag": lambda _: TypedCode("Bag()", make_type("bag", NEVER), how=("empty",)),
-    "SetToBag": singleton_bag,
+    "SetToBag": make_singleton_bag,
     "\\oplus": partial(translate_bag_add_or_remove, "add"),
     "\\ominus": partial(translate_bag_add_or_remove, "remove"),
-    "BagCardinality": bag_size,
-    "BagToSet": ValueBuilder.domain,
-    "BagIn": lambda t, x, bag: t.make_membership(x, t.domain(expect_bag(t, bag))),
-    "CopiesIn": lambda t, x, bag: t.read_entry(expect_bag(t, bag), x),
-    "BagRemove": remove_copy,
+    "BagCardinality": translate_bag_cardinality,
+    "BagToSet": ValueCodeBuilder.make_domain,
+    "BagIn": lambda t, x, bag: t.make_membership(x, t.make_domain(require_bag_or_retry(t, bag))),
+    "CopiesIn": lambda t, x, bag: t.make_lookup(require_bag_or_retry(t, bag), x),
+    "BagRemove": translate_bag_remove,
 }

@@ -23,11 +23,11 @@ from ...tla.names import (
     Substitution,
 )
 from .idioms import is_recursive
-from .library_definitions import library_definition
+from .library_definitions import find_library_operator_definition
 from .lost_evaluation_errors import (
     PossiblyUndefinedOperand,
     count_conditions_guarding_operand,
-    is_strict,
+    evaluates_all_operands,
     operands_always_evaluated_by_tlc,
     untranslated_part_may_be_undefined,
 )
@@ -47,7 +47,7 @@ from .types import (
     only_alternative,
     type_family,
 )
-from .values import ValueBuilder
+from .values import ValueCodeBuilder
 
 __all__ = ["BaseTranslator", "FieldTypes", "PendingRecursiveHelper"]
 
@@ -78,12 +78,12 @@ class FieldTypes:
         return str(
             (
                 [x.text for x in overs],
-                t.types.annotation(self.types[name]),
-                self.is_set(name, t.types),
+                t.types.to_annotation(self.types[name]),
+                self.is_stored_as_set_field(name, t.types),
             )
         )
 
-    def is_set(self, name: str, types: TypeInference) -> bool:
+    def is_stored_as_set_field(self, name: str, types: TypeInference) -> bool:
         """Whether a variable becomes a ``Set``: it holds records that are added and removed
         singly."""
         form = only_alternative(self.types.get(name, NEVER))
@@ -102,12 +102,12 @@ class PendingRecursiveHelper:
     result: Type = NEVER
 
     @property
-    def placeholders(self) -> tuple[str, str]:
+    def name_and_argument_placeholders(self) -> tuple[str, str]:
         """Placeholders for the helper's name and additional parameters, until they are known."""
         return f"\1{id(self)}\1", f"\2{id(self)}\2"
 
 
-class BaseTranslator(ValueBuilder, ABC):
+class BaseTranslator(ValueCodeBuilder, ABC):
     """The state and the services that all translation rules share.
 
     ``state`` selects the values that variables denote: ``self``, ``after``, ``next`` for those that
@@ -163,7 +163,7 @@ class BaseTranslator(ValueBuilder, ABC):
         return True
 
     @contextmanager
-    def with_variables_read_from(self, state: str) -> Iterator[None]:
+    def reading_variables_from_state(self, state: str) -> Iterator[None]:
         before, self.state = self.state, state
         try:
             yield
@@ -171,7 +171,7 @@ class BaseTranslator(ValueBuilder, ABC):
             self.state = before
 
     @contextmanager
-    def with_next_state_assignments(
+    def using_next_state_assignments(
         self, nexts: Assignments | None, middle: Assignments
     ) -> Iterator[None]:
         """Restore ``nexts`` and ``middle`` for an expression that is translated later than it is
@@ -199,7 +199,7 @@ class BaseTranslator(ValueBuilder, ABC):
         ]
         return made
 
-    def bind(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
+    def bind_in_child_scope(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
         names = {name: LocalBinding(name) for name in things}
         self.things.update({names[name]: thing for name, thing in things.items()})
         return scope.child_scope(names)
@@ -224,7 +224,7 @@ class BaseTranslator(ValueBuilder, ABC):
         """Expand one operator application to its body. Return None for a recursive operator."""
         meaning = self.levels.resolve_name(e, scope)[0]
         if isinstance(meaning, BuiltInOperator):
-            meaning = library_definition(e.name, meaning)
+            meaning = find_library_operator_definition(e.name, meaning)
         if isinstance(meaning, DefinedOperator) and is_recursive(meaning):
             return None
         if not (isinstance(meaning, Substitution) and e.args):
@@ -236,9 +236,9 @@ class BaseTranslator(ValueBuilder, ABC):
         given = {f"{i}": a for i, a in enumerate(args)}
         return replace(inner, args=tuple(map(s.Apply, given))), meaning.scope.child_scope(given)
 
-    def apply_operator(self, op: s.Expr, scope: Scope, *args: Thing) -> Thing:
+    def translate_operator_applied_to(self, op: s.Expr, scope: Scope, *args: Thing) -> Thing:
         given = {f"{i}": x for i, x in enumerate(args)}
-        inside = self.bind(Scope({"op": Substitution(op, scope)}), given)
+        inside = self.bind_in_child_scope(Scope({"op": Substitution(op, scope)}), given)
         return self.translate(s.Apply("op", tuple(map(s.Apply, given))), inside)
 
     def raise_deferred_errors(self) -> None:
@@ -254,7 +254,7 @@ class BaseTranslator(ValueBuilder, ABC):
         if self.narrowing.aliased_constant(e, scope) is None:
             inner, around = self.expand_aliases(e, scope)
         if isinstance(inner, s.Choose) and isinstance(value, ModelValue):
-            over, sort = inner.bound.domain, self.types.sort_of(value)
+            over, sort = inner.bound.domain, self.types.sort_containing_model_value(value)
             if over is None:
                 return None
             # Elements with one name become one constant, which is right only for equal expressions.
@@ -269,25 +269,25 @@ class BaseTranslator(ValueBuilder, ABC):
         or the least element if another CHOOSE has ordered the sort."""
         if sort.ordered:
             with self.nested_scope():
-                x, loop = self.iterate_product(
-                    [self.all_values_of_type(make_type("sort", sort))], "x"
+                x, loop = self.product_loops(
+                    [self.make_set_of_all_values(make_type("sort", sort))], "x"
                 )
             return TypedCode(f"min({x.text} {loop})", x.type)
         if sort not in self.first_elements:
             self.first_elements[sort] = make_constant()
         return self.first_elements[sort]
 
-    def evaluate_as_literal(self, e: s.Expr, scope: Scope) -> Thing | None:
+    def try_fold_to_literal(self, e: s.Expr, scope: Scope) -> Thing | None:
         """Translate a constant expression to its value in this model, if possible."""
         if self.levels.level_of(e, scope):
             return None
         try:
             value = self.machine.evaluate_constant(e, scope)
-            made = self.literal(value)
+            made = self.to_literal(value)
         except TlaError:
             return None
         if sort := self.record_constant_folding(e, scope, value):
-            made = self.translate_arbitrary_choose(sort, lambda: self.literal(value))
+            made = self.translate_arbitrary_choose(sort, lambda: self.to_literal(value))
         self.notes.add(f"The constant in line {e.at.line} is written out for this model.")
         return made
 
@@ -310,7 +310,7 @@ class BaseTranslator(ValueBuilder, ABC):
                     self.spelling, self.spelled = False, e
                 raise
             except TlaError:
-                if found := self.evaluate_as_literal(e, scope):
+                if found := self.try_fold_to_literal(e, scope):
                     return found
                 raise
             finally:
@@ -340,7 +340,9 @@ class BaseTranslator(ValueBuilder, ABC):
         enclosing expression, because ``e`` is not in the module's text."""
         if not self.is_ill_typed or e.at is s.NOWHERE or e.at.file.startswith("<"):
             return self.is_ill_typed
-        self.narrowing.assume(f"the ill-typed part of {format_location(e.at)} is never evaluated")
+        self.narrowing.record_assumption(
+            f"the ill-typed part of {format_location(e.at)} is never evaluated"
+        )
         self.narrowing.assumes_values = True
         return False
 
@@ -375,7 +377,10 @@ class BaseTranslator(ValueBuilder, ABC):
         """Declare it if the text of ``e`` may not evaluate a risky operand from ``earlier`` on, as
         when ``<<0, f[x]>>[1]`` becomes ``0``. ``is_partial`` says that the rule for ``e`` has added
         a risk of its own."""
-        operands, strict = self.possibly_undefined_operands(earlier), is_strict(self, e, scope)
+        operands, strict = (
+            self.possibly_undefined_operands(earlier),
+            evaluates_all_operands(self, e, scope),
+        )
         counts = [count_conditions_guarding_operand(x.text, made.text) for x in operands]
         kept = [
             PossiblyUndefinedOperand(x.text, n)
@@ -395,7 +400,7 @@ class BaseTranslator(ValueBuilder, ABC):
         risks, work, known = self.risks, self.work, (dict(self.helpers), set(self.members))
         with self.nested_scope(), self.isolating_undefined_operands(), suppress(UnreachableCode):
             try:
-                f.entry(self.iterate_product(f.domains, "k")[0])
+                f.entry(self.product_loops(f.domains, "k")[0])
             except TlaError:
                 self.risks += 1
         self.work, (self.helpers, self.members) = work, known
@@ -429,9 +434,9 @@ class BaseTranslator(ValueBuilder, ABC):
         return self.cast_to_family(self.translate_to_code(e, scope))
 
     def translate_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
-        return self.as_condition(self.translate_set_or_condition(e, scope))
+        return self.flag_if_not_boolean(self.translate_set_or_condition(e, scope))
 
-    def translate_domain(self, e: s.Expr, scope: Scope) -> tuple[TypedCode, ...]:
+    def translate_domain_factors(self, e: s.Expr, scope: Scope) -> tuple[TypedCode, ...]:
         """Translate the domain of a function into the factors of a Cartesian product."""
         inner, around = self.expand_aliases(e, scope)
         if isinstance(inner, s.Apply) and inner.name == "\\X":
@@ -447,43 +452,48 @@ class BaseTranslator(ValueBuilder, ABC):
     def translate_mixed_set_to_enum(self, values: frozenset[Value]) -> TypedCode:
         """Translate a set of names and numbers, such as PlusCal's processes, to an enumeration."""
         lessons = self.types.lessons
-        sorts = [sort for sort in map(self.types.sort_of, values) if sort]
+        sorts = [sort for sort in map(self.types.sort_containing_model_value, values) if sort]
         if sorts or values & lessons.nones:
             lessons.nones -= values
             lessons.no_nones |= values
             raise self.types.retry_without_sort(*sorts)
         self.types.join(*[make_type("label", x) for x in values])
-        return self.make_set([self.enum_member(x) for x in sort_values(values)])
+        return self.make_set([self.make_enum_member(x) for x in sort_values(values)])
 
     # ------------------------------------------------------------------------------- names
 
-    def read_variable(self, name: str, keys: tuple[str, ...] = (), depth: int = 0) -> Thing:
+    def translate_variable_read(
+        self, name: str, keys: tuple[str, ...] = (), depth: int = 0
+    ) -> Thing:
         state = self.state
         if state in ("next", "middle"):
             given = self.nexts if state == "next" else self.middle
             if not given or name not in given:
                 raise cannot_import_error("a variable that is read before it has a value")
-            with self.with_variables_read_from("self"):
+            with self.reading_variables_from_state("self"):
                 return given[name]()
         text = f"{state}.{name}" + (f"[{', '.join(keys)}]" if keys else "")
         if depth == len(self.fields.keys[name]):
             type_ = self.types.join(self.fields.types[name])
             return self.apply_narrowing(
                 TypedCode(
-                    text, type_, how=("field", text), loose=self.fields.is_set(name, self.types)
+                    text,
+                    type_,
+                    how=("field", text),
+                    loose=self.fields.is_stored_as_set_field(name, self.types),
                 )
             )
         domains = self.fields.keys[name][depth]
 
         def read_entry(key: TypedCode) -> Thing:
-            with self.with_variables_read_from(state):
-                return self.read_variable(
+            with self.reading_variables_from_state(state):
+                return self.translate_variable_read(
                     name, (*keys, *self.translate_map_key_components(key, domains)), depth + 1
                 )
 
         return SymbolicFunction(domains, read_entry, ("field", text))
 
-    def apply_function(self, f: Thing, key: TypedCode, name: str) -> Thing:
+    def translate_function_lookup(self, f: Thing, key: TypedCode, name: str) -> Thing:
         """Translate the module's ``f[key]``.
 
         Where this inlines the entry, nothing checks the domain. The import then declares that
@@ -502,7 +512,7 @@ class BaseTranslator(ValueBuilder, ABC):
             unchecked = not is_total and not covered
         if unchecked:
             self.narrowing.partial.add(name)
-        return self.read_entry(f, key)
+        return self.make_lookup(f, key)
 
     def translate_map_key_components(
         self, key: TypedCode, domains: Sequence[TypedCode]
@@ -510,16 +520,16 @@ class BaseTranslator(ValueBuilder, ABC):
         for part, over in zip(self.split_key(key, len(domains)), domains, strict=True):
             of = self.element_type(over)
             risks = self.risks
-            inner = self.unbox(self.to_code(part), type_family(only_alternative(of)))
+            inner = self.unwrap_box(self.to_code(part), type_family(only_alternative(of)))
             if self.types.join(inner.type, of) != self.types.join(of):
-                raise self.type_error(inner)
+                raise self.record_ill_typed_as_unreachable(inner)
             text = self.convert_to(inner, of).text
             self.risky += [PossiblyUndefinedOperand(text)] * (self.risks > risks)
             yield text
 
     # ------------------------------------------------------------------------- definitions
 
-    def translate_body(
+    def translate_to_method_body(
         self, e: s.Expr, scope: Scope, result: Type | None = None, *, tables: bool = False
     ) -> tuple[list[str], Thing]:
         """Return the statements that return an expression's value, and that value.
@@ -529,7 +539,7 @@ class BaseTranslator(ValueBuilder, ABC):
         """
         named: list[tuple[str, str]] = []
         while isinstance(e, s.Let):
-            scope = self.bind_let(e, scope, named)
+            scope = self.bind_let_definitions(e, scope, named)
             e = e.body
         made = self.translate(e, scope)
         if result is not None:
@@ -547,7 +557,7 @@ class BaseTranslator(ValueBuilder, ABC):
                 lines.insert(0, f"{name} = {text}")
         return lines, made
 
-    def bind_let(self, e: s.Let, scope: Scope, named: list[tuple[str, str]]) -> Scope:
+    def bind_let_definitions(self, e: s.Let, scope: Scope, named: list[tuple[str, str]]) -> Scope:
         """Return the scope of a LET's body. A definition that is always defined becomes a local
         variable; the others are inlined."""
         for definition in e.definitions:
@@ -560,8 +570,8 @@ class BaseTranslator(ValueBuilder, ABC):
                     plain = plain and definition.at not in self.types.lessons.inlined
                     if self.levels.level_of(e, scope) & ENABLES:  # it has another next state
                         plain = plain and not self.levels.level_of(body, scope) & (NOW | NEXT)
-                    if plain and not is_primed(e, definition.name):
-                        inner = self.bind(
+                    if plain and not is_name_used_under_prime(e, definition.name):
+                        inner = self.bind_in_child_scope(
                             scope,
                             {
                                 definition.name: self.bind_to_local(
@@ -585,10 +595,10 @@ class BaseTranslator(ValueBuilder, ABC):
         return name
 
 
-def is_primed(e: s.Expr, name: str) -> bool:
+def is_name_used_under_prime(e: s.Expr, name: str) -> bool:
     if isinstance(e, s.Apply) and e.name in ("'", "UNCHANGED"):
         return bool(count_uses(e, name))
-    return any(is_primed(inner, name) for inner, _ in children(e))
+    return any(is_name_used_under_prime(inner, name) for inner, _ in children(e))
 
 
 def render_return_statements(made: TypedCode) -> list[str]:

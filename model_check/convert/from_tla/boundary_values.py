@@ -16,7 +16,11 @@ from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
 from ...tla.model import Formula, Model
 from ...tla.names import Variable
 
-__all__ = ["boundary_values_of", "constant_values_flipping_conditions", "integer_literals_in"]
+__all__ = [
+    "constant_values_flipping_conditions",
+    "find_constant_boundary_values",
+    "integer_literals_in",
+]
 
 COMPARISONS = ("=", "#", "/=", "<", ">", "<=", "=<", "\\leq", ">=", "\\geq")
 ARITHMETIC = ("+", "-", "-.", "*", "\\div", "%")
@@ -27,17 +31,19 @@ MOST_THRESHOLDS = 2
 def integer_literals_in(model: Model) -> set[int]:
     """Return the numbers in the definitions and assumptions of a module."""
     return {
-        x.value for x in _subexpressions(model) if isinstance(x, s.Number) and type(x.value) is int
+        x.value
+        for x in _all_model_subexpressions(model)
+        if isinstance(x, s.Number) and type(x.value) is int
     }
 
 
-def boundary_values_of(model: Model, name: str, largest: int) -> list[int]:
+def find_constant_boundary_values(model: Model, name: str, largest: int) -> list[int]:
     """Return values of an integer constant at which a comparison of constants, or the sign of a
     divisor, changes. For ``N * N > 50`` that is 8."""
     tests = [
         x
-        for e in _subexpressions(model)
-        for x in _comparisons_in(e)
+        for e in _all_model_subexpressions(model)
+        for x in _comparison_or_divisor_sign_tests(e)
         if _is_arithmetic_test_on_constant(x, model, name)
     ]
     found: list[int] = []
@@ -54,7 +60,7 @@ def constant_values_flipping_conditions(
     model: Model, name: str, conditions: Sequence[tuple[Formula, bool]], largest: int
 ) -> list[int]:
     """Return values of an integer constant at which constant conditions differ from the given
-    truth values. Unlike :func:`boundary_values_of`, this evaluates any expression."""
+    truth values. Unlike :func:`find_constant_boundary_values`, this evaluates any expression."""
     found: list[int] = []
     with _evaluator_with_constant_as_variable(model, name) as machine:
         for condition, known in conditions:
@@ -80,7 +86,7 @@ def _evaluator_with_constant_as_variable(model: Model, name: str) -> Iterator[Ev
         root.replaced.update(before)
 
 
-def _subexpressions(model: Model) -> list[s.Expr]:
+def _all_model_subexpressions(model: Model) -> list[s.Expr]:
     modules = model.root.library.read.values()
     parts = [d.body for m in modules for d in m.definitions if not isinstance(d.body, s.Instance)]
     parts += [e for _, e, _ in model.root.assumptions]
@@ -89,7 +95,7 @@ def _subexpressions(model: Model) -> list[s.Expr]:
     return parts
 
 
-def _comparisons_in(e: s.Expr) -> Iterator[s.Expr]:
+def _comparison_or_divisor_sign_tests(e: s.Expr) -> Iterator[s.Expr]:
     if isinstance(e, s.Apply) and e.name in COMPARISONS:
         yield e
     elif isinstance(e, s.Apply) and e.name in ("\\div", "%"):

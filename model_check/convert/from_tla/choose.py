@@ -16,7 +16,7 @@ from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.names import Scope
 from .base_translator import BaseTranslator
 from .context import HelperMethod
-from .sets import Comprehension
+from .sets import ComprehensionBuilder
 from .typed_code import (
     FALSE,
     OR,
@@ -45,24 +45,24 @@ SAMPLES = {"bool": False, "int": 0, "set": frozenset[int](), "seq": (0,), "tuple
 
 def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = "") -> TypedCode:
     """Translate a CHOOSE, or one ``field`` of the chosen record."""
-    loops = Comprehension(t)
+    loops = ComprehensionBuilder(t)
     t.risks += 1
     with t.nested_scope():
-        inside, item = loops.bind([e.bound], scope)
+        inside, item = loops.add_loops_for_bounds([e.bound], scope)
         loops.add_condition(t.translate_set_or_condition(e.body, inside))
         made = t.to_storable(item)
         form, x = only_alternative(made.type), t.declare_local("x", made.type).text
         if not loops.names:
             if make_junction("and", loops.tests) is not TRUE:
                 t.narrowing.partial.add("CHOOSE")
-            return t.read_field(made, field) if field else made
+            return t.access_field(made, field) if field else made
         if field and form.kind in ("label", "sort", "int"):
-            raise t.type_error(made)
+            raise t.record_ill_typed_as_unreachable(made)
         if form.kind == "label":
-            members = t.types.members(made.type) or []
-            order = t.types.annotation(made.type)
+            members = t.types.values_of_type(made.type) or []
+            order = t.types.to_annotation(made.type)
             if (ordered := [*in_tlc_order(members)]) != members:
-                order = t.make_tuple([t.enum_member(m) for m in ordered]).text
+                order = t.make_tuple([t.make_enum_member(m) for m in ordered]).text
             among = f"{x} for {x} in {order} if any({made.text} == {x} {loops})"
             return TypedCode(f"tuple({among})[0]", made.type)
         if form.kind == "sort":
@@ -73,12 +73,12 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
             t.notes.add(
                 f"The CHOOSE in line {e.at.line} is taken to have one answer; `the` checks it."
             )
-            made = t.read_field(made, field) if field else made
+            made = t.access_field(made, field) if field else made
             return TypedCode(f"the({made.text} {loops})", made.type)
     made = TypedCode(
         f"self.{define_minimum_helper(t, made.type)}(frozenset({made.text} {loops}))", made.type
     )
-    return t.read_field(made, field) if field else made
+    return t.access_field(made, field) if field else made
 
 
 def define_minimum_helper(t: BaseTranslator, of: Type) -> str:
@@ -86,7 +86,7 @@ def define_minimum_helper(t: BaseTranslator, of: Type) -> str:
     if (key := ("least", of)) not in t.helpers:
         with t.nested_scope():
             t.used, t.facts = {}, {}
-            test = precedes_in_choose(t, t.declare_local("y", of), t.declare_local("x", of))
+            test = make_choose_order_test(t, t.declare_local("y", of), t.declare_local("x", of))
         lines = [f"return the(x for x in values if not any({test.text} for y in values))"]
         said = "The first in the order in which CHOOSE looks at values."
         t.helpers[key] = HelperMethod(
@@ -95,7 +95,7 @@ def define_minimum_helper(t: BaseTranslator, of: Type) -> str:
     return t.helpers[key].name
 
 
-def precedes_in_choose(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
+def make_choose_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Build the test that ``a`` precedes ``b`` in the order that CHOOSE uses."""
     form = only_alternative(a.type)
     if a.text == b.text:
@@ -109,9 +109,9 @@ def precedes_in_choose(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCo
         case "bool":
             return make_junction("and", [make_not(a), b])
         case "label":
-            members = [*in_tlc_order(t.types.members(a.type) or [])]
+            members = [*in_tlc_order(t.types.values_of_type(a.type) or [])]
             earlier = [
-                f"({t.enum_member(x).text}, {t.enum_member(y).text})"
+                f"({t.make_enum_member(x).text}, {t.make_enum_member(y).text})"
                 for i, y in enumerate(members)
                 for x in members[:i]
             ]
@@ -123,71 +123,76 @@ def precedes_in_choose(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCo
                 else FALSE
             )
         case "tuple":
-            return compare_lexicographically(
+            return make_lexicographic_order_test(
                 t, [*zip(t.split_key(a, len(form.of)), t.split_key(b, len(form.of)), strict=True)]
             )
         case _ if len(t.record_classes_of(a)) == len(a.type):
-            return compare_records(t, a, b)
+            return make_record_order_test(t, a, b)
         case "fun":
             keys, k, j = (
-                t.domain(a),
+                t.make_domain(a),
                 t.declare_local("key", form.of[0]),
                 t.declare_local("other", form.of[0]),
             )
             same = make_junction(
                 "or",
                 [
-                    make_not(precedes_in_choose(t, j, k)),
-                    t.make_equality(t.read_entry(a, j), t.read_entry(b, j)),
+                    make_not(make_choose_order_test(t, j, k)),
+                    t.make_equality(t.make_lookup(a, j), t.make_lookup(b, j)),
                 ],
             )
             first = TypedCode(f"all({same.text} for {j.text} in {keys.text})", BOOL)
             test = make_junction(
                 "and",
                 [
-                    precedes_in_choose(
-                        t, t.to_code(t.read_entry(a, k)), t.to_code(t.read_entry(b, k))
+                    make_choose_order_test(
+                        t,
+                        t.to_code(t.make_lookup(a, k)),
+                        t.to_code(t.make_lookup(b, k)),
                     ),
                     first,
                 ],
             )
-            return compare_lexicographically(
+            return make_lexicographic_order_test(
                 t,
-                [(keys, t.domain(b))],
+                [(keys, t.make_domain(b))],
                 TypedCode(f"any({test.text} for {k.text} in {keys.text})", BOOL),
             )
         case "seq" if form.of:
             i = t.declare_local("i", INT).text
-            test = precedes_in_choose(
+            test = make_choose_order_test(
                 t, TypedCode(f"{a.text}[{i}]", form.of), TypedCode(f"{b.text}[{i}]", form.of)
             )
             places = f"for {i} in range(len({a.text})) if {a.text}[:{i}] == {b.text}[:{i}]"
-            return compare_lexicographically(
+            return make_lexicographic_order_test(
                 t, [sizes], TypedCode(f"any({test.text} {places})", BOOL)
             )
         case "set" if form.of:
             x, y = t.declare_local("x", form.of), t.declare_local("y", form.of)
-            inner = f"all({precedes_in_choose(t, x, y).text} for {y.text} in {b.text} - {a.text})"
-            return compare_lexicographically(
+            inner = (
+                f"all({make_choose_order_test(t, x, y).text} for {y.text} in {b.text} - {a.text})"
+            )
+            return make_lexicographic_order_test(
                 t, [sizes], TypedCode(f"any({inner} for {x.text} in {a.text} - {b.text})", BOOL)
             )
         case "none" | "seq" | "set":
             return FALSE
         case _:
-            return compare_optional(t, a, b)
+            return make_optional_order_test(t, a, b)
 
 
-def compare_lexicographically(
+def make_lexicographic_order_test(
     t: BaseTranslator, pairs: Sequence[tuple[TypedCode, TypedCode]], last: TypedCode = FALSE
 ) -> TypedCode:
     for a, b in reversed(pairs):
         last = make_junction(
-            "or", [precedes_in_choose(t, a, b), make_junction("and", [t.make_equality(a, b), last])]
+            "or",
+            [make_choose_order_test(t, a, b), make_junction("and", [t.make_equality(a, b), last])],
         )
     return last
 
 
-def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
+def make_record_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Order records by their number of fields, then by field names, then by values."""
     groups: dict[tuple[str, ...], Type] = {}
     for record in t.record_classes_of(a):
@@ -196,8 +201,8 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
 
     def compare_fields(names: tuple[str, ...]) -> TypedCode:
         x, y = (t.downcast(t.to_code(z), groups[names]) for z in (a, b))
-        return compare_lexicographically(
-            t, [(t.read_field(x, n), t.read_field(y, n)) for n in names]
+        return make_lexicographic_order_test(
+            t, [(t.access_field(x, n), t.access_field(y, n)) for n in names]
         )
 
     ways, later = [], a.type
@@ -214,11 +219,11 @@ def compare_records(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     return make_junction("or", ways)
 
 
-def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
+def make_optional_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode:
     """Order optional values. The value that stands for None must be the first or the last."""
     nothing = only_alternative(frozenset(f for f in a.type if f.kind == "none"))
     rest = a.type - {nothing}
-    others = t.types.members(rest) or [SAMPLES.get(only_alternative(rest).kind, (0,))]
+    others = t.types.values_of_type(rest) or [SAMPLES.get(only_alternative(rest).kind, (0,))]
     ordered = [*in_tlc_order([nothing.of, *others])] if nothing.kind == "none" else []
     place = ordered.index(nothing.of) if ordered else -1
     if place not in (0, len(others)):
@@ -226,7 +231,7 @@ def compare_optional(t: BaseTranslator, a: TypedCode, b: TypedCode) -> TypedCode
     first, last = (b, a) if place else (a, b)
     inner: list[Callable[[], TypedCode]] = [
         partial(t.make_type_test, first, [nothing]),
-        lambda: precedes_in_choose(t, t.unbox(t.to_code(a)), t.unbox(t.to_code(b))),
+        lambda: make_choose_order_test(t, t.unwrap_box(t.to_code(a)), t.unwrap_box(t.to_code(b))),
     ]
     return t.make_short_circuit_junction(
         "and",
@@ -249,8 +254,8 @@ def translate_extremum(
     inner = over.how[1] if over.how[:1] == ("each",) else f"x for x in {over.as_operand(OR)}"
     if only_alternative(of).kind not in ("int", "sort"):
         with t.nested_scope():
-            x, loop = t.iterate_product([over], "x")
-            inner, of, over = f"{t.expect_integer(x).text} {loop}", INT, replace(over, how=())
+            x, loop = t.product_loops([over], "x")
+            inner, of, over = f"{t.cast_to_int(x).text} {loop}", INT, replace(over, how=())
     if default is not None:
         text = f"{word}(({inner}), default={default})"
         return TypedCode(f"{word}({default}, {text})" if counts else text, t.types.join(of, INT))

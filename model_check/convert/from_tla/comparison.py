@@ -27,10 +27,10 @@ from .properties import PropertyMethod
 
 __all__ = [
     "NOT_COMPARED",
-    "Comparison",
+    "ModuleTranslationComparison",
     "TranslationRejected",
     "compare_with_module",
-    "load_models",
+    "load_models_from_generated_text",
 ]
 
 COMPARED = 5_000
@@ -54,7 +54,7 @@ class TranslationRejected(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Comparison:
+class ModuleTranslationComparison:
     """A module and its translation, to be compared.
 
     Properties may be left out ``partly``, or ``dropped`` entirely. ``owed`` are the invariants of
@@ -68,7 +68,7 @@ class Comparison:
     partly: set[str]
     owed: list[NamedFormula]
 
-    def check_module(
+    def model_check_tla_module(
         self, limits: Limits, *, safety: bool = True, keep_going: bool = True
     ) -> Verdict:
         claims = {x.claim for x in self.marked.values()}
@@ -103,26 +103,28 @@ class Comparison:
         return TranslationRejected("a property whose translation has another verdict", method)
 
 
-def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> tuple[str, str]:
+def compare_with_module(
+    trial: ModuleTranslationComparison, *, with_expectation: bool = True
+) -> tuple[str, str]:
     """Compare the two. Return the model's expected result, and a remark on how far the comparison
     went.
 
     **Errors** TranslationRejected.
     """
     limits = Limits(states=COMPARED)
-    theirs = trial.check_module(limits)
+    theirs = trial.model_check_tla_module(limits)
     if theirs.evidence.complete:
         limits = Limits(states=theirs.evidence.states + COMPARED)
     else:
         limits = Limits(depth=max(2, len(theirs.evidence.levels)), states=WIDEST * COMPARED)
-        theirs = trial.check_module(limits)
+        theirs = trial.model_check_tla_module(limits)
     if theirs.evidence.states >= WIDEST * COMPARED:
-        with load_models(trial.text) as models:
+        with load_models_from_generated_text(trial.text) as models:
             for model in models:
                 read(model.protocol, model)
         return "", NOT_COMPARED
     complete, depth = theirs.evidence.complete, limits.depth or sys.maxsize
-    with load_models(trial.text) as (model, *variants):
+    with load_models_from_generated_text(trial.text) as (model, *variants):
         others = [check(x, engine=Engine.INTERPRET, limits=limits) for x in variants]
         mine = check(model, engine=Engine.INTERPRET, limits=limits, keep_going=True)
         if not complete and re.search(r"@recursive|taken to have one answer", trial.text):
@@ -142,7 +144,7 @@ def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> 
         raise trial.verdict_mismatch_error(name)
     late = any(x.late for x in trial.marked.values())
     if late and complete and not violations_of(theirs):
-        there = {v.name for v in violations_of(trial.check_module(limits, safety=False))}
+        there = {v.name for v in violations_of(trial.model_check_tla_module(limits, safety=False))}
         here = {trial.marked[v.name].claim for x in (mine, *others) for v in violations_of(x)}
         for name in sorted((here - there) | (there - here - trial.partly)):
             raise trial.verdict_mismatch_error(name)
@@ -152,7 +154,11 @@ def compare_with_module(trial: Comparison, *, with_expectation: bool = True) -> 
         return "", said
     if violations_of(first):
         return format_expect_argument(first, {name: name for name in trial.marked}), said
-    whole = theirs if complete else trial.check_module(COUNTED, safety=not late, keep_going=False)
+    whole = (
+        theirs
+        if complete
+        else trial.model_check_tla_module(COUNTED, safety=not late, keep_going=False)
+    )
     parts = Counter(x.claim for x in trial.marked.values())
     return format_expect_argument(
         whole,
@@ -186,7 +192,7 @@ def format_expect_argument(verdict: Verdict, methods: Mapping[str, str]) -> str:
 
 
 @contextmanager
-def load_models(text: str) -> Iterator[list[lang.Model]]:
+def load_models_from_generated_text(text: str) -> Iterator[list[lang.Model]]:
     """Load the models of a generated text. **Errors** TranslationRejected, also for its errors
     inside the ``with`` block."""
     paths = list(sys.path)

@@ -87,41 +87,43 @@ class ConfigurationGenerator:
                 if options := self._alternative_values(name, values):
                     values[name] = self._random.choice(options) if is_drawn else options[0]
             elif self._is_majority_family(name):
-                values[name] = _majorities(self._sort_members_in_configuration(name, values))
-            elif (first := self._first_with_same_sort(name)) != name:
+                values[name] = _minimal_majority_subsets(
+                    self._sort_members_in_configuration(name, values)
+                )
+            elif (first := self._first_constant_naming_same_sort(name)) != name:
                 values[name] = values[first]
         return values
 
     # ------------------------------------------------------------------------------- types
-    def _sort_of(self, name: str) -> frozenset[Value]:
+    def _sort_members_of_constant(self, name: str) -> frozenset[Value]:
         """Return the sort of the model values in a constant; empty unless they have one."""
         parts = set(model_values_in(self._configured[name]))
         return next((x for x in self._sorts if parts and parts <= x), frozenset())
 
     def _is_whole_sort(self, name: str) -> bool:
-        return bool(sort := self._sort_of(name)) and self._configured[name] == sort
+        return bool(sort := self._sort_members_of_constant(name)) and self._configured[name] == sort
 
-    def _first_with_same_sort(self, name: str) -> str:
+    def _first_constant_naming_same_sort(self, name: str) -> str:
         """Of several constants that are the same sort, the first one defines it."""
         same = (x for x, value in self._configured.items() if value == self._configured[name])
         return next(same) if self._is_whole_sort(name) else name
 
     def _sort_members_in_configuration(self, name: str, values: Mapping[str, Value]) -> list[Value]:
-        sort = self._sort_of(name)
+        sort = self._sort_members_of_constant(name)
         return sort_values(
             next((values[x] for x, value in self._configured.items() if value == sort), sort)
         )
 
     def _stays_within_its_sort(self, name: str, values: Mapping[str, Value]) -> bool:
-        if not self._sort_of(name) or self._is_whole_sort(name):
+        if not self._sort_members_of_constant(name) or self._is_whole_sort(name):
             return True
         return set(model_values_in(values[name])) <= set(
             self._sort_members_in_configuration(name, values)
         )
 
     def _is_majority_family(self, name: str) -> bool:
-        sort = sort_values(self._sort_of(name))
-        return bool(sort) and self._configured[name] == _majorities(sort)
+        sort = sort_values(self._sort_members_of_constant(name))
+        return bool(sort) and self._configured[name] == _minimal_majority_subsets(sort)
 
     # ------------------------------------------------------------------------------ values
     def _alternative_values(self, name: str, values: Mapping[str, Value]) -> list[Value]:
@@ -141,13 +143,17 @@ class ConfigurationGenerator:
             found = [value | {high + 1}, frozenset({low}), value - {low}, value | {low - 1}]
             found += [value | {x} for x in self._nearby_integers(high)] + [frozenset()]
         elif self._is_whole_sort(name):
-            found = self._resized_sorts(sort) if self._first_with_same_sort(name) == name else []
+            found = (
+                self._resized_sorts(sort)
+                if self._first_constant_naming_same_sort(name) == name
+                else []
+            )
         elif sort and all(isinstance(x, ModelValue) for x in value):
             kept = value & frozenset(sort)
             found = [kept | {x} for x in sort if x not in kept][:1]
             found += map(frozenset, (sort[-1:], sort[:1], sort, ()))
         elif sort and value in self._sorts:
-            found = self._subset_families(
+            found = self._alternative_subset_families(
                 sort, intersecting=all(q & r for q in value for r in value)
             )
         return [x for x in dict.fromkeys(found) if x != value]
@@ -172,15 +178,17 @@ class ConfigurationGenerator:
         first = next(name for name in self._names if self._is_whole_sort(name))
         return members[0] not in self._configured[first]
 
-    def _subset_families(self, sort: list[Value], *, intersecting: bool) -> list[frozenset[Value]]:
+    def _alternative_subset_families(
+        self, sort: list[Value], *, intersecting: bool
+    ) -> list[frozenset[Value]]:
         """List families of subsets. Quorums stay quorums, as the headline of the proof says."""
         whole, first = frozenset(sort), frozenset(sort[:1])
-        found = [_majorities(sort), frozenset({whole}), frozenset({first, whole})]
+        found = [_minimal_majority_subsets(sort), frozenset({whole}), frozenset({first, whole})]
         found.append(frozenset(first | {x} for x in sort))
         if not intersecting:
             found += [frozenset(frozenset({x}) for x in sort), frozenset({frozenset(), first})]
         return found
 
 
-def _majorities(sort: Sequence[Value]) -> frozenset[Value]:
+def _minimal_majority_subsets(sort: Sequence[Value]) -> frozenset[Value]:
     return frozenset(map(frozenset, combinations(sort, len(sort) // 2 + 1)))

@@ -82,7 +82,7 @@ class TranslationContext(ABC):
     def record_possibly_failing_cast(self, cast: TypedCode) -> None:
         """Record a cast that fails where TLC reports an error, so that no rule drops it unseen."""
 
-    def type_error(self, code: TypedCode) -> UnreachableCode:
+    def record_ill_typed_as_unreachable(self, code: TypedCode) -> UnreachableCode:
         """Record that an operand has the wrong type, unless it has no values at all."""
         self.is_ill_typed |= bool(code.type)
         return UnreachableCode(is_explained=True)
@@ -126,17 +126,22 @@ class TranslationContext(ABC):
             )
         return self.constants[key]
 
-    def all_values_of_type(self, type_: Type) -> TypedCode:
+    def make_set_of_all_values(self, type_: Type) -> TypedCode:
         """Return the set of all values of a sort or an enumeration."""
-        value = frozenset(self.types.members(type_) or ())
+        value = frozenset(self.types.values_of_type(type_) or ())
         return TypedCode(
-            self.types.annotation(type_), make_type("set", type_), ATOM, value, ("all",), loose=True
+            self.types.to_annotation(type_),
+            make_type("set", type_),
+            ATOM,
+            value,
+            ("all",),
+            loose=True,
         )
 
-    def enum_member(self, value: Value) -> TypedCode:
+    def make_enum_member(self, value: Value) -> TypedCode:
         type_ = self.types.join(make_type("label", value))
         return TypedCode(
-            f"{self.types.annotation(type_)}.{self.types.member_name_for(value)}",
+            f"{self.types.to_annotation(type_)}.{self.types.unique_member_name(value)}",
             type_,
             value=value,
         )
@@ -174,7 +179,7 @@ class TranslationContext(ABC):
                 f"{code.as_operand(ATOM)} is None"
                 if n == "None"
                 else f"isinstance({code.text}, {n})"
-                for n in self.types.annotation(wanted, spelled=True).split(" | ")
+                for n in self.types.to_annotation(wanted, spelled=True).split(" | ")
             ]
             made = replace(
                 make_junction("or", [TypedCode(x, BOOL) for x in tests]), how=("class", code.text)
@@ -183,7 +188,7 @@ class TranslationContext(ABC):
             return made
         return replace(made, yes={code.text: wanted}, no={code.text: code.type - wanted})
 
-    def as_condition(self, code: TypedCode) -> TypedCode:
+    def flag_if_not_boolean(self, code: TypedCode) -> TypedCode:
         """Use a value as a truth value, which Python allows for a set but TLC does not."""
         self.is_ill_typed |= code.type != BOOL
         return code
@@ -196,7 +201,7 @@ class TranslationContext(ABC):
         def translate_parts() -> Iterator[TypedCode]:
             for make in makers:
                 try:
-                    part = self.as_condition(make())
+                    part = self.flag_if_not_boolean(make())
                 except UnreachableCode:  # unreachable, so the earlier parts decide
                     return
                 yield part
@@ -208,14 +213,14 @@ class TranslationContext(ABC):
     def downcast(self, code: TypedCode, wanted: Type) -> TypedCode:
         """Cast a value to a narrower type, where the module knows more than the type says."""
         if not wanted:
-            raise self.type_error(code)
+            raise self.record_ill_typed_as_unreachable(code)
         if wanted == code.type:
             return code
         self.risks += 1
         if (key := (code.type, wanted)) not in self.helpers:
             test, text = (
                 self.make_type_test(TypedCode("value", code.type), wanted),
-                self.types.annotation(wanted),
+                self.types.to_annotation(wanted),
             )
             lines = [
                 f"found: tuple[{text}, ...] = (value,) if {test.text} else ()",
@@ -226,18 +231,19 @@ class TranslationContext(ABC):
             self.helpers[key] = HelperMethod(name, {"value": code.type}, wanted, lines, said)
         return TypedCode(f"self.{self.helpers[key].name}({code.text})", wanted)
 
-    def unbox(self, code: TypedCode, *kinds: object) -> TypedCode:
+    def unwrap_box(self, code: TypedCode, *kinds: object) -> TypedCode:
         """Cast a value to not None, and unwrap it if it is in a box of one of these kinds."""
         for kind in kinds:
             if (box := self.types.find_wrapper_record(code.type, kind)) is not None:
                 inner = self.downcast(code, frozenset({box}))
                 return TypedCode(
-                    f"{inner.as_operand(ATOM)}.value", self.types.join(box.of.fields["value"])
+                    f"{inner.as_operand(ATOM)}.value",
+                    self.types.join(box.of.fields["value"]),
                 )
         return self.downcast(code, frozenset(f for f in code.type if f.kind != "none"))
 
     # ---------------------------------------------------------------------------- widening
-    def unify(self, *codes: TypedCode) -> tuple[Type, list[TypedCode]]:
+    def to_common_type(self, *codes: TypedCode) -> tuple[Type, list[TypedCode]]:
         """Return the join of the values' types, and the values converted to that type."""
         type_ = self.types.join(*[x.type for x in codes])
         return type_, [self.convert_to(x, type_) for x in codes]
@@ -265,17 +271,17 @@ class TranslationContext(ABC):
         if len(code.type) > 1:
             test = self.make_type_test(code, [f for f in code.type if f.kind == "none"])
             with self.nested_scope(test.no):
-                inner = self.convert_to(self.unbox(self.apply_narrowing(code)), to)
+                inner = self.convert_to(self.unwrap_box(self.apply_narrowing(code)), to)
             return TypedCode(f"None if {test.text} else {inner.text}", to, IF)
         form = only_alternative(code.type)
         if code.type == EMPTY and UnionMember("none", ()) in to:
             return TypedCode("None", make_type("none", ()))
         if (box := self.types.find_wrapper_record(to, type_family(form))) is not None:
             inner, type_ = self.convert_to(code, box.of.fields["value"]), frozenset({box})
-            return TypedCode(f"{self.types.annotation(type_)}({inner.text})", type_)
+            return TypedCode(f"{self.types.to_annotation(type_)}({inner.text})", type_)
         wanted = only_alternative(frozenset(f for f in to if f.kind != "none"))
         if wanted.kind == "label":
-            return self.convert_enum_number(code, frozenset({wanted}))
+            return self.convert_between_enum_and_int(code, frozenset({wanted}))
         with self.nested_scope():
             text, to = self.convert_collection(code, form, wanted), frozenset({wanted})
         if (form.kind, wanted.kind) != ("tuple", "seq") or declared:
@@ -338,16 +344,16 @@ class TranslationContext(ABC):
             case _:
                 raise cannot_import_error("a place with values of several kinds")
 
-    def convert_enum_number(self, code: TypedCode, to: Type) -> TypedCode:
+    def convert_between_enum_and_int(self, code: TypedCode, to: Type) -> TypedCode:
         """Convert between a number and a member of an enumeration of names and numbers."""
         labels = code.type if to == INT else to
-        numbers = self.types.numeric_members(only_alternative(labels))
+        numbers = self.types.integers_in_enum(only_alternative(labels))
         if code.value in numbers and to != INT:
             self.record_constant_dependence(code)
-            return self.enum_member(code.value)
+            return self.make_enum_member(code.value)
         self.risks += 1
         if (key := ("numbered", code.type, to)) not in self.helpers:
-            pairs = ", ".join(f"({n}, {self.enum_member(n).text})" for n in numbers)
+            pairs = ", ".join(f"({n}, {self.make_enum_member(n).text})" for n in numbers)
             known, asked = ("member", "number") if to == INT else ("number", "member")
             lines = [f"return the({asked} for number, member in {{{pairs}}} if {known} == value)"]
             self.helpers[key] = HelperMethod(

@@ -57,11 +57,11 @@ class ImportedInstance:
         names = of.t.types.names
         self._meanings: dict[str, Any] = {name: what for what, name in names.items()}
         self._members: dict[Sort, list[Value]] = {}
-        self._value, self._key = cache(self._to_tla_value), cache(self._convert_key)
+        self._value, self._key = cache(self._to_tla_value), cache(self._map_key_to_tla_values)
         for sort in sorted(of.t.types.sorts.values(), key=lambda x: bool(x.base)):
             self._members[sort] = list(in_tlc_order(self._tla_set_of_sort(sort)))
 
-    def _evaluate(self, formula: Formula) -> Value:
+    def _evaluate_constant_formula(self, formula: Formula) -> Value:
         """**Errors** TlaError."""
         value = self._machine.evaluate_constant(*formula)
         return value.force() if isinstance(value, LazySet) else value
@@ -71,7 +71,7 @@ class ImportedInstance:
             assert sort.base is not None
             return Subsets(frozenset(self._members[sort.base])).force()
         try:
-            return self._evaluate(formula)
+            return self._evaluate_constant_formula(formula)
         except TlaError:
             return frozenset()
 
@@ -85,7 +85,7 @@ class ImportedInstance:
 
     def constant_stays_within_sort(self, configured: Value, value: Value) -> bool:
         """Whether a constant whose ``configured`` value is part of a sort still is."""
-        sorts = {self._t.types.sort_of(x) for x in model_values_in(configured)}
+        sorts = {self._t.types.sort_containing_model_value(x) for x in model_values_in(configured)}
         return all(
             x in self._members[s]
             for s in sorts
@@ -101,15 +101,16 @@ class ImportedInstance:
             return (
                 not self.has_empty_sort
                 and all(
-                    self._evaluate(x) == frozenset(self._members[s]) for x, s in narrowing.equal
+                    self._evaluate_constant_formula(x) == frozenset(self._members[s])
+                    for x, s in narrowing.equal
                 )
-                and all(self._evaluate(x) for x in narrowing.not_empty)
+                and all(self._evaluate_constant_formula(x) for x in narrowing.not_empty)
             )
         except TlaError:
             return False
 
     # --------------------------------------------------------------------------- constants
-    def model(self) -> lang.Model:
+    def build_python_model(self) -> lang.Model:
         """Bind the sorts and constants. **Errors** UnmappableValueError; TlaError."""
         sizes, quorums = dict(self._template.sizes), dict(self._template.quorums)
         for cls in sizes:
@@ -122,7 +123,7 @@ class ImportedInstance:
         for code in self._t.constants.values():
             if (name := code.text.removeprefix("self.")) in constants:
                 source = self._t.narrowing.constant_sources.get(name)
-                value = code.value if source is None else self._evaluate(source)
+                value = code.value if source is None else self._evaluate_constant_formula(source)
                 constants[name] = self._to_model_constant(value, code.type)
         return replace(self._template, sizes=sizes, quorums=quorums, constants=constants)
 
@@ -141,7 +142,9 @@ class ImportedInstance:
         if form.kind == "label" and value in (
             group := self._t.types.enum_values_containing(form.of)
         ):
-            return self._classes[self._t.types.names[group]][self._t.types.member_name_for(value)]
+            return self._classes[self._t.types.names[group]][
+                self._t.types.unique_member_name(value)
+            ]
         if form.kind != type(value).__name__:
             raise UnmappableValueError(f"{show(value)} is not of the type of its constant")
         return value
@@ -164,7 +167,7 @@ class ImportedInstance:
                 found.append(self._to_tla_value(value, type_))
         return tuple(found)
 
-    def _convert_key(self, key: Any) -> tuple[Value, ...]:
+    def _map_key_to_tla_values(self, key: Any) -> tuple[Value, ...]:
         return tuple(self._value(x, frozenset()) for x in (key if type(key) is tuple else [key]))
 
     def _to_tla_value(self, x: Any, type_: Type) -> Value:
@@ -177,7 +180,7 @@ class ImportedInstance:
         if isinstance(x, lang.Sort):
             return self._members[meaning][x.index]  # type: ignore[index]  # each sort has one
         if isinstance(x, Enum):
-            return next(y for y in meaning or () if self._t.types.member_name_for(y) == x.name)
+            return next(y for y in meaning or () if self._t.types.unique_member_name(y) == x.name)
         if isinstance(meaning, Record):
             parts = {
                 n: self._value(getattr(x, attribute_name(n)), of)

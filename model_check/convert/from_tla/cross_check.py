@@ -42,8 +42,8 @@ from ...tla.system import TlaState, TlaSystem, as_tla_state
 from ...validation.proofs.random_states import RandomStateGenerator
 from ...validation.reference import PythonReference
 from .boundary_values import (
-    boundary_values_of,
     constant_values_flipping_conditions,
+    find_constant_boundary_values,
     integer_literals_in,
 )
 from .configurations import ConfigurationGenerator, Constants
@@ -124,7 +124,7 @@ class _ValidationRun:
         self.of, self.model, self.spec = of, model, read(model.protocol, model)
         self.chance, self.done = random.Random(0), CrossCheckSummary()
         self.coverage = SourceCoverage(of.t.narrowing, of.omitted)
-        self.configured: _Comparison | None = None
+        self.configured: _ConfigurationComparison | None = None
         self.is_violated = False  # as configured
         self.first_error: ImportDisagrees | TlaError | None = None  # a failing run explains more
 
@@ -151,7 +151,9 @@ class _ValidationRun:
                 # TLC counts `N > 1 => []P` as liveness; the import proves it as an invariant.
                 if not (of.omitted or any(x.is_liveness for x in of.marked.values())):
                     module.refuse_tautology()
-            violated, path = _find_violation(module, of.omitted, searched, self.chance) or ("", [])
+            violated, path = _search_module_for_violation(
+                module, of.omitted, searched, self.chance
+            ) or ("", [])
         except TlaError as error:
             if changed:
                 raise ModuleViolationFound(changed, error.message) from None
@@ -161,7 +163,9 @@ class _ValidationRun:
         instance = ImportedInstance(of, self.model, machine)
         if self.first_error or not instance.satisfies_set_conditions:
             return
-        comparison = _Comparison(of, module, instance, changed, self.done, self.coverage)
+        comparison = _ConfigurationComparison(
+            of, module, instance, changed, self.done, self.coverage
+        )
         if violated:  # as configured: if the import has it too, the prover explains it
             self.is_violated = True
             comparison.compare_path(comparison.compare_initial_states(self.spec), path)
@@ -183,7 +187,7 @@ def _choose_configurations(
     numbers = [
         x
         for name in _integer_constant_names(of)
-        for x in boundary_values_of(source, name, largest)
+        for x in find_constant_boundary_values(source, name, largest)
         if x > 1
     ]
     numbers += sorted((x for x in integer_literals_in(source) if 1 < x <= largest), reverse=True)
@@ -268,7 +272,7 @@ def _filter_new_admissible_configurations(
     for constants in candidates:
         if constants not in seen:
             seen.append(constants)
-            if _is_admissible(of, model, constants):
+            if _is_admissible_configuration(of, model, constants):
                 yield constants
 
 
@@ -296,7 +300,9 @@ def _with_constants_rebound(
         root.replaced.update(before)
 
 
-def _is_admissible(of: Correspondence, model: lang.Model, constants: Mapping[str, Value]) -> bool:
+def _is_admissible_configuration(
+    of: Correspondence, model: lang.Model, constants: Mapping[str, Value]
+) -> bool:
     """Whether the assumptions and types hold, and no sort is of size 0 or too large to search."""
     with (
         _with_constants_rebound(of, constants) as machine,
@@ -333,18 +339,18 @@ def _initial_states(module: TlaSystem) -> list[TlaState]:
     return list(found)
 
 
-def _successors(module: TlaSystem, state: TlaState) -> dict[TlaState, str]:
+def _successors_with_action_names(module: TlaSystem, state: TlaState) -> dict[TlaState, str]:
     """Return each successor with its action."""
     steps = module.successor_tuples(state)
     return {as_tla_state(target): name for name, _, target in steps if module.allows(state, target)}
 
 
-def _shuffled(states: Sequence[TlaState], chance: random.Random) -> list[TlaState]:
+def _shuffle_reproducibly(states: Sequence[TlaState], chance: random.Random) -> list[TlaState]:
     """Shuffle reproducibly: the order in which the evaluator finds states differs between runs."""
     return chance.sample(sorted(states, key=lambda x: TlcOrder.current.key(x.values)), len(states))
 
 
-def _find_violation(
+def _search_module_for_violation(
     module: TlaSystem, omitted: Container[str], budget: int, chance: random.Random
 ) -> tuple[str, list[TlaState]] | None:
     """Search the module briefly: breadth-first, and then twice depth-first in a random order.
@@ -354,19 +360,19 @@ def _find_violation(
     """
     initial = _initial_states(module)
     for is_deep in (False, True, True):
-        starts = _shuffled(initial, chance)[:SEARCHED_INITIAL]
+        starts = _shuffle_reproducibly(initial, chance)[:SEARCHED_INITIAL]
         waiting, seen, work = [[x] for x in starts], set(starts), 0
         while waiting and work < budget / 3:
             path = waiting.pop(-1 if is_deep else 0)
             state, targets = path[-1], list[TlaState]()
             broken = [x for x in module.broken_invariants(state) if x not in omitted]
             if not broken and module.within(state):
-                targets = list(_successors(module, state))
+                targets = list(_successors_with_action_names(module, state))
                 broken = [x for y in targets for x in module.broken_step_invariants(state, y)]
             if broken := [name for name in broken if name not in omitted]:
                 return broken[0], path
             new = [x for x in targets if x not in seen]
-            waiting += [[*path, x] for x in _shuffled(new, chance)]
+            waiting += [[*path, x] for x in _shuffle_reproducibly(new, chance)]
             seen.update(new)
             work += 2 + len(targets)
         if not waiting and len(starts) == len(initial):
@@ -380,7 +386,7 @@ class _CorrespondingStates(NamedTuple):
     module: TlaState
 
 
-class _Comparison:
+class _ConfigurationComparison:
     """Compares the import with the module in one configuration."""
 
     python: PythonReference
@@ -447,13 +453,13 @@ class _Comparison:
                 self.compare_state(self.pair_with_module_state(state))
 
     def pair_with_module_state(self, state: PythonState) -> _CorrespondingStates:
-        fields = self.python.show_state(state)
+        fields = self.python.decode_state_for_display(state)
         return _CorrespondingStates(state, TlaState(self.instance.to_tla_state(fields, self.like)))
 
     def compare_initial_states(self, spec: n.Spec) -> list[_CorrespondingStates]:
         """Instantiate the import, whose IR is ``spec``, and return its initial states."""
         try:
-            model = self.instance.model()
+            model = self.instance.build_python_model()
             self.python = PythonReference(model, Codec(spec, model))
             theirs = _initial_states(self.module)
             states, is_complete = self.python.initial_states()
@@ -468,9 +474,9 @@ class _Comparison:
         ours = self.pair_with_module_states(states, at, None)
         self.require_equal_states(dict.fromkeys(theirs, ""), ours, None, is_complete=is_complete)
         if is_complete:
-            self.coverage.start()
+            self.coverage.clear_pending_probes()
             self.module.machine.compile_initial()(lambda _: None)  # the system has cached them
-            self.coverage.commit()
+            self.coverage.mark_pending_probes_covered()
         return ours
 
     def pair_with_module_states(
@@ -503,7 +509,7 @@ class _Comparison:
             for x in methods
             if self.python.holds(x, state.python) is not True
         }
-        self.coverage.start()
+        self.coverage.clear_pending_probes()
         try:
             theirs = set(self.module.broken_invariants(state.module))
         except TlaError as error:
@@ -511,7 +517,7 @@ class _Comparison:
                 self.handle_module_only_error(error, state)
             return False
         if ours == theirs - self.of.omitted:
-            self.coverage.commit()
+            self.coverage.mark_pending_probes_covered()
         plain = {claim.name for claim in self.source.invariants}
         if ours and theirs:  # one may have no value where another is false
             return False
@@ -533,9 +539,9 @@ class _Comparison:
         targets = [target for x in steps for target in x.targets.values()]
         ours = self.pair_with_module_states(targets, self.source.next[0].at, state)
         is_complete = all(x.tried is None for x in steps)
-        self.coverage.start()
+        self.coverage.clear_pending_probes()
         try:
-            theirs = _successors(self.module, state.module)
+            theirs = _successors_with_action_names(self.module, state.module)
             self.require_equal_states(theirs, ours, state, is_complete=is_complete)
             for target in ours if self.module.step_invariants else ():
                 self.compare_step_properties(state, target)
@@ -543,7 +549,7 @@ class _Comparison:
             self.handle_module_only_error(error, state)
             return []
         if is_complete:
-            self.coverage.commit()
+            self.coverage.mark_pending_probes_covered()
         return ours
 
     def compare_step_properties(

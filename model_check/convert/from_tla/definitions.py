@@ -20,13 +20,13 @@ from .base_translator import BaseTranslator, PendingRecursiveHelper
 from .choose import translate_extremum
 from .context import HelperMethod
 from .idioms import (
-    applications_in,
     is_recursive,
+    operator_applications_in,
     recognise_bag_operator,
     recognise_min_or_max_definition,
     recognise_sum,
 )
-from .sets import Comprehension
+from .sets import ComprehensionBuilder
 from .statements import StatementScheduler
 from .typed_code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .types import INT, Type, UnreachableCode, cannot_import_error, has_unknown_part_or_bag
@@ -46,12 +46,16 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     """Translate a use of a definition to a method call, or inline its body if that is
     impossible."""
     if (found := recognise_min_or_max_definition(t.machine, defined)) is not None:
-        t.narrowing.assume(f"{defined.definition.name} is the {found[0]}imum, as on samples")
+        t.narrowing.record_assumption(
+            f"{defined.definition.name} is the {found[0]}imum, as on samples"
+        )
         return translate_extremum(t, t.translate_set_or_condition(e.args[0], scope), *found)
     if not t.types.lessons.no_bags and (change := recognise_bag_operator(t.machine, defined)):
         how, place = change
-        t.narrowing.assume(f"{defined.definition.name} is an operation on bags, as on samples")
-        one = bags.singleton_bag(t, t.make_set([t.translate(e.args[1 - place], scope)]))
+        t.narrowing.record_assumption(
+            f"{defined.definition.name} is an operation on bags, as on samples"
+        )
+        one = bags.make_singleton_bag(t, t.make_set([t.translate(e.args[1 - place], scope)]))
         return bags.translate_bag_add_or_remove(
             how, t, t.translate_to_code(e.args[place], scope), one
         )
@@ -68,10 +72,10 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             )
         with t.isolating_undefined_operands():
             if (terms := recognise_sum(definition)) is None:
-                made = t.evaluate_as_literal(e, scope)
+                made = t.try_fold_to_literal(e, scope)
             else:
                 made = translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1])
-            return made or call_recursive_helper(t, defined, e, scope)
+            return made or translate_recursive_helper_call(t, defined, e, scope)
     if by_name or level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.translate(*body)
     with suppress(UnreachableCode):
@@ -84,9 +88,9 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             args = [t.to_storable(x) if x.loose else x for x in map(t.to_code, things)]
             inner = may_read_bound_names(t, defined)
             if inner or t.state in ("self", "after") or not level & NOW:
-                if made := (call_local_helper if inner else call_module_helper)(
-                    t, defined, e.name, args
-                ):
+                if made := (
+                    translate_local_helper_call if inner else translate_top_level_helper_call
+                )(t, defined, e.name, args):
                     return made
         if (
             not lazy
@@ -94,7 +98,7 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             and not any(isinstance(x, SymbolicFunction) for x in things)
         ):
             names = [p.name for p in definition.parameters]
-            body = body[0], t.bind(body[1], dict(zip(names, things, strict=True)))
+            body = body[0], t.bind_in_child_scope(body[1], dict(zip(names, things, strict=True)))
     return t.translate(*body)
 
 
@@ -103,7 +107,7 @@ def may_read_bound_names(t: BaseTranslator, defined: DefinedOperator) -> bool:
     return defined.scope.module is None or bool(t.levels.definition_level(defined) & LOCAL)
 
 
-def build_helper(
+def try_build_helper_method(
     t: BaseTranslator, defined: DefinedOperator, name: str, args: Sequence[TypedCode]
 ) -> HelperMethod | None:
     definition, risks = defined.definition, t.risks
@@ -113,8 +117,8 @@ def build_helper(
         for p, x in zip(definition.parameters, args, strict=True)
     }
     with t.isolating_undefined_operands():
-        lines, made = t.translate_body(
-            definition.body, t.bind(defined.scope, given), tables=bool(args)
+        lines, made = t.translate_to_method_body(
+            definition.body, t.bind_in_child_scope(defined.scope, given), tables=bool(args)
         )
     if (
         isinstance(made, SymbolicFunction)
@@ -129,14 +133,14 @@ def build_helper(
     return HelperMethod(name, parameters, made.type, lines, definition.comment, t.risks > risks)
 
 
-def call_module_helper(
+def translate_top_level_helper_call(
     t: BaseTranslator, defined: DefinedOperator, name: str, args: Sequence[TypedCode]
 ) -> TypedCode | None:
     key = (defined, *[x.type for x in args])
     if key not in t.helpers:
-        with t.nested_scope(), t.with_variables_read_from("self"):
+        with t.nested_scope(), t.reading_variables_from_state("self"):
             t.used, t.facts = {}, {}
-            made = None if key in t.in_place else build_helper(t, defined, name, args)
+            made = None if key in t.in_place else try_build_helper_method(t, defined, name, args)
         if made is None:
             t.in_place.add(key)
             return None
@@ -147,11 +151,11 @@ def call_module_helper(
     return TypedCode(f"{owner}.{helper.name}({', '.join(x.text for x in args)})", helper.result)
 
 
-def call_local_helper(
+def translate_local_helper_call(
     t: BaseTranslator, defined: DefinedOperator, name: str, args: Sequence[TypedCode]
 ) -> TypedCode | None:
     with t.nested_scope():
-        made = build_helper(t, defined, name, args)
+        made = try_build_helper_method(t, defined, name, args)
     text = "\n".join(made.lines) if made else ""
     if made is None or len(text) <= SHORT or "\1" in text or mentions_name("after", text):
         return None
@@ -191,7 +195,7 @@ def lambda_lift(
 # --------------------------------------------------------------------------------- recursion
 
 
-def call_recursive_helper(
+def translate_recursive_helper_call(
     t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scope: Scope
 ) -> TypedCode:
     definition, outer = defined.definition, t.recursions.get(defined)
@@ -204,9 +208,12 @@ def call_recursive_helper(
             raise UnreachableCode(is_explained=True)
         text = ", ".join(t.convert_to(x, outer.types[n]).text for n, x in args.items())
         return TypedCode(
-            f"self.{outer.placeholders[0]}({text}{outer.placeholders[1]})", outer.result
+            f"self.{outer.name_and_argument_placeholders[0]}({text}{outer.name_and_argument_placeholders[1]})",
+            outer.result,
         )
-    calls = [x for x in applications_in(definition.body) if x.name == definition.name and x.args]
+    calls = [
+        x for x in operator_applications_in(definition.body) if x.name == definition.name and x.args
+    ]
     fixed: dict[str, Meaning] = {
         p.name: Substitution(given[p.name], scope)
         for i, p in enumerate(definition.parameters)
@@ -236,7 +243,7 @@ def call_recursive_helper(
         helper,
         [t.convert_to(x, frame.types[n]) for n, x in args.items()],
         around,
-        frame.placeholders,
+        frame.name_and_argument_placeholders,
     )
 
 
@@ -254,8 +261,8 @@ def build_recursive_helper_to_fixpoint(
         with t.nested_scope():
             t.used, t.facts = around, {n: x for n, x in t.facts.items() if n in around}
             given = {n: t.declare_local(n, type_) for n, type_ in frame.types.items()}
-            inside = t.bind(defined.scope.child_scope(frame.fixed), given)
-            lines, made = t.translate_body(definition.body, inside, frame.result)
+            inside = t.bind_in_child_scope(defined.scope.child_scope(frame.fixed), given)
+            lines, made = t.translate_to_method_body(definition.body, inside, frame.result)
         frame.result = t.types.join(frame.result, t.to_code(made).type)
         if (frame.types, frame.result) == before:
             depth = t.types.lessons.depths.setdefault(definition.name, FIRST_DEPTH)
@@ -272,14 +279,14 @@ def translate_fold_as_sum(
     t: BaseTranslator, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope
 ) -> TypedCode | None:
     """Translate ``FoldSet(op, base, over)`` to ``sum``. Return None if it is not a sum."""
-    first, loops = t.translate_to_code(base, scope), Comprehension(t)
+    first, loops = t.translate_to_code(base, scope), ComprehensionBuilder(t)
     if first.type != INT:
         return None
     with t.nested_scope():
         try:
             x = loops.add_loop("x", t.translate_set_or_condition(over, scope))
             before = t.declare_local("made", INT)
-            made = t.to_code(t.apply_operator(op, scope, x, before))
+            made = t.to_code(t.translate_operator_applied_to(op, scope, x, before))
         except UnreachableCode:
             return first
     terms = [x for x in made.how[1:] if x.text != before.text] if made.how[:1] == ("+",) else []
@@ -289,7 +296,7 @@ def translate_fold_as_sum(
     return (
         total
         if first.text == "0"
-        else t.to_code(t.apply_operator(s.Apply("+"), scope, first, total))
+        else t.to_code(t.translate_operator_applied_to(s.Apply("+"), scope, first, total))
     )
 
 
@@ -303,10 +310,10 @@ def translate_fold(
         with t.nested_scope():
             t.facts = {n: x for n, x in t.facts.items() if n in t.used}
             start, values = t.declare_local("base", result), t.declare_local("items", items.type)
-            made, loops = t.declare_local("made", result), Comprehension(t)
+            made, loops = t.declare_local("made", result), ComprehensionBuilder(t)
             try:
                 new = t.to_storable(
-                    t.apply_operator(op, scope, made, loops.add_loop("item", values))
+                    t.translate_operator_applied_to(op, scope, made, loops.add_loop("item", values))
                 )
             except UnreachableCode:
                 return first

@@ -61,7 +61,7 @@ class ExpressionTranslator(BaseTranslator):
     def translate_node(self, e: s.Expr, scope: Scope) -> Thing:
         match e:
             case s.Number(value) | s.String(value):
-                return self.literal(value)
+                return self.to_literal(value)
             case s.Apply():
                 return self.translate_application(e, scope)
             case s.Subexpression():
@@ -89,7 +89,7 @@ class ExpressionTranslator(BaseTranslator):
             case s.Choose():
                 simple = isinstance(self.constant_value(e, scope), int)
                 return (
-                    not simple and self.evaluate_as_literal(e, scope)
+                    not simple and self.try_fold_to_literal(e, scope)
                 ) or choose.translate_choose(self, e, scope)
             case s.FunctionLiteral():
                 return self.translate_function_literal(e, scope)
@@ -106,7 +106,7 @@ class ExpressionTranslator(BaseTranslator):
                 ]
                 return self.make_short_circuit_junction("and" if angle else "or", parts)
             case _:
-                return sets.translate_binder(self, e, scope)
+                return sets.translate_quantifier_or_set_builder(self, e, scope)
 
     def translate_cases(
         self, arms: Sequence[tuple[s.Expr, s.Expr]], other: s.Expr, scope: Scope
@@ -125,10 +125,12 @@ class ExpressionTranslator(BaseTranslator):
             return choose.translate_choose(self, inner, around, name)
         of = self.translate(record, scope)
         if isinstance(of, SymbolicFunction) or only_alternative(of.type).kind == "fun":
-            return self.apply_function(
-                of, self.to_code(self.literal(name)), name_function_for_restriction(record)
+            return self.translate_function_lookup(
+                of,
+                self.to_code(self.to_literal(name)),
+                name_function_for_restriction(record),
             )
-        return self.read_field(of, name)
+        return self.access_field(of, name)
 
     def translate_function_application(self, e: s.FunctionApplication, scope: Scope) -> Thing:
         r"""Translate ``f[x]``. A function defined as ``f[x \in S] == e`` is called like an
@@ -159,7 +161,7 @@ class ExpressionTranslator(BaseTranslator):
             if self.levels.definition_level(operator) & (PRIMED | ENABLES):
                 # The argument of a function is a value, which a prime in the body does not change.
                 values = {f"value {i}": self.translate(a, scope) for i, a in enumerate(args)}
-                inside = self.bind(scope, values)
+                inside = self.bind_in_child_scope(scope, values)
                 given = {f"{i}": Substitution(s.Apply(x), inside) for i, x in enumerate(values)}
             call = s.Apply(made.name, tuple(map(s.Apply, given)), at=e.at)
             return definitions.translate_call(
@@ -167,7 +169,9 @@ class ExpressionTranslator(BaseTranslator):
             )
         function = self.translate(e.function, scope)
         argument = self.join_key([self.translate_to_code(x, scope) for x in e.args])
-        return self.apply_function(function, argument, name_function_for_restriction(e.function))
+        return self.translate_function_lookup(
+            function, argument, name_function_for_restriction(e.function)
+        )
 
     def translate_function_literal(self, e: s.FunctionLiteral, scope: Scope) -> SymbolicFunction:
         require_simple_function_binder(e)
@@ -181,14 +185,17 @@ class ExpressionTranslator(BaseTranslator):
         ]
 
         def translate_entry(key: TypedCode) -> Thing:
-            with self.with_variables_read_from(state), self.with_next_state_assignments(*assigned):
+            with (
+                self.reading_variables_from_state(state),
+                self.using_next_state_assignments(*assigned),
+            ):
                 things = dict(zip(names, self.split_key(key, len(names)), strict=True))
-                return self.translate(e.body, self.bind(scope, things))
+                return self.translate(e.body, self.bind_in_child_scope(scope, things))
 
         domains = (
             tuple(self.translate_set_or_condition(*x) for x in overs)
             if overs[1:]
-            else self.translate_domain(*overs[0])
+            else self.translate_domain_factors(*overs[0])
         )
         return self.mark_possibly_undefined_entries(SymbolicFunction(domains, translate_entry))
 
@@ -196,20 +203,22 @@ class ExpressionTranslator(BaseTranslator):
         self, f: Thing, path: Sequence[s.Expr], new: s.Expr, scope: Scope
     ) -> Thing:
         if not path:
-            return self.translate_lazy_operand(new, self.bind(scope, {s.AT: f}))
+            return self.translate_lazy_operand(new, self.bind_in_child_scope(scope, {s.AT: f}))
         key = self.translate_to_code(path[0], scope)
         if isinstance(f, TypedCode) and f.type == EMPTY:
             return f
         again = f.how[:1] == ("put",) and f.how[2].is_same_as(key)
-        old = f.how[3] if again else self.read_entry(f, key)
-        made = self.update_entry(f, key, self.translate_except(old, path[1:], new, scope))
+        old = f.how[3] if again else self.make_lookup(f, key)
+        made = self.make_except(f, key, self.translate_except(old, path[1:], new, scope))
         if self.types.lessons.careful and not isinstance(key.value, str):
             return self.make_conditional(
-                self.make_membership(key, self.domain(f)), lambda: made, lambda: f
+                self.make_membership(key, self.make_domain(f)), lambda: made, lambda: f
             )
         return made
 
-    def sort_for_named_set(self, e: s.Apply, scope: Scope, value: frozenset[Value]) -> Sort | None:
+    def declare_sort_for_named_set(
+        self, e: s.Apply, scope: Scope, value: frozenset[Value]
+    ) -> Sort | None:
         """Return the sort that stands for a named set, if any, and record what that assumes."""
         narrowing = self.narrowing
         constant = narrowing.aliased_constant(e, scope)
@@ -223,7 +232,7 @@ class ExpressionTranslator(BaseTranslator):
             self.record_sort_assumptions(sort, e, scope)
         else:
             is_namesake = name == sort.name
-            narrowing.assume(
+            narrowing.record_assumption(
                 f"all sets called {name} are equal" if is_namesake else f"{name} is {sort.name}"
             )
             narrowing.equal.append(((e, scope), sort))
@@ -235,7 +244,7 @@ class ExpressionTranslator(BaseTranslator):
         body, inside = self.expand_aliases(e, scope)
         first_body, first_inside = self.narrowing.definitions.setdefault(sort, (body, inside))
         if first_body is not body or first_inside is not inside:
-            self.narrowing.assume(f"all sets called {e.name} are equal")
+            self.narrowing.record_assumption(f"all sets called {e.name} are equal")
             self.narrowing.equal.append(((e, scope), sort))
         match body:  # an interval that counts its elements is empty only at size 0
             case s.SetLiteral() | s.Apply("SUBSET") | s.Apply("..", (s.Number(), s.Number())):
@@ -246,7 +255,7 @@ class ExpressionTranslator(BaseTranslator):
             ) if self.narrowing.aliased_constant(size, inside):
                 pass
             case _:
-                self.narrowing.assume(f"{e.name} is not empty")
+                self.narrowing.record_assumption(f"{e.name} is not empty")
 
     def declare_constant_for_name(
         self, e: s.Apply, scope: Scope, type_: Type, value: Value
@@ -270,7 +279,7 @@ class ExpressionTranslator(BaseTranslator):
                 thing = self.things[meaning]
                 return self.apply_narrowing(thing) if isinstance(thing, TypedCode) else thing
             case Variable(name):
-                return self.read_variable(attribute_name(name))
+                return self.translate_variable_read(attribute_name(name))
             case Substitution() if found := self.expand_call(e, scope):
                 return self.translate(*found)
             case _:
@@ -278,8 +287,8 @@ class ExpressionTranslator(BaseTranslator):
         value = None if e.args else self.constant_value(e, scope)
         if isinstance(value, frozenset):
             self.types.titles.setdefault(value, e.name)
-            if sort := self.sort_for_named_set(e, scope, value):
-                return self.all_values_of_type(make_type("sort", sort))
+            if sort := self.declare_sort_for_named_set(e, scope, value):
+                return self.make_set_of_all_values(make_type("sort", sort))
         if isinstance(meaning, DefinedOperator) and not isinstance(value, ModelValue | str):
             made = definitions.translate_call(self, meaning, e, scope)
             replaced = e.name != meaning.definition.name and not e.args
@@ -292,12 +301,12 @@ class ExpressionTranslator(BaseTranslator):
                 )
             return made
         if meaning in self.instances:
-            return self.literal(value)
+            return self.to_literal(value)
         if isinstance(value, int):
             return self.declare_constant_for_name(
                 e, scope, BOOL if isinstance(value, bool) else INT, value
             )
-        if sort := self.types.sort_of(value):
+        if sort := self.types.sort_containing_model_value(value):
             declare = partial(
                 self.declare_constant_for_name, e, scope, make_type("sort", sort), value
             )
@@ -305,7 +314,7 @@ class ExpressionTranslator(BaseTranslator):
                 if self.record_constant_folding(e, scope, value):
                     return self.translate_arbitrary_choose(sort, declare)
             return declare()
-        made = self.literal(value)
+        made = self.to_literal(value)
         kind = ""
         if isinstance(made, TypedCode) and made.how[:1] == ("set",):
             kind = only_alternative(self.element_type(made)).kind

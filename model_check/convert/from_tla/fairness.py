@@ -22,7 +22,7 @@ from .actions import ActionMethodInProgress, ActionTranslator
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
 from .protocol import ProtocolWriter
-from .sets import Comprehension
+from .sets import ComprehensionBuilder
 from .statements import written_fields
 from .types import Type, UnreachableCode, cannot_import_error
 
@@ -43,7 +43,9 @@ class FairnessTranslator:
         self.protocol, self.t, self.needed = protocol, protocol.t, needed
         self.model, self.reader = self.t.machine.model, TemporalDecomposer(self.t.machine)
         self.methods = ActionTranslator(self.t)
-        self.bodies = {name: protocol.parameters_and_body(m) for name, m in protocol.steps.items()}
+        self.bodies = {
+            name: protocol.used_parameters_and_body_lines(m) for name, m in protocol.steps.items()
+        }
         self.texts: list[str] = []
         self.added: list[str] = []
         self.owed: list[NamedFormula] = []
@@ -64,24 +66,26 @@ class FairnessTranslator:
         self.methods.restore_context_of_method(m)
         match e:
             case s.Fairness():
-                self.translate_condition(e, scope, m)
+                self.translate_weak_or_strong_fairness(e, scope, m)
             case s.Apply("/\\", parts):
                 for part in parts:
                     self.translate_formula(part, scope, m)
             case s.Quantified("\\A", bounds, body):
-                loops = Comprehension(self.t)
+                loops = ComprehensionBuilder(self.t)
                 try:
-                    inside, _ = loops.bind(bounds, scope)
+                    inside, _ = loops.add_loops_for_bounds(bounds, scope)
                 except UnreachableCode:
                     return
-                for each in self.methods.add_parameters(loops, m):
+                for each in self.methods.add_parameters_for_loops(loops, m):
                     self.translate_formula(body, inside, each)
             case _ if found := self.reader.unfold_definition(e, scope):
                 self.translate_formula(*found, m)
             case _:
                 raise cannot_import_error("an assumption on behaviours other than fairness")
 
-    def translate_condition(self, e: s.Fairness, scope: Scope, m: ActionMethodInProgress) -> None:
+    def translate_weak_or_strong_fairness(
+        self, e: s.Fairness, scope: Scope, m: ActionMethodInProgress
+    ) -> None:
         assert self.model.next is not None
         if self.model.action_constraints:
             raise cannot_import_error("fairness under an ACTION_CONSTRAINT")
@@ -104,7 +108,7 @@ class FairnessTranslator:
             return
         found = [
             self.find_action_with_same_body(
-                self.protocol.parameters_and_body(x), list(m.parameters)
+                self.protocol.used_parameters_and_body_lines(x), list(m.parameters)
             )
             for x in ways
         ]
@@ -120,7 +124,7 @@ class FairnessTranslator:
                 [replace(x, name=f"{x.name}_fair", comment=said) for x in ways], each
             )
             self.added += names
-            self.add_fairness_obligation(e, partial)
+            self.add_implies_next_invariant(e, partial)
         given = [f"{self.protocol.name}.{name}" for name in dict.fromkeys(names)]
         if each := [name for name in each if name]:
             given.append(f"each={json.dumps(each if each[1:] else each[0])}")
@@ -136,13 +140,13 @@ class FairnessTranslator:
             choices = [[n for n, of in theirs.items() if of == type_] for type_ in given.values()]
             for order in itertools.islice(itertools.product(*choices), 256):
                 names = dict(zip(given, order, strict=True))
-                if len(set(order)) == len(order) and normalise_body(lines, names) == normalise_body(
-                    other, {n: n for n in theirs}
-                ):
+                if len(set(order)) == len(order) and normalise_body_for_comparison(
+                    lines, names
+                ) == normalise_body_for_comparison(other, {n: n for n in theirs}):
                     return name, [names.get(n, "") for n in each]
         return "", []
 
-    def add_fairness_obligation(self, e: s.Fairness, partial: bool) -> None:
+    def add_implies_next_invariant(self, e: s.Fairness, partial: bool) -> None:
         assert self.model.next is not None
         for f in (*self.model.fairness, *self.reader.split_fairness(self.model.behaviours)[0]):
             if f.action is e.action:
@@ -177,7 +181,9 @@ def make_apply_node(name: str, *args: s.Expr) -> s.Expr:
     return s.Apply(name, args)
 
 
-def normalise_body(lines: list[str], names: Mapping[str, str]) -> tuple[set[str], list[str]]:
+def normalise_body_for_comparison(
+    lines: list[str], names: Mapping[str, str]
+) -> tuple[set[str], list[str]]:
     """Normalise a body for comparison: rename parameters apart, and ignore the order of guards."""
     lines = [
         re.sub(

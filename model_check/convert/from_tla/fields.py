@@ -35,7 +35,7 @@ class FieldWriter:
     fields: FieldTypes
     first: bool
 
-    def assign(self, name: str, value: Thing) -> list[Statement]:
+    def generate_assignment_statements(self, name: str, value: Thing) -> list[Statement]:
         if self.first:
             shape = self.nested_function_domains(value)[: self.t.types.lessons.maps.get(name)]
             before = self.fields.keys.get(name, shape)
@@ -67,7 +67,9 @@ class FieldWriter:
         t = self.t
         if not isinstance(value, SymbolicFunction) or t.domain_as_range(value) is not None:
             return []
-        if not all(over.value and t.types.members(t.element_type(over)) for over in value.domains):
+        if not all(
+            over.value and t.types.values_of_type(t.element_type(over)) for over in value.domains
+        ):
             return []
         with t.nested_scope(), t.isolating_undefined_operands():
             key = t.join_key([t.declare_local("k", t.element_type(over)) for over in value.domains])
@@ -84,7 +86,7 @@ class FieldWriter:
             and only_alternative(value.type).kind == "bag"
             and not shape
         ):
-            t.types.widen(self.fields.types, name, value.type)
+            t.types.widen_stored_type(self.fields.types, name, value.type)
             return list(bags.bag_update_statements(t, name, value))
         match value.how:
             case ("field", text) if text == f"self.{name}" + (
@@ -95,7 +97,11 @@ class FieldWriter:
                 then, orelse = here(a), here(b)
                 if then is None or orelse is None:
                     return None
-                if depth < len(shape) or self.fields.is_set(name, t.types) or not (then and orelse):
+                if (
+                    depth < len(shape)
+                    or self.fields.is_stored_as_set_field(name, t.types)
+                    or not (then and orelse)
+                ):
                     return [Branch(test, tuple(then), tuple(orelse))]
             case ("put", base, key, new) if depth < len(shape):
                 while base.how[:1] == ("put",) and base.how[2].is_same_as(key):
@@ -111,9 +117,9 @@ class FieldWriter:
                 after = self.generate_incremental_updates(name, deeper, depth + 1, new)
                 return None if before is None or after is None else before + after
             case ("|" | "-" as sign, base, TypedCode(how=("set", *items))) if (
-                self.fields.is_set(name, t.types) and not self.first
+                self.fields.is_stored_as_set_field(name, t.types) and not self.first
             ):
-                t.types.widen(self.fields.types, name, t.to_storable(value).type)
+                t.types.widen_stored_type(self.fields.types, name, t.to_storable(value).type)
                 of = only_alternative(self.fields.types[name]).of
                 items = [t.convert_to(x, of) for x in items]
                 how = "add" if sign == "|" else "discard"
@@ -136,7 +142,7 @@ class FieldWriter:
         if more or not t.assume_equal_constant_sets(value.domains, [over]):
             return None
         with t.nested_scope():
-            key, loop = t.iterate_product(value.domains, "other")
+            key, loop = t.product_loops(value.domains, "other")
             text = self.storable_value_text(name, value.entry(key))
         t.evaluated.update(value.pending)
         return (
@@ -151,21 +157,21 @@ class FieldWriter:
             self.fields.keys[name] or code.how[:1] != ("field",)
         ):
             raise t.types.retry_without_bags()
-        is_set = self.fields.is_set(name, t.types)
+        is_set = self.fields.is_stored_as_set_field(name, t.types)
         if is_set and not self.first:
             t.types.lessons.whole.add(name)
             raise RetryTranslation
-        t.types.widen(self.fields.types, name, code.type)
+        t.types.widen_stored_type(self.fields.types, name, code.type)
         text = t.convert_to(code, self.fields.types[name], declared=True).text
         return f"Set({'' if code.how == ('set',) else text})" if is_set else text
 
-    def default_value(self, type_: Type) -> TypedCode | None:
+    def default_value_of_type(self, type_: Type) -> TypedCode | None:
         """Return some value of a type that is the same in every state."""
         t, form = self.t, only_alternative(type_)
         if nothing := frozenset(f for f in type_ if f.kind == "none"):
             return TypedCode("None", nothing)
         if form.kind == "label":
-            return t.enum_member(form.of)
+            return t.make_enum_member(form.of)
         empty = t.make_tuple([])
         return {
             "int": int_literal(0),
@@ -189,7 +195,7 @@ class FieldWriter:
                     raise self.limit_map_depth_and_retry(name, depth)
                 parts = [
                     t.declare_local(
-                        t.types.annotation(t.element_type(x))[0].lower(), t.element_type(x)
+                        t.types.to_annotation(t.element_type(x))[0].lower(), t.element_type(x)
                     )
                     for x in domains
                 ]
@@ -200,19 +206,21 @@ class FieldWriter:
                 value = value.entry(keys[-1])
             new, test = t.to_storable(value), make_junction("and", inside)
             if not self.first:
-                with t.with_variables_read_from("self"):
+                with t.reading_variables_from_state("self"):
                     value = t.make_conditional(
-                        test, lambda: new, lambda: reduce(t.read_entry, keys, t.read_variable(name))
+                        test,
+                        lambda: new,
+                        lambda: reduce(t.make_lookup, keys, t.translate_variable_read(name)),
                     )
             elif test is not TRUE and (
                 self.fields.padded or any(mentions_name(x, new.text) for x in t.used)
             ):
-                t.types.widen(self.fields.types, name, new.type)
-                if (blank := self.default_value(self.fields.types[name])) is None:
+                t.types.widen_stored_type(self.fields.types, name, new.type)
+                if (blank := self.default_value_of_type(self.fields.types[name])) is None:
                     raise self.limit_map_depth_and_retry(name, 0)
                 value = t.make_conditional(test, lambda: new, lambda: blank)
             text = self.storable_value_text(name, value)
-        sorts = [t.types.annotation(x.type) for x in names]
+        sorts = [t.types.to_annotation(x.type) for x in names]
         if len(names) <= 3 and not any(mentions_name(x.text, text) for x in names):
             return (
                 f"fill(({', '.join(sorts)}), {text})" if sorts[1:] else f"fill({sorts[0]}, {text})"

@@ -11,13 +11,13 @@ from ....spec import lang
 
 __all__ = [
     "attribute_name",
-    "class_name",
+    "comment_if_short_enough",
     "comment_paragraphs",
     "enum_member_name",
     "format_comment",
     "format_docstring",
-    "inline_comment",
     "safe_identifier",
+    "to_class_name",
 ]
 
 TAKEN = {*keyword.kwlist, *dir(builtins), *lang.__all__, "self", "after", "init", "Enum", "replace"}
@@ -47,7 +47,7 @@ def attribute_name(name: str) -> str:
     return f"x{plain}" if re.fullmatch(r"x*\d\w*_", plain) else plain
 
 
-def class_name(text: str, before: str = "Message") -> str:
+def to_class_name(text: str, before: str = "Message") -> str:
     """Convert ``prepare ok`` and ``prepare_ok`` to ``PrepareOk``, and ``1b`` to ``Message1b``."""
     parts = [p for p in re.split(r"[^A-Za-z0-9]+", text) if p]
     made = "".join(p[:1].upper() + p[1:] for p in parts)
@@ -92,7 +92,7 @@ def format_docstring(comment: str, indent: str) -> list[str]:
     return [*(f"{indent}{line}".rstrip() for line in lines), f'{indent}"""']
 
 
-def inline_comment(comment: str) -> str:
+def comment_if_short_enough(comment: str) -> str:
     """Return a comment if it is short enough to follow code on a line, else an empty string."""
     found = " ".join(comment_paragraphs(comment))
     return found if len(found) <= 60 else ""

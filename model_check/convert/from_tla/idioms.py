@@ -18,8 +18,8 @@ from ...tla.evaluate.values import Value, function
 from ...tla.names import Constant, DefinedOperator, Substitution
 
 __all__ = [
-    "applications_in",
     "is_recursive",
+    "operator_applications_in",
     "recognise_bag_operator",
     "recognise_min_or_max_definition",
     "recognise_sum",
@@ -53,13 +53,13 @@ def recognise_min_or_max_definition(
     return None if may_read_constant(defined) else detect_extremum_by_sampling(machine, defined)
 
 
-def applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
+def operator_applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
     if isinstance(e, s.Instance):
         return
     if isinstance(e, s.Apply):
         yield e
     for x, _ in children(e):
-        yield from applications_in(x)
+        yield from operator_applications_in(x)
 
 
 def may_read_constant(defined: DefinedOperator) -> bool:
@@ -67,7 +67,7 @@ def may_read_constant(defined: DefinedOperator) -> bool:
     found = [defined]
     for each in found:  # grows while it is read
         own = {p.name for p in each.definition.parameters}
-        for use in applications_in(each.definition.body):
+        for use in operator_applications_in(each.definition.body):
             meaning = None if use.name in own else each.scope.find(use.name)
             if use.path or isinstance(meaning, Constant | Substitution):
                 return True
@@ -169,7 +169,7 @@ def is_recursive(defined: DefinedOperator) -> bool:
     definition = defined.definition
     found = [defined] if definition.parameters else []
     for each in found:  # grows while it is read
-        for name in {x.name for x in applications_in(each.definition.body) if not x.path}:
+        for name in {x.name for x in operator_applications_in(each.definition.body) if not x.path}:
             other = each.scope.find(name)
             if isinstance(other, DefinedOperator) and other.scope is defined.scope:
                 if name == definition.name and (each is defined or calls_operator(each, name)):
@@ -179,4 +179,4 @@ def is_recursive(defined: DefinedOperator) -> bool:
 
 
 def calls_operator(by: DefinedOperator, name: str) -> bool:
-    return any(x.name == name and x.args for x in applications_in(by.definition.body))
+    return any(x.name == name and x.args for x in operator_applications_in(by.definition.body))

@@ -13,7 +13,7 @@ from ...tla.modules import built_in_operators
 from ...tla.names import DefinedOperator, Meaning, Scope
 from ...tla.parse import parse_definitions
 
-__all__ = ["library_definition"]
+__all__ = ["find_library_operator_definition"]
 
 SIGNS = {
     ":>": "Single", "@@": "Merged", "\\oplus": "BagSum", "\\ominus": "BagDifference",
@@ -110,16 +110,16 @@ IsStronglyConnectedUndirected(G) ==
 """
 
 
-def library_definition(name: str, meaning: Meaning | None) -> DefinedOperator | None:
+def find_library_operator_definition(name: str, meaning: Meaning | None) -> DefinedOperator | None:
     if meaning and meaning is built_in_operators("UndirectedGraphs").get(
         name
     ):  # Graphs has the same names
         name += "Undirected"
-    return parse_library().get(SIGNS.get(name, name))
+    return parse_embedded_definitions().get(SIGNS.get(name, name))
 
 
 @cache
-def parse_library() -> dict[str, DefinedOperator]:
+def parse_embedded_definitions() -> dict[str, DefinedOperator]:
     scope = Scope({}, None, s.Module("Library"))
     for module in ("SequencesExt", "BagsExt", "Bitwise", "Graphs"):
         scope.names.update(built_in_operators(module))

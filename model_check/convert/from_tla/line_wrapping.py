@@ -83,7 +83,7 @@ def with_trailing_comma(lines: list[str]) -> list[str]:
     return [*lines[:-1], lines[-1] + ","]
 
 
-def bracket_depths(text: str) -> Iterator[tuple[int, str, int]]:
+def characters_with_bracket_depth(text: str) -> Iterator[tuple[int, str, int]]:
     """Yield each character outside strings, with its position and bracket depth."""
     depth, quote = 0, ""
     for i, c in enumerate(text):
@@ -105,7 +105,9 @@ def has_top_level_separator(text: str, separators: tuple[str, ...]) -> bool:
 def split_top_level(text: str, separator: str) -> list[str]:
     """Split a text at the separators that are outside all brackets."""
     places = [
-        i for i, _, depth in bracket_depths(text) if not depth and text.startswith(separator, i)
+        i
+        for i, _, depth in characters_with_bracket_depth(text)
+        if not depth and text.startswith(separator, i)
     ]
     parts, last = [], 0
     for i in places:
@@ -117,7 +119,7 @@ def split_top_level(text: str, separator: str) -> list[str]:
 def longest_top_level_bracket_span(text: str) -> tuple[int, int] | None:
     """Find the longest non-empty bracket at the top level."""
     found, start, longest = None, 0, 1
-    for i, c, depth in bracket_depths(text):
+    for i, c, depth in characters_with_bracket_depth(text):
         if depth == 0 and c in PAIRS:
             start = i
         elif depth == 0 and c in PAIRS.values() and i - start > longest:

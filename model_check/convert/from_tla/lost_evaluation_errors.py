@@ -22,7 +22,7 @@ from ...tla.names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
 __all__ = [
     "PossiblyUndefinedOperand",
     "count_conditions_guarding_operand",
-    "is_strict",
+    "evaluates_all_operands",
     "operands_always_evaluated_by_tlc",
     "untranslated_part_may_be_undefined",
 ]
@@ -57,7 +57,7 @@ class PossiblyUndefinedOperand(NamedTuple):
     guards: int = 0
 
 
-def is_strict(t: NameResolver, e: s.Expr, scope: Scope) -> bool:
+def evaluates_all_operands(t: NameResolver, e: s.Expr, scope: Scope) -> bool:
     """Whether TLC evaluates all operands. A definition is checked where its body is translated."""
     if not isinstance(e, s.Apply):
         return not isinstance(e, LAZY_NODES)
@@ -68,7 +68,7 @@ def is_strict(t: NameResolver, e: s.Expr, scope: Scope) -> bool:
 def operands_always_evaluated_by_tlc(t: NameResolver, e: s.Expr, scope: Scope) -> Iterator[s.Expr]:
     """Yield the operands that TLC always evaluates, and that a rule may take apart or skip."""
     is_operator = isinstance(e, s.Apply) and e.name not in DECLARED_OPERATORS
-    if (is_operator and is_strict(t, e, scope)) or isinstance(
+    if (is_operator and evaluates_all_operands(t, e, scope)) or isinstance(
         e, s.Quantified | s.SetFilter | s.SetMap | s.FunctionLiteral | s.FunctionSet | s.RecordSet
     ):
         yield from (x for x, is_bound in children(e) if not is_bound)

@@ -21,15 +21,20 @@ from ...tla.model import Formula, Model
 from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Scope
 from ...tla_model import TlaModel
 from .base_translator import FieldTypes
-from .comparison import NOT_COMPARED, Comparison, TranslationRejected, compare_with_module
+from .comparison import (
+    NOT_COMPARED,
+    ModuleTranslationComparison,
+    TranslationRejected,
+    compare_with_module,
+)
 from .correspondence import Correspondence
 from .expressions import ExpressionTranslator
 from .fairness import FairnessTranslator
-from .identifiers import attribute_name, class_name, format_comment, format_docstring
+from .identifiers import attribute_name, format_comment, format_docstring, to_class_name
 from .line_wrapping import wrap_line
 from .properties import PropertyTranslator
 from .protocol import ProtocolWriter
-from .refinement import AbstractSpec, add_refinement, match_abstract_spec
+from .refinement import AbstractSpec, generate_abstract_class_and_mapping, match_abstract_spec
 from .typed_code import mentions_name
 from .types import (
     Record,
@@ -107,7 +112,7 @@ def import_model(
                 )
                 text = writer.module_text(*results)
                 return ImportResult(
-                    text, writer.list_omitted_properties(), writer.correspondence(text)
+                    text, writer.list_omitted_properties(), writer.make_correspondence(text)
                 )
             except RetryTranslation:
                 continue
@@ -125,7 +130,7 @@ class _ModuleTranslator:
         self.for_proof = for_proof
         self.machine, self.model, self.lessons = machine, machine.model, lessons
         self.root = root = machine.model.root
-        self.name = class_name(root.module.name, "Module")
+        self.name = to_class_name(root.module.name, "Module")
         defined = [d.name for module in root.library.read.values() for d in module.definitions]
         self.types = TypeInference(lessons, [*defined, *machine.names])
         self.fields = FieldTypes([attribute_name(name) for name in machine.names])
@@ -176,14 +181,16 @@ class _ModuleTranslator:
         self.claims = PropertyTranslator(self.protocol, self.translate_refinement)
         for claim in model.constraints:
             risks = self.t.risks
-            self.claims.add_property("constraint", claim)
+            self.claims.translate_and_add_property("constraint", claim)
             if self.t.risks > risks:  # a proof does not evaluate it
                 self.t.narrowing.partial.add(claim.name)
             self.t.raise_deferred_errors()
         for claim in (*model.invariants, *model.properties):
             try:
                 if claim.name not in lessons.left:
-                    self.claims.add_property("invariant" * (claim in model.invariants), claim)
+                    self.claims.translate_and_add_property(
+                        "invariant" * (claim in model.invariants), claim
+                    )
                     self.t.raise_deferred_errors()
             except TlaError as error:
                 lessons.left[claim.name] = short_error_message(error)
@@ -211,7 +218,7 @@ class _ModuleTranslator:
                 self.abstracts[claim, e] = match_abstract_spec(self.t, e, scope)
             if (abstract := self.abstracts[claim, e]) is None:
                 return ""
-            other, name = add_refinement(self.protocol, abstract, claim)
+            other, name = generate_abstract_class_and_mapping(self.protocol, abstract, claim)
         except (TlaError, UnreachableCode) as error:
             self.lessons.unfolded.add(claim)
             raise RetryTranslation from error
@@ -256,7 +263,7 @@ class _ModuleTranslator:
             OmittedProperty(c.name, "POSTCONDITION", c.at) for c in model.postconditions
         ]
 
-    def correspondence(self, text: str) -> Correspondence:
+    def make_correspondence(self, text: str) -> Correspondence:
         narrowing = self.t.narrowing
         general = frozenset(self.constants) - narrowing.fixed - narrowing.replaced
         omitted = {*self.lessons.left, *(name for name, _ in self.claims.left)}
@@ -267,9 +274,9 @@ class _ModuleTranslator:
             self.t, self.constants, general, self.claims.marked, frozenset(omitted), bool(iterates)
         )
 
-    def make_comparison(self) -> Comparison:
+    def make_comparison(self) -> ModuleTranslationComparison:
         partly = {name for name, _ in self.claims.left}
-        return Comparison(
+        return ModuleTranslationComparison(
             self.model,
             self.module_text(),
             self.claims.marked,
@@ -321,21 +328,22 @@ class _ModuleTranslator:
             raise error
 
     # -------------------------------------------------------------------------------- text
-    def type_declaration(self, what: object, name: str) -> list[str]:
+    def format_type_declaration(self, what: object, name: str) -> list[str]:
         types = self.types
         if isinstance(what, Sort):
             base = "TotalOrder" if what.ordered else "Sort"
             if what.base:
                 meet = all(q & r for q in what.members for r in what.members)
-                members = types.annotation(make_type("sort", what.base))
+                members = types.to_annotation(make_type("sort", what.base))
                 base = f"{'QuorumOf' if meet else 'SubsetOf'}[{members}]"
-            said = format_docstring(self.protocol.comment_for(what.name), "    ") or [
+            said = format_docstring(self.protocol.tla_comment_on_name(what.name), "    ") or [
                 f'    """One of the set {name}."""'
             ]
             return [f"class {name}({base}):", *said]
         if isinstance(what, Record):
             fields = [
-                f"    {attribute_name(n)}: {types.annotation(t, n)}" for n, t in what.fields.items()
+                f"    {attribute_name(n)}: {types.to_annotation(t, n)}"
+                for n, t in what.fields.items()
             ]
             return [
                 "@record",
@@ -343,7 +351,7 @@ class _ModuleTranslator:
                 *(fields or ['    """This record has no fields."""']),
             ]
         if isinstance(what, tuple):
-            union = types.annotation(frozenset(what), spelled=True)
+            union = types.to_annotation(frozenset(what), spelled=True)
             return (
                 [f"{name} = {union}"]
                 if len(name + union) < 97
@@ -353,7 +361,7 @@ class _ModuleTranslator:
         return [
             f"class {name}(Enum):",
             *(
-                f"    {types.member_name_for(x)} = {json.dumps(x if type(x) is int else str(x))}"
+                f"    {types.unique_member_name(x)} = {json.dumps(x if type(x) is int else str(x))}"
                 for x in sort_values(what)
             ),
         ]
@@ -372,7 +380,7 @@ class _ModuleTranslator:
             and not isinstance(x, int | str)
             and mentions_name(n, strip_comments_and_strings(*blocks.values()))
         ]:
-            blocks |= {x: "\n".join(self.type_declaration(x, types.names[x])) for x in more}
+            blocks |= {x: "\n".join(self.format_type_declaration(x, types.names[x])) for x in more}
         sorts = sorted((x for x in types.sorts.values() if x in blocks), key=lambda x: bool(x.base))
         labels = [x for x in blocks if isinstance(x, frozenset)]
         unions = [x for x in blocks if isinstance(x, tuple)]
@@ -396,7 +404,7 @@ class _ModuleTranslator:
         general = {*(x.name for x in sorts), *constants}
         classes += self.format_restrict_call(general)
         text = "\n\n\n".join(
-            [*classes, "\n".join(self.model_definitions(settings, expected, compared))]
+            [*classes, "\n".join(self.format_models_list(settings, expected, compared))]
         )
         standard = ["from dataclasses import replace"] * mentions_name(
             "replace", strip_comments_and_strings(text)
@@ -409,7 +417,7 @@ class _ModuleTranslator:
             "",
             *standard,
             *[""] * bool(standard),
-            *import_lines(
+            *format_language_import(
                 [
                     name
                     for name in lang.__all__
@@ -422,11 +430,13 @@ class _ModuleTranslator:
     def format_restrict_call(self, general: set[str]) -> list[str]:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
         if self.lessons.mixes_kinds:
-            self.t.narrowing.assume("no values of different kinds are compared")
+            self.t.narrowing.record_assumption("no values of different kinds are compared")
             self.t.narrowing.assumes_values = True
         if self.t.narrowing.depends_on_order and not self.for_proof:
-            self.t.narrowing.assume("no error depends on the order of a quantifier's elements")
-        sizes, conditions = self.t.narrowing.sizes_and_conditions(general)
+            self.t.narrowing.record_assumption(
+                "no error depends on the order of a quantifier's elements"
+            )
+        sizes, conditions = self.t.narrowing.collect_fixed_sizes_and_conditions(general)
         model = self.model
         claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}
         conditions += dict.fromkeys(
@@ -452,7 +462,7 @@ class _ModuleTranslator:
             ]
         return ["\n".join([*lines, ")"])]
 
-    def model_definitions(
+    def format_models_list(
         self, settings: dict[str, list[str]], expected: str, compared: str
     ) -> list[str]:
         """Generate ``MODELS``. Liveness cannot be established under a state constraint, so it then
@@ -513,9 +523,9 @@ class _ModuleTranslator:
                 if value
                 else "set()"
             )
-        sort = self.types.sort_of(value)
+        sort = self.types.sort_containing_model_value(value)
         if not sort and isinstance(value, str | ModelValue):
-            return self.t.enum_member(value).text
+            return self.t.make_enum_member(value).text
         return str(sort.members.index(value) + (first or not sort.ordered) if sort else value)
 
 
@@ -524,7 +534,7 @@ def strip_comments_and_strings(*texts: str) -> str:
     return re.sub(r'(?s:""".*?""")|"[^"\n]*"|#.*', "", "\n".join(texts))
 
 
-def import_lines(names: list[str]) -> list[str]:
+def format_language_import(names: list[str]) -> list[str]:
     """Generate the import statement, with one name per line if it is too long."""
     line = f"from ballotproof.spec.lang import {', '.join(names)}"
     if len(line) <= 100:

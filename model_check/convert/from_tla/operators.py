@@ -11,7 +11,7 @@ from ...tla import syntax as s
 from ...tla.names import Scope, Substitution
 from . import actions, bags, choose, definitions, sets
 from .base_translator import BaseTranslator
-from .library_definitions import library_definition
+from .library_definitions import find_library_operator_definition
 from .typed_code import (
     ADD,
     ATOM,
@@ -64,14 +64,14 @@ def may_hide_tlc_error(e: s.Apply) -> bool:
     return e.name in ("Tail", "SubSeq", "FoldBag", "SumBag")
 
 
-def expect_kind(t: BaseTranslator, operand: Thing, kind: str) -> Thing:
+def cast_operand_to_kind(t: BaseTranslator, operand: Thing, kind: str) -> Thing:
     """Require what TLC does of an operand. None and boxes are cast, which is a proof obligation."""
     if isinstance(operand, TypedCode) and any(
         form.kind == "none" or (form.kind == "record" and form.of.box is not None)
         for form in operand.type
     ):
         if kind == "seq" and UnionMember("none", ()) in operand.type:
-            t.expect_sequence(operand)  # retries with another representation of <<>>
+            t.cast_to_sequence(operand)  # retries with another representation of <<>>
         operand = t.cast_to_family(operand, kind)
     t.is_ill_typed |= not is_operand_of_kind(operand, kind)
     return operand
@@ -113,14 +113,14 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             inside = sets.translate_membership(t, b, scope, t.translate(a, scope))
             return inside if e.name == "\\in" else make_not(inside)
         case "\\subseteq", (a, b):
-            return sets.translate_subset(t, t.translate_set_or_condition(a, scope), b, scope)
+            return sets.translate_subset_test(t, t.translate_set_or_condition(a, scope), b, scope)
         case "\\cap" | "\\", (a, b) if sets.is_symbolic_set(t, b, scope):
             test = s.Apply("\\in" if e.name == "\\cap" else "\\notin", (s.Apply("an item"), b))
-            return sets.translate_binder(
+            return sets.translate_quantifier_or_set_builder(
                 t, s.SetFilter(s.QuantifierBound(("an item",), a), test), scope
             )
         case "\\X" | "SUBSET", _:
-            return sets.translate_binder(t, e, scope)
+            return sets.translate_quantifier_or_set_builder(t, e, scope)
         case "SelectSeq", (a, b):
             return translate_select_seq(
                 t, translate_sequence_operand(t, a, scope), Substitution(b, scope)
@@ -143,7 +143,7 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case name, args if name in bags.OPERATORS and not t.types.lessons.no_bags:
             return bags.OPERATORS[name](t, *[t.translate_to_code(x, scope) for x in args])
         case name, _ if name not in OPERATORS and (
-            found := library_definition(name, t.levels.resolve_name(e, scope)[0])
+            found := find_library_operator_definition(name, t.levels.resolve_name(e, scope)[0])
         ):
             return definitions.translate_call(
                 t, found, replace(e, name=found.definition.name), scope
@@ -153,18 +153,18 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case name, args if name in OPERATORS:
             operands = [t.translate(x, scope) for x in args]
             for i, kind in enumerate(OPERAND_KINDS.get(name, ())[: len(args)]):
-                operands[i] = expect_kind(t, operands[i], kind)
+                operands[i] = cast_operand_to_kind(t, operands[i], kind)
             return OPERATORS[name](t, *operands)
         case _:
             raise cannot_import_error(f"the operator {e.name}")
 
 
 def translate_sequence_operand(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
-    return t.expect_sequence(expect_kind(t, t.translate(e, scope), "seq"))
+    return t.cast_to_sequence(cast_operand_to_kind(t, t.translate(e, scope), "seq"))
 
 
 def translate_primed(t: BaseTranslator, e: s.Expr, scope: Scope) -> Thing:
-    with t.with_variables_read_from("after" if t.nexts is None else "next"):
+    with t.reading_variables_from_state("after" if t.nexts is None else "next"):
         return t.translate(e, scope)
 
 
@@ -178,17 +178,20 @@ def translate_unchanged(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode
 def translate_arithmetic(
     sign: str, level: int, t: BaseTranslator, left: Thing, right: Thing
 ) -> TypedCode:
-    a, b = t.expect_integer(left), t.expect_integer(right)
+    a, b = t.cast_to_int(left), t.cast_to_int(right)
     if level == ADD and b.how == ("number",):
         return add_integer_offset(a, b.value if sign == "+" else -b.value)
     t.risks += sign in ("%", "//") and not (b.how == ("number",) and b.value)
     return TypedCode(
-        f"{a.as_operand(level)} {sign} {b.as_operand(level + 1)}", INT, level, how=(sign, a, b)
+        f"{a.as_operand(level)} {sign} {b.as_operand(level + 1)}",
+        INT,
+        level,
+        how=(sign, a, b),
     )
 
 
 def translate_unary_minus(t: BaseTranslator, of: Thing) -> TypedCode:
-    a = t.expect_integer(of)
+    a = t.cast_to_int(of)
     return (
         int_literal(-a.value)
         if a.how == ("number",)
@@ -205,7 +208,7 @@ def translate_comparison(sign: str, t: BaseTranslator, left: Thing, right: Thing
 def translate_set_operation(
     sign: str, level: int, t: BaseTranslator, left: Thing, right: Thing
 ) -> TypedCode:
-    type_, (a, b) = t.unify(
+    type_, (a, b) = t.to_common_type(
         t.to_storable(t.cast_to_family(left)), t.to_storable(t.cast_to_family(right))
     )
     a, b = (x if t.element_type(x) or x.how[:1] == ("field",) else t.make_set([]) for x in (a, b))
@@ -224,7 +227,7 @@ def translate_set_operation(
 
 
 def translate_big_union(t: BaseTranslator, of: Thing) -> TypedCode:
-    loops = sets.Comprehension(t)
+    loops = sets.ComprehensionBuilder(t)
     with t.nested_scope():
         try:
             part = loops.add_loop("part", t.cast_to_family(of))
@@ -237,7 +240,7 @@ def translate_big_union(t: BaseTranslator, of: Thing) -> TypedCode:
 def translate_len_or_cardinality(t: BaseTranslator, of: Thing) -> TypedCode:
     code = t.to_code(of)
     code = (
-        t.expect_sequence(code)
+        t.cast_to_sequence(code)
         if UnionMember("none", ()) in code.type
         else t.cast_to_family(code, "set", "seq")
     )
@@ -253,7 +256,7 @@ def translate_len_or_cardinality(t: BaseTranslator, of: Thing) -> TypedCode:
 
 
 def translate_concatenation(t: BaseTranslator, left: Thing, right: Thing) -> TypedCode:
-    type_, (a, b) = t.unify(t.expect_sequence(left), t.expect_sequence(right))
+    type_, (a, b) = t.to_common_type(t.cast_to_sequence(left), t.cast_to_sequence(right))
     if EMPTY in (a.type, b.type):
         return b if a.type == EMPTY else a
     last = TypedCode(b.how[1], type_) if b.how[:1] == ("sequence",) and a.type == type_ else b
@@ -263,8 +266,8 @@ def translate_concatenation(t: BaseTranslator, left: Thing, right: Thing) -> Typ
 def translate_subsequence(
     t: BaseTranslator, of: Thing, low: Thing, high: Thing | None = None
 ) -> TypedCode:
-    q, first = t.expect_sequence(of), add_integer_offset(t.expect_integer(low), -1).text
-    last = "" if high is None else t.expect_integer(high).text
+    q, first = t.cast_to_sequence(of), add_integer_offset(t.cast_to_int(low), -1).text
+    last = "" if high is None else t.cast_to_int(high).text
     # Python counts a negative literal from the end. TLC gives <<>>, or else an error.
     first, last = ("0" if re.fullmatch(r"-\d+", x) else x for x in (first, last))
     if t.types.lessons.careful:
@@ -274,13 +277,14 @@ def translate_subsequence(
 
 
 def translate_select_seq(t: BaseTranslator, q: TypedCode, test: Substitution) -> TypedCode:
-    loops = sets.Comprehension(t)
+    loops = sets.ComprehensionBuilder(t)
     with t.nested_scope():
         try:
             x = loops.add_loop("x", q)
             loops.add_condition(
                 t.translate_set_or_condition(
-                    s.Apply("test", (s.Apply("x"),)), t.bind(Scope({"test": test}), {"x": x})
+                    s.Apply("test", (s.Apply("x"),)),
+                    t.bind_in_child_scope(Scope({"test": test}), {"x": x}),
                 )
             )
         except UnreachableCode:
@@ -289,10 +293,10 @@ def translate_select_seq(t: BaseTranslator, q: TypedCode, test: Substitution) ->
 
 
 def translate_function_range(t: BaseTranslator, f: Thing) -> TypedCode:
-    loops = sets.Comprehension(t)
+    loops = sets.ComprehensionBuilder(t)
     with t.nested_scope():
         try:
-            x = t.to_storable(t.read_entry(f, loops.add_loop("x", t.domain(f))))
+            x = t.to_storable(t.make_lookup(f, loops.add_loop("x", t.make_domain(f))))
         except UnreachableCode:
             return t.make_set([])
     return TypedCode(f"frozenset({x.text} {loops})", make_type("set", x.type))
@@ -315,12 +319,12 @@ OPERATORS: dict[str, Callable[..., Thing]] = {
     "%": partial(translate_arithmetic, "%", TIMES),
     "\\div": partial(translate_arithmetic, "//", TIMES),
     "-.": translate_unary_minus,
-    "..": lambda t, a, b: t.make_range(t.expect_integer(a), t.expect_integer(b)),
+    "..": lambda t, a, b: t.make_range(t.cast_to_int(a), t.cast_to_int(b)),
     "\\cup": partial(translate_set_operation, "|", UNION),
     "\\cap": partial(translate_set_operation, "&", MEET),
     "\\": partial(translate_set_operation, "-", ADD),
     "UNION": translate_big_union,
-    "DOMAIN": lambda t, f: t.domain(f),
+    "DOMAIN": lambda t, f: t.make_domain(f),
     "Range": translate_function_range,
     "ToSet": translate_function_range,
     "Cardinality": translate_len_or_cardinality,
@@ -328,8 +332,8 @@ OPERATORS: dict[str, Callable[..., Thing]] = {
     "Max": lambda t, a: choose.translate_extremum(t, t.cast_to_family(a), "max", None),
     "Min": lambda t, a: choose.translate_extremum(t, t.cast_to_family(a), "min", None),
     "Len": translate_len_or_cardinality,
-    "Head": lambda t, q: t.apply_function(q, int_literal(1), "Head"),
-    "Last": lambda t, q: t.apply_function(q, translate_len_or_cardinality(t, q), "Last"),
+    "Head": lambda t, q: t.translate_function_lookup(q, int_literal(1), "Head"),
+    "Last": lambda t, q: t.translate_function_lookup(q, translate_len_or_cardinality(t, q), "Last"),
     "Tail": lambda t, q: translate_subsequence(t, q, int_literal(2)),
     "SubSeq": translate_subsequence,
     "Append": lambda t, q, x: translate_concatenation(t, q, t.make_tuple([x])),

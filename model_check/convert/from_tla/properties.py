@@ -26,7 +26,7 @@ from ...tla.names import Scope
 from ...tla.temporal import TemporalDecomposer
 from .actions import ActionMethodInProgress, ActionTranslator
 from .protocol import ProtocolWriter
-from .sets import Comprehension
+from .sets import ComprehensionBuilder
 from .statements import reachability_condition
 from .typed_code import TRUE, TypedCode, make_junction, make_not
 from .types import BOOL, UnreachableCode, cannot_import_error, only_alternative
@@ -53,7 +53,7 @@ class PropertyMethod:
 
 
 @dataclass(frozen=True, slots=True)
-class FormulaContext:
+class EnclosingQuantifiersAndPremises:
     """The context of a subformula: enclosing quantifiers, conditions, and possibly ``[]``."""
 
     claim: str
@@ -84,15 +84,15 @@ class PropertyTranslator:
         self.marked: dict[str, PropertyMethod] = {}
         self.left: dict[tuple[str, str], s.Expr] = {}
 
-    def reset(self) -> None:
+    def reset_expression_context(self) -> None:
         t = self.t
         t.nexts, t.state, t.used, t.facts, t.work = None, "self", {}, {}, 0
 
-    def add_property(self, mark: str, claim: NamedFormula) -> None:
+    def translate_and_add_property(self, mark: str, claim: NamedFormula) -> None:
         """Translate one property. ``mark`` is a state predicate's decorator, or empty for a
         temporal formula."""
-        self.reset()
-        around = FormulaContext(claim.name, claim.name)
+        self.reset_expression_context()
+        around = EnclosingQuantifiersAndPremises(claim.name, claim.name)
         try:
             if mark:
                 self.add_safety_property(mark, claim.formula, claim.scope, around)
@@ -110,14 +110,19 @@ class PropertyTranslator:
             fails = [reachability_condition(m.body, failure=True) for m in ways if m.name == name]
             holds = make_not(make_junction("or", {x.text: x for x in fails}.values()))
             if holds is not TRUE:
-                self.add_method(
+                self.emit_property_method(
                     "invariant",
-                    FormulaContext("Assert", f"{name}_asserts"),
+                    EnclosingQuantifiersAndPremises("Assert", f"{name}_asserts"),
                     [f"return {holds.text}"],
                 )
 
-    def add_method(
-        self, mark: str, around: FormulaContext, lines: list[str], *, late: bool = False
+    def emit_property_method(
+        self,
+        mark: str,
+        around: EnclosingQuantifiersAndPremises,
+        lines: list[str],
+        *,
+        late: bool = False,
     ) -> None:
         p, name = self.protocol, self.t.reserve_member_name(around.name)
         head = f"{name}(self" + f", after: {p.name}" * (mark == "step_invariant")
@@ -126,7 +131,9 @@ class PropertyTranslator:
         first = all(x.claim != around.claim for x in self.marked.values())
         p.methods[name] = [
             f"    @{mark}",
-            *p.format_method(head, given, result, p.comment_for(around.claim) * first, lines),
+            *p.format_method(
+                head, given, result, p.tla_comment_on_name(around.claim) * first, lines
+            ),
         ]
         self.marked[name] = PropertyMethod(
             around.claim, mark, late or mark not in SAFETY or bool(around.start)
@@ -157,18 +164,20 @@ class PropertyTranslator:
     def is_temporal(self, e: s.Expr, scope: Scope) -> bool:
         return bool(self.t.levels.level_of(e, scope) & TEMPORAL)
 
-    def translate_formula(self, e: s.Expr, scope: Scope, around: FormulaContext) -> None:
+    def translate_formula(
+        self, e: s.Expr, scope: Scope, around: EnclosingQuantifiersAndPremises
+    ) -> None:
         if not self.is_temporal(e, scope):
             of_step = self.t.levels.level_of(e, scope) & NEXT
             if not around.always:
                 around = replace(self.add_initial_premise(around), name=f"{around.name}_initially")
             self.add_safety_property("step_invariant" if of_step else "invariant", e, scope, around)
             return
-        if around == FormulaContext(around.claim, around.name) and (
+        if around == EnclosingQuantifiersAndPremises(around.claim, around.name) and (
             name := self.refined(around.claim, e, scope)
         ):
             self.marked[name] = PropertyMethod(around.claim, "refines")
-            self.reset()
+            self.reset_expression_context()
             if self.reader.split_property(NamedFormula("", e, scope, e.at)).long_run:
                 self.left[around.claim, "fairness as a property"] = self.inline_and_push_negations(
                     e, scope
@@ -176,7 +185,9 @@ class PropertyTranslator:
             return
         self.translate_temporal(*self.inline_and_push_negations(e, scope), around)
 
-    def translate_temporal(self, e: s.Expr, scope: Scope, around: FormulaContext) -> None:
+    def translate_temporal(
+        self, e: s.Expr, scope: Scope, around: EnclosingQuantifiersAndPremises
+    ) -> None:
         match e:
             case s.Apply("/\\", parts):
                 for part in parts:
@@ -221,7 +232,9 @@ class PropertyTranslator:
             case _:
                 self.record_unsupported_formula(e, around)
 
-    def record_unsupported_formula(self, e: s.Expr, around: FormulaContext, why: str = "") -> None:
+    def record_unsupported_formula(
+        self, e: s.Expr, around: EnclosingQuantifiersAndPremises, why: str = ""
+    ) -> None:
         usual = (
             "fairness as a property"
             if isinstance(e, s.Fairness)
@@ -230,7 +243,7 @@ class PropertyTranslator:
         self.left.setdefault((around.claim, why or usual), e)
 
     def translate_disjunction(
-        self, parts: list[s.Expr], e: s.Expr, scope: Scope, around: FormulaContext
+        self, parts: list[s.Expr], e: s.Expr, scope: Scope, around: EnclosingQuantifiersAndPremises
     ) -> None:
         later = [x for x in parts if self.is_temporal(x, scope)]
         for part in parts:
@@ -249,7 +262,9 @@ class PropertyTranslator:
         else:
             self.record_unsupported_formula(e, around)
 
-    def add_premise(self, e: s.Expr, scope: Scope, around: FormulaContext) -> FormulaContext:
+    def add_premise(
+        self, e: s.Expr, scope: Scope, around: EnclosingQuantifiersAndPremises
+    ) -> EnclosingQuantifiersAndPremises:
         if self.t.levels.level_of(e, scope) & (NOW | NEXT):
             return replace(around, premises=(*around.premises, (e, scope)))
         earlier = len(self.t.risky)
@@ -262,17 +277,21 @@ class PropertyTranslator:
         evaluates them, whereas the formula's methods may skip them, or may not exist."""
         self.t.record_operands_absent_from_text(e, earlier, "")
 
-    def add_initial_premise(self, around: FormulaContext) -> FormulaContext:
+    def add_initial_premise(
+        self, around: EnclosingQuantifiersAndPremises
+    ) -> EnclosingQuantifiersAndPremises:
         if around.start:
             raise cannot_import_error("a temporal formula of another form")
         return replace(around, premises=(*self.t.machine.model.initial, *around.premises))
 
-    def translate_forall(self, e: s.Quantified, scope: Scope, around: FormulaContext) -> None:
-        loops, before = Comprehension(self.t), set(self.marked)
+    def translate_forall(
+        self, e: s.Quantified, scope: Scope, around: EnclosingQuantifiersAndPremises
+    ) -> None:
+        loops, before = ComprehensionBuilder(self.t), set(self.marked)
         try:
             with self.t.nested_scope():
                 earlier = len(self.t.risky)
-                inside, _ = loops.bind(e.bounds, scope)
+                inside, _ = loops.add_loops_for_bounds(e.bounds, scope)
                 self.record_partial_operands_of_context(e, earlier)
                 inner = replace(
                     around, loops=(*around.loops, *loops.names), fixed=(*around.fixed, *loops.tests)
@@ -315,7 +334,7 @@ class PropertyTranslator:
                 )
 
     # ------------------------------------------------------------------------------ writing
-    def translate_premises(self, around: FormulaContext) -> TypedCode:
+    def translate_premises(self, around: EnclosingQuantifiersAndPremises) -> TypedCode:
         return (
             self.t.translate_condition(*self.t.machine.conjunction(around.premises))
             if around.premises
@@ -323,14 +342,14 @@ class PropertyTranslator:
         )
 
     def wrap_in_enclosing_quantifiers(
-        self, e: s.Expr, scope: Scope, around: FormulaContext
+        self, e: s.Expr, scope: Scope, around: EnclosingQuantifiersAndPremises
     ) -> TypedCode:
         t = self.t
         test = make_junction("and", [*around.fixed, self.translate_premises(around)])
         made = t.make_short_circuit_junction(
             "or", [lambda: make_not(test), lambda: t.translate_condition(e, scope)]
         )
-        loops = Comprehension(t, list(around.loops))
+        loops = ComprehensionBuilder(t, list(around.loops))
         return (
             TypedCode(f"all({made.text} {loops})", BOOL)
             if around.loops and made is not TRUE
@@ -338,7 +357,13 @@ class PropertyTranslator:
         )
 
     def add_safety_property(
-        self, mark: str, e: s.Expr, scope: Scope, around: FormulaContext, *, late: bool = False
+        self,
+        mark: str,
+        e: s.Expr,
+        scope: Scope,
+        around: EnclosingQuantifiersAndPremises,
+        *,
+        late: bool = False,
     ) -> None:
         with self.t.nested_scope():
             if around.loops or around.fixed or around.premises:
@@ -346,13 +371,15 @@ class PropertyTranslator:
                 lines = [f"return {self.wrap_in_enclosing_quantifiers(e, scope, around).text}"]
                 self.t.record_operands_absent_from_text(e, earlier, lines[0])
             else:
-                lines, _ = self.t.translate_body(*self.t.expand_aliases(e, scope))
+                lines, _ = self.t.translate_to_method_body(*self.t.expand_aliases(e, scope))
         if lines == ["return True"]:
             self.t.notes.add(f"{around.name} follows from the types.")
         else:
-            self.add_method(mark, around, lines, late=late)
+            self.emit_property_method(mark, around, lines, late=late)
 
-    def add_liveness_property(self, e: s.Expr, scope: Scope, around: FormulaContext) -> None:
+    def add_liveness_property(
+        self, e: s.Expr, scope: Scope, around: EnclosingQuantifiersAndPremises
+    ) -> None:
         t, stays = self.t, False
         if isinstance(e, s.Apply) and e.name == "[]" and not around.premises:
             e, stays = e.args[0], True
@@ -363,7 +390,7 @@ class PropertyTranslator:
         elif t.types.lessons.unfair:
             self.record_unsupported_formula(e, around, t.types.lessons.unfair)
         elif stays:
-            self.add_method(
+            self.emit_property_method(
                 "eventually_always",
                 replace(around, loops=()),
                 [f"return {self.wrap_in_enclosing_quantifiers(e, scope, around).text}"],
@@ -385,16 +412,16 @@ class PropertyTranslator:
                         ),
                     ],
                 )
-                self.add_method("leads_to", around, [f"return ({premise.text}, {goal})"])
+                self.emit_property_method("leads_to", around, [f"return ({premise.text}, {goal})"])
             else:
-                self.add_method(
+                self.emit_property_method(
                     "always_eventually" if around.always else "eventually",
                     around,
                     [f"return {goal}"],
                 )
 
 
-def can_bound_names_be_parameters(around: FormulaContext) -> bool:
+def can_bound_names_be_parameters(around: EnclosingQuantifiersAndPremises) -> bool:
     return all(only_alternative(x.type).kind in ("sort", "label", "bool") for x, _ in around.loops)
 
 

@@ -14,10 +14,10 @@ from .actions import ActionMethodInProgress, ActionTranslator
 from .base_translator import BaseTranslator
 from .identifiers import (
     attribute_name,
+    comment_if_short_enough,
     comment_paragraphs,
     format_comment,
     format_docstring,
-    inline_comment,
 )
 from .line_wrapping import wrap_line
 from .statements import StatementScheduler, has_guard_after_matching_update
@@ -47,7 +47,7 @@ class ProtocolWriter:
         self, head: str, given: Mapping[str, Type], result: str, said: str, body: list[str]
     ) -> list[str]:
         parameters = "".join(
-            f", {name}: {self.types.annotation(t, name)}" for name, t in given.items()
+            f", {name}: {self.types.to_annotation(t, name)}" for name, t in given.items()
         )
         lines = [
             *wrap_line(f"def {head}{parameters}) -> {result}:", "    "),
@@ -63,7 +63,7 @@ class ProtocolWriter:
         """Translate the initial predicate and the actions. ``cuts`` are the action constraints."""
         first = ActionTranslator(self.t, first=True).translate_init(*initial)
         self.methods["init"] = self.format_action("init", first)
-        self.choices, _ = self.parameters_and_body(first)
+        self.choices, _ = self.used_parameters_and_body_lines(first)
         methods = ActionTranslator(self.t)
         found = methods.translate_conjunct(*step, ActionMethodInProgress("Next"))
         for e, scope in cuts:
@@ -76,10 +76,12 @@ class ProtocolWriter:
                 self.t.narrowing.partial.add(f"the assignments of {m.name}")
         for m in found:
             if len(m.nexts) < len(self.t.names):  # an error in TLC, and unchanged in Python
-                self.t.narrowing.assume(f"no step of {m.name} leaves a variable unspecified")
+                self.t.narrowing.record_assumption(
+                    f"no step of {m.name} leaves a variable unspecified"
+                )
                 self.t.narrowing.assumes_values = True
         self.steps = dict(zip(self.add_actions(found), found, strict=True))
-        methods.record_untranslated_assertions(found)
+        methods.record_omitted_assertions(found)
         self.asserts = bool(methods.assertions)
 
     def add_actions(
@@ -99,10 +101,10 @@ class ProtocolWriter:
             ]
         return names
 
-    def parameters_and_body(
+    def used_parameters_and_body_lines(
         self, m: ActionMethodInProgress, kept: Sequence[str] = ()
     ) -> tuple[dict[str, Type], list[str]]:
-        lines = StatementScheduler(self.t.helpers).schedule(m.body)
+        lines = StatementScheduler(self.t.helpers).order_and_render_statements(m.body)
         if found := re.search(r"\bnew_(\w+)_\d+ = (Map|fill)\(", "\n".join(lines)):
             self.types.lessons.maps[found[1]] = 0  # two maps need each other; no local can hold one
             raise RetryTranslation
@@ -113,7 +115,7 @@ class ProtocolWriter:
     def format_action(
         self, name: str, m: ActionMethodInProgress, kept: Sequence[str] = ()
     ) -> list[str]:
-        given, lines = self.parameters_and_body(m, kept)
+        given, lines = self.used_parameters_and_body_lines(m, kept)
         return self.format_method(f"{name}(self", given, "None", m.comment, lines)
 
     def methods_depending_on(self, method: str) -> list[str]:
@@ -126,7 +128,7 @@ class ProtocolWriter:
         ]
 
     # -------------------------------------------------------------------------------- text
-    def comment_for(self, name: str) -> str:
+    def tla_comment_on_name(self, name: str) -> str:
         """Return the module's comment on a name."""
         found = self.root.scope.find(name)
         if isinstance(found, DefinedOperator):
@@ -138,31 +140,33 @@ class ProtocolWriter:
             )
         )
 
-    def constant_name_for(self, value: Value) -> str:
+    def name_of_constant_with_value(self, value: Value) -> str:
         return next((n for n, c in self.root.constants.items() if c.value == value), "Key")
 
     def field_declarations(self) -> list[str]:
         lines, types, fields = list[str](), self.types, self.t.fields
         for name in sorted(fields.types, key=len):  # the shortest name is the best for a class
-            types.annotation(fields.types[name], name)
+            types.to_annotation(fields.types[name], name)
         for name in filter(fields.types.__contains__, fields.names):
             keys = [
-                types.annotation(self.t.element_type(x), self.constant_name_for(x.value))
+                types.to_annotation(
+                    self.t.element_type(x), self.name_of_constant_with_value(x.value)
+                )
                 for xs in fields.keys[name]
                 for x in xs
             ]
-            text = types.annotation(fields.types[name], name)
+            text = types.to_annotation(fields.types[name], name)
             if keys:
                 text = (
                     f"Map[tuple[{', '.join(keys)}], {text}]"
                     if keys[1:]
                     else f"Map[{keys[0]}, {text}]"
                 )
-            elif fields.is_set(name, types):
+            elif fields.is_stored_as_set_field(name, types):
                 text = text.replace("frozenset", "Set", 1)
-            said, line = self.comment_for(name), f"{name}: {text}"
-            if inline_comment(said) and len(line + inline_comment(said)) < 92:
-                lines.append(f"    {line}  # {inline_comment(said)}")
+            said, line = self.tla_comment_on_name(name), f"{name}: {text}"
+            if comment_if_short_enough(said) and len(line + comment_if_short_enough(said)) < 92:
+                lines.append(f"    {line}  # {comment_if_short_enough(said)}")
             else:
                 lines += [
                     *format_comment(" ".join(comment_paragraphs(said)), "    "),
@@ -170,7 +174,7 @@ class ProtocolWriter:
                 ]
         for record in types.records.values():
             for name, of in record.fields.items():
-                types.annotation(of, name)
+                types.to_annotation(of, name)
         return lines
 
     def class_text(self) -> str:
@@ -184,10 +188,14 @@ class ProtocolWriter:
             if h.name in needed:
                 body += [f"    @recursive(depth={h.depth})"] * bool(h.depth)
                 body += self.format_method(
-                    f"{h.name}(self", h.parameters, types.annotation(h.result), h.comment, h.lines
+                    f"{h.name}(self",
+                    h.parameters,
+                    types.to_annotation(h.result),
+                    h.comment,
+                    h.lines,
                 )
         constants = [
-            f"    {c.text[5:]} = Const[{types.annotation(c.type)}]()"
+            f"    {c.text[5:]} = Const[{types.to_annotation(c.type)}]()"
             for c in t.constants.values()
             if c.text[5:] in needed
         ]

@@ -19,7 +19,7 @@ from .identifiers import attribute_name
 from .protocol import ProtocolWriter
 from .types import cannot_import_error
 
-__all__ = ["AbstractSpec", "add_refinement", "match_abstract_spec"]
+__all__ = ["AbstractSpec", "generate_abstract_class_and_mapping", "match_abstract_spec"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +87,7 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
     return None
 
 
-def add_refinement(
+def generate_abstract_class_and_mapping(
     protocol: ProtocolWriter, abstract: AbstractSpec, claim: str
 ) -> tuple[ProtocolWriter, str]:
     """Generate the abstract class and add the refinement mapping. Return the class and the method's
@@ -117,7 +117,7 @@ def add_refinement(
         given.append(f"{field}={text}")
     name, lines = t.reserve_member_name(claim), [f"return {other.name}({', '.join(given)})"]
     method = protocol.format_method(
-        f"{name}(self", {}, other.name, protocol.comment_for(claim), lines
+        f"{name}(self", {}, other.name, protocol.tla_comment_on_name(claim), lines
     )
     protocol.methods[name] = [f"    @refines({other.name})", *method]
     return other, name

@@ -56,7 +56,7 @@ class Restrictions:
         self.replaced: set[str] = set()  # constants that follow a definition
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
 
-    def assume(self, condition: str) -> None:
+    def record_assumption(self, condition: str) -> None:
         self.conditions[condition] = None
 
     def record_fixed_constants(self, e: s.Expr, scope: Scope) -> None:
@@ -117,7 +117,9 @@ class Restrictions:
             found += [(x, inner, False) for x, _ in children(part)]
         return found
 
-    def sizes_and_conditions(self, general: set[str]) -> tuple[dict[str, int], list[str]]:
+    def collect_fixed_sizes_and_conditions(
+        self, general: set[str]
+    ) -> tuple[dict[str, int], list[str]]:
         """Return the fixed sizes and the conditions. ``general`` names the sorts and ``Const``s."""
         model, sizes, conditions = self.machine.model, dict[str, int](), list[str]()
         claims = (*model.invariants, *model.properties, *model.action_constraints)

@@ -31,7 +31,7 @@ from .types import (
     UnionMember,
     UnreachableCode,
     cannot_import_error,
-    has_record,
+    has_record_alternative,
     has_unknown_part_or_bag,
     make_type,
     only_alternative,
@@ -39,11 +39,11 @@ from .types import (
 )
 
 __all__ = [
-    "Comprehension",
+    "ComprehensionBuilder",
     "is_symbolic_set",
-    "translate_binder",
     "translate_membership",
-    "translate_subset",
+    "translate_quantifier_or_set_builder",
+    "translate_subset_test",
 ]
 
 MOST_CHOICES = 8
@@ -51,7 +51,7 @@ MOST_CHOICES = 8
 
 
 @dataclass(slots=True)
-class Comprehension:
+class ComprehensionBuilder:
     """The ``for`` and ``if`` clauses of a comprehension under construction. **Errors**
     UnreachableCode for a set that is always empty."""
 
@@ -65,7 +65,7 @@ class Comprehension:
         return loops if test is TRUE else f"{loops} if {test.as_operand(OR)}"
 
     def add_condition(self, test: TypedCode) -> None:
-        if self.t.as_condition(test) is FALSE:
+        if self.t.flag_if_not_boolean(test) is FALSE:
             raise UnreachableCode
         self.tests.append(test)
         self.t.facts = {**self.t.facts, **test.yes}
@@ -86,7 +86,9 @@ class Comprehension:
         self.names.append((self.t.declare_local(name, self.t.element_type(over)), over))
         return self.names[-1][0]
 
-    def bind(self, bounds: Sequence[s.QuantifierBound], scope: Scope) -> tuple[Scope, Thing]:
+    def add_loops_for_bounds(
+        self, bounds: Sequence[s.QuantifierBound], scope: Scope
+    ) -> tuple[Scope, Thing]:
         """Add loops for quantifier bounds. Return the scope with their names, and the last
         element."""
         things: dict[str, Thing] = {}
@@ -99,7 +101,7 @@ class Comprehension:
                 raise cannot_import_error("a tuple pattern with one name")
             for name in ["item"] if b.tuple else b.names:
                 try:
-                    last = self.iterate_over(name, b.domain, scope)
+                    last = self.add_loops_over_set(name, b.domain, scope)
                 except UnreachableCode:
                     self.record_domains_of_dropped_binder(bounds[i + 1 :], scope, earlier)
                     raise
@@ -110,7 +112,7 @@ class Comprehension:
                 else:
                     things[name] = last
         self.record_unevaluated_domains(bounds[0].domain or s.Apply("TRUE"), earlier, first)
-        return self.t.bind(scope, things), last
+        return self.t.bind_in_child_scope(scope, things), last
 
     def record_domains_of_dropped_binder(
         self, bounds: Sequence[s.QuantifierBound], scope: Scope, earlier: int
@@ -120,7 +122,7 @@ class Comprehension:
         t = self.t
         for domain in (b.domain for b in bounds if b.domain):
             with t.nested_scope(), suppress(UnreachableCode):
-                Comprehension(t).iterate_over("x", domain, scope)
+                ComprehensionBuilder(t).add_loops_over_set("x", domain, scope)
             t.record_operands_absent_from_text(domain, earlier, "")
 
     def record_unevaluated_domains(self, e: s.Expr, earlier: int, first: int) -> None:
@@ -131,29 +133,29 @@ class Comprehension:
         evaluated = sets[:1] if sets[1:] else sets + self.tests
         self.t.record_operands_absent_from_text(e, earlier, "\n".join(x.text for x in evaluated))
 
-    def iterate_over(self, name: str, e: s.Expr, scope: Scope) -> Thing:
+    def add_loops_over_set(self, name: str, e: s.Expr, scope: Scope) -> Thing:
         """Add loops over a set and return its element. A symbolic set is iterated by component."""
         t = self.t
         inner, around = t.expand_aliases(e, scope)
         match inner:
             case s.Apply("\\X", parts):
-                return t.make_tuple([self.iterate_over(name, part, around) for part in parts])
+                return t.make_tuple([self.add_loops_over_set(name, part, around) for part in parts])
             case s.RecordSet(fields):
                 return t.make_record(
-                    {n: self.iterate_over_component(n, of, around) for n, of in fields}
+                    {n: self.add_loops_over_record_field(n, of, around) for n, of in fields}
                 )
             case s.FunctionSet():
-                return self.iterate_over_functions(name, inner, around)
+                return self.add_loops_over_function_set(name, inner, around)
             case s.Apply(_, (_, *_)) if (
                 inner.name.isidentifier()
                 and (found := t.expand_call(inner, around))
                 and is_symbolic_set(t, *found)
             ):
-                return self.iterate_over(name, *found)
+                return self.add_loops_over_set(name, *found)
             case s.Apply("SUBSET", (of,)):
-                return self.iterate_over_subsets(name, t.translate_set_or_condition(of, around))
+                return self.add_loop_over_subsets(name, t.translate_set_or_condition(of, around))
             case s.SetFilter(over, test) if isinstance(over.domain, s.FunctionSet):
-                inside, item = self.bind([over], around)
+                inside, item = self.add_loops_for_bounds([over], around)
                 self.add_condition(t.translate_set_or_condition(test, inside))
                 return item
             case _:
@@ -167,20 +169,20 @@ class Comprehension:
             else self.add_loop(name, items)
         )
 
-    def iterate_over_component(self, name: str, e: s.Expr, scope: Scope) -> Thing:
+    def add_loops_over_record_field(self, name: str, e: s.Expr, scope: Scope) -> Thing:
         if isinstance(e, s.SetLiteral) and len(e.items) == 1:
             return self.t.translate(e.items[0], scope)
-        return self.iterate_over(name, e, scope)
+        return self.add_loops_over_set(name, e, scope)
 
-    def iterate_over_functions(self, name: str, e: s.FunctionSet, scope: Scope) -> Thing:
+    def add_loops_over_function_set(self, name: str, e: s.FunctionSet, scope: Scope) -> Thing:
         t = self.t
-        overs = t.translate_domain(e.domain, scope)
+        overs = t.translate_domain_factors(e.domain, scope)
         inner, around = t.expand_aliases(e.range, scope)
         if isinstance(inner, s.SetLiteral) and len(inner.items) == 1:
             value = t.translate(inner.items[0], around)
             return SymbolicFunction(overs, lambda _: value)
         shape = SymbolicFunction(overs, lambda key: key)
-        over, places = t.domain(shape), t.domain_as_range(shape)
+        over, places = t.make_domain(shape), t.domain_as_range(shape)
         if not t.element_type(over):
             return t.make_tuple([])
         if (form := only_alternative(t.element_type(over))).kind == "sort" and type(
@@ -190,10 +192,11 @@ class Comprehension:
         if form.kind == "label" and over.value and len(over.value) <= MOST_CHOICES:
             t.record_constant_dependence(over)
             entries = {
-                k: self.iterate_over(f"{name}_{k}", e.range, scope) for k in sort_values(over.value)
+                k: self.add_loops_over_set(f"{name}_{k}", e.range, scope)
+                for k in sort_values(over.value)
             }
             return SymbolicFunction(overs, t.function_from_entries(entries).entry)
-        values = self.with_storable_elements(t.translate_set_or_condition(e.range, scope))
+        values = self.convert_elements_to_storable(t.translate_set_or_condition(e.range, scope))
         if places is not None:
             low = places.how[1].value
             text = f"sequences({values.text}, {add_integer_offset(places.how[2], 1 - low).text})"
@@ -201,18 +204,18 @@ class Comprehension:
                 name,
                 TypedCode(text, make_type("set", make_type("seq", t.element_type(values), low))),
             )
-        keys = self.with_storable_elements(over)
+        keys = self.convert_elements_to_storable(over)
         type_ = make_type("set", make_type("fun", (t.element_type(keys), t.element_type(values))))
         f = self.add_loop(name, TypedCode(f"functions({keys.text}, {values.text})", type_))
-        return SymbolicFunction(overs, partial(t.read_entry, f), ("pairs", f))
+        return SymbolicFunction(overs, partial(t.make_lookup, f), ("pairs", f))
 
-    def with_storable_elements(self, over: TypedCode) -> TypedCode:
+    def convert_elements_to_storable(self, over: TypedCode) -> TypedCode:
         """Convert a set so that its elements can be stored."""
         form = only_alternative(self.t.element_type(over))
         return self.t.to_storable(over) if form.kind == "sort" and form.of.base else over
 
-    def iterate_over_subsets(self, name: str, of: TypedCode) -> TypedCode:
-        t, of = self.t, self.with_storable_elements(of)
+    def add_loop_over_subsets(self, name: str, of: TypedCode) -> TypedCode:
+        t, of = self.t, self.convert_elements_to_storable(of)
         element, sort = t.element_type(of), None
         if not element:
             return t.make_set([])
@@ -220,7 +223,7 @@ class Comprehension:
             form.of.members
         ) <= MOST_CHOICES:
             sort = t.types.declare_sort(
-                f"{t.types.annotation(element)}Set",
+                f"{t.types.to_annotation(element)}Set",
                 Subsets(frozenset(form.of.members)).force(),
                 is_powerset=True,
             )
@@ -228,26 +231,26 @@ class Comprehension:
             return self.add_loop(
                 name, TypedCode(f"subsets({of.text})", make_type("set", make_type("set", element)))
             )
-        made = self.add_loop(name, t.all_values_of_type(make_type("sort", sort)))
+        made = self.add_loop(name, t.make_set_of_all_values(make_type("sort", sort)))
         self.add_condition(t.make_forall([made], lambda x: t.make_membership(x, of)))
         return made
 
 
-def translate_binder(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
+def translate_quantifier_or_set_builder(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     """Translate a quantifier, or a set that is built element by element."""
-    loops = Comprehension(t)
+    loops = ComprehensionBuilder(t)
     with t.nested_scope():
         try:
             match e:
                 case s.Quantified("\\A" | "\\E"):
                     return translate_quantifier(loops, e, scope)
                 case s.SetFilter(over, test):
-                    inside, item = loops.bind([over], scope)
+                    inside, item = loops.add_loops_for_bounds([over], scope)
                     loops.add_condition(t.translate_set_or_condition(test, inside))
                 case s.SetMap(body, bounds):
-                    item = t.translate(body, loops.bind(bounds, scope)[0])
+                    item = t.translate(body, loops.add_loops_for_bounds(bounds, scope)[0])
                 case s.RecordSet() | s.FunctionSet() | s.Apply():
-                    item = loops.iterate_over("x", e, scope)
+                    item = loops.add_loops_over_set("x", e, scope)
                 case _:
                     raise cannot_import_error("this expression")
             made = t.to_storable(item)
@@ -268,12 +271,12 @@ def translate_binder(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     return TypedCode(f"frozenset({inner})", make_type("set", made.type), how=("each", inner))
 
 
-def translate_quantifier(loops: Comprehension, e: s.Quantified, scope: Scope) -> TypedCode:
+def translate_quantifier(loops: ComprehensionBuilder, e: s.Quantified, scope: Scope) -> TypedCode:
     t, every = loops.t, e.kind == "\\A"
     body: s.Expr = e
     risks = t.risks
     while isinstance(body, s.Quantified) and body.kind == e.kind and not loops.tests:
-        scope, _ = loops.bind(body.bounds, scope)
+        scope, _ = loops.add_loops_for_bounds(body.bounds, scope)
         body = body.body
     if every and isinstance(body, s.Apply) and body.name == "=>":
         loops.add_condition(t.translate_set_or_condition(body.args[0], scope))
@@ -299,7 +302,7 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
     match inner:
         case s.Apply("\\cup", parts):
             if is_optional(t, x):
-                return optional_value_membership(t, parts, around, t.to_code(x))
+                return make_optional_in_union_test(t, parts, around, t.to_code(x))
             return t.make_short_circuit_junction(
                 "or", [partial(translate_membership, t, part, around, x) for part in parts]
             )
@@ -310,8 +313,8 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             ]
             return t.make_short_circuit_junction("and", tests)
         case s.Apply("SUBSET", (of,)):
-            return make_typed_membership_test(
-                t, x, "set", lambda y: translate_subset(t, y, of, around)
+            return guard_test_with_type_family(
+                t, x, "set", lambda y: translate_subset_test(t, y, of, around)
             )
         case s.Apply("\\cap", parts):
             return t.make_short_circuit_junction(
@@ -319,7 +322,9 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
             )
         case s.Apply("UNION", (s.SetMap(body, bounds),)):
             each = s.Quantified("\\E", bounds, s.Apply("\\in", (s.Apply("the value"), body)))
-            return t.translate_set_or_condition(each, t.bind(around, {"the value": x}))
+            return t.translate_set_or_condition(
+                each, t.bind_in_child_scope(around, {"the value": x})
+            )
         case s.Apply("UNION", (s.SetLiteral(parts),)):
             return t.make_short_circuit_junction(
                 "or", [partial(translate_membership, t, part, around, x) for part in parts]
@@ -329,34 +334,36 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
         ):
             tests = [
                 lambda: translate_membership(t, over, around, x),
-                lambda: t.cast_to_family(t.translate_lazy_operand(body, t.bind(around, {name: x}))),
+                lambda: t.cast_to_family(
+                    t.translate_lazy_operand(body, t.bind_in_child_scope(around, {name: x}))
+                ),
             ]
             return t.make_short_circuit_junction("and", tests)
         case s.Apply("Seq", (of,)) if isinstance(
             t.levels.resolve_name(inner, around)[0], BuiltInOperator
         ):
-            return make_typed_membership_test(
-                t, x, "seq", partial(sequence_membership, t, of, around)
+            return guard_test_with_type_family(
+                t, x, "seq", partial(make_sequence_set_membership_test, t, of, around)
             )
         case s.Apply("\\X", parts):
-            return make_typed_membership_test(
-                t, x, "seq", partial(product_membership, t, parts, around)
+            return guard_test_with_type_family(
+                t, x, "seq", partial(make_product_membership_test, t, parts, around)
             )
         case s.FunctionSet():
-            test = partial(function_set_membership, t, inner, around)
+            test = partial(make_function_set_membership_test, t, inner, around)
             return (
                 test(x)
                 if isinstance(x, SymbolicFunction)
-                else make_function_membership_test(t, x, test)
+                else guard_test_with_is_function(t, x, test)
             )
         case s.RecordSet(fields):
-            return record_set_membership(t, dict(fields), around, t.to_code(x))
+            return make_record_set_membership_test(t, dict(fields), around, t.to_code(x))
         case s.Apply("BOOLEAN"):
-            return make_typed_membership_test(t, x, "bool", lambda _: TRUE)
+            return guard_test_with_type_family(t, x, "bool", lambda _: TRUE)
         case s.Apply("STRING") if only_alternative((code := t.to_code(x)).type).kind == "label":
-            members = t.types.members(code.type) or ()
+            members = t.types.values_of_type(code.type) or ()
             return t.make_membership(
-                x, t.make_set([t.enum_member(m) for m in members if isinstance(m, str)])
+                x, t.make_set([t.make_enum_member(m) for m in members if isinstance(m, str)])
             )
         case s.Apply() if (found := t.expand_call(inner, around)) and is_symbolic_set(t, *found):
             return translate_membership(t, *found, x)
@@ -365,14 +372,14 @@ def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -
     if isinstance(known := t.constant_value(e, scope), Integers):
         t.narrowing.record_fixed_constants(e, scope)
         natural = known.low == 0
-        return make_typed_membership_test(
+        return guard_test_with_type_family(
             t,
             x,
             "int",
             lambda y: (
-                make_comparison(t.expect_integer(y), ">=", int_literal(0))
+                make_comparison(t.cast_to_int(y), ">=", int_literal(0))
                 if natural
-                else t.make_type_test(t.expect_integer(y), INT)
+                else t.make_type_test(t.cast_to_int(y), INT)
             ),
         )
     return t.make_membership(x, t.translate_set_or_condition(e, scope))
@@ -382,7 +389,7 @@ def is_optional(t: BaseTranslator, x: Thing) -> bool:
     return isinstance(x, TypedCode) and any(form.kind == "none" for form in t.to_code(x).type)
 
 
-def optional_value_membership(
+def make_optional_in_union_test(
     t: BaseTranslator, parts: Sequence[s.Expr], scope: Scope, x: TypedCode
 ) -> TypedCode:
     """Test whether an optional value is in a union; TRUE if it is, whether None or not."""
@@ -412,13 +419,13 @@ def is_symbolic_set(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
             return False
 
 
-def make_typed_membership_test(
+def guard_test_with_type_family(
     t: BaseTranslator, x: Thing, kind: str, test: Callable[[TypedCode], TypedCode]
 ) -> TypedCode:
     """Build the test that a value belongs to a type family and passes ``test``."""
     code = t.to_code(x)
     if kind == "seq" and UnionMember("none", ()) in code.type:
-        t.expect_sequence(code)
+        t.cast_to_sequence(code)
 
     def is_in_family(form: UnionMember) -> bool:
         if form.kind == "sort":
@@ -429,15 +436,15 @@ def make_typed_membership_test(
 
     there = t.make_type_test(code, filter(is_in_family, code.type))
     note_incomparable_membership(t, (form for form in code.type if not is_in_family(form)), kind)
-    t.types.lessons.mixes_kinds |= has_record(code.type)
-    if kind == "int" and (numbers := t.types.numeric_members(only_alternative(code.type))):
-        there = t.make_membership(code, t.make_set([t.enum_member(n) for n in numbers]))
+    t.types.lessons.mixes_kinds |= has_record_alternative(code.type)
+    if kind == "int" and (numbers := t.types.integers_in_enum(only_alternative(code.type))):
+        there = t.make_membership(code, t.make_set([t.make_enum_member(n) for n in numbers]))
     return t.make_short_circuit_junction(
         "and", [lambda: there, lambda: test(t.cast_to_family(code, kind, is_tested=True))]
     )
 
 
-def make_function_membership_test(
+def guard_test_with_is_function(
     t: BaseTranslator, x: TypedCode, test: Callable[[TypedCode], TypedCode]
 ) -> TypedCode:
     """Build the test that a value is a record or another function, and passes ``test``."""
@@ -452,7 +459,7 @@ def make_function_membership_test(
         or t.types.find_wrapper_record(x.type, "seq")
         or UnionMember("none", ()) in x.type
     ):
-        ways.append(partial(make_typed_membership_test, t, x, "seq", test))
+        ways.append(partial(guard_test_with_type_family, t, x, "seq", test))
     note_incomparable_membership(t, x.type - records, "seq")
     return t.make_short_circuit_junction("or", ways)
 
@@ -464,7 +471,9 @@ def note_incomparable_membership(
     t.types.lessons.mixes_kinds |= bool(t.types.comparability_kinds_of(forms) - {kind})
 
 
-def translate_subset(t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scope) -> TypedCode:
+def translate_subset_test(
+    t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scope
+) -> TypedCode:
     return t.make_forall([items], partial(translate_membership, t, e, scope))
 
 
@@ -474,25 +483,29 @@ def retry_translation_if_bag(t: BaseTranslator, x: TypedCode) -> None:
         raise t.types.retry_without_bags()
 
 
-def sequence_membership(t: BaseTranslator, of: s.Expr, scope: Scope, f: TypedCode) -> TypedCode:
+def make_sequence_set_membership_test(
+    t: BaseTranslator, of: s.Expr, scope: Scope, f: TypedCode
+) -> TypedCode:
     """Build the test that a function has the domain ``1..n`` and its values in a set."""
     retry_translation_if_bag(t, f)
     form = only_alternative(f.type)
     if form.low != 1 or (
         form.kind == "fun" and "int" not in t.types.comparability_kinds_of(form.of[0])
     ):
-        return make_comparison(length_of_sequence(f), "==", int_literal(0))
+        return make_comparison(make_len_call(f), "==", int_literal(0))
     if form.kind != "fun":
-        return translate_subset(t, t.expect_sequence(f), of, scope)
-    domain = t.make_equality(t.domain(f), t.make_range(int_literal(1), length_of_sequence(f)))
-    return make_junction("and", [domain, translate_subset(t, t.expect_sequence(f), of, scope)])
+        return translate_subset_test(t, t.cast_to_sequence(f), of, scope)
+    domain = t.make_equality(t.make_domain(f), t.make_range(int_literal(1), make_len_call(f)))
+    return make_junction(
+        "and", [domain, translate_subset_test(t, t.cast_to_sequence(f), of, scope)]
+    )
 
 
-def length_of_sequence(f: TypedCode) -> TypedCode:
+def make_len_call(f: TypedCode) -> TypedCode:
     return TypedCode(f"len({f.text})", INT)
 
 
-def product_membership(
+def make_product_membership_test(
     t: BaseTranslator, factors: Sequence[s.Expr], scope: Scope, f: TypedCode
 ) -> TypedCode:
     form, count = only_alternative(f.type), len(factors)
@@ -502,14 +515,14 @@ def product_membership(
             return TRUE if len(form.of) == count else FALSE
         if form.kind == "seq":
             return (
-                make_comparison(length_of_sequence(f), "==", int_literal(count))
+                make_comparison(make_len_call(f), "==", int_literal(count))
                 if form.of and form.low == 1
                 else FALSE
             )
-        return t.make_equality(t.domain(f), t.make_range(int_literal(1), int_literal(count)))
+        return t.make_equality(t.make_domain(f), t.make_range(int_literal(1), int_literal(count)))
 
     def has_entries() -> TypedCode:
-        parts = [t.to_code(t.read_entry(f, int_literal(i + 1))) for i in range(count)]
+        parts = [t.to_code(t.make_lookup(f, int_literal(i + 1))) for i in range(count)]
         pairs = zip(factors, parts, strict=True)
         return make_junction(
             "and", (translate_membership(t, factor, scope, x) for factor, x in pairs)
@@ -518,21 +531,21 @@ def product_membership(
     return t.make_short_circuit_junction("and", [has_domain, has_entries])
 
 
-def function_set_membership(
+def make_function_set_membership_test(
     t: BaseTranslator, e: s.FunctionSet, scope: Scope, f: Thing
 ) -> TypedCode:
     if isinstance(f, SymbolicFunction):
-        overs = t.translate_domain(e.domain, scope)
+        overs = t.translate_domain_factors(e.domain, scope)
         pairs = [*zip(f.domains, overs, strict=False)]
         if len(overs) != len(f.domains):
-            pairs = [(t.domain(f), t.translate_to_code(e.domain, scope))]
+            pairs = [(t.make_domain(f), t.translate_to_code(e.domain, scope))]
         same = [
             t.make_equality(a, b)
             for a, b in pairs
             if a.value is None or not t.assume_equal_constant_sets([a], [b])
         ]
         if pairs[1:] and any(x is not TRUE for x in same):  # all empty products are equal
-            same = [t.make_equality(t.domain(f), t.translate_to_code(e.domain, scope))]
+            same = [t.make_equality(t.make_domain(f), t.translate_to_code(e.domain, scope))]
         return make_junction(
             "and",
             [
@@ -542,10 +555,10 @@ def function_set_membership(
                 ),
             ],
         )
-    own, over = t.domain(f), t.translate_to_code(e.domain, scope)
+    own, over = t.make_domain(f), t.translate_to_code(e.domain, scope)
     if own.how[:1] != ("range",):
         entries = t.make_forall(
-            [own], lambda k: translate_membership(t, e.range, scope, t.read_entry(f, k))
+            [own], lambda k: translate_membership(t, e.range, scope, t.make_lookup(f, k))
         )
         return make_junction("and", [t.make_equality(own, over), entries])
     if over.how[:1] == ("range",) and over.how[1].text == own.how[1].text:
@@ -554,16 +567,19 @@ def function_set_membership(
             over = TypedCode(f"max({over.text}, {least})", INT)
     return make_junction(
         "and",
-        [t.make_equality(own, over), translate_subset(t, t.expect_sequence(f), e.range, scope)],
+        [
+            t.make_equality(own, over),
+            translate_subset_test(t, t.cast_to_sequence(f), e.range, scope),
+        ],
     )
 
 
-def record_set_membership(
+def make_record_set_membership_test(
     t: BaseTranslator, fields: dict[str, s.Expr], scope: Scope, x: TypedCode
 ) -> TypedCode:
     def field_membership(form: UnionMember, name: str) -> TypedCode:
         narrow = t.downcast(t.to_code(x), frozenset({form}))
-        return translate_membership(t, fields[name], scope, t.read_field(narrow, name))
+        return translate_membership(t, fields[name], scope, t.access_field(narrow, name))
 
     def class_membership(form: UnionMember) -> TypedCode:
         tests = [partial(field_membership, form, name) for name in fields]
@@ -572,9 +588,10 @@ def record_set_membership(
         )
 
     def pairs_membership(f: TypedCode) -> TypedCode:
-        domain = t.make_equality(t.domain(f), t.literal(frozenset(fields)))
+        domain = t.make_equality(t.make_domain(f), t.to_literal(frozenset(fields)))
         entries = (
-            translate_membership(t, of, scope, t.read_field(f, name)) for name, of in fields.items()
+            translate_membership(t, of, scope, t.access_field(f, name))
+            for name, of in fields.items()
         )
         return make_junction("and", [domain, *entries])
 
@@ -586,5 +603,5 @@ def record_set_membership(
         partial(class_membership, UnionMember("record", r)) for r in records
     ]
     if t.types.may_be_record_as_pairs(x.type):
-        ways.append(partial(make_typed_membership_test, t, x, "seq", pairs_membership))
+        ways.append(partial(guard_test_with_type_family, t, x, "seq", pairs_membership))
     return t.make_short_circuit_junction("or", ways)

@@ -34,7 +34,8 @@ Probe = tuple[int, bool]
 class SourceCoverage:
     """The coverage of a model's initial predicate, actions and properties, in all configurations.
 
-    Call :meth:`start` before an evaluation, and :meth:`commit` once its result was compared.
+    Call :meth:`clear_pending_probes` before an evaluation, and :meth:`mark_pending_probes_covered`
+    once its result was compared.
     """
 
     def __init__(self, restrictions: Restrictions, omitted: Collection[str]) -> None:
@@ -60,13 +61,13 @@ class SourceCoverage:
         machine.steps_of = _InstrumentingActionCompiler(machine.x)
         return machine
 
-    def start(self) -> None:
+    def clear_pending_probes(self) -> None:
         self.reached[0].clear()
 
-    def commit(self) -> None:
+    def mark_pending_probes_covered(self) -> None:
         self.covered |= self.reached[0]
 
-    def record(self, probes: Collection[Probe]) -> None:
+    def record_reached_probes(self, probes: Collection[Probe]) -> None:
         self.reached[-1].update(probes)
 
     @property
@@ -135,7 +136,7 @@ class _InstrumentingCompiler(ExpressionCompiler):
     def __init__(self, model: Model, coverage: SourceCoverage) -> None:
         super().__init__(model.root)
         self.coverage = coverage
-        self.globals["record_probes"] = coverage.record
+        self.globals["record_probes"] = coverage.record_reached_probes
         self._folded: dict[Hashable, set[Probe]] = {}
 
     @contextmanager
@@ -172,7 +173,7 @@ class _InstrumentingCompiler(ExpressionCompiler):
         ) as folded:
             code = super().fold_constant(e, scope)
         if code is not None:
-            self.coverage.record(folded)
+            self.coverage.record_reached_probes(folded)
         if isinstance(code, ast.Constant) and isinstance(code.value, bool) and e.at != s.NOWHERE:
             self.coverage.conditions.setdefault(id(e), ((e, scope), set()))[1].add(code.value)
         return code
@@ -182,7 +183,7 @@ class _InstrumentingCompiler(ExpressionCompiler):
             self._folded.setdefault(id(defined), set())
         ) as folded:
             code = super().compile_constant_definition(defined)
-        self.coverage.record(folded)
+        self.coverage.record_reached_probes(folded)
         return code
 
     def is_worth_memoising(self, body: s.Expr) -> bool:

@@ -222,13 +222,13 @@ class StatementScheduler:
             " ".join([*x.keys, x.value]) if isinstance(x, FieldUpdate) else x.text
         )
 
-    def schedule(self, parts: Sequence[Statement]) -> list[str]:
+    def order_and_render_statements(self, parts: Sequence[Statement]) -> list[str]:
         blocks = [
             self.statement_lines(x)
             for x in parts
             if not written_fields(x) and not (isinstance(x, GuardOrLocal) and x.name)
         ]
-        blocks.append(self.schedule_updates([x for x in parts if written_fields(x)]))
+        blocks.append(self.order_and_render_updates([x for x in parts if written_fields(x)]))
         for x in reversed(parts):  # define a local just before its first use
             if isinstance(x, GuardOrLocal) and x.name:
                 users = [
@@ -243,7 +243,11 @@ class StatementScheduler:
             return [f"{x.loop}:", f"    {x}"]
         if not isinstance(x, Branch):
             return [str(x)] if isinstance(x, FieldUpdate) else [f"require({x.text})"] * bool(x.text)
-        test, then, orelse = x.test, self.schedule(x.then), self.schedule(x.orelse)
+        test, then, orelse = (
+            x.test,
+            self.order_and_render_statements(x.then),
+            self.order_and_render_statements(x.orelse),
+        )
         if not then:
             test, then, orelse = make_not(test), orelse, then
         lines = [f"if {test.text}:", *(f"    {line}" for line in then)] if then else []
@@ -252,7 +256,7 @@ class StatementScheduler:
                 return [*lines, f"el{orelse[0]}", *orelse[1:]]
         return lines + (["else:", *(f"    {line}" for line in orelse)] if orelse else [])
 
-    def schedule_updates(self, left: list[Statement]) -> list[str]:
+    def order_and_render_updates(self, left: list[Statement]) -> list[str]:
         if not left:
             return []
         for i, x in enumerate(left):
@@ -270,17 +274,17 @@ class StatementScheduler:
                 for j, y in others.items()
             ):
                 first = (
-                    self.split_on_condition(x.test, [left[j] for j in group])
+                    self.render_under_one_branch(x.test, [left[j] for j in group])
                     if isinstance(x, Branch)
                     else self.statement_lines(x)
                 )
-                return first + self.schedule_updates(list(others.values()))
+                return first + self.order_and_render_updates(list(others.values()))
         for x in left:
             if isinstance(x, Branch):
-                return self.split_on_condition(x.test, left)
-        return self.simultaneous_updates([x for x in left if isinstance(x, FieldUpdate)])
+                return self.render_under_one_branch(x.test, left)
+        return self.render_updates_with_temporaries([x for x in left if isinstance(x, FieldUpdate)])
 
-    def split_on_condition(self, test: TypedCode, parts: Sequence[Statement]) -> list[str]:
+    def render_under_one_branch(self, test: TypedCode, parts: Sequence[Statement]) -> list[str]:
         return self.statement_lines(
             Branch(
                 test,
@@ -289,7 +293,7 @@ class StatementScheduler:
             )
         )
 
-    def simultaneous_updates(self, parts: list[FieldUpdate]) -> list[str]:
+    def render_updates_with_temporaries(self, parts: list[FieldUpdate]) -> list[str]:
         """Generate updates that depend on each other cyclically, by saving values in locals
         first."""
         before: dict[str, str] = {}

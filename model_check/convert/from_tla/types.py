@@ -17,7 +17,7 @@ from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError, unsupported_construct
 from ...tla.evaluate.values import ModelValue, Value, sort_values
-from .identifiers import class_name, enum_member_name
+from .identifiers import enum_member_name, to_class_name
 
 __all__ = [
     "BOOL",
@@ -34,7 +34,7 @@ __all__ = [
     "UnreachableCode",
     "attach_location_to_errors",
     "cannot_import_error",
-    "has_record",
+    "has_record_alternative",
     "has_unknown_part_or_bag",
     "is_assignable",
     "make_type",
@@ -143,7 +143,7 @@ def is_heterogeneous_tuple(form: UnionMember) -> bool:
     )
 
 
-def has_record(forms: Iterable[UnionMember]) -> bool:
+def has_record_alternative(forms: Iterable[UnionMember]) -> bool:
     return any(f.kind == "record" and f.of.box is None for f in forms)
 
 
@@ -228,21 +228,25 @@ class TypeInference:
             return self.sorts.get(key)
         base = None
         if all(isinstance(q, frozenset) for q in members):
-            bases = {self.sort_of(x) for q in members for x in q}
+            bases = {self.sort_containing_model_value(x) for q in members for x in q}
             base = bases.pop() if len(bases) == 1 else None
         if base or numbers or all(map(self.is_model_value_without_type, members)):
             self.sorts[key] = Sort(name, members, base, numbers)
         return self.sorts.get(key)
 
     def is_model_value_without_type(self, value: Value) -> bool:
-        taken = value in self.groups or value in self.lessons.nones or self.sort_of(value)
+        taken = (
+            value in self.groups
+            or value in self.lessons.nones
+            or self.sort_containing_model_value(value)
+        )
         return (
             isinstance(value, ModelValue)
             and not taken
             and not any(value in x for x in self.lessons.no_sorts)
         )
 
-    def sort_of(self, value: Value) -> Sort | None:
+    def sort_containing_model_value(self, value: Value) -> Sort | None:
         if not isinstance(value, ModelValue):
             return None
         return next((sort for sort in self.sorts.values() if value in sort.members), None)
@@ -254,7 +258,7 @@ class TypeInference:
     def enum_values_containing(self, label: Value) -> frozenset[Value]:
         return self.groups.setdefault(label, frozenset({label}))
 
-    def numeric_members(self, form: UnionMember) -> list[int]:
+    def integers_in_enum(self, form: UnionMember) -> list[int]:
         """List the numbers in an enumeration. A set of processes often mixes numbers and names."""
         return (
             sorted(x for x in self.enum_values_containing(form.of) if type(x) is int)
@@ -284,7 +288,7 @@ class TypeInference:
             if form.kind == "record" and form.of.box is not None:
                 found |= self.comparability_kinds_of(form.of.fields["value"])
             elif form.kind in ("label", "sort", "none"):
-                values = self.members(frozenset({form})) or [form.of]
+                values = self.values_of_type(frozenset({form})) or [form.of]
                 found |= {KINDS[type(x)] for x in values if type(x) in KINDS}
             else:
                 found.add(form.kind if form.kind in ("int", "bool", "set") else "seq")
@@ -320,7 +324,7 @@ class TypeInference:
     def find_wrapper_record(self, type_: Type, kind: object) -> UnionMember | None:
         return next((f for f in type_ if f.kind == "record" and f.of.box == kind), None)
 
-    def members(self, type_: Type) -> list[Value] | None:
+    def values_of_type(self, type_: Type) -> list[Value] | None:
         """List all values of a sort or an enumeration."""
         form = only_alternative(type_)
         if form.kind == "label":
@@ -343,7 +347,7 @@ class TypeInference:
         if UnionMember("none", ()) in forms and any(map(may_be_empty_function, forms)):
             self.lessons.no_nones.add(())  # `<<>>` would have two representations
             raise RetryTranslation
-        if forms > INT and any(map(self.numeric_members, forms)):
+        if forms > INT and any(map(self.integers_in_enum, forms)):
             forms -= INT
         kinds: dict[object, list[UnionMember]] = {}
         for form in forms:
@@ -358,7 +362,7 @@ class TypeInference:
             joined = self.join_families(kinds, bool(nones))
         else:
             joined = [f for kind, x in kinds.items() for f in self.join_within_family(kind, x)]
-        if has_record(joined) and self.may_be_record_as_pairs(joined):
+        if has_record_alternative(joined) and self.may_be_record_as_pairs(joined):
             raise cannot_import_error("a place with records and with functions of strings")
         return frozenset([*nones, *joined])
 
@@ -393,7 +397,7 @@ class TypeInference:
         found = kinds.pop("record", [])
         for kind in sorted(kinds, key=lambda x: x.name if isinstance(x, Sort) else str(x)):
             box = self.records.setdefault(kind, Record(None, {}, kind))
-            self.widen(box.fields, "value", frozenset(kinds[kind]))
+            self.widen_stored_type(box.fields, "value", frozenset(kinds[kind]))
             found.append(UnionMember("record", box))
         return found
 
@@ -418,7 +422,7 @@ class TypeInference:
             return [UnionMember("fun", tuple(map(self.join, *pairs, *[(INT, x) for x in parts])))]
         return [UnionMember("seq", self.join(*parts), min(lows, default=1))]
 
-    def widen(self, places: dict[str, Type], name: str, type_: Type) -> None:
+    def widen_stored_type(self, places: dict[str, Type], name: str, type_: Type) -> None:
         wider = self.join(places.get(name, NEVER), type_)
         self.changes += wider != places.get(name)
         places[name] = wider
@@ -426,7 +430,7 @@ class TypeInference:
     # -------------------------------------------------------------------------------- text
     def class_name_for(self, what: object, wanted: str) -> str:
         if what not in self.names:
-            base = name = class_name(wanted)
+            base = name = to_class_name(wanted)
             if base in self.defined and not isinstance(what, Sort):  # a method would hide it
                 base = name = base + (
                     "Message" if isinstance(what, Record) and what.tag else "Type"
@@ -441,7 +445,7 @@ class TypeInference:
                 self.changes += 1
         return self.names[what]
 
-    def member_name_for(self, value: Value) -> str:
+    def unique_member_name(self, value: Value) -> str:
         """Return the name of a value in its enumeration."""
         name = enum_member_name(str(value))
         alike = [
@@ -451,7 +455,7 @@ class TypeInference:
         ]
         return name + "_" * alike.index(value)
 
-    def annotation(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:
+    def to_annotation(self, type_: Type, hint: str = "", *, spelled: bool = False) -> str:
         """Return the Python annotation for a type. A class that has no name yet is named after
         ``hint``. The union of all messages gets an alias unless it is to be ``spelled`` out."""
         records = [
@@ -460,13 +464,13 @@ class TypeInference:
             if UnionMember("record", r) in type_
         ]
         others = [form for form in type_ if form.kind not in ("record", "none")]
-        parts = [self.member_annotation(form, hint) for form in (*records, *others)] or ["bool"]
+        parts = [self.format_union_member(form, hint) for form in (*records, *others)] or ["bool"]
         tagged = [r for r in self.records.values() if r.tag]
         if not spelled and tagged[2:] and tagged == [form.of for form in records]:
             parts = [self.class_name_for(tuple(records), "Message")]
         return " | ".join(parts + ["None"] * any(form.kind == "none" for form in type_))
 
-    def member_annotation(self, form: UnionMember, hint: str) -> str:
+    def format_union_member(self, form: UnionMember, hint: str) -> str:
         match form.kind:
             case "sort":
                 return self.class_name_for(form.of, form.of.name)
@@ -478,18 +482,18 @@ class TypeInference:
                     form.of, f"some {box.name if isinstance(box, Sort) else box}"
                 )
             case "fun":
-                return f"frozenset[{self.member_annotation(UnionMember('tuple', form.of), hint)}]"
+                return f"frozenset[{self.format_union_member(UnionMember('tuple', form.of), hint)}]"
             case "record":
                 return self.class_name_for(
                     form.of, str(form.of.tag[1]) if form.of.tag else f"{hint} entry"
                 )
             case "set":
-                return f"frozenset[{self.annotation(form.of, hint)}]"
+                return f"frozenset[{self.to_annotation(form.of, hint)}]"
             case "bag":
-                return f"Bag[{self.annotation(form.of, hint)}]"
+                return f"Bag[{self.to_annotation(form.of, hint)}]"
             case "seq":
-                return f"tuple[{self.annotation(form.of, hint)}, ...]"
+                return f"tuple[{self.to_annotation(form.of, hint)}, ...]"
             case "tuple":
-                return f"tuple[{', '.join(self.annotation(part, hint) for part in form.of)}]"
+                return f"tuple[{', '.join(self.to_annotation(part, hint) for part in form.of)}]"
             case _:
                 return form.kind

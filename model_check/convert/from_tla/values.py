@@ -45,15 +45,15 @@ from .types import (
     type_family,
 )
 
-__all__ = ["ValueBuilder"]
+__all__ = ["ValueCodeBuilder"]
 
 TAGS = ("type", "mtype", "kind", "tag", "t", "op")
 MOST_LISTED = 130
 
 
-class ValueBuilder(TranslationContext):
+class ValueCodeBuilder(TranslationContext):
     # --------------------------------------------------------------------------- constants
-    def literal(self, value: Value) -> Thing:
+    def to_literal(self, value: Value) -> Thing:
         types = self.types
         match value:
             case bool():
@@ -61,23 +61,25 @@ class ValueBuilder(TranslationContext):
             case int():
                 return int_literal(value)
             case str() | ModelValue():
-                if sort := types.sort_of(value):
+                if sort := types.sort_containing_model_value(value):
                     return self.declare_constant(str(value), make_type("sort", sort), value)
                 if value in types.lessons.nones:
                     return TypedCode("None", make_type("none", value), value=value)
-                return self.enum_member(value)
+                return self.make_enum_member(value)
             case tuple():
-                return self.make_tuple([self.literal(x) for x in value])
+                return self.make_tuple([self.to_literal(x) for x in value])
             case Function() if all(isinstance(key, str) and key.isidentifier() for key in value):
-                return self.make_record({key: self.literal(x) for key, x in value.items()})
+                return self.make_record({key: self.to_literal(x) for key, x in value.items()})
             case Function():
                 return self.function_from_entries(
-                    {key: self.literal(value[key]) for key in sort_values(value)}
+                    {key: self.to_literal(value[key]) for key in sort_values(value)}
                 )
             case LazySet() if value.finite and value.size_bound() <= MOST_LISTED:
-                return self.literal(value.force())
+                return self.to_literal(value.force())
             case frozenset() if len(value) <= MOST_LISTED:
-                return self.make_set([self.literal(x) for x in sort_values(value)], is_fixed=True)
+                return self.make_set(
+                    [self.to_literal(x) for x in sort_values(value)], is_fixed=True
+                )
             case _:
                 raise cannot_import_error("a very large constant")
 
@@ -85,13 +87,13 @@ class ValueBuilder(TranslationContext):
         """Build the function with these entries."""
 
         def look_up(keys: list[Value], key: TypedCode) -> Thing:
-            test = self.make_equality(key, self.literal(keys[0])) if keys[1:] else TRUE
+            test = self.make_equality(key, self.to_literal(keys[0])) if keys[1:] else TRUE
             return self.make_conditional(
                 test, lambda: entries[keys[0]], lambda: look_up(keys[1:], key)
             )
 
         return SymbolicFunction(
-            (self.to_code(self.literal(frozenset(entries))),), partial(look_up, list(entries))
+            (self.to_code(self.to_literal(frozenset(entries))),), partial(look_up, list(entries))
         )
 
     # ------------------------------------------------------------------------------ making
@@ -128,7 +130,7 @@ class ValueBuilder(TranslationContext):
                 ):
                     key, loops = how[1], ""
                 else:
-                    key, loops = self.iterate_product(table.domains, "k")
+                    key, loops = self.product_loops(table.domains, "k")
                 pair = self.make_tuple([key, table.entry(key)])
                 entries = ("entries", *pair.how[1:], loops, self.used) if loops else ()
             except UnreachableCode:
@@ -138,7 +140,7 @@ class ValueBuilder(TranslationContext):
             f"frozenset({text})", make_type("fun", only_alternative(pair.type).of), how=entries
         )
 
-    def iterate_product(self, overs: Sequence[TypedCode], name: str) -> tuple[TypedCode, str]:
+    def product_loops(self, overs: Sequence[TypedCode], name: str) -> tuple[TypedCode, str]:
         """Return an element of a Cartesian product, and the loops that produce it."""
         if not all(map(self.element_type, overs)):
             raise UnreachableCode
@@ -148,7 +150,7 @@ class ValueBuilder(TranslationContext):
         )
         return self.join_key(names), loops
 
-    def iterate_pairs(self, f: TypedCode) -> tuple[TypedCode, TypedCode, str]:
+    def pairs_loop(self, f: TypedCode) -> tuple[TypedCode, TypedCode, str]:
         """Return a key and a value of a set of pairs, and the loop that produces them."""
         k, v = map(self.declare_local, "kv", map(self.types.join, only_alternative(f.type).of))
         return k, v, f"for {k.text}, {v.text} in {f.as_operand(OR)}"
@@ -200,11 +202,11 @@ class ValueBuilder(TranslationContext):
     def make_set(self, things: Sequence[Thing], *, is_fixed: bool = False) -> TypedCode:
         """Build a set of these elements. That they are all elements of a sort in this model says
         nothing about other sizes, unless the set ``is_fixed`` to its configured value."""
-        of, items = self.unify(*map(self.to_storable, things))
+        of, items = self.to_common_type(*map(self.to_storable, things))
         value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
-        is_whole = value and len(value) > 1 and sort_values(value) == self.types.members(of)
+        is_whole = value and len(value) > 1 and sort_values(value) == self.types.values_of_type(of)
         if is_whole and (is_fixed or only_alternative(of).kind != "sort"):
-            return self.all_values_of_type(of)
+            return self.make_set_of_all_values(of)
         text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
         return TypedCode(f"frozenset({text})", make_type("set", of), ATOM, value, ("set", *items))
 
@@ -231,15 +233,14 @@ class ValueBuilder(TranslationContext):
         made = Record(tag, {n: NEVER for n in fields if n != name})
         record = types.records.setdefault((tag, frozenset(fields)), made)
         for each in record.fields:
-            types.widen(record.fields, each, fields[each].type)
+            types.widen_stored_type(record.fields, each, fields[each].type)
         texts = {
             attribute_name(n): self.convert_to(fields[n], of, declared=True).text
             for n, of in record.fields.items()
         }
         named, type_ = len(texts) > 2, make_type("record", record)
-        text = (
-            f"{types.annotation(type_)}({', '.join(f'{n}=' * named + x for n, x in texts.items())})"
-        )
+        arguments = ", ".join(f"{n}=" * named + x for n, x in texts.items())
+        text = f"{types.to_annotation(type_)}({arguments})"
         if old is not None and old.type == type_:
             new = [f"{n}={x}" for n, x in texts.items() if x != f"{old.as_operand(ATOM)}.{n}"]
             text = f"replace({', '.join([old.text, *new])})" if len(new) < len(texts) else text
@@ -248,7 +249,7 @@ class ValueBuilder(TranslationContext):
     def make_conditional(
         self, test: TypedCode, then: Callable[[], Thing], orelse: Callable[[], Thing]
     ) -> Thing:
-        if self.as_condition(test) is TRUE or test is FALSE:
+        if self.flag_if_not_boolean(test) is TRUE or test is FALSE:
             return then() if test is TRUE else orelse()
         arms: list[Thing] = []
         for make, facts in ((then, test.yes), (orelse, test.no)):
@@ -272,7 +273,7 @@ class ValueBuilder(TranslationContext):
                 ("if", test, a, b),
                 a.pending + b.pending,
             )
-        type_, (a, b) = self.unify(self.to_storable(a), self.to_storable(b))
+        type_, (a, b) = self.to_common_type(self.to_storable(a), self.to_storable(b))
         if a.text == b.text:
             return replace(a, type=type_)
         if test.how[:1] == ("compared",) and test.how[2][0] in "<>":
@@ -293,9 +294,9 @@ class ValueBuilder(TranslationContext):
         """Cast a value to one of these type families, by default a Boolean or a set. The cast
         cannot fail if the family ``is_tested`` before."""
         code, kinds = self.to_code(thing), kinds or ("bool", "set")
-        if "int" in kinds and self.types.numeric_members(only_alternative(code.type)):
-            return self.convert_enum_number(code, INT)
-        whole, code = code, self.unbox(code, *kinds)
+        if "int" in kinds and self.types.integers_in_enum(only_alternative(code.type)):
+            return self.convert_between_enum_and_int(code, INT)
+        whole, code = code, self.unwrap_box(code, *kinds)
         if code.text != whole.text and not is_tested:
             self.record_possibly_failing_cast(code)
         if not any(type_family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
@@ -305,16 +306,16 @@ class ValueBuilder(TranslationContext):
                 and only_alternative(code.type).kind == "label"
             )
             # The type may yet be widened to such values.
-            raise self.type_error(code)
+            raise self.record_ill_typed_as_unreachable(code)
         self.is_ill_typed |= not self.types.comparability_kinds_of(code.type) & {*kinds}
         return code
 
-    def expect_integer(self, thing: Thing) -> TypedCode:
+    def cast_to_int(self, thing: Thing) -> TypedCode:
         code = self.cast_to_family(thing, "int")
         self.types.join(code.type, INT)
         return code
 
-    def expect_sequence(self, thing: Thing) -> TypedCode:
+    def cast_to_sequence(self, thing: Thing) -> TypedCode:
         code = self.to_code(thing)
         if UnionMember("none", ()) in code.type:
             self.types.lessons.no_nones.add(())
@@ -323,7 +324,7 @@ class ValueBuilder(TranslationContext):
         form = only_alternative(code.type)
         if form.kind == "fun":
             places = self.make_range(int_literal(1), TypedCode(f"len({code.text})", INT))
-            return self.to_code(SymbolicFunction((places,), partial(self.read_entry, code)))
+            return self.to_code(SymbolicFunction((places,), partial(self.make_lookup, code)))
         if form.kind != "tuple":
             return code
         return self.convert_to(code, make_type("seq", self.types.join(*form.of)))
@@ -358,15 +359,18 @@ class ValueBuilder(TranslationContext):
 
         if make_other is None or (box := self.types.find_wrapper_record(code.type, "seq")) is None:
             return self.to_code(dispatch(classes))
-        arms = lambda: make_other(self.unbox(self.to_code(code), "seq")), lambda: dispatch(classes)
+        arms = (
+            lambda: make_other(self.unwrap_box(self.to_code(code), "seq")),
+            lambda: dispatch(classes),
+        )
         return self.to_code(self.make_conditional(self.make_type_test(code, [box]), *arms))
 
-    def read_field(self, thing: Thing, name: str) -> TypedCode:
+    def access_field(self, thing: Thing, name: str) -> TypedCode:
         code = self.to_code(thing)
         if code.how[:1] == ("record",) and name in code.how[1]:
             return self.to_code(code.how[1][name])
         if any(form.kind == "fun" for form in code.type):
-            return self.to_code(self.read_entry(code, self.to_code(self.literal(name))))
+            return self.to_code(self.make_lookup(code, self.to_code(self.to_literal(name))))
         records = self.record_classes_of(code)
         tags = {UnionMember("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
         if tags and any(name in r.fields for r in records):  # another field is their tag
@@ -374,7 +378,7 @@ class ValueBuilder(TranslationContext):
             raise RetryTranslation
         if tags:
             self.is_ill_typed |= code.type != tags.keys()
-            labels = [(form, self.to_code(self.literal(tag))) for form, tag in tags.items()]
+            labels = [(form, self.to_code(self.to_literal(tag))) for form, tag in tags.items()]
             text = "".join(
                 f"{x.text} if {self.make_type_test(code, [f]).text} else " for f, x in labels[:-1]
             )
@@ -385,35 +389,35 @@ class ValueBuilder(TranslationContext):
         code = self.downcast(code, frozenset(UnionMember("record", r) for r in records))
         type_ = self.types.join(*[r.fields[name] for r in records])
         if not all(is_assignable(r.fields[name], type_) for r in records):
-            return self.dispatch_on_record_class(code, lambda one, _: self.read_field(one, name))
+            return self.dispatch_on_record_class(code, lambda one, _: self.access_field(one, name))
         return self.apply_narrowing(
             TypedCode(f"{code.as_operand(ATOM)}.{attribute_name(name)}", type_)
         )
 
-    def read_entry(self, f: Thing, key: TypedCode) -> Thing:
+    def make_lookup(self, f: Thing, key: TypedCode) -> Thing:
         if isinstance(f, SymbolicFunction):
             return f.entry(key)
         if f.how[:1] == ("table",):
-            return self.read_entry(f.how[1], self.expect_integer(key))
+            return self.make_lookup(f.how[1], self.cast_to_int(key))
         if f.how[:1] == ("put",) and f.how[2].is_same_as(key):
             return self.to_code(f.how[3])
         if self.record_classes_of(f) and only_alternative(key.type).kind != "int":
             if isinstance(key.value, str):
-                return self.read_field(f, key.value)
+                return self.access_field(f, key.value)
             return self.dispatch_on_record_class(
                 f,
                 lambda r, names: self.function_from_entries(
-                    {n: self.read_field(r, n) for n in names}
+                    {n: self.access_field(r, n) for n in names}
                 ).entry(key),
             )
         f = self.cast_to_family(f, "seq")
         form = only_alternative(f.type)
         if form.kind == "bag":
-            return TypedCode(f"{self.domain(f).text}.count({self.to_storable(key).text})", INT)
+            return TypedCode(f"{self.make_domain(f).text}.count({self.to_storable(key).text})", INT)
         if form.kind == "fun":
             self.risks += 1
             with self.nested_scope():
-                k, v, loop = self.iterate_pairs(f)
+                k, v, loop = self.pairs_loop(f)
                 if (test := self.make_equality(k, key)) is FALSE:
                     raise UnreachableCode
             return TypedCode(f"the({v.text} {loop} if {test.as_operand(OR)})", v.type)
@@ -421,10 +425,10 @@ class ValueBuilder(TranslationContext):
             if f.how[:1] == ("tuple",):
                 return self.to_code(f.how[key.value])
             return TypedCode(f"{f.as_operand(ATOM)}[{key.value - 1}]", form.of[key.value - 1])
-        if not (of := self.element_type(f := self.expect_sequence(f))):
+        if not (of := self.element_type(f := self.cast_to_sequence(f))):
             raise UnreachableCode
         self.risks += 1
-        index = add_integer_offset(self.expect_integer(key), -form.low)
+        index = add_integer_offset(self.cast_to_int(key), -form.low)
         return TypedCode(f"{f.as_operand(ATOM)}[{format_index_expression(index)}]", of)
 
     def split_key(self, key: TypedCode, count: int) -> list[TypedCode]:
@@ -432,16 +436,16 @@ class ValueBuilder(TranslationContext):
             return [key]
         form = only_alternative(key.type)
         self.is_ill_typed |= form.kind != "tuple" or len(form.of) != count
-        return [self.to_code(self.read_entry(key, int_literal(i + 1))) for i in range(count)]
+        return [self.to_code(self.make_lookup(key, int_literal(i + 1))) for i in range(count)]
 
     def join_key(self, parts: Sequence[TypedCode]) -> TypedCode:
         return self.make_tuple(parts) if parts[1:] else parts[0]
 
-    def domain(self, f: Thing) -> TypedCode:
+    def make_domain(self, f: Thing) -> TypedCode:
         if isinstance(f, SymbolicFunction):
             if f.domains[1:]:
                 with self.nested_scope():
-                    key, loops = self.iterate_product(f.domains, "k")
+                    key, loops = self.product_loops(f.domains, "k")
                 return TypedCode(f"frozenset({key.text} {loops})", make_type("set", key.type))
             return f.domains[0]
         if only_alternative(f.type).kind == "bag":
@@ -451,17 +455,17 @@ class ValueBuilder(TranslationContext):
             return TypedCode(f.text, type_, how=("bag",), loose=True)
         if self.record_classes_of(f):
             return self.dispatch_on_record_class(
-                f, lambda _, xs: self.literal(frozenset(xs)), self.domain
+                f, lambda _, xs: self.to_literal(frozenset(xs)), self.make_domain
             )
         if f.type == EMPTY:
             return self.make_set([])
         if any(form.kind == "fun" for form in f.type):
             with self.nested_scope():
-                k, _, loop = self.iterate_pairs(f := self.cast_to_family(f, "seq"))
+                k, _, loop = self.pairs_loop(f := self.cast_to_family(f, "seq"))
             return TypedCode(
                 f"frozenset({k.text} {loop})", make_type("set", k.type), how=("keys", f)
             )
-        f = self.expect_sequence(f)
+        f = self.cast_to_sequence(f)
         low = only_alternative(f.type).low
         return self.make_range(
             int_literal(low), add_integer_offset(TypedCode(f"len({f.text})", INT), low - 1)
@@ -473,17 +477,17 @@ class ValueBuilder(TranslationContext):
         if not all(map(self.element_type, overs)):
             return TRUE
         with self.nested_scope():
-            key, loops = self.iterate_product(overs, "x")
+            key, loops = self.product_loops(overs, "x")
             body = test(key)
         return body if body is TRUE else TypedCode(f"all({body.text} {loops})", BOOL)
 
-    def map_matches_domain(self, f: Thing) -> bool:
+    def are_domains_whole_types(self, f: Thing) -> bool:
         """Whether a map has no entries outside the domains of the function that it stands for."""
         if not isinstance(f, SymbolicFunction):
             return True
         with self.nested_scope():
-            return all(x.how[:1] == ("all",) for x in f.domains) and self.map_matches_domain(
-                f.entry(self.iterate_product(f.domains, "k")[0])
+            return all(x.how[:1] == ("all",) for x in f.domains) and self.are_domains_whole_types(
+                f.entry(self.product_loops(f.domains, "k")[0])
             )
 
     def make_equality(self, a: Thing, b: Thing) -> TypedCode:
@@ -499,13 +503,13 @@ class ValueBuilder(TranslationContext):
                 and {a.how[1], b.how[1]}
                 == {f"{x}.{a.how[1].partition('.')[2]}" for x in ("self", "after")}
                 and "[" not in a.how[1]
-                and self.map_matches_domain(a)
+                and self.are_domains_whole_types(a)
             ):
                 return make_comparison(TypedCode(a.how[1], NEVER), "==", TypedCode(b.how[1], NEVER))
             f, g = a.entry, b.entry
             same = [self.make_equality(x, y) for x, y in zip(a.domains, b.domains, strict=False)]
             if same[1:] and any(x is not TRUE for x in same):  # all empty products are equal
-                same = [self.make_equality(self.domain(a), self.domain(b))]
+                same = [self.make_equality(self.make_domain(a), self.make_domain(b))]
             return make_junction(
                 "and",
                 [*same, self.make_forall(a.domains, lambda k: self.make_equality(f(k), g(k)))],
@@ -542,7 +546,7 @@ class ValueBuilder(TranslationContext):
             return make_junction(
                 "and", map(self.make_equality, self.split_key(a, count), self.split_key(b, count))
             )
-        type_, (a, b) = self.unify(a, b)
+        type_, (a, b) = self.to_common_type(a, b)
         if "None" in (a.text, b.text):
             return self.make_equality(a, b)
         kinds = {form.kind for form in type_}
@@ -565,7 +569,7 @@ class ValueBuilder(TranslationContext):
             return TRUE
         if over.how[:1] == ("keys",):
             with self.nested_scope():
-                k, _, loop = self.iterate_pairs(over.how[1])
+                k, _, loop = self.pairs_loop(over.how[1])
                 same = self.make_equality(k, x)
             return same if same is FALSE else TypedCode(f"any({same.text} {loop})", BOOL)
         if (
@@ -575,7 +579,7 @@ class ValueBuilder(TranslationContext):
                 "and",
                 [
                     lambda: self.make_type_test(x, [box]),
-                    lambda: self.make_membership(self.unbox(self.to_code(x), kind), over),
+                    lambda: self.make_membership(self.unwrap_box(self.to_code(x), kind), over),
                 ],
             )
         if over.how[:1] == ("set",):
@@ -624,7 +628,7 @@ class ValueBuilder(TranslationContext):
         )
 
     # ---------------------------------------------------------------------------- updating
-    def update_entry(self, f: Thing, key: TypedCode, new: Thing) -> Thing:
+    def make_except(self, f: Thing, key: TypedCode, new: Thing) -> Thing:
         """Build ``[f EXCEPT ![key] = new]``."""
         if isinstance(f, SymbolicFunction):
             old = f.entry
@@ -638,15 +642,15 @@ class ValueBuilder(TranslationContext):
         if self.record_classes_of(f) and only_alternative(key.type).kind != "int":
             # TLC rejects a string as a key of a tuple, even of <<>>.
             self.is_ill_typed |= self.types.find_wrapper_record(f.type, "seq") is not None
-            update = partial(self.update_entry, key=key, new=new)
-            return self.dispatch_on_record_class(f, partial(self.update_field, key, new), update)
+            update = partial(self.make_except, key=key, new=new)
+            return self.dispatch_on_record_class(f, partial(self.replace_field, key, new), update)
         f = self.cast_to_family(f, "seq")
         form = only_alternative(f.type)
         if form.kind == "bag":
             raise self.types.retry_without_bags()
         if form.kind == "fun":
             with self.nested_scope():
-                k, v, loop = self.iterate_pairs(f)
+                k, v, loop = self.pairs_loop(f)
                 pair = self.make_tuple(
                     [k, self.make_conditional(self.make_equality(k, key), lambda: new, lambda: v)]
                 )
@@ -661,9 +665,9 @@ class ValueBuilder(TranslationContext):
             items = enumerate(self.split_key(f, len(form.of)), 1)
             return self.make_tuple([new if i == key.value else x for i, x in items])
         f, item, i = (
-            self.expect_sequence(f),
+            self.cast_to_sequence(f),
             self.to_storable(new),
-            add_integer_offset(self.expect_integer(key), -form.low),
+            add_integer_offset(self.cast_to_int(key), -form.low),
         )
         if f.how[:1] == ("put",) and f.how[2].is_same_as(key):
             f = self.to_code(f.how[1])
@@ -678,16 +682,16 @@ class ValueBuilder(TranslationContext):
         text = f"self.{self.helpers[which].name}({whole.text}, {i.text}, {item.text})"
         return TypedCode(text, type_, how=("put", f, key, new))
 
-    def update_field(
+    def replace_field(
         self, key: TypedCode, new: Thing, old: TypedCode, names: list[str]
     ) -> TypedCode:
         def field_value(name: str) -> Thing:
             if isinstance(key.value, str):
-                return new if name == key.value else self.read_field(old, name)
+                return new if name == key.value else self.access_field(old, name)
             return self.make_conditional(
-                self.make_equality(key, self.literal(name)),
+                self.make_equality(key, self.to_literal(name)),
                 lambda: new,
-                lambda: self.read_field(old, name),
+                lambda: self.access_field(old, name),
             )
 
         return self.make_record(

@@ -16,7 +16,7 @@ from ....spec.lang.errors import Unsupported
 from ...frontend.coercion import is_ordered_domain
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import BagSort, MapSort, SeqSort, Sort, TupleSort, records_of
+from ...ir.sorts import BagSort, MapSort, SeqSort, Sort, TupleSort, record_alternatives
 from .expressions import ExpressionWriter, Scope
 
 __all__ = ["ActionWriter"]
@@ -69,7 +69,7 @@ class ActionWriter:
             if not p.drawn:
                 name = self.w.fresh_name(p.name, scope)
                 scope = scope.bind(**{p.name: name})
-                heads.append(f"{name} \\in {self.w.write_sort(p.sort)}")
+                heads.append(f"{name} \\in {self.w.write_set_of_all_values(p.sort)}")
         lines = self.write_conjuncts(a.body, scope)
         self.first = False
         if heads:
@@ -95,7 +95,7 @@ class ActionWriter:
                     )
                 case n.Choose(name, sort, domain):
                     made = self.w.fresh_name(name, scope)
-                    over = self.parameter_domain(sort, domain, scope)
+                    over = self.write_parameter_domain(sort, domain, scope)
                     inner = self.write_conjuncts(rest, scope.bind(**{name: made}))
                     return [*lines, f"/\\ \\E {made} \\in {over} :", *self.indent(inner, 2)]
                 case n.Let(name, value):
@@ -112,8 +112,8 @@ class ActionWriter:
                     text = self.w.write(value, scope)
                     if self.is_assigned_later(field, rest):
                         return [*lines, *self.write_intermediate_values({field: text}, rest, scope)]
-                    lines.append(f"/\\ {self.primed(field)} = {text}")
-                    scope = scope.assign_field(field, self.primed(field))
+                    lines.append(f"/\\ {self.assignment_target_name(field)} = {text}")
+                    scope = scope.assign_field(field, self.assignment_target_name(field))
                 case n.Branch() | n.Loop():
                     tests, after = self.execute_statement_symbolically(statement, scope)
                     lines += [f"/\\ {t}" for t in tests]
@@ -124,8 +124,8 @@ class ActionWriter:
                         if self.is_assigned_later(field, rest):
                             later[field] = text
                         else:
-                            lines.append(f"/\\ {self.primed(field)} = {text}")
-                            scope = scope.assign_field(field, self.primed(field))
+                            lines.append(f"/\\ {self.assignment_target_name(field)} = {text}")
+                            scope = scope.assign_field(field, self.assignment_target_name(field))
                     scope = replace(scope, locals=after.locals)
                     if later:
                         return [*lines, *self.write_intermediate_values(later, rest, scope)]
@@ -151,7 +151,7 @@ class ActionWriter:
             *self.indent(inner, 2),
         ]
 
-    def primed(self, field: str) -> str:
+    def assignment_target_name(self, field: str) -> str:
         return field if self.first else f"{field}'"
 
     def is_assigned_later(self, field: str, rest: Block) -> bool:
@@ -161,9 +161,9 @@ class ActionWriter:
     def write_frame_condition(self, scope: Scope) -> list[str]:
         """Write the conjuncts for the fields that have no next value yet."""
         lines = [
-            f"/\\ {self.primed(f)} = {text}"
+            f"/\\ {self.assignment_target_name(f)} = {text}"
             for f, text in scope.fields.items()
-            if text != self.primed(f)
+            if text != self.assignment_target_name(f)
         ]
         same = [f for f in self.fields if f not in scope.fields]
         if same and not self.first:
@@ -172,11 +172,14 @@ class ActionWriter:
             )
         return lines or ["/\\ TRUE"]
 
-    def parameter_domain(self, sort: Sort, domain: n.Expr, scope: Scope) -> str:
+    def write_parameter_domain(self, sort: Sort, domain: n.Expr, scope: Scope) -> str:
         """Write the set of a collection's elements that have the sort of a parameter."""
         over = self.w.write_element_set(domain, scope)
         inner = getattr(domain.sort, "of", None)
-        wanted, there = records_of(sort), records_of(inner) if inner is not None else ()
+        wanted, there = (
+            record_alternatives(sort),
+            record_alternatives(inner) if inner is not None else (),
+        )
         if wanted and set(wanted) != set(there):
             name = self.w.fresh_name("m", scope)
             types = ", ".join(f'"{r.name}"' for r in wanted)
@@ -261,7 +264,7 @@ class ActionWriter:
         """Yield the updates of one iteration, each with the conditions under which it happens."""
         changed: set[str] = set()
         for statement in body:
-            read = {f for e in walk.expressions_of(statement) for f in walk.fields_read(e)}
+            read = {f for e in walk.direct_expressions(statement) for f in walk.fields_read(e)}
             match statement:
                 case n.Let(name, value):
                     if read & changed:
@@ -326,7 +329,8 @@ class ActionWriter:
             raise Unsupported("cannot export a loop whose iterations set the same entry")
         tests += [f"{made} \\in {over}"] * (over is not None) + list(change.tests)
         bounds = ", ".join(
-            f"{x} \\in {self.w.write_sort(s)}" for x, s in zip(names, sorts, strict=True)
+            f"{x} \\in {self.w.write_set_of_all_values(s)}"
+            for x, s in zip(names, sorts, strict=True)
         )
         value = self.w.write(change.value, change.scope)
         if tests:

@@ -24,7 +24,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
     format_enum_member,
-    records_of,
+    record_alternatives,
 )
 from .names import NameTable
 
@@ -97,7 +97,7 @@ class ExpressionWriter:
         self.used: dict[str, None] = {}
         self.soft: set[str] = set()  # names bound by LET, which may depend on the state
 
-    def call_helper(self, name: str, *args: str) -> str:
+    def write_support_operator_call(self, name: str, *args: str) -> str:
         self.used[name] = None
         return f"{name}({', '.join(args)})"
 
@@ -110,7 +110,7 @@ class ExpressionWriter:
         return made
 
     # ----------------------------------------------------------------------------------- sets
-    def write_sort(self, sort: Sort) -> str:
+    def write_set_of_all_values(self, sort: Sort) -> str:
         """Write the set of all values of a finite sort."""
         match sort:
             case BoolSort():
@@ -121,15 +121,19 @@ class ExpressionWriter:
                 members = (format_enum_member(sort, i) for i in range(len(sort.members)))
                 return "{" + ", ".join(f'"{m}"' for m in members) + "}"
             case OptionSort():
-                return f"({self.write_sort(sort.of)} \\cup {{{NOTHING}}})"
+                return f"({self.write_set_of_all_values(sort.of)} \\cup {{{NOTHING}}})"
             case TupleSort():
-                return "(" + " \\X ".join(map(self.write_sort, sort.items)) + ")"
+                return "(" + " \\X ".join(map(self.write_set_of_all_values, sort.items)) + ")"
             case RecordSort():
                 tag = [f'type : {{"{sort.name}"}}'] if sort.name in self.tagged else []
-                fields = [f"{f} : {self.write_sort(of)}" for f, of in sort.fields]
+                fields = [f"{f} : {self.write_set_of_all_values(of)}" for f, of in sort.fields]
                 return f"[{', '.join(tag + fields)}]"
             case UnionSort():
-                return "(" + " \\cup ".join(map(self.write_sort, records_of(sort))) + ")"
+                return (
+                    "("
+                    + " \\cup ".join(map(self.write_set_of_all_values, record_alternatives(sort)))
+                    + ")"
+                )
             case _:
                 raise Unsupported(f"TLA+ cannot list all values of {sort}")
 
@@ -142,7 +146,7 @@ class ExpressionWriter:
             case SeqSort() if isinstance(e, n.Range):
                 return text
             case SeqSort():
-                return self.call_helper("Elements", text)
+                return self.write_support_operator_call("Elements", text)
             case _:
                 return text
 
@@ -208,25 +212,25 @@ class ExpressionWriter:
             case n.Mul(left, right):
                 return self.write_infix(" * ", (left, right), scope)
             case n.Div(left, right):
-                return self.call_helper(
+                return self.write_support_operator_call(
                     "Quotient",
                     self.write(left, scope),
                     self.write(right, scope),
                 )
             case n.Mod(left, right):
-                return self.call_helper(
+                return self.write_support_operator_call(
                     "Remainder",
                     self.write(left, scope),
                     self.write(right, scope),
                 )
             case n.Min(left, right):
-                return self.call_helper(
+                return self.write_support_operator_call(
                     "Smaller",
                     self.write(left, scope),
                     self.write(right, scope),
                 )
             case n.Max(left, right):
-                return self.call_helper(
+                return self.write_support_operator_call(
                     "Larger",
                     self.write(left, scope),
                     self.write(right, scope),
@@ -237,7 +241,7 @@ class ExpressionWriter:
                 return self.write_except(e, scope)
             case n.ConstantMap(value, sort):
                 assert isinstance(sort, MapSort)
-                over = self.write_sort(sort.key)
+                over = self.write_set_of_all_values(sort.key)
                 return f"[{self.fresh_name('k', scope)} \\in {over} |-> {self.write(value, scope)}]"
             case n.MapComprehension(names, value, sort):
                 return self.write_map_comprehension(names, value, sort, scope)
@@ -270,11 +274,11 @@ class ExpressionWriter:
                 text = self.write(of, scope)
                 first = "0" if low is None else self.write(low, scope)
                 last = f"Len({text})" if high is None else self.write(high, scope)
-                return self.call_helper("Slice", text, first, last)
+                return self.write_support_operator_call("Slice", text, first, last)
             case n.Concat(left, right):
                 return self.write_infix(" \\o ", (left, right), scope)
             case n.WholeSort(of):
-                return self.write_sort(of)
+                return self.write_set_of_all_values(of)
             case n.Range(low, high):
                 return f"({self.write(low, scope)}..{self.write_index_minus_one(high, scope)})"
             case n.ClassFilter(collection, record):
@@ -326,7 +330,7 @@ class ExpressionWriter:
         for name, key in zip(names, keys, strict=True):
             made = self.fresh_name(name, inner)
             inner = inner.bind(**{name: made})
-            bounds.append(f"{made} \\in {self.write_sort(key)}")
+            bounds.append(f"{made} \\in {self.write_set_of_all_values(key)}")
         return f"[{', '.join(bounds)} |-> {self.write(value, inner)}]"
 
     def write_add_or_remove(
@@ -372,7 +376,7 @@ class ExpressionWriter:
             case n.FoldOp.MIN | n.FoldOp.MAX:
                 values = self.write_set_comprehension(e.body, e.generators, scope)
                 name = "Least" if e.op is n.FoldOp.MIN else "Greatest"
-                found = self.call_helper(name, values)
+                found = self.write_support_operator_call(name, values)
                 if e.default is None:
                     return found
                 return f"(IF {values} = {{}} THEN {self.write(e.default, scope)} ELSE {found})"
@@ -436,7 +440,7 @@ class ExpressionWriter:
             over = f"{{{first} \\in {over} : {self.write(g.where, here)}}}"
         if e.body == n.Literal(1, e.body.sort):
             return f"Cardinality({over})"
-        return self.call_helper(
+        return self.write_support_operator_call(
             "Sum", f"[{second} \\in {over} |-> {self.write(e.body, there)}]", over
         )
 
@@ -447,7 +451,7 @@ class ExpressionWriter:
                 e, body=replace(e, generators=e.generators[1:]), generators=e.generators[:1]
             )
             a, b = self.fresh_name("a", scope), self.fresh_name("b", scope)
-            return self.call_helper(
+            return self.write_support_operator_call(
                 "Fold",
                 f"LAMBDA {a}, {b} : {a} \\o {b}",
                 "<<>>",
@@ -476,11 +480,11 @@ class ExpressionWriter:
             low, high = (self.write(x, scope.bind(**{f"#{at}": at})) for x in (e.low, e.high))
             return f"[{at} \\in 1..({high} - {low}) |-> {low} + {at} - 1]"
         if isinstance(e, n.WholeSort) and isinstance(e.of, EnumSort):
-            return f"<<{self.write_sort(e.of)[1:-1]}>>"
+            return f"<<{self.write_set_of_all_values(e.of)[1:-1]}>>"
         return (
             self.write(e, scope)
             if isinstance(e.sort, SeqSort)
-            else self.call_helper("InOrder", self.write_element_set(e, scope))
+            else self.write_support_operator_call("InOrder", self.write_element_set(e, scope))
         )
 
     def translate_loop_as_fold(self, loop: n.Loop, scope: Scope) -> tuple[list[str], Scope]:
@@ -524,7 +528,7 @@ class ExpressionWriter:
             test = " /\\ ".join(held + tests)
             step = f"IF {test} THEN {step} ELSE {pack_accumulator(first, 'FALSE')}"
         return unpack_accumulator(
-            self.call_helper(
+            self.write_support_operator_call(
                 "Fold",
                 f"LAMBDA {before}, {each} : {step}",
                 pack_accumulator(scope, "TRUE"),

@@ -91,9 +91,9 @@ class _Exporter:
         self.values: list[str] = []
 
     def export_module(self) -> ExportedModule:
-        constants = list(self.write_constants())
+        constants = list(self.write_tuple_constant_definitions())
         functions = dict(self.write_helpers())
-        initial = self.pretty_print(self.actions.write_init(self.spec.init))
+        initial = self.parse_simplify_and_format(self.actions.write_init(self.spec.init))
         steps = [line for a in self.spec.actions for line in self.write_action(a)]
         claims = list(self.write_properties())
         # Then Next refers to properties.
@@ -154,13 +154,13 @@ class _Exporter:
                 text += "\n".join(lines)
         return [line for lines in reversed(kept.values()) for line in lines]
 
-    def pretty_print(self, lines: list[str], *, spread: bool = True) -> list[str]:
+    def parse_simplify_and_format(self, lines: list[str], *, spread: bool = True) -> list[str]:
         """Parse a generated definition, simplify it and format it."""
         (made,) = parse_definitions("\n".join(lines), self.name)
         assert not isinstance(made.body, s.Instance)
         return format_definition(replace(made, body=simplify(made.body)), spread=spread)
 
-    def write_constants(self) -> Iterator[str]:
+    def write_tuple_constant_definitions(self) -> Iterator[str]:
         """Define the constants that contain tuples, which a configuration file cannot express."""
         for name, _ in self.spec.constants:
             found = self.universe.constants[name]
@@ -188,13 +188,20 @@ class _Exporter:
             made = self.names.functions[f.name]
             head = made + (f"({given})" if given else "")
             text = [f"{head} ==", STEP + self.writer.write_function_body(f.body, scope)]
-            yield made, [*format_comment(f.doc), *self.pretty_print(text, spread=False), ""]
+            yield (
+                made,
+                [*format_comment(f.doc), *self.parse_simplify_and_format(text, spread=False), ""],
+            )
 
         for f in self.spec.functions:
             yield from write_with_callees(f)
 
     def write_action(self, a: n.Action) -> list[str]:
-        return [*format_comment(a.doc), *self.pretty_print(self.actions.write_action(a)), ""]
+        return [
+            *format_comment(a.doc),
+            *self.parse_simplify_and_format(self.actions.write_action(a)),
+            "",
+        ]
 
     def write_action_call(self, a: n.Action, fixed: tuple[str, ...] = ()) -> str:
         """Write a call of an action, existentially quantified over the parameters not in
@@ -206,11 +213,14 @@ class _Exporter:
             name = self.writer.fresh_name(p.name, scope)
             scope = scope.bind(**{p.name: name})
             if p.name not in fixed:
-                heads.append(f"{name} \\in {self.writer.write_sort(p.sort)}")
+                heads.append(f"{name} \\in {self.writer.write_set_of_all_values(p.sort)}")
         given = ", ".join(scope.locals[p.name] for p in a.parameters if p.name in scope.locals)
         name = self.actions.action_name(a, fixed)
         if name != self.names.actions[a.name]:
-            self.singled[name] = [*self.pretty_print(self.actions.write_action(a, fixed)), ""]
+            self.singled[name] = [
+                *self.parse_simplify_and_format(self.actions.write_action(a, fixed)),
+                "",
+            ]
         call = name + (f"({given})" if given else "")
         return f"\\E {', '.join(heads)} : {call}" if heads else call
 
@@ -228,10 +238,10 @@ class _Exporter:
         spec = ["Spec ==", *(f"{STEP}/\\ {p}" for p in parts)]
         singled = [line for each in self.singled.values() for line in each if fair]
         return [
-            *self.pretty_print(lines),
+            *self.parse_simplify_and_format(lines),
             "",
             *singled,
-            *self.pretty_print(spec, spread=bool(fair)),
+            *self.parse_simplify_and_format(spec, spread=bool(fair)),
         ]
 
     def write_fairness(self) -> Iterator[str]:
@@ -245,20 +255,20 @@ class _Exporter:
             first = actions[assumed.actions[0]]
             over = [
                 f"{self.writer.fresh_name(p.name, Scope())} \\in "
-                + self.fairness_domain(assumed.actions, p)
+                + self.write_fairness_parameter_domain(assumed.actions, p)
                 for p in first.parameters
                 if p.name in assumed.each
             ]
             yield f"\\A {', '.join(over)} : {text}" if over else text
 
-    def fairness_domain(self, actions: Sequence[str], p: n.Parameter) -> str:
+    def write_fairness_parameter_domain(self, actions: Sequence[str], p: n.Parameter) -> str:
         """Write the set of parameter values for which fairness is assumed.
 
         TLC needs a finite set. If the sort is not finite, this lists the values with which a step
         is enabled in some reachable state.
         """
         with suppress(Unsupported):
-            return self.writer.write_sort(p.sort)
+            return self.writer.write_set_of_all_values(p.sort)
         found = {
             given[p.name]
             for action, given in self.actions_enabled_in_reachable_states
@@ -270,7 +280,7 @@ class _Exporter:
         name = self.names.fresh_name(f"{self.names.actions[actions[0]]}Choices")
         text = f"{name} == {format_value(frozenset(found), self.writer.tagged)}"
         said = format_comment(f"Each {p.name} that occurs with the constants of {self.name}.cfg.")
-        self.singled[name] = [*said, *self.pretty_print([text], spread=False), ""]
+        self.singled[name] = [*said, *self.parse_simplify_and_format([text], spread=False), ""]
         return name
 
     @cached_property
@@ -295,7 +305,7 @@ class _Exporter:
             for x in p.parameters:
                 name = self.writer.fresh_name(x.name, scope)
                 scope = scope.bind(**{x.name: name})
-                heads.append(f"{name} \\in {self.writer.write_sort(x.sort)}")
+                heads.append(f"{name} \\in {self.writer.write_set_of_all_values(x.sort)}")
             text = self.property_formula(p, scope)
             yield from format_comment(p.doc)
             if heads:
@@ -305,7 +315,7 @@ class _Exporter:
                 assert not isinstance(made.body, s.Instance)
                 yield from hanging_indent("ASSUME ", format_multiline(simplify(made.body)))
             else:
-                yield from self.pretty_print(
+                yield from self.parse_simplify_and_format(
                     [f"{self.names.properties[p.name]} ==", STEP + text], spread=False
                 )
             yield ""
@@ -450,13 +460,13 @@ def model_values_in(x: Any) -> Iterator[str]:
 def records_needing_tags(spec: n.Spec) -> frozenset[str]:
     """Find the records that need a ``type`` field: members of a union, and those without fields."""
     found = {r.name for r in spec.records if not r.fields}
-    for sort in all_sorts(spec):
+    for sort in sorts_occurring_in_spec(spec):
         if isinstance(sort, UnionSort):
             found |= {r.name for r in sort.records}
     return frozenset(found)
 
 
-def all_sorts(spec: n.Spec) -> Iterator[Any]:
+def sorts_occurring_in_spec(spec: n.Spec) -> Iterator[Any]:
     """Yield every sort that occurs in a specification, including nested ones."""
     waiting: list[Any] = [f.sort for f in spec.fields] + list(spec.records)
     for a in (spec.init, *spec.actions):
@@ -477,7 +487,7 @@ def all_sorts(spec: n.Spec) -> Iterator[Any]:
 
 def called_functions(f: n.Function) -> Iterator[str]:
     for statement in walk.statements_in(f.body):
-        for e in walk.expressions_of(statement):
+        for e in walk.direct_expressions(statement):
             for inner in walk.subexpressions(e):
                 if isinstance(inner, n.Call):
                     yield inner.function

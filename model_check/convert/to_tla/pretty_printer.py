@@ -241,12 +241,14 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
                 return hanging_indent(sign, format_multiline(inner, room - 2))
             return hanging_indent(f"{sign}(", format_multiline(inner, room - 4), ")")
         case s.Apply(name, (inner,), ()) if name in WORDS:
-            lines = wrap_operand(inner, name, PREFIX[name], room - len(name) - 1, last=True)
+            lines = format_operand_multiline(
+                inner, name, PREFIX[name], room - len(name) - 1, last=True
+            )
             return hanging_indent(f"{name} ", lines)
         case s.Apply(name, (left, right), ()) if name in INFIX:
-            return wrap_infix(e, left, right, room)
+            return format_infix_multiline(e, left, right, room)
         case s.Apply(_, args) if args:
-            return wrap_items(f"{qualified_name(e)}(", args, ")", room)
+            return format_items_multiline(f"{qualified_name(e)}(", args, ")", room)
         case s.Quantified(kind, over, body):
             return [
                 f"{kind} {format_quantifier_bounds(over)} :",
@@ -258,7 +260,9 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
                 *indent(format_multiline(body, room - 3)),
             ]
         case s.SetFilter(bound, body):
-            return wrap_binder(f"{{{format_quantifier_bounds((bound,))} :", body, "}", room)
+            return format_binder_multiline(
+                f"{{{format_quantifier_bounds((bound,))} :", body, "}", room
+            )
         case s.SetMap(body, over):
             lines = hanging_indent("{", format_multiline(body, room - 3))
             match over:
@@ -273,20 +277,26 @@ def format_multiline(e: s.Expr, room: int = WIDTH) -> list[str]:
                 case _:
                     return [*lines, f" : {format_quantifier_bounds(over)}}}"]
         case s.FunctionLiteral(over, body):
-            return wrap_binder(f"[{format_quantifier_bounds(over)} |->", body, "]", room)
+            return format_binder_multiline(
+                f"[{format_quantifier_bounds(over)} |->", body, "]", room
+            )
         case s.SetLiteral(items):
-            return wrap_items("{", items, "}", room)
+            return format_items_multiline("{", items, "}", room)
         case s.TupleLiteral(items):
-            return wrap_items("<<", items, ">>", room)
+            return format_items_multiline("<<", items, ">>", room)
         case s.RecordLiteral(fields):
-            return wrap_labelled_items("[", [(f"{n} |-> ", v) for n, v in fields], "]", room)
+            return format_labelled_items_multiline(
+                "[", [(f"{n} |-> ", v) for n, v in fields], "]", room
+            )
         case s.RecordSet(fields):
-            return wrap_labelled_items("[", [(f"{n} : ", v) for n, v in fields], "]", room)
+            return format_labelled_items_multiline(
+                "[", [(f"{n} : ", v) for n, v in fields], "]", room
+            )
         case s.Except(function, updates):
             parts = [(f"!{format_except_path(u)} = ", u.value) for u in updates]
             return [
                 f"[{format_inline(function)} EXCEPT",
-                *wrap_labelled_items(STEP, parts, "]", room),
+                *format_labelled_items_multiline(STEP, parts, "]", room),
             ]
         case s.If(test, then, orelse):
             lines = hanging_indent("IF ", format_multiline(test, room - 3))
@@ -318,25 +328,29 @@ def labelled_case_arms(e: s.Case) -> list[tuple[str, s.Expr]]:
     return found if e.other is None else [*found, ("OTHER", e.other)]
 
 
-def wrap_infix(e: s.Apply, left: s.Expr, right: s.Expr, room: int) -> list[str]:
+def format_infix_multiline(e: s.Apply, left: s.Expr, right: s.Expr, room: int) -> list[str]:
     """Format an infix operation that does not fit on one line."""
     sign, ranges = qualified_name(e), INFIX[e.name]
     before = f"{format_operand(left, e.name, ranges, last=False)} {sign}"
     if ranges[0] >= 5 and len(before) < room * 2 // 3:
-        below = [before, *indent(wrap_operand(right, e.name, ranges, room - 3, last=True))]
-        beside = wrap_operand(right, e.name, ranges, room - len(before) - 1, last=True)
+        below = [
+            before,
+            *indent(format_operand_multiline(right, e.name, ranges, room - 3, last=True)),
+        ]
+        beside = format_operand_multiline(right, e.name, ranges, room - len(before) - 1, last=True)
         beside = hanging_indent(f"{before} ", beside)
         fits = max(map(len, beside)) <= room
         return beside if fits and len(beside) <= len(below) else below
     return [
-        *wrap_operand(left, e.name, ranges, room, last=False),
+        *format_operand_multiline(left, e.name, ranges, room, last=False),
         *hanging_indent(
-            f"{sign} ", wrap_operand(right, e.name, ranges, room - len(sign) - 1, last=True)
+            f"{sign} ",
+            format_operand_multiline(right, e.name, ranges, room - len(sign) - 1, last=True),
         ),
     ]
 
 
-def wrap_operand(
+def format_operand_multiline(
     e: s.Expr, parent: str, ranges: tuple[int, int], room: int, *, last: bool
 ) -> list[str]:
     lines = format_multiline(e, room - 1)
@@ -346,17 +360,17 @@ def wrap_operand(
     return hanging_indent("(", lines, ")")
 
 
-def wrap_binder(first: str, body: s.Expr, after: str, room: int) -> list[str]:
+def format_binder_multiline(first: str, body: s.Expr, after: str, room: int) -> list[str]:
     lines = indent(format_multiline(body, room - 4))
     lines[-1] += after
     return [first, *lines]
 
 
-def wrap_items(first: str, items: Sequence[s.Expr], after: str, room: int) -> list[str]:
-    return wrap_labelled_items(first, [("", i) for i in items], after, room)
+def format_items_multiline(first: str, items: Sequence[s.Expr], after: str, room: int) -> list[str]:
+    return format_labelled_items_multiline(first, [("", i) for i in items], after, room)
 
 
-def wrap_labelled_items(
+def format_labelled_items_multiline(
     first: str, items: Sequence[tuple[str, s.Expr]], after: str, room: int
 ) -> list[str]:
     """Format comma-separated items: one per line if they are labelled, else as many as fit."""

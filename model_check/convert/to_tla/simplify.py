@@ -73,10 +73,10 @@ def simplify_node(e: s.Expr) -> s.Expr:
             args == keys_of_except_update(key)
         ):
             before = s.FunctionApplication(function, args)
-            return substitute(value, lambda x: before if x == s.Apply(s.AT) else None)
+            return replace_subexpressions(value, lambda x: before if x == s.Apply(s.AT) else None)
         case s.Except(function, (s.ExceptUpdate((key,), value),)):
             before = s.FunctionApplication(function, keys_of_except_update(key))
-            same = substitute(value, lambda x: s.Apply(s.AT) if x == before else None)
+            same = replace_subexpressions(value, lambda x: s.Apply(s.AT) if x == before else None)
             return e if same == value else s.Except(function, (s.ExceptUpdate((key,), same),))
         case s.Let():
             return simplify_let(e)
@@ -173,7 +173,7 @@ def simplify_let(e: s.Let) -> s.Expr:
                     return None
 
         rest = s.Let(e.definitions[i + 1 :], e.body)
-        made = substitute(rest, inline_literal)
+        made = replace_subexpressions(rest, inline_literal)
         assert isinstance(made, s.Let)
         if mentions_any(made, {d.name}):
             continue
@@ -182,7 +182,7 @@ def simplify_let(e: s.Let) -> s.Expr:
     return e
 
 
-def substitute(e: s.Expr, change: Callable[[s.Expr], s.Expr | None]) -> s.Expr:
+def replace_subexpressions(e: s.Expr, change: Callable[[s.Expr], s.Expr | None]) -> s.Expr:
     """Replace subexpressions. An inner EXCEPT is skipped, because it rebinds ``@``."""
 
     def visit(x: s.Expr) -> s.Expr:

@@ -28,7 +28,7 @@ from ..local_uses import (
     is_bound_once,
     is_mutated_through_name,
 )
-from ..places import ELEMENT, make_reference
+from ..places import ELEMENT, make_alias_to_place
 from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_part_sorts
 from ..scope import LocalBinding, Scope
 from ..truthiness import possible_result_variables
@@ -39,7 +39,7 @@ from .dicts import translate_dict_fromkeys
 from .mutation import translate_in_place_operator, translate_item_or_attribute_assignment
 from .operators import SIGNS
 
-__all__ = ["assign_local", "declare_local"]
+__all__ = ["declare_local", "translate_local_assignment"]
 
 
 @register_statement(ast.Assign)
@@ -91,7 +91,7 @@ def translate_augmented_assignment(
         raise m.make_error(Diagnostic.AUGMENTED, node, operator=sign)
     value = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
     if m.is_mutable_field(node.target, scope) and isinstance(node.target, ast.Attribute):
-        field = m.read_field(node.target.attr, node.target)
+        field = m.make_field_read(node.target.attr, node.target)
         raise m.unknown_operation_error(m.show_type(field), f"{sign}=", node)
     if (other := find_live_alias(m.node, node, scope)) is not None:
         name = ast.unparse(node.target)
@@ -113,17 +113,19 @@ def _assign_to_target(
     span = m.span(node)
     match target:
         case ast.Name():
-            return assign_local(m, target, value, scope, annotation)
+            return translate_local_assignment(m, target, value, scope, annotation)
         case ast.Attribute(value=of, attr=name) if m.is_self(of, scope):
-            _check_writable(m, name, target)
-            write = m.write_field(name, _translate_field_value(m, name, value, scope), span)
+            _check_field_is_assignable(m, name, target)
+            write = m.make_field_assignment(
+                name, _translate_field_value(m, name, value, scope), span
+            )
             _note_set_frozenset_mismatch(m, name, value, scope, span)
             return [write]
         case ast.Subscript(
             value=ast.Attribute(value=of, attr=name) as field_node, slice=key_node
         ) if m.is_self(of, scope) and not _is_python_container_field(m, name):
-            _check_writable(m, name, field_node)
-            field = m.read_field(name, field_node)
+            _check_field_is_assignable(m, name, field_node)
+            field = m.make_field_read(name, field_node)
             if isinstance(field.sort, ir.SeqSort):
                 raise m.make_error(Diagnostic.ASSIGN_TO_ELEMENT, target, type=field.sort)
             if not isinstance(field.sort, ir.MapSort):
@@ -134,7 +136,11 @@ def _assign_to_target(
             m.declared.changes[id(span)] = InPlaceChange(
                 span, changed, str(field.sort), field, (), ELEMENT, (entry,)
             )
-            return [m.write_field(name, n.MapPut(field, key, entry, field.sort, span=span), span)]
+            return [
+                m.make_field_assignment(
+                    name, n.MapPut(field, key, entry, field.sort, span=span), span
+                )
+            ]
         case ast.Attribute(value=of) | ast.Subscript(value=ast.Attribute(value=of)) if (
             m.is_next_state_parameter(of, scope)
         ):
@@ -161,7 +167,7 @@ def _immutable_record_error(
 ) -> SpecError:
     """Build error BP206, suggesting the new record to assign instead."""
     error = m.make_error(Diagnostic.ASSIGN_TO_ATTRIBUTE, target)
-    records = ir.records_of(strip_optional(sort))
+    records = ir.record_alternatives(strip_optional(sort))
     if len(records) != 1 or records[0].field(target.attr) is None:
         return error
     old = ast.unparse(target.value)
@@ -177,7 +183,7 @@ def _is_python_container_field(m: MethodContext, name: str) -> bool:
     return name in m.declared.total_dicts or is_mutable(m.declared.fields.get(name, ir.BOOL))
 
 
-def _check_writable(m: MethodContext, name: str, node: ast.AST) -> None:
+def _check_field_is_assignable(m: MethodContext, name: str, node: ast.AST) -> None:
     m.check_may_write(node)
     if name not in m.declared.fields:
         there = getattr_static(m.declared.protocol, name)
@@ -195,7 +201,7 @@ def _translate_field_value(m: MethodContext, name: str, value: ast.expr, scope: 
             case ast.Call(func=func, args=[], keywords=[]) if (
                 m.resolve_object(func, scope) is Network
             ):
-                return networks.empty_network(sort, m.span(value))
+                return networks.make_empty_network_value(sort, m.span(value))
             case _:
                 found = f"`{ast.unparse(value)}`"
                 raise m.make_error(Diagnostic.EXPECTED, value, expected="Network()", found=found)
@@ -283,7 +289,7 @@ def _sort_before_widening(value: n.Expr) -> ir.Sort | None:
 
 
 # ------------------------------------------------------------------------------------ locals
-def assign_local(
+def translate_local_assignment(
     m: MethodContext, target: ast.Name, value: ast.expr, scope: Scope, annotation: ast.expr | None
 ) -> list[n.Stmt]:
     """Translate the assignment of a local, which may become a reference to a part of a field."""
@@ -292,7 +298,7 @@ def assign_local(
     inferred = None if annotation else m.declared.annotations.local_sorts.get((m.method, name))
     expect = known.sort if known is not None else inferred
     if inferred is not None and mutable_part_sorts(inferred):
-        m.declared.annotations.register_python_sort(inferred)
+        m.declared.annotations.note_python_sort_used(inferred)
     if annotation is not None:
         declared = m.evaluate_annotation(annotation)
         if expect is not None and declared != expect:
@@ -313,7 +319,7 @@ def assign_local(
         and _has_mutating_call(m, name)
     ):
         e = translate_value_or_condition(
-            m, value, scope, m.declared.annotations.register_python_sort(MutableSetSort(e.sort.of))
+            m, value, scope, m.declared.annotations.note_python_sort_used(MutableSetSort(e.sort.of))
         )
     if (statements := _bind_local_as_reference(m, name, e, scope)) is not None:
         return statements
@@ -331,7 +337,7 @@ def assign_local(
         raise m.type_change_error(target, name, expect or e.sort, e.sort)
     if has_unknown_element_sort(result.sort):
         m.untyped_locals.setdefault(name, result.sort)
-        example = f"{name}: {_example_annotation(result.sort)} = {ast.unparse(value)}"
+        example = f"{name}: {_suggest_example_annotation(result.sort)} = {ast.unparse(value)}"
         raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
     infer_from_assignment(m, name, result.sort)
     var = declare_local(m, name, result.sort, scope, target)
@@ -363,7 +369,7 @@ def _bind_local_as_reference(
             return None
         scope.locals.pop(name, None)  # nothing reads its earlier meaning any more
     statements: list[n.Stmt] = []
-    if (reference := make_reference(m, name, e, scope, statements, optional=True)) is None:
+    if (reference := make_alias_to_place(m, name, e, scope, statements, optional=True)) is None:
         return None
     scope.rebind(name, LocalBinding(reference))
     return statements
@@ -375,7 +381,7 @@ def _track_alias_and_truthiness(
     """Record what a local's sort does not show: that it aliases a mutable field, or that only its
     truth value is known."""
     if first and m.mutable_field_kind(e) is not None:
-        m.aliases[var.name] = m.field_name(e) or ""
+        m.aliases[var.name] = m.referenced_field_name(e) or ""
     if m.mutable_field_kind(var) != m.mutable_field_kind(e):
         raise m.type_change_error(target, target.id, m.show_type(var), m.show_type(e))
     if m.mutable_field_kind(e) is not None and var.sort != e.sort:
@@ -453,7 +459,7 @@ def _split_sequence_for_unpacking(
 
     def item(i: int) -> n.Expr:
         if i == star:
-            rest = m.declared.annotations.register_python_sort(ListSort(of))
+            rest = m.declared.annotations.note_python_sort_used(ListSort(of))
             return n.Slice(whole, make_int_literal(i, at), from_end(count - i - 1), rest, span=at)
         index = make_int_literal(i, at) if star is None or i < star else from_end(count - i)
         return n.SeqItem(whole, index, of, span=at)
@@ -495,21 +501,21 @@ def _can_assign_sequentially(
     )
 
 
-def _example_annotation(sort: ir.Sort) -> str:
+def _suggest_example_annotation(sort: ir.Sort) -> str:
     """Suggest an annotation that gives a type to an empty collection or to None."""
     match sort:
         case ir.OptionSort(of=of):
-            return f"{_example_annotation(of)} | None"
+            return f"{_suggest_example_annotation(of)} | None"
         case ListSort(of=of) | MutableSetSort(of=of):
-            return f"{str(sort).partition('[')[0]}[{_example_annotation(of)}]"
+            return f"{str(sort).partition('[')[0]}[{_suggest_example_annotation(of)}]"
         case DictSort(key=key, value=value):
-            return f"dict[{_example_annotation(key)}, {_example_annotation(value)}]"
+            return f"dict[{_suggest_example_annotation(key)}, {_suggest_example_annotation(value)}]"
         case ir.SetSort(of=of):
-            return f"frozenset[{_example_annotation(of)}]"
+            return f"frozenset[{_suggest_example_annotation(of)}]"
         case ir.SeqSort(of=of):
-            return f"tuple[{_example_annotation(of)}, ...]"
+            return f"tuple[{_suggest_example_annotation(of)}, ...]"
         case ir.TupleSort(items=items):
-            return f"tuple[{', '.join(map(_example_annotation, items))}]"
+            return f"tuple[{', '.join(map(_suggest_example_annotation, items))}]"
         case NeverSort():
             return "Server"
         case _:

@@ -21,8 +21,8 @@ from ..coercion import (
 from ..context import MethodContext, Missing, is_sort_or_enum
 from ..dispatch import (
     builtin_name,
-    has_length,
     register_builtin,
+    sort_supports_len,
     translate_condition,
     translate_expression,
 )
@@ -136,7 +136,7 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
             and not m.is_next_state_parameter(of, scope)
             and m.resolve_object(argument.func, scope) is Missing
             and isinstance((entries := translate_expression(m, of, scope)).sort, DictSort)
-            and has_length(entries.sort)
+            and sort_supports_len(entries.sort)
         ):
             argument = of
         case _:
@@ -147,7 +147,7 @@ def translate_len(m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sor
     if isinstance(sort := e.sort, ir.TupleSort):
         e = replace(e, passed_on=True) if isinstance(e, n.Unwrap) else e
         return force_evaluation(e, make_int_literal(len(sort.items), m.span(node)))
-    if not has_length(e.sort):
+    if not sort_supports_len(e.sort):
         raise m.make_error(Diagnostic.LEN_OF, node, type=m.show_type(e))
     return n.Size(e, span=m.span(node))
 
@@ -187,9 +187,9 @@ def translate_isinstance(
     record = m.resolve_record(cls, scope, name="isinstance()", example=example)
     inner = unwrap_optional(e)
     test: n.Expr
-    if record in ir.records_of(inner.sort):
+    if record in ir.record_alternatives(inner.sort):
         test = n.IsRecord(inner, record, span=span)
-    elif record in ir.records_of(strip_narrowing(inner).sort):
+    elif record in ir.record_alternatives(strip_narrowing(inner).sort):
         test = n.Literal(False, ir.BOOL, span=span)  # excluded by an earlier test
     else:
         raise m.make_error(Diagnostic.MATCH_SUBJECT, node, type=inner.sort, cls=record.name)
@@ -245,7 +245,7 @@ def translate_tuple_call(
         domains = [(e, argument)]
     for domain, at in domains:
         if not is_ordered_domain(domain):
-            raise m.make_error(Diagnostic.TUPLE_FROM_SET, at, type=m.show_domain(domain))
+            raise m.make_error(Diagnostic.TUPLE_FROM_SET, at, type=m.format_domain_type(domain))
     if isinstance(e.sort, ListSort):
         return n.Slice(e, None, None, ir.SeqSort(e.sort.of), span=e.span)
     if isinstance(e.sort, ir.SeqSort):

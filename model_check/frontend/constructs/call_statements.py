@@ -16,7 +16,7 @@ from ..builders import make_assertion, make_int_literal
 from ..coercion import cast_with_type_test, element_sort_of, join_sorts, try_coerce
 from ..context import MethodContext
 from ..dispatch import (
-    keyword_node,
+    make_node_spanning_keyword,
     register_statement,
     translate_condition,
     translate_expression,
@@ -51,7 +51,7 @@ def translate_expression_statement(m: MethodContext, node: ast.Expr, scope: Scop
             if m.is_next_state_parameter(of, scope):
                 raise m.make_error(Diagnostic.ASSIGN_TO_OTHER_STATE, call)
             if name in STATE_OPERATIONS:
-                return _translate_field_update(m, of, name, call, scope)
+                return _translate_field_method_call(m, of, name, call, scope)
         case _:
             pass
     translate_expression(m, node.value, scope)
@@ -85,7 +85,7 @@ def _translate_guard(m: MethodContext, condition: ast.expr, scope: Scope, at: Sp
     name, written = found
     if not isinstance(written, Interval):
         domain = translate_iterable(m, written, scope)
-        return _choose_parameter(m, name, scope.locals[name], domain, scope, written, at)
+        return _make_choose_statement(m, name, scope.locals[name], domain, scope, written, at)
 
     def translate_bound(node: ast.expr, offset: int) -> n.Expr:
         e = translate_expression(m, node, scope, ir.INT)
@@ -93,7 +93,7 @@ def _translate_guard(m: MethodContext, condition: ast.expr, scope: Scope, at: Sp
 
     low, high = translate_bound(*written[:2]), translate_bound(*written[2:])
     domain = n.Range(low, high, ir.SeqSort(ir.INT), span=at)
-    return _choose_parameter(m, name, scope.locals[name], domain, scope, condition, at)
+    return _make_choose_statement(m, name, scope.locals[name], domain, scope, condition, at)
 
 
 @register_statement(HoistedParameterChoice)
@@ -101,7 +101,7 @@ def translate_hoisted_parameter_choice(
     m: MethodContext, node: HoistedParameterChoice, scope: Scope
 ) -> list[n.Stmt]:
     domain, local = translate_iterable(m, node.domain, scope), scope.locals[node.name]
-    return [_choose_parameter(m, node.name, local, domain, scope, node, m.span(node))]
+    return [_make_choose_statement(m, node.name, local, domain, scope, node, m.span(node))]
 
 
 @register_statement(ast.Assert)
@@ -111,7 +111,9 @@ def translate_assert(m: MethodContext, node: ast.Assert, scope: Scope) -> list[n
         error = m.make_error(Diagnostic.STATEMENT, node, statement="assert")
         raise error.advised("run Python without -O, which skips assertions")
     if m.pure is not None and node is m.node.body[-1] and m.caller is None:
-        error = m.make_error(Diagnostic.STATEMENT, keyword_node(node, "assert"), statement="assert")
+        error = m.make_error(
+            Diagnostic.STATEMENT, make_node_spanning_keyword(node, "assert"), statement="assert"
+        )
         raise error.advised(
             f"write `return {ast.unparse(node.test)}`: a property returns True or False"
         )
@@ -122,7 +124,7 @@ def translate_assert(m: MethodContext, node: ast.Assert, scope: Scope) -> list[n
     return [result]
 
 
-def _choose_parameter(
+def _make_choose_statement(
     m: MethodContext,
     name: str,
     local: LocalBinding,
@@ -139,13 +141,15 @@ def _choose_parameter(
     if join_sorts(element, sort) is None:
         shown = m.show_type(domain)
         raise m.make_error(Diagnostic.NEVER_MEMBER, node, element=sort, collection=shown)
-    if not (is_subsort(element, sort) or (ir.records_of(sort) and is_subsort(sort, element))):
+    if not (
+        is_subsort(element, sort) or (ir.record_alternatives(sort) and is_subsort(sort, element))
+    ):
         raise m.make_error(Diagnostic.EXPECTED, node, expected=sort, found=element)
     scope.rebind(name, LocalBinding(local.expr))
     return n.Choose(local.expr.name, sort, domain, span=span)
 
 
-def _translate_field_update(
+def _translate_field_method_call(
     m: MethodContext, of: ast.expr, name: str, call: ast.Call, scope: Scope
 ) -> list[n.Stmt]:
     """Translate an in-place update of a field, such as ``self.f.add(x)``."""
@@ -153,14 +157,14 @@ def _translate_field_update(
         if isinstance(of, ast.Attribute | ast.Subscript) and not m.is_next_state_parameter(
             of.value, scope
         ):
-            m.check_defined(of.value, scope)
+            m.check_global_name_defined(of.value, scope)
         target, example = ast.unparse(of), f"self.f.{name}(x)"
         if isinstance(of, ast.Subscript) and len(call.args) == 1:
             sign = "|" if name == "add" else "-"
             example = f"{target} = {target} {sign} {{{ast.unparse(call.args[0])}}}"
         raise m.make_error(Diagnostic.METHOD_ON_NON_FIELD, call, method=name, example=example)
     m.check_may_write(call)
-    field = m.read_field(of.attr, of)
+    field = m.make_field_read(of.attr, of)
     (argument,) = m.expect_arguments(call, 1, name)
     if of.attr in m.declared.network_of:
         if name == "receive":
@@ -185,7 +189,7 @@ def _translate_field_update(
     value = (n.WithElement if name == "add" else n.WithoutElement)(
         field, element, sort, span=m.span(call)
     )
-    write = m.write_field(of.attr, value, m.span(call))
+    write = m.make_field_assignment(of.attr, value, m.span(call))
     if test is None or given is None:
         return [write]
     return [n.Branch(make_type_test_evaluate_operand(given, test), (write,), (), span=write.span)]
@@ -208,10 +212,10 @@ def _translate_receive(
     span = m.span(call)
     local = scope.locals.get(node.id) if isinstance(node, ast.Name) else None
     if isinstance(node, ast.Name) and local is not None and local.needs_domain:
-        domain = networks.deliverable_messages(m, network, node)
-        here = _choose_parameter(m, node.id, local, domain, scope, node, span)
+        domain = networks.make_deliverable_messages_expr(m, network, node)
+        here = _make_choose_statement(m, node.id, local, domain, scope, node, span)
         message = translate_expression(m, node, scope)
     else:
         message = translate_expression(m, node, scope, m.declared.messages[network])
         here = n.Require(networks.make_receivable_test(m, network, message, call, span), span=span)
-    return [here, *networks.remove_message(m, network, message, call)]
+    return [here, *networks.make_message_removal_statements(m, network, message, call)]

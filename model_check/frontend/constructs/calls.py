@@ -35,14 +35,14 @@ from ..dict_encoding import map_to_pairs
 from ..dispatch import (
     BUILTINS,
     builtin_name,
+    make_truthiness_test,
     register_expression,
-    to_bool,
     translate_condition,
     translate_expression,
     translate_immutable_value,
     translate_value_or_condition,
 )
-from ..functions import resolve_super_method, translate_value_call
+from ..functions import resolve_super_method, translate_value_returning_call
 from ..local_uses import METHODS
 from ..narrowing import narrow_if_true
 from ..python_sorts import (
@@ -66,12 +66,17 @@ from .containers import (
     translate_deque,
     translate_set_method,
 )
-from .dicts import copy_dict_or_set, expected_dict_sort, translate_dict_fromkeys, translate_dict_get
+from .dicts import (
+    expected_dict_sort,
+    make_dict_or_set_copy,
+    translate_dict_fromkeys,
+    translate_dict_get,
+)
 from .division import translate_ceil_or_floor
 from .lists import translate_count_or_index
 from .names import resolve_method, resolve_record_member
-from .networks import deliverable_messages, resolve_network_field
-from .set_functions import READERS, replace_fields
+from .networks import make_deliverable_messages_expr, resolve_network_field
+from .set_functions import READERS, make_record_copy_with_keywords
 
 __all__ = ["is_super", "translate_map_comprehension"]
 
@@ -113,10 +118,10 @@ def _translate_global_call(
         left, right = m.expect_arguments(node, 2, "implies")
         a = translate_condition(m, left, scope)
         b = translate_value_or_condition(
-            m, right, scope.with_narrowed(narrow_if_true(m, left, scope))
+            m, right, scope.fork_with_narrowings(narrow_if_true(m, left, scope))
         )
         return m.mark_usable_only_as_condition(
-            n.Implies(a, to_bool(m, b, right), span=m.span(node)), [b]
+            n.Implies(a, make_truthiness_test(m, b, right), span=m.span(node)), [b]
         )
     if value is require:
         raise m.make_error(Diagnostic.NO_VALUE, node, name=name)
@@ -131,7 +136,7 @@ def _translate_global_call(
     if value is Set and isinstance(wanted, NonFieldSetSort):
         made = _translate_collection_constructor(m, "Set", node, scope, ir.SetSort(wanted.of))
         return reinterpret_as_sort(
-            made if isinstance(made, n.SetOf) else copy_dict_or_set(made), wanted
+            made if isinstance(made, n.SetOf) else make_dict_or_set_copy(made), wanted
         )
     if any(value is x for x in (fill, Map, Set, Bag, Network)):
         result = _translate_collection_constructor(m, value.__name__, node, scope, expect)
@@ -149,7 +154,7 @@ def _translate_global_call(
         if value is function:
             return reader(m, node, scope)
     if is_user_function(value) and not hasattr(value, "__kind__"):
-        return translate_value_call(m, Callee(value, is_method=False), node, scope, False)
+        return translate_value_returning_call(m, Callee(value, is_method=False), node, scope, False)
     if value is Missing:
         raise m.undefined_name_error(ast.copy_location(ast.Name(name), node.func))
     raise m.make_error(Diagnostic.FOREIGN_CALL, node, name=name)
@@ -158,7 +163,7 @@ def _translate_global_call(
 def _translate_record_constructor(
     m: MethodContext, cls: type[Any], node: ast.Call, scope: Scope
 ) -> n.Expr:
-    sort = m.declared.annotations.record_sort(cls, m.error_factory(node))
+    sort = m.declared.annotations.translate_record_class(cls, m.error_factory(node))
     names = [f for f, _ in sort.fields]
     pairs = [*_pair_positional_arguments(m, cls, node), *((k.arg, k.value) for k in node.keywords)]
     pairs += _default_field_values(m, cls, sort, node, {name for name, _ in pairs})
@@ -250,16 +255,16 @@ def _translate_method_call(
     of, name = func.value, func.attr
     if is_super(m, of, scope):
         target = resolve_super_method(m, name, m.span(node))
-        return translate_value_call(m, Callee(target), node, scope, m.reads_after)
+        return translate_value_returning_call(m, Callee(target), node, scope, m.reads_after)
     if m.is_self(of, scope) or m.is_next_state_parameter(of, scope):
         target = resolve_method(m, name, func)
-        return translate_value_call(
+        return translate_value_returning_call(
             m, Callee(target), node, scope, m.is_next_state_parameter(of, scope) or m.reads_after
         )
     cls = m.resolve_class(of, scope)
     if cls is not None and issubclass(cls, Sort) and name == "first":
         m.expect_arguments(node, 0, "first")
-        sort = m.declared.annotations.element_sort(cls)
+        sort = m.declared.annotations.translate_sort_class(cls)
         if isinstance(sort, ir.ElementSort) and sort.ordered:
             return n.LeastElement(sort, span=m.span(node))
         raise m.no_ordering_error(node, str(sort))
@@ -281,7 +286,7 @@ def _translate_method_call(
     shown = m.show_network_type(network[0])
     if name != "of":
         raise m.unknown_operation_error(shown, name, node)
-    messages = deliverable_messages(m, network[0], of, after=network[1])
+    messages = make_deliverable_messages_expr(m, network[0], of, after=network[1])
     return _translate_class_filter(m, messages, shown, node, scope)
 
 
@@ -293,10 +298,10 @@ def _translate_read_only_method(
     match of.sort, name:
         case _ if inspect.isfunction(method := resolve_record_member(m, of.sort, name)):
             callee = Callee(method, False, of.sort)
-            return translate_value_call(m, callee, node, scope, False, func.value)
+            return translate_value_returning_call(m, callee, node, scope, False, func.value)
         case NamedTupleSort(), "_replace" if not node.args:
-            return replace_fields(m, of, node, scope)
-        case _ if ir.records_of(of.sort):
+            return make_record_copy_with_keywords(m, of, node, scope)
+        case _ if ir.record_alternatives(of.sort):
             raise m.unknown_operation_error(m.show_type(of), name, node).advised(
                 f"define `{name}` as an ordinary method of the record; of a union, test the class "
                 "first with `isinstance` or `match`"
@@ -304,7 +309,7 @@ def _translate_read_only_method(
         case DictSort(is_map=False), "get":
             return translate_dict_get(m, of, node, scope)
         case DictSort(is_map=False) | MutableSetSort(), "copy" if not (node.args or node.keywords):
-            return copy_dict_or_set(of)
+            return make_dict_or_set_copy(of)
         case ListSort(), "copy" if not (node.args or node.keywords):
             return n.Slice(of, None, None, of.sort, span=m.span(node))
         case ir.SeqSort(), "count" | "index":
@@ -357,7 +362,7 @@ def _translate_class_filter(
     (argument,) = m.expect_arguments(node, 1, "of")
     example = f"{ast.unparse(node.func)}(Promise)"
     record = m.resolve_record(argument, scope, name=".of()", example=example)
-    if record not in ir.records_of(element_sort_of(of)):
+    if record not in ir.record_alternatives(element_sort_of(of)):
         raise m.make_error(Diagnostic.NEVER_MEMBER, argument, element=record, collection=shown)
     return n.ClassFilter(of, record, ir.SetSort(record), span=m.span(node))
 
@@ -401,7 +406,7 @@ def _check_fill_keys(m: MethodContext, keys: ast.expr, sort: ir.MapSort, scope: 
     """Raise an error if the classes passed to ``fill`` are not the key sorts of the map."""
     found = []
     for part in keys.elts if isinstance(keys, ast.Tuple) else [keys]:
-        m.check_defined(part, scope)
+        m.check_global_name_defined(part, scope)
         cls = m.resolve_class(part, scope)
         if not is_sort_or_enum(cls):
             raise m.key_type_error(part, sort.key, f"`{ast.unparse(part)}`")
@@ -416,7 +421,7 @@ def translate_map_comprehension(
     m: MethodContext, comp: ast.DictComp, sort: ir.MapSort, scope: Scope, node: ast.AST
 ) -> n.Expr:
     result, inner = translate_generators(m, comp.generators, scope)
-    wanted = _key_components(sort.key)
+    wanted = _key_component_sorts(sort.key)
     key = translate_expression(m, comp.key, inner)
     parts = key.items if isinstance(key, n.Tuple) else (key,)
     names = tuple(p.name for p in parts if isinstance(p, n.Var))
@@ -433,5 +438,5 @@ def translate_map_comprehension(
     )
 
 
-def _key_components(key: ir.Sort) -> tuple[ir.Sort, ...]:
+def _key_component_sorts(key: ir.Sort) -> tuple[ir.Sort, ...]:
     return key.items if isinstance(key, ir.TupleSort) else (key,)

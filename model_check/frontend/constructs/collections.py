@@ -15,8 +15,8 @@ from ..builders import (
     fresh_variable,
     make_generator,
     make_int_literal,
+    make_reversed_sequence,
     make_tuple,
-    reverse_sequence,
     tuple_items,
 )
 from ..coercion import (
@@ -29,7 +29,7 @@ from ..coercion import (
     unwrap_with_none_check,
 )
 from ..context import MethodContext, Missing, is_sort_or_enum
-from ..dict_encoding import has_key, make_dict_lookup, map_to_pairs, underlying_map
+from ..dict_encoding import make_dict_lookup, make_has_key_test, map_to_pairs, underlying_map
 from ..dispatch import (
     ITERATORS,
     Keep,
@@ -41,7 +41,7 @@ from ..dispatch import (
     translate_immutable_value,
 )
 from ..narrowing import narrow_if_true
-from ..places import make_reference, save_in_temporary
+from ..places import make_alias_to_place, save_in_temporary
 from ..python_sorts import (
     CounterSort,
     DequeSort,
@@ -52,22 +52,22 @@ from ..python_sorts import (
 )
 from ..scope import LocalBinding, Scope
 from .names import make_set_of_whole_sort
-from .networks import deliverable_messages, resolve_network_field
+from .networks import make_deliverable_messages_expr, resolve_network_field
 
 __all__ = [
     "bind_loop_target",
     "bind_target_names",
-    "comprehension_scope",
     "iterable_to_generators",
     "iteration_to_collection",
+    "make_comprehension_scope",
     "make_fold_over_elements",
     "require_element_sort",
     "translate_comprehension",
-    "translate_domain_and_element",
     "translate_filters",
     "translate_generators",
     "translate_index",
     "translate_iterable",
+    "translate_iteration_source",
     "translate_map_key",
     "translate_set_elements",
     "translate_slice_bounds",
@@ -161,7 +161,7 @@ def translate_subscript(
         case ir.SeqSort(of=sort), ast.Slice(None, None, ast.expr() as step) if (
             negative_literal(step) == 1 and sort != NEVER and not isinstance(of.sort, DequeSort)
         ):
-            return reverse_sequence(of, scope)
+            return make_reversed_sequence(of, scope)
         case ir.SeqSort(), ast.Slice():
             return n.Slice(of, *translate_slice_bounds(m, of, node, scope), of.sort, span=span)
         case sort, ast.Slice():
@@ -169,7 +169,7 @@ def translate_subscript(
         case CounterSort() as sort, key if not has_unknown_element_sort(sort):
             k = translate_map_key(m, key, sort, scope)
             found, zero = make_dict_lookup(m, of, k, scope, span), make_int_literal(0, span)
-            return n.If(has_key(m, of, k, scope, span), found, zero, ir.INT, span=span)
+            return n.If(make_has_key_test(m, of, k, scope, span), found, zero, ir.INT, span=span)
         case ((ir.MapSort() | DictSort() as sort), key) if not has_unknown_element_sort(sort):
             return make_dict_lookup(m, of, translate_map_key(m, key, sort, scope), scope, span)
         case ir.SeqSort(of=sort), index if sort != NEVER:
@@ -253,7 +253,7 @@ def _refuse_negative_index(m: MethodContext, e: n.Expr, node: ast.AST) -> n.Expr
 # ----------------------------------------------------------------------------- comprehensions
 def translate_iterable(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
     """Translate an iterable to a collection of its elements; a set, if it has no order."""
-    return iteration_to_collection(translate_domain_and_element(m, node, scope), scope)
+    return iteration_to_collection(translate_iteration_source(m, node, scope), scope)
 
 
 def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
@@ -269,13 +269,15 @@ def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
     return n.Fold(n.FoldOp.SET, value, each, ir.SetSort(value.sort), span=at)
 
 
-def translate_domain_and_element(
+def translate_iteration_source(
     m: MethodContext, node: ast.expr, scope: Scope, keep: Keep = lambda e: e
 ) -> TranslatedIterable:
     """Translate the iterable of a generator, a ``for`` loop or an ``in`` test."""
     span = m.span(node)
     match node:
-        case ast.Call(func=func, args=[_] | [_, _], keywords=[]) if _is_range(m, func, scope):
+        case ast.Call(func=func, args=[_] | [_, _], keywords=[]) if _is_range_builtin(
+            m, func, scope
+        ):
             bounds = [translate_expression(m, a, scope, ir.INT) for a in node.args]
             low = bounds[0] if len(bounds) == 2 else n.Literal(0, ir.INT, span=span)
             return TranslatedIterable(
@@ -311,7 +313,9 @@ def translate_domain_and_element(
             pass
     network = resolve_network_field(m, node, scope)
     if network is not None:
-        return _iterate_over_collection(deliverable_messages(m, network[0], node, after=network[1]))
+        return _iterate_over_collection(
+            make_deliverable_messages_expr(m, network[0], node, after=network[1])
+        )
     cls = m.resolve_class(node, scope)
     if is_sort_or_enum(cls):
         return _iterate_over_collection(make_set_of_whole_sort(m, cls, span))
@@ -369,7 +373,7 @@ def iterable_to_generators(
     m: MethodContext, node: ast.expr, scope: Scope
 ) -> tuple[tuple[n.Generator, ...], n.Expr]:
     """Translate an iterable to a generator, and its element."""
-    found = translate_domain_and_element(m, node, scope)
+    found = translate_iteration_source(m, node, scope)
     x = fresh_variable(scope, "x", _require_known_sort(m, found, node), m.span(node))
     return (make_generator(x, found.domain),), found.element(x)
 
@@ -391,7 +395,7 @@ def _require_known_sort(m: MethodContext, found: TranslatedIterable, node: ast.A
     return found.sort
 
 
-def _is_range(m: MethodContext, func: ast.expr, scope: Scope) -> bool:
+def _is_range_builtin(m: MethodContext, func: ast.expr, scope: Scope) -> bool:
     return builtin_name(m.resolve_object(func, scope)) == "range"
 
 
@@ -458,9 +462,9 @@ def translate_generators(
     for i, g in enumerate(written):
         if g.is_async:
             raise m.make_error(Diagnostic.COMPREHENSION_TARGET, g.target)
-        found = translate_domain_and_element(m, g.iter, scope)
+        found = translate_iteration_source(m, g.iter, scope)
         if i == 0:  # from here on the comprehension's variables shadow outer names, even if unbound
-            scope = comprehension_scope(scope, written)
+            scope = make_comprehension_scope(scope, written)
         domain, element = found.domain, _require_known_sort(m, found, g.iter)
         name, scope = bind_loop_target(m, g.target, found, scope, Diagnostic.COMPREHENSION_TARGET)
         where, scope = translate_filters(m, g.ifs, scope)
@@ -478,11 +482,11 @@ def translate_filters(
     result = []
     for test in tests:
         result.append(translate_condition(m, test, scope))
-        scope = scope.with_narrowed(narrow_if_true(m, test, scope))
+        scope = scope.fork_with_narrowings(narrow_if_true(m, test, scope))
     return result, scope
 
 
-def comprehension_scope(outer: Scope, written: list[ast.comprehension]) -> Scope:
+def make_comprehension_scope(outer: Scope, written: list[ast.comprehension]) -> Scope:
     """Return a comprehension's scope, in which its still unbound variables shadow globals."""
     scope, names = outer.fork(), [x for g in written for x in _target_names(g.target)]
     scope.comprehension = True
@@ -518,9 +522,9 @@ def bind_target_names(
     iteration begins, because its body may change what the value is read from."""
     if isinstance(node, ast.Name):
         if statements is not None:
-            reference = make_reference(m, node.id, e, scope, statements)
+            reference = make_alias_to_place(m, node.id, e, scope, statements)
             e = reference or save_in_temporary(m, e, scope, statements)
-        return scope.bind(node.id, e)
+        return scope.fork_with_binding(node.id, e)
     items = tuple_items(e)
     if not isinstance(node, ast.Tuple) or items is None or len(items) != len(node.elts):
         raise m.make_error(diagnostic, node)

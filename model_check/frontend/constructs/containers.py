@@ -23,8 +23,8 @@ from ..python_sorts import CounterSort, DequeSort
 from ..scope import Scope
 from ..shared_mutation import DEEP_COPY
 from .builtins import translate_as_set
-from .collections import translate_domain_and_element
-from .lists import make_list, translate_ordered_iterable
+from .collections import translate_iteration_source
+from .lists import translate_iterable_to_list, translate_ordered_iterable
 
 __all__ = [
     "SET_METHODS",
@@ -48,7 +48,7 @@ def translate_deque(
     of, at = wanted.of if isinstance(wanted, DequeSort) else None, m.span(node)
     if not node.args and not node.keywords:
         return n.Seq(
-            (), m.declared.annotations.register_python_sort(DequeSort(of or ir.NEVER)), span=at
+            (), m.declared.annotations.note_python_sort_used(DequeSort(of or ir.NEVER)), span=at
         )
     items = translate_ordered_iterable(m, m.expect_arguments(node, 1, "deque")[0], scope, of)
     assert isinstance(items.sort, ir.SeqSort)
@@ -61,19 +61,19 @@ def translate_counter(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     """Translate ``Counter()`` or ``Counter(iterable)``."""
-    at, use = m.span(node), m.declared.annotations.register_python_sort
+    at, use = m.span(node), m.declared.annotations.note_python_sort_used
     if not node.args and not node.keywords:
         sort = expect if isinstance(expect, CounterSort) else CounterSort(ir.NEVER, ir.INT)
         return n.SetOf((), use(sort), span=at)
     (argument,) = m.expect_arguments(node, 1, "Counter")
     is_display = isinstance(argument, ast.GeneratorExp | ast.ListComp)
-    source = None if is_display else translate_domain_and_element(m, argument, scope)
+    source = None if is_display else translate_iteration_source(m, argument, scope)
     if source and (source.keys_of or _may_be_none(m, argument, scope)):
         advice = "write `Counter(x for x in ...)`, or fill it in a loop"
         raise m.unsupported_error(argument, "a Counter of a mapping, or of None", advice)
 
     def count_each(items: n.Expr) -> n.Expr:
-        found = translate_domain_and_element(m, m.wrap_ir_in_ast_node(items, argument), scope)
+        found = translate_iteration_source(m, m.wrap_ir_in_ast_node(items, argument), scope)
         x, y = (fresh_variable(scope, name, found.sort, at) for name in "xy")
         key = found.element(x)
         same = make_generator(y, found.domain, n.Eq(found.element(y), key, span=at))
@@ -83,7 +83,9 @@ def translate_counter(
         sort = use(CounterSort(m.require_hashable(key.sort, argument), ir.INT))
         return n.Fold(n.FoldOp.SET, pair, (make_generator(x, found.domain),), sort, span=at)
 
-    return make_let_expression(scope, make_list(m, argument, scope, None), count_each)
+    return make_let_expression(
+        scope, translate_iterable_to_list(m, argument, scope, None), count_each
+    )
 
 
 def _may_be_none(m: MethodContext, node: ast.expr, scope: Scope) -> bool:

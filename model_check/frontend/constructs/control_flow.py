@@ -23,7 +23,7 @@ from ..context import MethodContext
 from ..dict_encoding import rewrite_dicts_as_maps
 from ..dispatch import (
     TranslatedIterable,
-    keyword_node,
+    make_node_spanning_keyword,
     register_statement,
     translate_block,
     translate_condition,
@@ -45,7 +45,7 @@ from ..signature_inference import RESULT, record_possible_sort
 from .collections import bind_loop_target
 from .lists import unordered_combinations_error
 from .mutating_loops import refuse_changed_containers, translate_loop_iterable
-from .pair_quantifiers import ignores_order_within_pair, iterate_over_pairs
+from .pair_quantifiers import ignores_order_within_pair, translate_unordered_combinations
 
 __all__ = ["merge_branch_scopes"]
 
@@ -70,7 +70,7 @@ def translate_if(m: MethodContext, node: ast.If, scope: Scope) -> list[n.Stmt]:
         if facts is None:
             blocks.append(())  # unreachable; mypy skips it too
             continue
-        inner = scope.with_narrowed(facts)
+        inner = scope.fork_with_narrowings(facts)
         blocks.append(translate_block(m, body, inner))
         branches.append((blocks[-1], inner))
     sure = scope.locals.keys() - scope.maybe_unassigned
@@ -122,7 +122,7 @@ def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]
     at = m.span(node.iter)
     completed = fresh_variable(scope, "completed", ir.BOOL, at)
     loop = _translate_for_without_else(m, node, scope, completed)
-    inner = scope.with_narrowed({})
+    inner = scope.fork_with_narrowings({})
     orelse = translate_block(m, node.orelse, inner)
     merge_branch_scopes(m, scope, [(orelse, inner), ((), scope.fork())], node)
     start = n.Let(completed.name, make_bool_literal(True, at), span=at)
@@ -146,7 +146,7 @@ def _translate_for_without_else(
             if isinstance(x.ctx, ast.Store):
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
     before: list[n.Stmt] = []
-    pairs = iterate_over_pairs(m, node.iter, scope)
+    pairs = translate_unordered_combinations(m, node.iter, scope)
     found, containers = (pairs, []) if pairs else translate_loop_iterable(m, node, scope, before)
     m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
     gaps = m.skipped_statements
@@ -182,7 +182,10 @@ def _translate_for_without_else(
         if reason is not None:
             shown = ast.unparse(node.iter)
             error = m.make_error(
-                Diagnostic.LOOP_ORDER, keyword_node(node, "for"), reason=reason, domain=shown
+                Diagnostic.LOOP_ORDER,
+                make_node_spanning_keyword(node, "for"),
+                reason=reason,
+                domain=shown,
             )
             raise error.advised(advise_on_unordered_loop(node, reason))
     return [*before, loop]
@@ -234,7 +237,9 @@ def translate_raise(m: MethodContext, node: ast.Raise, scope: Scope) -> list[n.S
                 return [_make_failing_return(m.result, at)]
             return [make_assertion(scope, make_bool_literal(False, at), at)]
         case _:
-            raise m.make_error(Diagnostic.STATEMENT, keyword_node(node, "raise"), statement="raise")
+            raise m.make_error(
+                Diagnostic.STATEMENT, make_node_spanning_keyword(node, "raise"), statement="raise"
+            )
 
 
 def _translate_loop(
@@ -246,7 +251,7 @@ def _translate_loop(
     scope: Scope,
 ) -> n.Loop:
     """Translate a loop whose body may still have jumps, and update the scope for what follows."""
-    changed = {*_assigned_names(body), *_assigned_fields(m, body, scope)}
+    changed = {*_assigned_names(body), *_possibly_assigned_field_paths(m, body, scope)}
     note_locals_bound_to_sets(node, scope)
     scope.maybe_unassigned |= _guarded_case_capture_names(body) & scope.locals.keys()
     jumps = any(isinstance(x, ast.Break | ast.Continue) for s in body for x in ast.walk(s))
@@ -316,7 +321,9 @@ def _guarded_case_capture_names(body: list[ast.stmt]) -> set[str]:
     return _pattern_capture_names(case.pattern for case in cases if case.guard is not None)
 
 
-def _assigned_fields(m: MethodContext, body: list[ast.stmt], scope: Scope) -> set[str]:
+def _possibly_assigned_field_paths(
+    m: MethodContext, body: list[ast.stmt], scope: Scope
+) -> set[str]:
     """Return the paths of the fields that a block may assign."""
     found: set[str] = set()
     for node in (x for s in body for x in ast.walk(s)):
@@ -337,7 +344,9 @@ def _locate_loop_else(m: MethodContext, node: ast.For | ast.While) -> ast.AST:
     for line in range(node.orelse[0].lineno, node.body[-1].lineno, -1):
         text = linecache.getline(m.file, line)
         if text.strip().startswith("else"):
-            return keyword_node(ast.Pass(lineno=line, col_offset=text.index("else")), "else")
+            return make_node_spanning_keyword(
+                ast.Pass(lineno=line, col_offset=text.index("else")), "else"
+            )
     return node.orelse[0]
 
 

@@ -23,7 +23,7 @@ from ..coercion import (
     strip_optional,
 )
 from ..context import MethodContext
-from ..dict_encoding import has_key, make_dict_lookup, with_entry
+from ..dict_encoding import make_dict_lookup, make_dict_with_entry, make_has_key_test
 from ..dispatch import (
     ITERATORS,
     register_builtin,
@@ -34,11 +34,11 @@ from ..dispatch import (
 from ..python_sorts import DictSort, reinterpret_as_sort
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
-from .collections import translate_domain_and_element, translate_generators
+from .collections import translate_generators, translate_iteration_source
 
 __all__ = [
-    "copy_dict_or_set",
     "expected_dict_sort",
+    "make_dict_or_set_copy",
     "translate_dict_fromkeys",
     "translate_dict_get",
     "translate_key_membership",
@@ -60,7 +60,7 @@ def _infer_dict_sort(m: MethodContext, node: ast.expr, key: n.Expr, value: n.Exp
     if has_unknown_element_sort(sort):
         example = f"name: dict[..., ...] = {ast.unparse(node)}"
         raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, node, example=example)
-    return m.declared.annotations.register_python_sort(sort)
+    return m.declared.annotations.note_python_sort_used(sort)
 
 
 @register_expression(ast.Dict)
@@ -70,12 +70,12 @@ def translate_dict_display(
     sort, at = expected_dict_sort(m, node, expect), m.span(node)
     result: n.Expr = n.SetOf(
         (),
-        sort or m.declared.annotations.register_python_sort(DictSort(ir.NEVER, ir.NEVER)),
+        sort or m.declared.annotations.note_python_sort_used(DictSort(ir.NEVER, ir.NEVER)),
         span=at,
     )
     for i, (key_node, value_node) in enumerate(zip(node.keys, node.values, strict=True)):
         if key_node is None and i == 0:
-            result = _copy_dict(m, value_node, value_node, scope)
+            result = _translate_dict_copy(m, value_node, value_node, scope)
             assert isinstance(result.sort, DictSort)
             if sort is None and has_unknown_element_sort(result.sort):
                 raise m.unsupported_error(value_node, "`**` of an empty dict", "remove it")
@@ -91,7 +91,7 @@ def translate_dict_display(
         if i == 0:
             result = n.SetOf((n.Tuple((key, value), sort.pair_sort, span=at),), sort, span=at)
         else:
-            result = with_entry(result, key, value, scope, at)
+            result = make_dict_with_entry(result, key, value, scope, at)
     return result
 
 
@@ -154,18 +154,20 @@ def translate_dict_call(
         each = ast.comprehension(ast.Tuple([k, v], ast.Store()), argument, [], 0)
         written = ast.fix_missing_locations(ast.copy_location(ast.DictComp(k, v, [each]), node))
         return translate_dict_comprehension(m, written, scope, expect)
-    return _copy_dict(m, argument, node, scope)
+    return _translate_dict_copy(m, argument, node, scope)
 
 
-def _copy_dict(m: MethodContext, source: ast.expr, node: ast.expr, scope: Scope) -> n.Expr:
+def _translate_dict_copy(
+    m: MethodContext, source: ast.expr, node: ast.expr, scope: Scope
+) -> n.Expr:
     """Translate ``dict(source)`` or ``{**source}``."""
     e = translate_expression(m, source, scope)
     if not isinstance(e.sort, DictSort) or e.sort.is_map:
         raise m.unsupported_error(node, "a dict made from this", "write `{k: v for k, v in ...}`")
-    return reinterpret_as_sort(copy_dict_or_set(e), DictSort(e.sort.key, e.sort.value))
+    return reinterpret_as_sort(make_dict_or_set_copy(e), DictSort(e.sort.key, e.sort.value))
 
 
-def copy_dict_or_set(e: n.Expr) -> n.Expr:
+def make_dict_or_set_copy(e: n.Expr) -> n.Expr:
     """Build a new dict or set that is equal to this one."""
     return n.UnionOf(e, n.SetOf((), e.sort, span=e.span), e.sort, span=e.span)
 
@@ -175,7 +177,7 @@ def translate_dict_fromkeys(
 ) -> n.Expr:
     """Translate ``dict.fromkeys(keys, value)``, also as the value of a field with every key."""
     keys_node, value_node = m.expect_arguments(node, 2, "fromkeys")
-    keys, at = translate_domain_and_element(m, keys_node, scope), m.span(node)
+    keys, at = translate_iteration_source(m, keys_node, scope), m.span(node)
     value = translate_immutable_value(m, value_node, scope, wanted and wanted.value)
     m.refuse_repeated_mutable_object(value, value_node, "`{k: ... for k in ...}`")
     if isinstance(wanted, ir.MapSort) and keys.domain == n.WholeSort(
@@ -214,7 +216,7 @@ def translate_key_membership(
             Diagnostic.NEVER_MEMBER, node, element=key.sort, collection=sort
         ).advised("remove the test: a Map has every key" if sort.is_map else None)
     fits, inside = taken
-    test = has_key(m, entries, inside, scope, m.span(node))
+    test = make_has_key_test(m, entries, inside, scope, m.span(node))
     if fits is not None:
         test = force_evaluation(key, force_evaluation(entries, n.And((fits, test), span=test.span)))
     return test, inside

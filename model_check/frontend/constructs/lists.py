@@ -13,10 +13,10 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..advice import advise_on_unordered_list
 from ..builders import (
-    fold_left,
     fresh_variable,
     make_generator,
     make_int_literal,
+    make_left_fold,
     make_let_expression,
     make_tuple,
     unwrap_from_option,
@@ -36,12 +36,12 @@ from ..dispatch import (
 from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort, reinterpret_as_sort
 from ..scope import Scope
 from .builtins import translate_as_set
-from .collections import translate_domain_and_element, translate_to_generators_and_element
+from .collections import translate_iteration_source, translate_to_generators_and_element
 
 __all__ = [
-    "iterate_by_index",
-    "make_list",
+    "make_indexed_iterable",
     "translate_count_or_index",
+    "translate_iterable_to_list",
     "translate_ordered_iterable",
     "unordered_combinations_error",
 ]
@@ -67,7 +67,7 @@ def translate_list_display(
         else n.Seq((e := translate_immutable_value(m, x, scope, inner),), ListSort(e.sort), span=at)
         for x in node.elts
     ]
-    sort: ir.Sort = m.declared.annotations.register_python_sort(ListSort(inner or ir.NEVER))
+    sort: ir.Sort = m.declared.annotations.note_python_sort_used(ListSort(inner or ir.NEVER))
     for x, part in zip(node.elts, parts, strict=True):
         if (common := join_sorts(sort, part.sort)) is None:
             raise m.make_error(Diagnostic.EXPECTED, x, expected=sort, found=part.sort)
@@ -86,13 +86,15 @@ def translate_list_display(
 def translate_list_comprehension(
     m: MethodContext, node: ast.ListComp, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    return make_list(m, node, scope, _expected_element_sort(m, node, expect))
+    return translate_iterable_to_list(m, node, scope, _expected_element_sort(m, node, expect))
 
 
-def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None) -> n.Expr:
+def translate_iterable_to_list(
+    m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None
+) -> n.Expr:
     """Build a new list of the elements of a comprehension or iterable, ordered or not."""
     generators, value = translate_to_generators_and_element(m, node, scope, inner)
-    at, use = m.span(node), m.declared.annotations.register_python_sort
+    at, use = m.span(node), m.declared.annotations.note_python_sort_used
     variables = [n.Var(g.name, g.sort, span=at) for g in generators]
     if all(is_ordered_domain(g.domain) for g in generators):
         sort = use(ListSort(inner or value.sort))
@@ -109,7 +111,7 @@ def make_list(m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | N
     )
     if inner is not None or repeats or has_unknown_element_sort(value.sort):
         unordered = next(g.domain for g in generators if not is_ordered_domain(g.domain))
-        error = m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
+        error = m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.format_domain_type(unordered))
         raise error.advised(None if inner is None else advise_on_unordered_list(inner))
     row = value if [value] == variables else make_tuple(*variables, value)
     return n.Fold(
@@ -124,10 +126,10 @@ def translate_ordered_iterable(
     if isinstance(node, ast.List | ast.Tuple):
         display = ast.copy_location(ast.List(node.elts, ast.Load()), node)
         return translate_list_display(m, display, scope, inner and ListSort(inner))
-    result = make_list(m, node, scope, inner)
+    result = translate_iterable_to_list(m, node, scope, inner)
     if isinstance(result, n.Fold) and result.op is n.FoldOp.SET:
         unordered = next(g.domain for g in result.generators if not is_ordered_domain(g.domain))
-        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(unordered))
+        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.format_domain_type(unordered))
     return result
 
 
@@ -140,7 +142,7 @@ def translate_list_call(
             m, ast.copy_location(ast.List([], ast.Load()), node), scope, expect
         )
     (argument,) = m.expect_arguments(node, 1, "list")
-    return make_list(m, argument, scope, _expected_element_sort(m, node, expect))
+    return translate_iterable_to_list(m, argument, scope, _expected_element_sort(m, node, expect))
 
 
 @register_builtin("set")
@@ -159,7 +161,7 @@ def translate_set_call(
         e = n.UnionOf(e, n.SetOf((), e.sort, span=e.span), e.sort, span=e.span)
     assert isinstance(e.sort, ir.SetSort)
     return reinterpret_as_sort(
-        e, m.declared.annotations.register_python_sort(MutableSetSort(e.sort.of))
+        e, m.declared.annotations.note_python_sort_used(MutableSetSort(e.sort.of))
     )
 
 
@@ -169,10 +171,10 @@ def _translate_to_length_and_lookup(
 ) -> tuple[n.Expr, Callable[[n.Expr], n.Expr]]:
     """Return the length of an ordered iterable, and a function that gives its element at an
     index."""
-    found = translate_domain_and_element(m, node, scope, keep)
+    found = translate_iteration_source(m, node, scope, keep)
     items, at = found.domain, m.span(node)
     if not is_ordered_domain(items):
-        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.show_domain(items))
+        raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.format_domain_type(items))
     if isinstance(items, n.WholeSort):
         x = fresh_variable(scope, "x", found.sort, at)
         items = n.Fold(n.FoldOp.SEQ, x, (make_generator(x, items),), ir.SeqSort(x.sort), span=at)
@@ -180,7 +182,9 @@ def _translate_to_length_and_lookup(
     return n.Size(kept, span=at), lambda i: found.element(n.SeqItem(kept, i, found.sort, span=at))
 
 
-def iterate_by_index(length: n.Expr, element: Callable[[n.Expr], n.Expr]) -> TranslatedIterable:
+def make_indexed_iterable(
+    length: n.Expr, element: Callable[[n.Expr], n.Expr]
+) -> TranslatedIterable:
     """Iterate over the elements at the indices below a length."""
     indices = n.Range(
         make_int_literal(0, length.span), length, ir.SeqSort(ir.INT), span=length.span
@@ -197,10 +201,12 @@ def translate_enumerate(
         raise m.argument_count_error(node, "enumerate", 2)
     length, element = _translate_to_length_and_lookup(m, given[0], scope, keep)
     if len(given) == 1:
-        return iterate_by_index(length, lambda i: make_tuple(i, element(i)))
+        return make_indexed_iterable(length, lambda i: make_tuple(i, element(i)))
     start = keep(translate_expression(m, given[1], scope, ir.INT))
     length = make_let_expression(scope, start, lambda _: length)
-    return iterate_by_index(length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i)))
+    return make_indexed_iterable(
+        length, lambda i: make_tuple(n.Add(i, start, span=i.span), element(i))
+    )
 
 
 @register_iterator_function(zip)
@@ -214,7 +220,9 @@ def translate_zip(m: MethodContext, node: ast.Call, scope: Scope, keep: Keep) ->
     length = parts[0][0]
     for other, _ in parts[1:]:
         length = n.Min(length, other, ir.INT, span=m.span(node))
-    return iterate_by_index(length, lambda i: make_tuple(*(element(i) for _, element in parts)))
+    return make_indexed_iterable(
+        length, lambda i: make_tuple(*(element(i) for _, element in parts))
+    )
 
 
 @register_iterator_function(reversed)
@@ -229,7 +237,7 @@ def translate_reversed(
         raise m.unsupported_error(argument, "reversing what is not a sequence", advice)
     length, element = _translate_to_length_and_lookup(m, argument, scope, keep)
     last = n.Sub(length, make_int_literal(1, length.span), span=length.span)
-    return iterate_by_index(length, lambda i: element(n.Sub(last, i, span=i.span)))
+    return make_indexed_iterable(length, lambda i: element(n.Sub(last, i, span=i.span)))
 
 
 @register_iterator_function(range)
@@ -249,7 +257,7 @@ def translate_stepped_range(
             make_int_literal(size, at),
             span=at,
         )
-    return iterate_by_index(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
+    return make_indexed_iterable(length, lambda i: n.Add(start, n.Mul(i, step, span=at), span=at))
 
 
 @register_iterator_function(itertools.combinations)
@@ -260,7 +268,7 @@ def translate_combinations(
     source, size = m.expect_arguments(node, 2, "combinations")
     if not (isinstance(size, ast.Constant) and size.value == 2 and type(size.value) is int):
         raise m.unsupported_error(size, "a size other than 2", "write one `for` for each element")
-    if not is_ordered_domain(translate_domain_and_element(m, source, scope).domain):
+    if not is_ordered_domain(translate_iteration_source(m, source, scope).domain):
         raise unordered_combinations_error(m, node)
     (length, element), at = (
         _translate_to_length_and_lookup(m, source, scope, lambda e: e),
@@ -319,7 +327,7 @@ def translate_next(
         wanted = n.And((n.IsNone(found, span=at), *([g.where] if g.where else [])), span=at)
         return n.If(wanted, boxed, found, boxed.sort, span=at)
 
-    first = fold_left(
+    first = make_left_fold(
         scope, n.Literal(None, boxed.sort, span=at), replace(g, where=None), keep_first
     )
     if default is None:

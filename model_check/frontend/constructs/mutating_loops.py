@@ -16,11 +16,11 @@ from ..context import MethodContext
 from ..dict_encoding import make_dict_lookup, underlying_map
 from ..dispatch import TranslatedIterable
 from ..local_uses import is_mutated_through_name
-from ..places import make_reference, root_and_path, save_in_temporary
+from ..places import make_alias_to_place, save_in_temporary, split_place_into_root_and_path
 from ..python_sorts import DictSort, ListSort, mutable_part_sorts
 from ..scope import Scope
-from .collections import translate_domain_and_element
-from .lists import iterate_by_index
+from .collections import translate_iteration_source
+from .lists import make_indexed_iterable
 
 __all__ = ["refuse_changed_containers", "translate_loop_iterable"]
 
@@ -38,16 +38,18 @@ def translate_loop_iterable(
         if not isinstance(e.sort, ListSort | DictSort) or underlying_map(m.declared, e) is not None:
             return None
         held = e.sort.of if isinstance(e.sort, ListSort) else e.sort.value
-        if not mutable_part_sorts(held) or not isinstance(root_and_path(m.declared, e)[0], n.Field):
+        if not mutable_part_sorts(held) or not isinstance(
+            split_place_into_root_and_path(m.declared, e)[0], n.Field
+        ):
             return None
-        place = make_reference(m, "container", e, scope, before)
+        place = make_alias_to_place(m, "container", e, scope, before)
         containers.extend([place] if place else [])
         return place
 
     def keep(e: n.Expr) -> n.Expr:
         return (refer_to(e) if is_changing else None) or save_in_temporary(m, e, scope, before)
 
-    found, at = translate_domain_and_element(m, node.iter, scope, keep), m.span(node.iter)
+    found, at = translate_iteration_source(m, node.iter, scope, keep), m.span(node.iter)
     if found.keys_of is not None:
         entry = f"{ast.unparse(node.iter).removesuffix('.keys()')}["
         is_changing = any(entry in ast.unparse(s) for s in node.body)
@@ -55,7 +57,7 @@ def translate_loop_iterable(
         return found, containers
     if isinstance(sort := place.sort, ListSort):
         of = sort.of
-        return iterate_by_index(
+        return make_indexed_iterable(
             n.Size(place, span=at), lambda i: n.SeqItem(place, i, of, span=at)
         ), containers
     assert isinstance(sort, DictSort)
@@ -74,7 +76,7 @@ def refuse_changed_containers(
 ) -> None:
     """Refuse a loop that may change or replace a container whose elements it reads in place."""
     d = m.declared
-    for root, path in (root_and_path(d, x) for x in containers):
+    for root, path in (split_place_into_root_and_path(d, x) for x in containers):
         assert isinstance(root, n.Field)
         for s in statements_in(loop.body):
             if isinstance(s, n.Assign) and s.field == root.name:

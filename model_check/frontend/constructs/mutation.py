@@ -14,11 +14,17 @@ from ..builders import (
     make_generator,
     make_int_literal,
     make_let_expression,
-    reverse_sequence,
+    make_reversed_sequence,
 )
-from ..coercion import cast_with_type_test, filter_by_sort, unwrap_optional
+from ..coercion import cast_with_type_test, make_filter_to_element_sort, unwrap_optional
 from ..context import MethodContext
-from ..dict_encoding import has_key, make_dict_lookup, underlying_map, with_entry, without_key
+from ..dict_encoding import (
+    make_dict_lookup,
+    make_dict_with_entry,
+    make_dict_without_key,
+    make_has_key_test,
+    underlying_map,
+)
 from ..dispatch import (
     ITERATORS,
     register_statement,
@@ -31,8 +37,8 @@ from ..places import (
     lower_in_place_change,
     replace_record_field,
     replace_sequence_element,
-    root_and_path,
     save_in_temporary,
+    split_place_into_root_and_path,
 )
 from ..python_sorts import (
     DequeSort,
@@ -118,7 +124,7 @@ class _MutationBuilder:
         called = m.resolve_object(node.func, scope) if isinstance(node, ast.Call) else None
         if not isinstance(node, ast.GeneratorExp) and id(called) not in ITERATORS:
             return []
-        root, parts = root_and_path(d, self.of)[0], list(subexpressions(items))
+        root, parts = split_place_into_root_and_path(d, self.of)[0], list(subexpressions(items))
         reads = {f for x in parts if isinstance(x, n.Call) for f in d.functions[x.function].reads}
         if root in parts or (isinstance(root, n.Field) and root.name in reads):
             advice = "write a `for` loop, or `list(...)` around it if it must not see the change"
@@ -132,7 +138,7 @@ class _MutationBuilder:
             if mutable_part_sorts(x.sort)
         ]
 
-    def splice(self, low: n.Expr, high: n.Expr, *middle: n.Expr) -> n.Expr:
+    def make_spliced_list(self, low: n.Expr, high: n.Expr, *middle: n.Expr) -> n.Expr:
         """Build the list with the part from ``low`` to ``high`` replaced by these sequences."""
         of, at = self.of, self.at
         result: n.Expr = n.Slice(of, None, low, of.sort, span=at)
@@ -140,12 +146,14 @@ class _MutationBuilder:
             result = n.Concat(result, part, of.sort, span=at)
         return result
 
-    def remove_at(self, index: n.Expr) -> Effect:
+    def translate_removal_at_index(self, index: n.Expr) -> Effect:
         assert isinstance(self.of.sort, ListSort)
         first, x = self.evaluate_into_local(
             n.SeqItem(self.of, index, self.of.sort.of, span=self.at), "removed"
         )
-        rest = self.splice(index, n.Add(index, make_int_literal(1, self.at), span=self.at))
+        rest = self.make_spliced_list(
+            index, n.Add(index, make_int_literal(1, self.at), span=self.at)
+        )
         return [first, *self.assign_new_value(rest, replaces=ELEMENT)], x
 
     def translate_signed_index(self, node: ast.expr) -> n.Expr:
@@ -176,27 +184,31 @@ def _translate_list_mutation(
                 c.translate_stored_value(what, sort.of),
             )
             return c.assign_new_value(
-                c.splice(i, i, n.Seq((x,), sort, span=at)), x, replaces=ELEMENT
+                c.make_spliced_list(i, i, n.Seq((x,), sort, span=at)), x, replaces=ELEMENT
             ), None
         case "pop" if not node.args and not node.keywords:
-            return c.remove_at(n.Sub(n.Size(of, span=at), make_int_literal(1, at), span=at))
+            return c.translate_removal_at_index(
+                n.Sub(n.Size(of, span=at), make_int_literal(1, at), span=at)
+            )
         case "appendleft":
             x = c.translate_stored_value(m.expect_arguments(node, 1, name)[0], sort.of)
             longer = n.Concat(n.Seq((x,), sort, span=at), of, sort, span=at)
             return c.assign_new_value(longer, x, replaces=ELEMENT), None
         case "pop" | "popleft" if isinstance(sort, DequeSort):
             m.expect_arguments(node, 0, name)
-            return c.remove_at(make_int_literal(0, at))
+            return c.translate_removal_at_index(make_int_literal(0, at))
         case "pop":
-            return c.remove_at(c.translate_signed_index(m.expect_arguments(node, 1, name)[0]))
+            return c.translate_removal_at_index(
+                c.translate_signed_index(m.expect_arguments(node, 1, name)[0])
+            )
         case "remove":
             first, i_ = c.evaluate_into_local(
                 translate_count_or_index(m, of, name, node, c.scope), "index"
             )
-            return [first, *c.remove_at(i_)[0]], None
+            return [first, *c.translate_removal_at_index(i_)[0]], None
         case "reverse":
             m.expect_arguments(node, 0, name)
-            return c.assign_new_value(reverse_sequence(of, c.scope), replaces=ELEMENT), None
+            return c.assign_new_value(make_reversed_sequence(of, c.scope), replaces=ELEMENT), None
         case _:
             if node.args or any(
                 k.arg == "key" for k in node.keywords
@@ -248,7 +260,7 @@ def _translate_set_mutation(
         others = m.coerce(others, frozen, argument)
         return c.assign_new_value(n.UnionOf(of, others, sort, span=at), others) + after
     if not ir.is_subsort(others.sort, frozen):
-        others = filter_by_sort(others, frozen) or others
+        others = make_filter_to_element_sort(others, frozen) or others
     others = m.coerce(others, frozen, argument)
     return (
         c.assign_new_value(
@@ -266,7 +278,7 @@ def _translate_dict_mutation(
         more = c.translate_stored_value(m.expect_arguments(node, 1, name)[0], sort)
         first, new = c.evaluate_into_local(more, "more")
         pair = fresh_variable(scope, "entry", sort.pair_sort, at)
-        replaced = has_key(m, new, n.TupleItem(pair, 0, sort.key, span=at), scope, at)
+        replaced = make_has_key_test(m, new, n.TupleItem(pair, 0, sort.key, span=at), scope, at)
         kept = n.Fold(
             n.FoldOp.SET, pair, (make_generator(pair, of, n.Not(replaced, span=at)),), sort, span=at
         )
@@ -280,11 +292,11 @@ def _translate_dict_mutation(
         there, key = translate_key_membership(
             m, of, translate_immutable_value(m, given[0], scope), scope, node
         )
-        removal = c.assign_new_value(without_key(of, key, scope, at), replaces=ELEMENT)
+        removal = c.assign_new_value(make_dict_without_key(of, key, scope, at), replaces=ELEMENT)
         return [first, n.Branch(there, tuple(removal), (), span=at)], x
     key = translate_map_key(m, given[0], sort, scope)
     if name == "pop":
-        return _remove_key(c, key)
+        return _translate_key_removal(c, key)
     statements: list[n.Stmt] = []
     key, value = (
         save_in_temporary(m, key, scope, statements),
@@ -292,14 +304,17 @@ def _translate_dict_mutation(
     )
     total = underlying_map(m.declared, of) or of
     entry = make_dict_lookup(m, of, key, scope, at)
-    added = c.assign_new_value(with_entry(total, key, value, scope, at), value)
-    there = make_let_expression(scope, value, lambda _: has_key(m, of, key, scope, at))
+    added = c.assign_new_value(make_dict_with_entry(total, key, value, scope, at), value)
+    there = make_let_expression(scope, value, lambda _: make_has_key_test(m, of, key, scope, at))
     return [*statements, n.Branch(there, (), tuple(added), span=at)], entry
 
 
-def _remove_key(c: _MutationBuilder, key: n.Expr) -> Effect:
+def _translate_key_removal(c: _MutationBuilder, key: n.Expr) -> Effect:
     first, x = c.evaluate_into_local(make_dict_lookup(c.m, c.of, key, c.scope, c.at), "removed")
-    return [first, *c.assign_new_value(without_key(c.of, key, c.scope, c.at), replaces=ELEMENT)], x
+    return [
+        first,
+        *c.assign_new_value(make_dict_without_key(c.of, key, c.scope, c.at), replaces=ELEMENT),
+    ], x
 
 
 # --------------------------------------------------------------------------------- statements
@@ -368,7 +383,7 @@ def translate_item_or_attribute_assignment(
             translate_map_key(m, target.slice, sort, scope),
             c.translate_stored_value(value, sort.value),
         )
-        new = with_entry(underlying_map(m.declared, of) or of, key, x, scope, at)
+        new = make_dict_with_entry(underlying_map(m.declared, of) or of, key, x, scope, at)
         if isinstance(sort, DictSort) and sort.is_map:  # a Map gains no keys
             new = make_let_expression(scope, make_dict_lookup(m, of, key, scope, at), lambda _: new)
         return c.assign_new_value(new, key, x, replaces=ELEMENT)
@@ -377,7 +392,7 @@ def translate_item_or_attribute_assignment(
     if isinstance(target.slice, ast.Slice):
         more = m.coerce(translate_ordered_iterable(m, value, scope, sort.of), sort, value)
         return c.assign_new_value(
-            c.splice(*_translate_slice_range(c, target), more), more, replaces=ELEMENT
+            c.make_spliced_list(*_translate_slice_range(c, target), more), more, replaces=ELEMENT
         )
     index, x = translate_index(m, of, target.slice, scope), c.translate_stored_value(value, sort.of)
     new = make_let_expression(
@@ -411,12 +426,14 @@ def translate_del(m: MethodContext, node: ast.Delete, scope: Scope) -> list[n.St
         )
         if isinstance(of.sort, ListSort) and is_slice:
             result += c.assign_new_value(
-                c.splice(*_translate_slice_range(c, target)), replaces=ELEMENT
+                c.make_spliced_list(*_translate_slice_range(c, target)), replaces=ELEMENT
             )
         elif isinstance(of.sort, ListSort):
-            result += c.remove_at(translate_index(m, of, target.slice, scope))[0]
+            result += c.translate_removal_at_index(translate_index(m, of, target.slice, scope))[0]
         elif type(of.sort) is DictSort and not of.sort.is_map and not is_slice:
-            result += _remove_key(c, translate_map_key(m, target.slice, of.sort, scope))[0]
+            result += _translate_key_removal(c, translate_map_key(m, target.slice, of.sort, scope))[
+                0
+            ]
         else:
             raise m.make_error(Diagnostic.STATEMENT, target, statement="del")
     return result

@@ -18,7 +18,12 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
 from ..coercion import join_sorts, unwrap_optional
-from ..constants import is_literal, make_literal, make_string, translate_python_constant
+from ..constants import (
+    can_be_ir_literal,
+    make_literal,
+    make_string_literal,
+    translate_python_constant,
+)
 from ..context import (
     Callee,
     MethodContext,
@@ -29,11 +34,11 @@ from ..context import (
 )
 from ..dict_encoding import map_to_pairs
 from ..dispatch import register_expression, translate_expression
-from ..functions import translate_value_call
+from ..functions import translate_value_returning_call
 from ..scope import Scope
 
 __all__ = [
-    "access_record_field",
+    "make_record_field_access",
     "make_set_of_whole_sort",
     "resolve_method",
     "resolve_record_member",
@@ -63,7 +68,7 @@ def translate_constant(
         case None:
             return n.Literal(None, ir.OptionSort(NEVER), span=m.span(node))
         case str():
-            return make_string(m, node.value, m.span(node))
+            return make_string_literal(m, node.value, m.span(node))
         case other:
             raise m.make_error(Diagnostic.FLOAT, node, value=repr(other))
 
@@ -91,16 +96,18 @@ def translate_name(
         return constant
     if is_sort_or_enum(value):
         raise m.make_error(Diagnostic.SORT_AS_VALUE, node, name=node.id)
-    raise m.make_error(Diagnostic.FOREIGN_OBJECT, node, name=node.id, kind=_describe_object(value))
+    raise m.make_error(
+        Diagnostic.FOREIGN_OBJECT, node, name=node.id, kind=_describe_kind_of_python_object(value)
+    )
 
 
 def _translate_python_object(m: MethodContext, value: Any, span: Span) -> n.Expr | None:
-    if is_literal(value):
+    if can_be_ir_literal(value):
         return make_literal(m, value, span)
     return None if value is None else translate_python_constant(m, value, span)
 
 
-def _describe_object(value: Any) -> str:
+def _describe_kind_of_python_object(value: Any) -> str:
     """Describe, for a diagnostic, a Python object that is not a value of the language."""
     if inspect.ismodule(value):
         return "a module"
@@ -126,13 +133,13 @@ def translate_attribute(
     cls = m.resolve_class(node.value, scope)
     if cls is not None and issubclass(cls, Enum):
         if node.attr in cls.__members__:
-            if not is_literal(cls[node.attr]):
+            if not can_be_ir_literal(cls[node.attr]):
                 what = f"`{ast.unparse(node)}`, which is not a single flag,"
                 raise m.unsupported_error(
                     node, what, f"use a `frozenset[{cls.__name__}]` of single flags"
                 )
             return make_literal(m, cls[node.attr], m.span(node))
-        members = ", ".join(m.declared.annotations.enum_sort(cls).members)
+        members = ", ".join(m.declared.annotations.translate_enum_class(cls).members)
         raise m.make_error(
             Diagnostic.ENUM_MEMBER, node, cls=cls.__name__, name=node.attr, members=members
         )
@@ -149,8 +156,10 @@ def translate_attribute(
     member = resolve_record_member(m, of.sort, node.attr)
     if type(member) is property and is_user_function(member.fget):
         callee = Callee(member.fget, False, of.sort)
-        return translate_value_call(m, callee, _wrap_in_call_node(node), scope, False, node.value)
-    return access_record_field(m, of, node.attr, node)
+        return translate_value_returning_call(
+            m, callee, _wrap_in_call_node(node), scope, False, node.value
+        )
+    return make_record_field_access(m, of, node.attr, node)
 
 
 def _wrap_in_call_node(node: ast.Attribute) -> ast.Call:
@@ -161,13 +170,13 @@ def resolve_record_member(m: MethodContext, sort: ir.Sort, name: str) -> Any:
     """Return the method or property of this name that the user has given to a record, or None."""
     if not isinstance(sort, ir.RecordSort) or sort.field(name) or name.startswith("__"):
         return None
-    member = getattr_static(m.declared.annotations.class_of(sort) or object, name)
+    member = getattr_static(m.declared.annotations.python_class_of_sort(sort) or object, name)
     return member if type(member) is property or is_user_function(member) else None
 
 
-def access_record_field(m: MethodContext, of: n.Expr, name: str, node: ast.AST) -> n.Expr:
+def make_record_field_access(m: MethodContext, of: n.Expr, name: str, node: ast.AST) -> n.Expr:
     """Build the access to a field of a record, or of a union whose records all have it."""
-    records = ir.records_of(of.sort)
+    records = ir.record_alternatives(of.sort)
     having = [r.name for r in records if r.field(name) is not None]
     if not having:
         fields = ", ".join(dict.fromkeys(f for r in records for f, _ in r.fields)) or "none"
@@ -190,7 +199,9 @@ def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scop
     if node.attr in m.declared.network_of:
         raise m.make_error(Diagnostic.NETWORK_VALUE, node, name=node.attr)
     if node.attr in m.declared.fields:
-        field = m.read_field(node.attr, node, after=m.is_next_state_parameter(node.value, scope))
+        field = m.make_field_read(
+            node.attr, node, after=m.is_next_state_parameter(node.value, scope)
+        )
         sort = m.declared.total_dicts.get(node.attr)
         return field if sort is None else map_to_pairs(m, field, sort, scope)
     value = getattr_static(m.declared.protocol, node.attr)
@@ -201,7 +212,7 @@ def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scop
             return constant
         case _ if type(value) is property and is_user_function(value.fget):
             after = m.is_next_state_parameter(node.value, scope) or m.reads_after
-            return translate_value_call(
+            return translate_value_returning_call(
                 m, Callee(value.fget), _wrap_in_call_node(node), scope, after
             )
         case _ if inspect.isfunction(value):

@@ -12,13 +12,13 @@ from ...ir.walk import may_raise_error
 from ..coercion import int_literal, make_nonempty_test
 from ..context import MethodContext
 from ..scope import Scope
-from .names import access_record_field
+from .names import make_record_field_access
 
 __all__ = [
-    "deliverable_messages",
-    "empty_network",
+    "make_deliverable_messages_expr",
+    "make_empty_network_value",
+    "make_message_removal_statements",
     "make_receivable_test",
-    "remove_message",
     "resolve_network_field",
     "translate_send",
 ]
@@ -37,12 +37,12 @@ def resolve_network_field(
             return None
 
 
-def deliverable_messages(
+def make_deliverable_messages_expr(
     m: MethodContext, network: str, node: ast.AST, *, after: bool = False
 ) -> n.Expr:
     """Build the collection of receivable messages: a whole set or bag, or the queue heads."""
     span = m.span(node)
-    field = m.read_field(network, node, after=after)
+    field = m.make_field_read(network, node, after=after)
     if m.declared.network_of[network] is not n.Network.FIFO:
         return field
     assert isinstance(field.sort, ir.MapSort)
@@ -70,21 +70,21 @@ def make_receivable_test(
     after: bool = False,
 ) -> n.Expr:
     """Build the test that a message is in flight and, in a FIFO network, first in its queue."""
-    field = m.read_field(network, node, after=after)
+    field = m.make_field_read(network, node, after=after)
     if m.declared.network_of[network] is not n.Network.FIFO:
         return n.In(message, field, span=span)
-    queue = _channel_queue(m, field, message, node, span)
+    queue = _make_channel_queue_lookup(m, field, message, node, span)
     return n.And(
         (make_nonempty_test(queue), n.Eq(_queue_head(queue), message, span=span)), span=span
     )
 
 
-def _channel_queue(
+def _make_channel_queue_lookup(
     m: MethodContext, field: n.Expr, message: n.Expr, node: ast.AST, span: Span
 ) -> n.MapGet:
     """Build the lookup of the FIFO queue that carries a message."""
     assert isinstance(field.sort, ir.MapSort)
-    ends = tuple(access_record_field(m, message, end, node) for end in ("source", "dest"))
+    ends = tuple(make_record_field_access(m, message, end, node) for end in ("source", "dest"))
     pair = n.Tuple(ends, field.sort.key, span=m.span(node))
     return n.MapGet(field, pair, field.sort.value, span=span)
 
@@ -99,7 +99,7 @@ def translate_send(
 ) -> list[n.Stmt]:
     """Build the statements that send a message."""
     span = m.span(node)
-    field = m.read_field(network, node)
+    field = m.make_field_read(network, node)
     model = m.declared.model.network
     capacity = model.capacity if isinstance(model, BagNetwork | FifoNetwork) else None
     result: list[n.Stmt] = []
@@ -111,7 +111,7 @@ def translate_send(
         result.append(n.Let(name, message, span=span))
         message = n.Var(name, message.sort, span=span)
     if isinstance(field.sort, ir.MapSort):  # queues, one for each pair of source and destination
-        queue = _channel_queue(m, field, message, node, span)
+        queue = _make_channel_queue_lookup(m, field, message, node, span)
         room = n.Size(queue, span=span)
         longer = n.Concat(queue, n.Seq((message,), queue.sort, span=span), queue.sort, span=span)
         value = n.MapPut(field, queue.key, longer, field.sort, span=span)
@@ -120,33 +120,35 @@ def translate_send(
         value = n.WithElement(field, message, field.sort, span=span)
     if capacity is not None:
         result.append(n.Require(n.Lt(room, int_literal(capacity, value), span=span), span=span))
-    return [*result, m.write_field(network, value, span)]
+    return [*result, m.make_field_assignment(network, value, span)]
 
 
-def remove_message(m: MethodContext, network: str, message: n.Expr, node: ast.AST) -> list[n.Stmt]:
+def make_message_removal_statements(
+    m: MethodContext, network: str, message: n.Expr, node: ast.AST
+) -> list[n.Stmt]:
     """Build the statements that remove a receivable message from the network."""
     span = m.span(node)
-    field = m.read_field(network, node)
+    field = m.make_field_read(network, node)
     match m.declared.network_of[network]:
         case n.Network.SET:
             return []
         case n.Network.BAG:
             return [
-                m.write_field(
+                m.make_field_assignment(
                     network, n.WithoutElement(field, message, field.sort, span=span), span
                 )
             ]
         case n.Network.FIFO:
-            queue = _channel_queue(m, field, message, node, span)
+            queue = _make_channel_queue_lookup(m, field, message, node, span)
             rest = n.Slice(queue, int_literal(1, queue), None, queue.sort, span=span)
             return [
-                m.write_field(
+                m.make_field_assignment(
                     network, n.MapPut(field, queue.key, rest, field.sort, span=span), span
                 )
             ]
 
 
-def empty_network(sort: ir.Sort, span: Span) -> n.Expr:
+def make_empty_network_value(sort: ir.Sort, span: Span) -> n.Expr:
     """Build the value of a network with no messages in flight."""
     if isinstance(sort, ir.MapSort):
         assert isinstance(sort.value, ir.SeqSort)

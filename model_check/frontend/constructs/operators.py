@@ -27,9 +27,9 @@ from ..coercion import (
     COLLECTIONS,
     cast_with_type_test,
     element_sort_of,
-    filter_by_sort,
     has_unknown_element_sort,
     join_sorts,
+    make_filter_to_element_sort,
     show_sort,
     strip_narrowing,
     strip_optional,
@@ -39,9 +39,9 @@ from ..coercion import (
 )
 from ..context import MethodContext
 from ..dispatch import (
+    make_truthiness_test,
     refuse_mutable_set,
     register_expression,
-    to_bool,
     translate_condition,
     translate_expression,
     translate_value_or_condition,
@@ -60,13 +60,13 @@ from ..scope import Scope
 from ..strict_evaluation import force_evaluation, make_type_test_evaluate_operand
 from .collections import (
     iteration_to_collection,
-    translate_domain_and_element,
+    translate_iteration_source,
     translate_set_elements,
 )
 from .dicts import translate_key_membership
 from .division import clear_denominator
 from .networks import make_receivable_test, resolve_network_field
-from .ordering import compare_lexicographically
+from .ordering import make_lexicographic_comparison
 
 __all__ = ["SIGNS", "make_equality_test", "make_is_none_test"]
 
@@ -101,11 +101,11 @@ def translate_and_or(
     operands, parts = [], []
     for value in node.values:
         operands.append(translate_value_or_condition(m, value, scope))
-        parts.append(to_bool(m, operands[-1], value))
+        parts.append(make_truthiness_test(m, operands[-1], value))
         facts = narrow_by_test(m, value, scope, conjunction)
         if facts is None:
             break  # the remaining operands are never evaluated; mypy skips them too
-        scope = scope.with_narrowed(facts)
+        scope = scope.fork_with_narrowings(facts)
     result = (n.And if conjunction else n.Or)(tuple(parts), span=m.span(node))
     *first, last = operands
     if last.sort == ir.BOOL and not m.is_usable_only_as_condition(last):
@@ -148,7 +148,9 @@ def translate_conditional(
                 refuse_mutable_set(m, value, scope)
             parts.append(
                 m.require_immutable(
-                    translate_value_or_condition(m, value, scope.with_narrowed(facts), expect),
+                    translate_value_or_condition(
+                        m, value, scope.fork_with_narrowings(facts), expect
+                    ),
                     value,
                 )
             )
@@ -221,7 +223,7 @@ def _translate_order_comparison(
     """Translate ``<``, ``<=``, ``>`` or ``>=`` on ints, elements of a total order, tuples
     or sets."""
     (left_node, a), (right_node, b) = left, right
-    a, b = _as_frozenset(a), _as_frozenset(b)
+    a, b = _retype_set_as_frozenset(a), _retype_set_as_frozenset(b)
     if type(a.sort) is ir.SetSort and type(b.sort) is ir.SetSort:
         a, b = (
             m.require_immutable_operand(a, left_node, SIGNS[type(op)]),
@@ -239,7 +241,7 @@ def _translate_order_comparison(
         if isinstance(a.sort, ir.TupleSort | ir.RecordSort):
             low, high = (b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)
             strict = isinstance(op, ast.Lt | ast.Gt)
-            if test := compare_lexicographically(m, low, high, scope, strict=strict):
+            if test := make_lexicographic_comparison(m, low, high, scope, strict=strict):
                 return test
         if a.sort != b.sort or not is_ordered(a.sort):
             raise m.no_ordering_error(node, m.show_type(a), m.show_type(b))
@@ -247,7 +249,7 @@ def _translate_order_comparison(
     return make(*((b, a) if isinstance(op, ast.Gt | ast.GtE) else (a, b)), span=m.span(node))
 
 
-def _as_frozenset(e: n.Expr) -> n.Expr:
+def _retype_set_as_frozenset(e: n.Expr) -> n.Expr:
     """Treat a ``set`` as a frozenset, as comparisons and operators do."""
     return (
         reinterpret_as_sort(e, ir.SetSort(e.sort.of)) if isinstance(e.sort, MutableSetSort) else e
@@ -288,7 +290,7 @@ def make_equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) ->
     if any(isinstance(strip_optional(x.sort), CounterSort) for x in (a, b)):
         raise m.unsupported_error(node, "comparing a Counter", "compare its counts")
     if not any(isinstance(x.sort, ir.OptionSort) for x in (a, b)):
-        a, b = _as_frozenset(a), _as_frozenset(b)
+        a, b = _retype_set_as_frozenset(a), _retype_set_as_frozenset(b)
     sort = join_sorts(a.sort, b.sort)
     for x, y in ((a, b), (b, a)):  # a tuple literal compared with a sequence
         if sort is None and isinstance(x.sort, ir.SeqSort) and isinstance(y, n.Tuple):
@@ -308,7 +310,7 @@ def _refuse_membership_type_errors(
     if resolve_network_field(m, right, scope) is not None:
         refuse_mutable_set(m, node, scope)  # a set is unhashable
     elif is_mutable_set(node, scope) and not isinstance(right, ast.Tuple):
-        found = translate_domain_and_element(m, right, scope)
+        found = translate_iteration_source(m, right, scope)
         if (
             isinstance(found.domain.sort, ir.BagSort)
             or found.keys_of
@@ -351,7 +353,7 @@ def _translate_membership(
     collection: n.Expr
     if written:
         collection = translate_set_elements(m, right, written, scope)
-    elif (iteration := translate_domain_and_element(m, right, scope)).keys_of is not None:
+    elif (iteration := translate_iteration_source(m, right, scope)).keys_of is not None:
         return translate_key_membership(m, iteration.keys_of, e, scope, node)[0]
     else:
         collection = iteration_to_collection(iteration, scope)
@@ -370,7 +372,7 @@ def _translate_membership(
         element = element_sort_of(collection)
     taken = (
         (None, e)
-        if ir.records_of(e.sort) and ir.records_of(element)
+        if ir.record_alternatives(e.sort) and ir.record_alternatives(element)
         else cast_with_type_test(e, element)
     )
     each = n.Var(f"each {element}", element, span=span)
@@ -412,7 +414,7 @@ def _coerce_right_operand(a: n.Expr, op: ast.operator, b: n.Expr, expect: ir.Sor
         return try_coerce(b, sort) or b
     if isinstance(op, ast.Sub | ast.BitAnd) and isinstance(b.sort, ir.SetSort):
         if a.sort != sort or not is_subsort(sort, common):
-            return filter_by_sort(b, sort) or b
+            return make_filter_to_element_sort(b, sort) or b
     elif (
         expect is not None and strip_optional(expect) == sort
     ):  # all of it must be of that sort anyway
@@ -432,16 +434,16 @@ def translate_binary_operator(
     if type(a.sort) is ir.SeqSort and isinstance(node.right, ast.List | ast.ListComp):
         raise m.make_error(Diagnostic.LIST_DISPLAY, node.right)
     if isinstance(a, n.Seq) and isinstance(node.op, ast.Mult) and b.sort == ir.INT and a.items:
-        return _repeat_sequence(m, a, b, node, scope)
+        return _translate_sequence_repetition(m, a, b, node, scope)
     if isinstance(a.sort, MutableSetSort):  # the result is a new set
-        result = _apply_operator(m, node, _as_frozenset(a), b, None)
+        result = _make_binary_operation_node(m, node, _retype_set_as_frozenset(a), b, None)
         return reinterpret_as_sort(result, MutableSetSort(element_sort_of(result)))
     if isinstance(node.op, ast.Add | ast.Sub) and {a.sort, b.sort} == {ir.INT, ir.BOOL}:
         a, b = (bool_to_int(x) if x.sort == ir.BOOL else x for x in (a, b))
-    return _apply_operator(m, node, a, b, expect)
+    return _make_binary_operation_node(m, node, a, b, expect)
 
 
-def _repeat_sequence(
+def _translate_sequence_repetition(
     m: MethodContext, items: n.Seq, count: n.Expr, node: ast.BinOp, scope: Scope
 ) -> n.Expr:
     """Translate ``[x] * count``."""
@@ -458,10 +460,10 @@ def _repeat_sequence(
     )
 
 
-def _apply_operator(
+def _make_binary_operation_node(
     m: MethodContext, node: ast.BinOp, a: n.Expr, b: n.Expr, expect: ir.Sort | None
 ) -> n.Expr:
-    sign, b = SIGNS[type(node.op)], _as_frozenset(unwrap_with_none_check(b))
+    sign, b = SIGNS[type(node.op)], _retype_set_as_frozenset(unwrap_with_none_check(b))
     if isinstance(a.sort, ir.SeqSort | ir.SetSort):
         b = _coerce_right_operand(a, node.op, b, expect)
     b = unwrap_optional(b)

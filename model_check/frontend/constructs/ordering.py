@@ -10,10 +10,10 @@ from ....spec.lang.ties import tie_choices
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..builders import (
-    fold_left,
     fresh_variable,
     make_generator,
     make_int_literal,
+    make_left_fold,
     make_let_expression,
     make_tuple,
     tuple_items,
@@ -30,7 +30,7 @@ from .collections import iterable_to_generators, translate_to_generators_and_ele
 
 __all__ = [
     "build_insertion_sort",
-    "compare_lexicographically",
+    "make_lexicographic_comparison",
     "translate_min_max_by_key",
     "translate_nondeterministic_tie_break",
 ]  # fmt: skip
@@ -49,14 +49,14 @@ def _flatten_to_comparable_parts(m: MethodContext, e: n.Expr) -> list[n.Expr] | 
         ]
     items = tuple_items(e)
     if isinstance(e.sort, ir.RecordSort) and has_generated_order(
-        m.declared.annotations.class_of(e.sort)
+        m.declared.annotations.python_class_of_sort(e.sort)
     ):
         items = tuple(n.Attr(e, name, x, span=e.span) for name, x in e.sort.fields)
     parts = [_flatten_to_comparable_parts(m, x) for x in items or ()]
     return [x for part in parts for x in part or ()] if parts and None not in parts else None
 
 
-def compare_lexicographically(
+def make_lexicographic_comparison(
     m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, *, strict: bool
 ) -> n.Expr | None:
     """Build ``a < b``, or ``a <= b``. Return None if the two have no common order."""
@@ -84,7 +84,7 @@ def compare_lexicographically(
 def _make_less_than_test(
     m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, node: ast.AST
 ) -> n.Expr:
-    result = compare_lexicographically(m, a, b, scope, strict=True)
+    result = make_lexicographic_comparison(m, a, b, scope, strict=True)
     if result is None:
         raise m.no_ordering_error(node, m.show_type(a))
     return result
@@ -114,7 +114,7 @@ def _translate_key_function(m: MethodContext, node: ast.expr | None, scope: Scop
             raise m.unsupported_error(node, "this key", "write `key=lambda x: ...`")
 
     def key_of(x: n.Expr) -> n.Expr:
-        inner = scope.bind(name, x)
+        inner = scope.fork_with_binding(name, x)
         inner.comprehension = True
         return translate_expression(m, body, inner)
 
@@ -174,7 +174,7 @@ def build_insertion_sort(
     if not isinstance(reverse, ast.Constant) or type(reverse.value) is not bool:
         raise m.unsupported_error(reverse, "this value of `reverse`", "write True or False")
     key_of, descending = _translate_key_function(m, given.get("key"), scope), reverse.value
-    sort = m.declared.annotations.register_python_sort(ListSort(value.sort))
+    sort = m.declared.annotations.note_python_sort_used(ListSort(value.sort))
 
     def insert(done: n.Expr, x: n.Expr, key: n.Expr) -> n.Expr:
         def part(*, after: bool) -> n.Expr:
@@ -195,7 +195,7 @@ def build_insertion_sort(
         )
 
     return n.Slice(
-        fold_left(scope, n.Seq((), sort, span=at), rounds, step), None, None, sort, span=at
+        make_left_fold(scope, n.Seq((), sort, span=at), rounds, step), None, None, sort, span=at
     )
 
 
@@ -236,7 +236,7 @@ def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope:
     def element_of(best: n.Expr) -> n.Expr:
         return n.TupleItem(unwrap_from_option(best, entry.sort), 0, value.sort, span=at)
 
-    found = fold_left(scope, n.Literal(None, sort, span=at), rounds, step)
+    found = make_left_fold(scope, n.Literal(None, sort, span=at), rounds, step)
     if "default" not in given:
         return element_of(found)
     default = translate_immutable_value(m, given["default"], scope)
@@ -267,7 +267,7 @@ def translate_nondeterministic_tie_break(
             raise m.missing_domain_error(name, local.expr.sort, at)
     rounds, value, ordered = _iterable_to_single_generator(m, node.args[0], scope)
     result, sort = (
-        m.declared.annotations.value_sort(tie.annotation, m.error_factory(node)),
+        m.declared.annotations.translate_value_type(tie.annotation, m.error_factory(node)),
         value.sort,
     )
     if not is_hashable(sort):

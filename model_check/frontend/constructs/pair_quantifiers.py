@@ -22,13 +22,17 @@ from ..dispatch import TranslatedIterable, translate_condition
 from ..scope import Scope
 from .collections import (
     bind_target_names,
-    comprehension_scope,
+    make_comprehension_scope,
     translate_comprehension,
-    translate_domain_and_element,
     translate_filters,
+    translate_iteration_source,
 )  # fmt: skip
 
-__all__ = ["ignores_order_within_pair", "iterate_over_pairs", "translate_pair_quantifier"]
+__all__ = [
+    "ignores_order_within_pair",
+    "translate_pair_quantifier",
+    "translate_unordered_combinations",
+]
 
 COMMUTATIVE = (n.And, n.Or, n.Eq, n.Add, n.Mul, n.Min, n.Max, n.UnionOf, n.Intersect, n.SetOf)
 
@@ -41,7 +45,7 @@ def _match_unordered_combinations(
         case ast.Call(func, [source, ast.Constant(int(2))], []) if (
             m.resolve_object(func, scope) is itertools.combinations
         ):
-            found = translate_domain_and_element(m, source, scope)
+            found = translate_iteration_source(m, source, scope)
         case _:
             return None
     if is_ordered_domain(domain := found.domain):
@@ -51,7 +55,9 @@ def _match_unordered_combinations(
     return source, found._replace(domain=domain)
 
 
-def iterate_over_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> TranslatedIterable | None:
+def translate_unordered_combinations(
+    m: MethodContext, node: ast.expr, scope: Scope
+) -> TranslatedIterable | None:
     """Iterate over the pairs of a set, each in both orders; return None for any other iterable.
     The loop must pass :func:`ignores_order_within_pair`."""
     if (unordered := _match_unordered_combinations(m, node, scope)) is None:
@@ -95,7 +101,7 @@ def translate_pair_quantifier(
     at = m.span(node)
     a, b = (fresh_variable(scope, x, found.sort, at) for x in "ab")
     pair = make_tuple(found.element(a), found.element(b))
-    inner = comprehension_scope(scope, node.generators)
+    inner = make_comprehension_scope(scope, node.generators)
     inner = bind_target_names(m, first.target, pair, inner, Diagnostic.COMPREHENSION_TARGET)
     tests, inner = translate_filters(m, first.ifs, inner)
     if rest:

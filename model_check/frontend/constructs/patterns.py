@@ -24,7 +24,7 @@ from ..narrowing import narrow_by_test, narrowable_path
 from ..scope import LocalBinding, NameAllocator, Scope
 from .assignments import declare_local
 from .control_flow import merge_branch_scopes
-from .names import access_record_field
+from .names import make_record_field_access
 from .operators import make_equality_test, make_is_none_test
 
 Alternative = ir.RecordSort | str | bool | None
@@ -42,13 +42,13 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
     subject = translate_expression(m, node.subject, scope)
     text = narrowable_path(m, node.subject)
     _check_subject_aliasing(m, node, subject, scope)
-    declared = ir.records_of(
+    declared = ir.record_alternatives(
         strip_optional(translate_without_narrowing(m, node.subject, scope).sort)
     )
     if not isinstance(subject, n.Var):
         name = scope.names.fresh("subject")
         if m.mutable_field_kind(subject) is not None:
-            m.aliases[name] = m.field_name(subject) or ""
+            m.aliases[name] = m.referenced_field_name(subject) or ""
         result.append(n.Let(name, subject, span=m.span(node.subject)))
         subject = n.Var(name, subject.sort, span=m.span(node.subject))
     branches: list[tuple[n.Expr | None, tuple[n.Stmt, ...]]] = []
@@ -140,7 +140,7 @@ def _pattern_record_sort(m: MethodContext, pattern: ast.MatchClass) -> ir.Record
     cls = m.resolve_class(pattern.cls, Scope({}, NameAllocator()))
     if not is_record_class(cls):
         return None
-    return m.declared.annotations.record_sort(cls, m.error_factory(pattern))
+    return m.declared.annotations.translate_record_class(cls, m.error_factory(pattern))
 
 
 def _translate_guard(m: MethodContext, guard: ast.expr, scope: Scope, captured: Captured) -> n.Expr:
@@ -165,7 +165,7 @@ def _covered_alternatives(
         case ast.MatchSingleton(value=value):
             return [value]
         case ast.MatchValue(value=ast.Attribute() as value):
-            return _constant_enum_member(m, value)
+            return _enum_member_of_value_pattern(m, value)
         case ast.MatchClass():
             record = _pattern_record_sort(m, pattern)
             if record in left and record is not None:
@@ -179,7 +179,7 @@ def _covered_alternatives(
             return []
 
 
-def _constant_enum_member(m: MethodContext, value: ast.Attribute) -> list[Alternative]:
+def _enum_member_of_value_pattern(m: MethodContext, value: ast.Attribute) -> list[Alternative]:
     """Return the enumeration member of a value pattern, if it is the same in every state."""
     cls, scope = (
         m.resolve_class(value.value, Scope({}, NameAllocator())),
@@ -279,7 +279,7 @@ def _translate_class_pattern(
     captured: Captured,
 ) -> list[n.Expr]:
     span = m.span(pattern)
-    m.check_defined(pattern.cls, scope)
+    m.check_global_name_defined(pattern.cls, scope)
     record = _pattern_record_sort(m, pattern)
     if record is None:
         raise m.make_error(Diagnostic.MATCH_PATTERN, pattern)
@@ -287,7 +287,7 @@ def _translate_class_pattern(
     if isinstance(e.sort, ir.OptionSort):
         tests.append(n.Not(n.IsNone(e, span=span), span=span))
         e = unwrap_optional(e)
-    if record not in ir.records_of(e.sort):
+    if record not in ir.record_alternatives(e.sort):
         raise m.make_error(Diagnostic.MATCH_SUBJECT, pattern, type=e.sort, cls=record.name)
     if e.sort != record:
         tests.append(n.IsRecord(e, record, span=span))
@@ -295,7 +295,7 @@ def _translate_class_pattern(
         scope.narrowed[text] = record
     _check_pattern_fields(m, pattern, record)
     for name, inner in _field_subpatterns(m, pattern):
-        part = access_record_field(m, _cast_to_record(e, record), name, inner)
+        part = make_record_field_access(m, _cast_to_record(e, record), name, inner)
         tests += _translate_pattern(m, inner, part, scope, None, captured)
     return tests
 

@@ -23,7 +23,7 @@ from ..scope import Scope
 from .builtins import translate_as_set
 from .collections import require_element_sort
 
-__all__ = ["READERS", "build_sequences", "build_subsets", "replace_fields"]
+__all__ = ["READERS", "build_sequences", "build_subsets", "make_record_copy_with_keywords"]
 
 
 def _translate_set_argument(
@@ -167,10 +167,12 @@ def translate_dataclass_replace(m: MethodContext, node: ast.Call, scope: Scope) 
     if old is None or not isinstance(old.sort, ir.RecordSort) or type(old.sort) is NamedTupleSort:
         advice = "give it one record whose class is known, as in `replace(vote, ballot=b)`"
         raise m.unsupported_error(node, "this call of replace()", advice)
-    return replace_fields(m, old, node, scope)
+    return make_record_copy_with_keywords(m, old, node, scope)
 
 
-def replace_fields(m: MethodContext, old: n.Expr, node: ast.Call, scope: Scope) -> n.Expr:
+def make_record_copy_with_keywords(
+    m: MethodContext, old: n.Expr, node: ast.Call, scope: Scope
+) -> n.Expr:
     """Build a copy of a record, with the fields that the keywords of a call give."""
     sort, at = old.sort, m.span(node)
     assert isinstance(sort, ir.RecordSort)

@@ -30,10 +30,10 @@ from ..functions import (
 )
 from ..jumps import replace_jumps
 from ..local_uses import MUTATING
-from ..places import make_reference
+from ..places import make_alias_to_place
 from ..python_sorts import mutable_part_sorts
 from ..scope import LocalBinding, NameAllocator, Scope
-from .assignments import assign_local
+from .assignments import translate_local_assignment
 from .calls import is_super
 from .mutation import Effect, translate_mutating_call
 from .names import resolve_record_member
@@ -58,7 +58,7 @@ def translate_leading_effects(
         m.evaluated.pop(node.value, None)
     for part, only_methods in reversed(_first_evaluated_subexpressions(m, node, scope)):
         if isinstance(part, ast.NamedExpr) and not only_methods:
-            result += assign_local(m, part.target, part.value, scope, None)
+            result += translate_local_assignment(m, part.target, part.value, scope, None)
             m.assigned_early.add(part)
         elif isinstance(part, ast.Call):
             m.evaluated.pop(part, None)
@@ -208,7 +208,7 @@ def _inline_helper_call(
     given = match_arguments(m, callee, [p.name for p in parameters], node, receiver)
     for p in parameters:
         value = translate_expression(m, given[p.name], scope, p.sort)
-        reference = make_reference(inner, p.name, value, scope, statements)
+        reference = make_alias_to_place(inner, p.name, value, scope, statements)
         if reference is None or reference.sort != p.sort:
             reference = fresh_variable(scope, p.name, p.sort, at)
             statements.append(

@@ -246,7 +246,7 @@ class EncodedInstance:
                 work += [] if x is None else [(sort.of, x)]
             elif isinstance(sort, s.TupleSort):
                 work += reversed(list(zip(sort.items, x, strict=True)))
-            elif s.records_of(sort):
+            elif s.record_alternatives(sort):
                 parts = [part for _, part in self.codec.records[x[0]].fields]
                 work += reversed(list(zip(parts, x[1:], strict=True)))
         return found

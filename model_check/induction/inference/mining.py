@@ -69,7 +69,7 @@ def mine_predicates(
         assigned = [x for x in walk.statements_in(body) if isinstance(x, n.Let)]
         times = Counter(x.name for x in assigned)
         definitions = {x.name: x.value for x in assigned if times[x.name] == 1}
-        whole = walk.expressions_of(body[-1]) if body in statements else ()
+        whole = walk.direct_expressions(body[-1]) if body in statements else ()
         for part in walk.subexpressions(body):
             e = _inline_cardinality_definitions(part, definitions)
             if e.sort == s.BOOL and part not in whole and _is_quantified(e):

@@ -260,7 +260,7 @@ def _predicates_of_collection_members(
     place: str, of: Sort, known: tuple[Sort, ...], word: str
 ) -> Iterator[Predicate]:
     is_union = isinstance(of, s.UnionSort)
-    for kind in s.records_of(of) or [of]:
+    for kind in s.record_alternatives(of) or [of]:
         domain = f"{place}.of({kind})" if is_union else place
         shapes = _value_templates_of_sort(kind)
         for x in shapes:

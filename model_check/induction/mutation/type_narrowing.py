@@ -14,10 +14,10 @@ from typing import overload
 
 from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
-from ...ir.sorts import Sort, records_of
+from ...ir.sorts import Sort, record_alternatives
 from ...ir.walk import (
     children,
-    expressions_of,
+    direct_expressions,
     fields_read,
     map_children,
     map_statement_expressions,
@@ -106,7 +106,7 @@ class _NarrowingAnalysis:
 
     def visit_statement(self, s: n.Stmt, known: Facts) -> Facts:
         """Visit a statement, and return the facts that hold after it."""
-        for e in expressions_of(s):
+        for e in direct_expressions(s):
             self.visit_expression(e, known)
         match s:
             case n.Require():
@@ -215,8 +215,10 @@ def _is_narrowing_justified(e: n.Expr, known: Facts) -> bool:
         case n.Unwrap():
             return isinstance(e.of, n.Some) or (n.IsNone(e.of), False) in known
         case n.Cast():
-            left = [r for r in records_of(e.of.sort) if r not in records_of(e.sort)]
-            if any((n.IsRecord(e.of, r), True) in known for r in records_of(e.sort)):
+            left = [
+                r for r in record_alternatives(e.of.sort) if r not in record_alternatives(e.sort)
+            ]
+            if any((n.IsRecord(e.of, r), True) in known for r in record_alternatives(e.sort)):
                 return True
             return all((n.IsRecord(e.of, r), False) in known for r in left)
         case _:

@@ -526,7 +526,7 @@ class SuccessorWriter(ExpressionWriter):
 
         write_domain_loop(self, domain, write_iteration)
         bind_carried_values(lambda c: c.value)
-        with self.if_block(going if any(walk.guards_of(s.body)) else TRUE):
+        with self.if_block(going if any(walk.guard_statements_in(s.body)) else TRUE):
             after()
 
     def write_successor(self) -> None:

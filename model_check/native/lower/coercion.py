@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from ....spec.lang.errors import InternalError
-from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort, records_of
+from ...ir.sorts import BagSort, RecordSort, SetSort, Sort, UnionSort, record_alternatives
 from . import terms as t
 from .adaptive_bounds import OutOfBounds
 from .code_writer import FunctionWriter
@@ -440,7 +440,9 @@ def try_encode_list_element(f: FunctionWriter, shape: SortedListShape, x: Val) -
     if isinstance(x.sort, RecordSort | UnionSort) and isinstance(
         shape.sort.of, RecordSort | UnionSort
     ):
-        others = (r for r in records_of(x.sort) if r not in records_of(shape.sort.of))
+        others = (
+            r for r in record_alternatives(x.sort) if r not in record_alternatives(shape.sort.of)
+        )
         belongs = t.negation(t.disjunction(lower_record_class_test(f, x, r) for r in others))
         if belongs == FALSE:
             return (Const(0),) * len(shape.lane_ranges_by_word), FALSE
@@ -461,7 +463,7 @@ def bit_set_parts_for_element(
     for part in shape.parts:
         record = part.element.sort
         assert isinstance(record, RecordSort)
-        if record in records_of(x.sort):
+        if record in record_alternatives(x.sort):
             is_it = lower_record_class_test(f, x, record)
             if is_it != FALSE:
                 found.append((part, is_it, narrow_to_record(f, x, record)))
@@ -471,7 +473,7 @@ def bit_set_parts_for_element(
 def lower_class_test_and_narrow(f: FunctionWriter, x: Val, record: Sort) -> tuple[Term, Val]:
     """Return the condition that an element is of a record class, and the element narrowed to it."""
     assert isinstance(record, RecordSort)
-    if record not in records_of(x.sort):
+    if record not in record_alternatives(x.sort):
         return FALSE, x
     is_it = lower_record_class_test(f, x, record)
     return is_it, x if is_it == FALSE else narrow_to_record(f, x, record)

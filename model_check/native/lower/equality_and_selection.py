@@ -20,7 +20,7 @@ from ...ir.sorts import (
     SubsetSort,
     TupleSort,
     UnionSort,
-    records_of,
+    record_alternatives,
 )
 from . import terms as t
 from .code_writer import FunctionWriter
@@ -103,8 +103,8 @@ def lower_record_equality(f: FunctionWriter, a: Val, b: Val) -> Term:
     if isinstance(a, RuntimeValue) and isinstance(b, RuntimeValue) and a.shape == b.shape:
         return t.conjunction(map(t.equal, a.lanes, b.lanes))
     same = []
-    for record in records_of(a.sort):
-        if record in records_of(b.sort):
+    for record in record_alternatives(a.sort):
+        if record in record_alternatives(b.sort):
             is_it = t.conjunction(
                 (lower_record_class_test(f, a, record), lower_record_class_test(f, b, record))
             )

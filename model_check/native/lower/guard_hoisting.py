@@ -37,5 +37,5 @@ def hoist_guards(body: Block, names: set[str]) -> tuple[Block, Block]:
 
 
 def _cannot_fail(s: n.Stmt) -> bool:
-    (e,) = walk.expressions_of(s)
+    (e,) = walk.direct_expressions(s)
     return not can_fail(e) and not any(isinstance(x, n.Cast) for x in walk.subexpressions(e))

@@ -15,7 +15,7 @@ from ...ir.sorts import (
     Sort,
     TupleSort,
     UnionSort,
-    records_of,
+    record_alternatives,
 )
 from .code_writer import FunctionWriter
 from .shapes import (
@@ -153,12 +153,12 @@ def join_two_shapes(f: FunctionWriter, a: Shape, b: Shape) -> Shape:
             (BitSetShape() | SortedListShape() | SetSplitByClassShape()),
         ):
             if isinstance(a.sort.of, RecordSort | UnionSort) and a.sort != b.sort:
-                classes = (*records_of(a.sort.of), *records_of(b.sort.of))
+                classes = (*record_alternatives(a.sort.of), *record_alternatives(b.sort.of))
                 return shape_for_temporary(f, SetSort(UnionSort(tuple(dict.fromkeys(classes)))))
         case MapShape(), MapShape():
             return MapShape(a.sort, a.keys, join_two_shapes(f, a.of, b.of))
         case ((ProductShape() | UnionShape()), (ProductShape() | UnionShape())):
-            records = dict.fromkeys((*records_of(a.sort), *records_of(b.sort)))
+            records = dict.fromkeys((*record_alternatives(a.sort), *record_alternatives(b.sort)))
             return shape_for_temporary(f, UnionSort(tuple(records)))
         case _:
             pass

@@ -25,7 +25,7 @@ from ...ir.read_write_sets import (
     components_written,
     is_identity_mapping,
 )
-from ...passes.premise import premise_of
+from ...passes.premise import extract_vacuity_premise
 from ..kernels import join_kernel_sources
 from ..lower import fingerprints
 from ..lower.adaptive_bounds import USE_INTERPRETER, Bounds
@@ -345,7 +345,7 @@ class _ProgramBuilder:
             (body,) = p.body
             assert isinstance(body, n.Return)
             assert body.value is not None
-            condition = premise_of(body.value)
+            condition = extract_vacuity_premise(body.value)
             if condition is not None:
                 asked.append((p.name, condition))
         del asked[Source.MOST_PENDING :]  # the others get a search of their own, if they need one

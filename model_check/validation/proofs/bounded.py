@@ -88,7 +88,7 @@ def validate_finite_instance(finite: FiniteInstance) -> int:
             steps = zip(walk.actions, walk.states, strict=False)
             enabling |= {action: state for action, state in steps if state in reachable}
     for action, state in enabling.items():
-        validator.add_state(state, only=action)
+        validator.add_sample_state(state, only=action)
 
     arbitrary, seeds = RandomStateGenerator(finite.codec, chance), list(reachable)
     budget = validator.reference.calls + BASE_CALLS + len(finite.circuit) // GATES_PER_CALL
@@ -96,10 +96,10 @@ def validate_finite_instance(finite: FiniteInstance) -> int:
         state = chance.choice(seeds) if turn else seeds[-1]
         for _ in range((0, 2, 1, len(state))[turn % 4]):
             state = next(filter(is_encodable, [arbitrary.mutate_state(state, 1)]), state)
-        validator.add_state(state)
+        validator.add_sample_state(state)
         if validator.reference.calls + turn * CALLS_PER_STATE >= budget:
             break
-    validator.simulate()
+    validator.simulate_and_compare_samples()
     return len(validator.states)
 
 
@@ -133,7 +133,7 @@ class _CircuitValidator:
         }
 
     # ----------------------------------------------------------------------------- sampling
-    def add_state(self, state: State, only: str | None = None) -> None:
+    def add_sample_state(self, state: State, only: str | None = None) -> None:
         """Add a state: with its invariants and all actions, or with ``only`` one action."""
         if state in self._invariants:
             return
@@ -145,18 +145,20 @@ class _CircuitValidator:
         for action in self.spec.actions:
             if only in (None, action.name):
                 self._add_action_steps_to_sample(sample, action)
-                self._add_symmetric_step(sample, action)
+                self._check_step_omitted_by_symmetry(sample, action)
 
     def _new_sample(self, state: State) -> _SampledState:
         self.states.add(state)
-        self._samples.append(_SampledState(self._load_state(state), state, {}, {}, []))
+        self._samples.append(
+            _SampledState(self._load_state_into_new_lane(state), state, {}, {}, [])
+        )
         return self._samples[-1]
 
-    def _load_state(self, state: State) -> int:
+    def _load_state_into_new_lane(self, state: State) -> int:
         """Set the inputs of the pre-state in a new lane, and return the lane."""
         lane = next(self._lanes)
         for literal in self._state_literals(state):
-            self._simulation.set_input(literal, lane)
+            self._simulation.set_input_true_in_lane(literal, lane)
         return lane
 
     def _state_literals(self, state: State) -> Iterator[Literal]:
@@ -181,7 +183,7 @@ class _CircuitValidator:
             sample.steps[action.name] = error
             if state not in self._orbits:  # the failing arguments may be encoded in an image only
                 images = {self._permute_state(p, state) for p in self.finite.alike.group}
-                self._orbits[state] = [self._load_state(x) for x in (state, *images)]
+                self._orbits[state] = [self._load_state_into_new_lane(x) for x in (state, *images)]
             return
         sample.steps[action.name] = steps
         encoded = [x for x in steps if x in choices]
@@ -201,9 +203,9 @@ class _CircuitValidator:
 
     def _select_action_in_lane(self, choice: EncodedArgumentChoice, lane: int) -> None:
         if choice.selector != choice.enabled:  # an only choice has no input of its own
-            self._simulation.set_input(choice.selector, lane)
+            self._simulation.set_input_true_in_lane(choice.selector, lane)
 
-    def _add_symmetric_step(self, sample: _SampledState, action: n.Action) -> None:
+    def _check_step_omitted_by_symmetry(self, sample: _SampledState, action: n.Action) -> None:
         """Check a step that symmetry reduction has left out. A permutation must map it to a step
         that is encoded, and the permuted state becomes a sample."""
         steps, choices = sample.steps[action.name], self._choices[action.name]
@@ -212,7 +214,7 @@ class _CircuitValidator:
         arguments = self._random.choice(omitted)
         sort = s.TupleSort(tuple(p.sort for p in action.parameters))
         for permutation in self.finite.alike.group:
-            if (encoded := self._permute(permutation, sort, arguments)) in choices:
+            if (encoded := self._permute_value(permutation, sort, arguments)) in choices:
                 break
         else:
             what = f"a step of {action.name} is enabled in plain Python, but not in {ENGINE}"
@@ -220,7 +222,9 @@ class _CircuitValidator:
         image = self._new_sample(self._permute_state(permutation, sample.state))
         self._add_action_steps_to_sample(image, action)
         found = image.steps[action.name]
-        if isinstance(found, SpecError) or encoded not in self._compared_choices(image, action):
+        if isinstance(found, SpecError) or encoded not in self._argument_choices_to_compare(
+            image, action
+        ):
             return
         if found.get(encoded) != self._permute_state(permutation, steps[arguments]):
             what = f"{action.name} treats interchangeable elements differently"
@@ -228,23 +232,23 @@ class _CircuitValidator:
                 f"{what}, but {ENGINE} uses symmetry", action.span, sample.state
             )
 
-    def _compared_choices(
+    def _argument_choices_to_compare(
         self, sample: _SampledState, action: n.Action
     ) -> Mapping[Arguments, EncodedArgumentChoice]:
         """Return the encoded choices, or those of them that plain Python has sampled."""
         return self._tried.get((sample.lane, action.name), self._choices[action.name])
 
-    def _permute(self, permutation: Permutation, sort: s.Sort, value: Value) -> Value:
+    def _permute_value(self, permutation: Permutation, sort: s.Sort, value: Value) -> Value:
         symmetry = self.finite.alike.symmetry
         move = None if symmetry is None else symmetry.value_permuter(sort, permutation)
         return value if move is None else move(value)
 
     def _permute_state(self, permutation: Permutation, state: State) -> State:
         fields = zip(self.spec.fields, state, strict=True)
-        return tuple(self._permute(permutation, field.sort, value) for field, value in fields)
+        return tuple(self._permute_value(permutation, field.sort, value) for field, value in fields)
 
     # ---------------------------------------------------------------------------- comparing
-    def simulate(self) -> None:
+    def simulate_and_compare_samples(self) -> None:
         """Evaluate the circuit, and compare the initial states and all samples."""
         self._compare_initial_states()  # sets the last inputs
         for sample in self._invariants.values():
@@ -316,7 +320,7 @@ class _CircuitValidator:
             if not any(self._simulation.is_true(lane, encoded.mistake) for lane in lanes):
                 raise self.reference.python_only_error(steps, ENGINE, sample.state)
         elif not is_true(encoded.mistake):
-            choices = self._compared_choices(sample, action)
+            choices = self._argument_choices_to_compare(sample, action)
             expected = {x: target for x, target in steps.items() if x in choices}
             found = {x: expected.get(x, ()) for x in choices if is_true(choices[x].enabled)}
             taken = sample.taken.get(action.name)

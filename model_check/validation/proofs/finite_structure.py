@@ -83,7 +83,7 @@ class FiniteStructure:
         self._unknowns: dict[Term, frozenset[Term]] = {}
         self._memo: dict[Hashable, Any] = {}
 
-    def clear(self) -> None:
+    def reset_tables_for_new_state(self) -> None:
         """Empty the tables, for another state."""
         for table in self.tables.values():
             table.clear()
@@ -118,7 +118,7 @@ class FiniteStructure:
         key = (formula, tuple(wanted))
         if key not in self._queries:
             self._queries[key] = self._compile_conjunctive_query(
-                list(key[1]), list(_conjuncts(formula)), _collect_solution
+                list(key[1]), list(_conjuncts(formula)), _append_solution_and_continue
             )
         found: list[Assignment] = []
         self._queries[key]({**given, FOUND: found})
@@ -149,7 +149,7 @@ class FiniteStructure:
         if _is_variable_or_parameter(term):
             return operator.itemgetter(term)
         if term.binders:
-            return self._memoise(term, self._compile_quantifier(term))
+            return self._make_memoised_closure(term, self._compile_quantifier(term))
         if term.op in ("true", "false") or self._is_solver_hint(term):
             return _constant_closure(term.op != "false")
         if term.op in ("number", "member"):
@@ -182,7 +182,9 @@ class FiniteStructure:
             meaning, pairs = self._compile(formula), list(zip(variables, parts, strict=True))
             return lambda given: meaning(given | {x: part(given) for x, part in pairs})
         if function in self._extrema:
-            return self._memoise(term, partial(self._choose_extremum, function, parts))
+            return self._make_memoised_closure(
+                term, partial(self._evaluate_min_or_max, function, parts)
+            )
         table = self.tables[function]
 
         def apply(given: Assignment) -> Any:
@@ -191,7 +193,9 @@ class FiniteStructure:
 
         return apply
 
-    def _choose_extremum(self, function: Function, parts: list[Compiled], given: Assignment) -> Any:
+    def _evaluate_min_or_max(
+        self, function: Function, parts: list[Compiled], given: Assignment
+    ) -> Any:
         """Return the element of a set that satisfies the axiom of its ``max`` or ``min``."""
         meaning, row = self._extrema[function], tuple([part(given) for part in parts])
         inner = dict(zip(meaning.variables, row, strict=True))
@@ -216,7 +220,7 @@ class FiniteStructure:
         values = integers if function.range == t.INT else self.universe[function.range]
         return values[zlib.crc32(repr((function.name, row)).encode()) % len(values)]
 
-    def _memoise(self, term: Term, compute: Compiled) -> Compiled:
+    def _make_memoised_closure(self, term: Term, compute: Compiled) -> Compiled:
         unknowns, memo = tuple(self.free_variables_and_parameters(term)), self._memo
 
         def look_up(given: Assignment) -> Any:
@@ -332,7 +336,7 @@ def _constant_closure(value: Any) -> Compiled:
     return lambda _: value
 
 
-def _collect_solution(given: Assignment) -> bool:
+def _append_solution_and_continue(given: Assignment) -> bool:
     given[FOUND].append(dict(given))
     return False
 

@@ -94,7 +94,7 @@ class FormulaValidator:
             raise self.reference.disagreement_error(what, span, self._state) from None
 
     # ------------------------------------------------------------------------------- axioms
-    def compare_axioms(self) -> None:
+    def check_assumptions_and_axioms(self) -> None:
         """Check that assumptions have Python's values and, if all are true, that the axioms
         hold."""
         reference, value = self.reference, self.structure.evaluate
@@ -120,7 +120,7 @@ class FormulaValidator:
                 if (
                     axiom not in self._checked_axioms
                     and not self.structure.free_variables_and_parameters(axiom)
-                    and self.encoding.can_interpret(axiom)
+                    and self.encoding.has_only_known_literals(axiom)
                 ):
                     self._checked_axioms.add(axiom)
                     with self._handle_evaluation_errors(None):
@@ -224,12 +224,14 @@ class FormulaValidator:
 
     def _solve_for_action_steps(self, action: n.Action) -> dict[Arguments, Step]:
         steps: dict[Arguments, Step] = {}
-        read, sorts = self.encoding.read_value, self.lowering.seal(action).parameters
+        read, sorts = self.encoding.evaluate_symbolic_value, self.lowering.seal(action).parameters
         for case in self.lowering.action_cases(action):
             enabled = t.conjunction((*case.facts, case.guard))
             for given in self.structure.find_solutions(enabled, case.constants, {}):
                 arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)
-                target = self.encoding.read_state(dict(case.fields), self._state, given)
+                target = self.encoding.evaluate_symbolic_state(
+                    dict(case.fields), self._state, given
+                )
                 if steps.setdefault(arguments, (case, given, target))[2] != target:
                     raise InconsistentEncoding(f"one step of {action.name} has two successors")
         return steps

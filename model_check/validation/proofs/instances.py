@@ -68,8 +68,8 @@ def validate_proof(
         if id(system) not in instances:
             instances[id(system)] = _InstanceValidator(conditions, system.model, lowering, chance)
         instance = instances[id(system)]
-        if (state := instance.convert_state(system, cells)) is not None:
-            instance.compare(state, styles[0], reachable=True, only=name)
+        if (state := instance.interpreter_state_to_fields(system, cells)) is not None:
+            instance.compare_formulas_in_state(state, styles[0], reachable=True, only=name)
             reachable.append((instance, state))
     larger = _make_larger_instance_validator(conditions, lowering, chance)
     if larger is not None:
@@ -79,7 +79,7 @@ def validate_proof(
         for walk in walks[:1]:
             larger.require_invariants(walk[0])
         for style in styles if walks else ():
-            larger.compare(max(walks, key=len)[-1], style, reachable=True)
+            larger.compare_formulas_in_state(max(walks, key=len)[-1], style, reachable=True)
 
     def total_work() -> int:
         return sum(instance.python_call_count for instance in instances.values())
@@ -89,7 +89,9 @@ def validate_proof(
         instance, state = reachable[-1] if not turn else chance.choice(reachable)
         changes = (2, 0, 1, len(state))[turn % 4]
         state = instance.arbitrary.mutate_state(state, changes)
-        instance.compare(state, styles[turn // 4 % len(styles)], reachable=not changes)
+        instance.compare_formulas_in_state(
+            state, styles[turn // 4 % len(styles)], reachable=not changes
+        )
         if total_work() + turn >= budget:
             break
     sizes = {} if larger is None else larger.model.sizes
@@ -157,7 +159,7 @@ class _InstanceValidator:
         bindings = sum(x.structure.work for x in self.validators.values())
         return self.reference.calls + bindings // BINDINGS_PER_CALL
 
-    def convert_state(self, system: Interpreter, cells: Cells) -> State | None:
+    def interpreter_state_to_fields(self, system: Interpreter, cells: Cells) -> State | None:
         """Convert an interpreter's state, dropping the restart count. Return None if its network
         model differs from the proof's."""
         fields = self.conditions.spec.fields
@@ -165,7 +167,7 @@ class _InstanceValidator:
             return None
         return system.cells.cells_to_fields(cast("State", cells))[: len(fields)]
 
-    def compare(
+    def compare_formulas_in_state(
         self, state: State, style: EncodingOptions, *, reachable: bool, only: str | None = None
     ) -> None:
         """Compare the formulas in a state: all of them, or those of ``only`` one action."""
@@ -187,7 +189,7 @@ class _InstanceValidator:
             self.require_invariants(state)
         if first:
             validator.compare_initial()
-            validator.compare_axioms()
+            validator.check_assumptions_and_axioms()
         if only is None:
             validator.check_defining_axioms()
 
@@ -206,7 +208,9 @@ class _InstanceValidator:
             if not value:
                 sizes = self._format_sizes()
                 what = f"{name} was proved, but is False in a reachable state of {sizes}"
-                raise reference.disagreement_error(what, reference.member_span(name), its_state)
+                raise reference.disagreement_error(
+                    what, reference.protocol_member_span(name), its_state
+                )
 
     def _format_sizes(self) -> str:
         return ", ".join(f"{sort.__name__}={size}" for sort, size in self.model.sizes.items())

@@ -108,7 +108,7 @@ class RandomStateGenerator:
             case s.OptionSort():
                 return None if chance.random() < 0.3 else self._random_value(sort.of)
             case s.RecordSort() | s.UnionSort():
-                record = chance.choice(s.records_of(sort))
+                record = chance.choice(s.record_alternatives(sort))
                 return (codec.tags[record], *(self._random_value(of) for _, of in record.fields))
             case s.TupleSort():
                 return tuple(map(self._random_value, sort.items))

@@ -61,13 +61,13 @@ class _PythonRanking:
         value = self.call_protocol_method(self.argument.goal.name, state)
         return bool(value[1] if self.kind is n.PropertyKind.LEADS_TO else value)
 
-    def pending(self, state: Snapshot) -> bool:
+    def is_goal_pending(self, state: Snapshot) -> bool:
         if self.argument.pending is not None:
             return bool(self.call_protocol_method(self.argument.pending.name, state))
         return self.kind is not n.PropertyKind.LEADS_TO or self.premise_holds(state)
 
-    def is_waiting(self, state: Snapshot) -> bool:
-        return not self.conclusion_holds(state) and self.pending(state)
+    def is_pending_and_goal_false(self, state: Snapshot) -> bool:
+        return not self.conclusion_holds(state) and self.is_goal_pending(state)
 
     def helpful_choices(self, helpful: HelpfulAction, state: Snapshot) -> set[Values]:
         """Return the values of the ``each`` parameters that are enabled and helpful."""
@@ -78,14 +78,14 @@ class _PythonRanking:
         }
         return {x for x in enabled if self.call_protocol_method(helpful.condition.name, state, x)}
 
-    def is_helpful(self, helpful: HelpfulAction, state: Snapshot) -> bool:
+    def has_enabled_helpful_step(self, helpful: HelpfulAction, state: Snapshot) -> bool:
         return bool(self.helpful_choices(helpful, state))
 
     def has_rank_descent(self, state: Snapshot, after: Snapshot, *, strictly: bool) -> bool:
-        changes = [self.change_of_rank(state, after, point) for point in self.points]
+        changes = [self.sign_of_rank_change(state, after, point) for point in self.points]
         return all(x <= 0 for x in changes) and (not strictly or -1 in changes)
 
-    def change_of_rank(self, state: Snapshot, after: Snapshot, point: Values) -> int:
+    def sign_of_rank_change(self, state: Snapshot, after: Snapshot, point: Values) -> int:
         """Return -1 if the rank at a point falls, 1 if it rises, and 0 otherwise."""
         rank = self.argument.rank
         old, new = (
@@ -99,23 +99,27 @@ class _PythonRanking:
                 return -1
         return 0
 
-    def holds(
+    def proof_rule_premise_holds(
         self, premise: RankingRulePremise, state: Snapshot, arguments: Values, after: Snapshot
     ) -> bool:
         """Evaluate a premise for the step with these arguments from ``state`` to ``after``."""
         kind, helpful = premise.kind, premise.helpful
         if kind is PremiseKind.BECOMES_PENDING:
             return (
-                not self.premise_holds(state) or self.conclusion_holds(state) or self.pending(state)
+                not self.premise_holds(state)
+                or self.conclusion_holds(state)
+                or self.is_goal_pending(state)
             )
         if kind is PremiseKind.CAN_PROGRESS:
             every = self.argument.helpful
-            return not self.is_waiting(state) or any(self.is_helpful(x, state) for x in every)
+            return not self.is_pending_and_goal_false(state) or any(
+                self.has_enabled_helpful_step(x, state) for x in every
+            )
         if self.kind is not n.PropertyKind.EVENTUALLY_ALWAYS:
-            if not self.is_waiting(state) or self.conclusion_holds(after):
+            if not self.is_pending_and_goal_false(state) or self.conclusion_holds(after):
                 return True
         if kind is PremiseKind.STAYS_PENDING:
-            return self.pending(after)
+            return self.is_goal_pending(after)
         if helpful is None:
             return self.has_rank_descent(state, after, strictly=False)
         if self.has_rank_descent(state, after, strictly=True):
@@ -169,7 +173,7 @@ class RankingValidator:
                 formulas.leads_to_consequent(),
                 lambda x, s, _: x.conclusion_holds(s),
             ),
-            "pending": (formulas.pending(), lambda x, s, _: x.pending(s)),
+            "pending": (formulas.pending(), lambda x, s, _: x.is_goal_pending(s)),
         }
         for strictly, what in ((True, "that the rank falls"), (False, "that no rank rises")):
             compare = partial(python.has_rank_descent, strictly=strictly)
@@ -177,7 +181,7 @@ class RankingValidator:
         for helpful in argument.helpful:
             parts[f"that {helpful.name} is enabled and helpful"] = (
                 formulas.helpful_condition_formula(helpful),
-                lambda x, s, _, helpful=helpful: x.is_helpful(helpful, s),  # type: ignore[misc]  # default
+                lambda x, s, _, helpful=helpful: x.has_enabled_helpful_step(helpful, s),  # type: ignore[misc]  # default
             )
         parameters = tuple(n.Parameter(x.name, x.sort) for x in formulas.parameters)
         template = n.Property("", n.PropertyKind.STEP_INVARIANT, (), parameters=parameters)
@@ -224,7 +228,7 @@ class RankingValidator:
                 if premise is None or cell.action is not action:
                     continue
                 with suppress(SpecError):
-                    if not python.holds(premise, before, decoded, after):
+                    if not python.proof_rule_premise_holds(premise, before, decoded, after):
                         if not self._is_true(self._negated_goal(cell, case), given):
                             said = f"{cell.name} is False in plain Python"
                             raise self._disagreement_error(

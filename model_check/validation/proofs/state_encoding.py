@@ -63,7 +63,7 @@ class StateEncoding:
     # ------------------------------------------------------------------------------ writing
     def load_state(self, state: State) -> None:
         """Load a state into the structure."""
-        self.structure.clear()
+        self.structure.reset_tables_for_new_state()
         self._field_elements.clear()
         for objects in self._objects.values():
             del objects[1:]
@@ -147,16 +147,16 @@ class StateEncoding:
     ) -> None:
         match symbolic, sort:
             case Term(), _:
-                self._define_symbol(symbolic, value, given)
+                self._set_table_entry(symbolic, value, given)
             case v.OptionValue(some, inner), s.OptionSort() if inner is not None:
-                self._define_symbol(some, value is not None, given)
+                self._set_table_entry(some, value is not None, given)
                 if value is not None:
                     self._store_value_in_structure(inner, sort.of, value, given)
             case v.TupleValue(parts), s.TupleSort():
                 for part, of, x in zip(parts, sort.items, value, strict=True):
                     self._store_value_in_structure(part, of, x, given)
             case v.SeqValue(length), s.SeqSort():
-                self._define_symbol(length, len(value), given)
+                self._set_table_entry(length, len(value), given)
                 for i, x in enumerate(value):
                     self._store_value_in_structure(
                         self._symbolic_map_entry(symbolic, s.INT, i), sort.of, x, given
@@ -174,7 +174,7 @@ class StateEncoding:
                 when, record = next(c for c in cases if self._tags[c[1].sort.name] == value[0])
                 for atom in t.conjuncts(when):
                     if atom.op == "app":  # the negated atoms are true by default
-                        self._define_symbol(atom, True, given)
+                        self._set_table_entry(atom, True, given)
                 for part, (_, of), x in zip(
                     record.parts, record.sort.fields, value[1:], strict=True
                 ):
@@ -196,15 +196,15 @@ class StateEncoding:
             self.structure.universe[binder.sort] = objects
             given = {**given, binder: len(objects)}
             objects.append(len(objects))
-            self._define_symbol(family.guard, True, given)
+            self._set_table_entry(family.guard, True, given)
             self._store_value_in_structure(family.value, sort, element, given)
         else:
             atom = self._memoise(
                 root, element, lambda: root.contains(self.to_symbolic(sort, element))
             )
-            self._define_symbol(atom, True, given)
+            self._set_table_entry(atom, True, given)
 
-    def _define_symbol(self, term: Term, value: Value, given: Assignment) -> None:
+    def _set_table_entry(self, term: Term, value: Value, given: Assignment) -> None:
         if term.function is None:
             raise InconsistentEncoding("a part of the state has no symbol of its own")
         row = tuple([self.structure.evaluate(x, given) for x in term.args])
@@ -239,7 +239,7 @@ class StateEncoding:
                     self.structure.members[member] = value
                 return self._literals[name, value]
 
-    def can_interpret(self, term: Term) -> bool:
+    def has_only_known_literals(self, term: Term) -> bool:
         """Tell whether a term is free of literals that only another instance has made.
 
         Instances share one lowering, which keeps the functions that it defines for their literals.
@@ -251,7 +251,7 @@ class StateEncoding:
         )
 
     def _record_sort_of(self, sort: s.Sort, value: Value) -> s.RecordSort:
-        return next(r for r in s.records_of(sort) if self._tags[r.name] == value[0])
+        return next(r for r in s.record_alternatives(sort) if self._tags[r.name] == value[0])
 
     def _symbolic_map_entry(
         self, whole: v.SeqValue | v.MapValue, sort: s.Sort, key: Value
@@ -268,16 +268,20 @@ class StateEncoding:
         return part
 
     # ------------------------------------------------------------------------------ reading
-    def read_state(self, fields: dict[str, v.Value], source: State, given: Assignment) -> State:
+    def evaluate_symbolic_state(
+        self, fields: dict[str, v.Value], source: State, given: Assignment
+    ) -> State:
         """Return the state that symbolic fields denote, where the structure is that of
         ``source``."""
         before = self._lowering.before
         return tuple(
-            old if fields[name] is before[name] else self.read_value(fields[name], sort, given, old)
+            old
+            if fields[name] is before[name]
+            else self.evaluate_symbolic_value(fields[name], sort, given, old)
             for (name, sort), old in zip(self._sorts.items(), source, strict=True)
         )
 
-    def read_value(
+    def evaluate_symbolic_value(
         self, symbolic: v.Value, sort: s.Sort, given: Assignment, old: Value = None
     ) -> Value:
         """Return the value that a symbolic one denotes. ``old`` is a value that it may have
@@ -289,24 +293,25 @@ class StateEncoding:
             case v.OptionValue(some, inner), s.OptionSort():
                 present = inner is not None and value(some, given)
                 return (
-                    self.read_value(inner, sort.of, given)
+                    self.evaluate_symbolic_value(inner, sort.of, given)
                     if inner is not None and present
                     else None
                 )
             case v.TupleValue(parts), s.TupleSort():
                 return tuple(
-                    self.read_value(*x, given) for x in zip(parts, sort.items, strict=True)
+                    self.evaluate_symbolic_value(*x, given)
+                    for x in zip(parts, sort.items, strict=True)
                 )
             case v.SeqValue(length), s.SeqSort():
                 items = (
                     self._symbolic_map_entry(symbolic, s.INT, i)
                     for i in range(value(length, given))
                 )
-                return tuple(self.read_value(x, sort.of, given) for x in items)
+                return tuple(self.evaluate_symbolic_value(x, sort.of, given) for x in items)
             case v.MapValue(), s.MapSort():
                 keys = self._codec.all_values(sort.key)
                 return tuple(
-                    self.read_value(
+                    self.evaluate_symbolic_value(
                         self._symbolic_map_entry(symbolic, sort.key, key),
                         sort.value,
                         given,
@@ -315,7 +320,7 @@ class StateEncoding:
                     for i, key in enumerate(keys)
                 )
             case v.SetValue(), s.SetSort():
-                return self._read_set(symbolic, sort.of, given, old or frozenset())
+                return self._evaluate_symbolic_set(symbolic, sort.of, given, old or frozenset())
             case _:
                 true = [
                     record
@@ -327,10 +332,10 @@ class StateEncoding:
                         f"a value of {sort} is of {len(true)} record classes"
                     )
                 pairs = zip(true[0].parts, true[0].sort.fields, strict=True)
-                values = (self.read_value(part, of, given) for part, (_, of) in pairs)
+                values = (self.evaluate_symbolic_value(part, of, given) for part, (_, of) in pairs)
                 return (self._tags[true[0].sort.name], *values)
 
-    def _read_set(
+    def _evaluate_symbolic_set(
         self, symbolic: v.SetValue, sort: s.Sort, given: Assignment, old: frozenset[Value]
     ) -> frozenset[Value]:
         """Read a set. It is encoded both by its elements and by membership, and the two must
@@ -340,14 +345,14 @@ class StateEncoding:
         if found is None:
             families = self._memoise(root, "families", lambda: list(root.families()))
             found = frozenset(
-                self.read_value(family.value, sort, solution)
+                self.evaluate_symbolic_value(family.value, sort, solution)
                 for family in families
                 for solution in self.structure.find_solutions(family.guard, family.binders, given)
             )
             if root in self._field_roots:
                 self._field_elements[root] = found
         added = (x for when, x in symbolic.added if self.structure.evaluate(when, given))
-        found = found.union(self.read_value(x, sort, given) for x in added)
+        found = found.union(self.evaluate_symbolic_value(x, sort, given) for x in added)
 
         def membership_formula(x: Value) -> Term:
             return self._memoise(

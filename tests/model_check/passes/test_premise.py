@@ -5,7 +5,7 @@ from __future__ import annotations
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.show import show_expr
 from ballotproof.model_check.ir.sorts import BOOL, INT, SeqSort, SetSort
-from ballotproof.model_check.passes.premise import premise_of
+from ballotproof.model_check.passes.premise import extract_vacuity_premise
 
 from .. import build as b
 
@@ -16,7 +16,7 @@ TRUE = n.Literal(True, BOOL)
 
 
 def shown(e: n.Expr) -> str | None:
-    made = premise_of(e)
+    made = extract_vacuity_premise(e)
     return None if made is None else show_expr(made)
 
 

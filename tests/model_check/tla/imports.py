@@ -112,7 +112,7 @@ def main() -> int:
     given = parser.parse_args()
     given.out.mkdir(exist_ok=True)
     comparison.COMPARED, comparison.COUNTED = COMPARED, Limits(states=1)
-    with comparison.load_models(
+    with comparison.load_models_from_generated_text(
         import_model(load(Path(__file__).parent / "modules" / "Vote.tla")).text
     ) as first:
         check(first[0], engine=Engine.NATIVE)  # loads the engines, once for all processes

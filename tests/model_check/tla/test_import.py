@@ -100,7 +100,9 @@ def swapping(folder, more="", configuration=""):
 def test_a_wrong_translation_is_not_printed(tmp_path):
     assert "Holds(states=8, depth=8)" in import_as_text(swapping(tmp_path))
     naive = patch.object(
-        StatementScheduler, "simultaneous_updates", lambda _, parts: list(map(str, parts))
+        StatementScheduler,
+        "render_updates_with_temporaries",
+        lambda _, parts: list(map(str, parts)),
     )
     with naive, pytest.raises(TlaError, match="translation has other states"):
         import_as_text(swapping(tmp_path))
@@ -154,7 +156,7 @@ def test_a_construct_is_imported_and_runs_natively(line, tmp_path):
     made = made_of(tmp_path, module, "CONSTANT N = {a, b} INIT Init NEXT Next")
     assert line in made.text
     assert not made.left
-    with comparison.load_models(made.text) as (model,):
+    with comparison.load_models_from_generated_text(made.text) as (model,):
         assert check(model, engine=Engine.NATIVE).evidence.states == model.expect.states > 1
 
 
@@ -194,7 +196,7 @@ def test_an_operator_keeps_its_value_on_unusual_operands(first, claim, tmp_path)
 def test_the_library_says_what_the_built_in_operators_do(tmp_path):
     """The evaluator holds each definition against its namesake, on all short sequences."""
     signs, claims = {name: sign for sign, name in library_definitions.SIGNS.items()}, []
-    for name, defined in library_definitions.parse_library().items():
+    for name, defined in library_definitions.parse_embedded_definitions().items():
         args = [ARGUMENTS.get(p.name, "Len(x)") for p in defined.definition.parameters]
         given = f"({CALLS.get(name, ', '.join(args))})" * bool(args)
         theirs = f"({args[0]}) {signs[name]} ({args[1]})" if name in signs else name + given
@@ -237,7 +239,7 @@ def test_liveness_and_fairness_are_carried_over(fairness, text, broken, tmp_path
     made = made_of(tmp_path, LIVE % fairness, CLAIMS)
     assert text in made.text
     assert not made.left
-    with comparison.load_models(made.text) as models:
+    with comparison.load_models_from_generated_text(made.text) as models:
         verdicts = [check(m, engine=Engine.INTERPRET, keep_going=True) for m in models]
     assert [{v.name for v in violations_of(x)} for x in verdicts] == [set(broken.split()), set()]
 

@@ -214,7 +214,7 @@ def _without_a_sample(monkeypatch):
     """Leave only the search to find the error, whichever states validation would sample."""
     monkeypatch.setattr(search, "InterpreterValidator", MagicMock())
     monkeypatch.setattr(search, "compare_permuted_state", MagicMock())
-    monkeypatch.setattr(search, "compare_native", MagicMock())
+    monkeypatch.setattr(search, "compare_native_with_interpreter", MagicMock())
     monkeypatch.setattr(search, "_shuffle_lazily", MagicMock(return_value=()))
 
 

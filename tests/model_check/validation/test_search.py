@@ -91,13 +91,13 @@ def grid(side, **more):
 
 def compared(model, **options):
     """The states whose steps were compared, as (x, y)."""
-    seen, compare = set(), InterpreterValidator.compare
+    seen, compare = set(), InterpreterValidator.compare_state_and_its_steps
 
     def noting(self, state, *given, **named):
         seen.add(state[:2])
         compare(self, state, *given, **named)
 
-    with patch.object(InterpreterValidator, "compare", noting):
+    with patch.object(InterpreterValidator, "compare_state_and_its_steps", noting):
         assert check(model, **options)
     return seen
 
