@@ -127,7 +127,9 @@ def _warn_of_unexplored_larger_quorums(
     """Warn of a step or a violation that needs a larger quorum than the listed minimal ones."""
     model, universe = system.model, system.codec.universe
     extended = {
-        sort: partial(_add_superset_quorums, [frozenset(x.index for x in q) for q in listed])
+        sort: partial(
+            _extend_with_superset_quorums, [frozenset(x.index for x in q) for q in listed]
+        )
         for sort, listed in universe.elements.items()
         if issubclass(sort, SubsetOf) and _lists_only_minimal_quorums(model, sort)
     }
@@ -177,7 +179,7 @@ def _lists_only_minimal_quorums(model: Model, sort: type[SubsetOf[Any]]) -> bool
     return getattr(system, "__module__", "") == quorum.__name__ and not name.startswith("explicit")
 
 
-def _add_superset_quorums(
+def _extend_with_superset_quorums(
     listed: Sequence[frozenset[int]], nodes: int
 ) -> tuple[frozenset[int], ...]:
     """Append supersets to the listed sets, which keep their indices so that states stay valid."""

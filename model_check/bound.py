@@ -15,7 +15,7 @@ from ..spec.lang.model import AssumptionFails, Deadlocks, Expectation, Model, Vi
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
 from ..spec.lang.restriction import dropped_properties
-from .answers.phrases import count
+from .answers.phrases import pluralise
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
 from .backends.interpret import Interpreter
@@ -99,7 +99,7 @@ def check_bounded(
             need = f"needs more than {most >> 20:,} MiB; raise --memory or lower --depth"
             if describe_address_space_limit():  # the evidence names that limit
                 need = "needs more; raise the limits or lower --depth"
-            by = f"the formula of {count(made[0].steps + 1, 'step')} {need}"
+            by = f"the formula of {pluralise(made[0].steps + 1, 'step')} {need}"
             return Exploration(
                 stopped=StopReason.MEMORY, stopped_by=by, seconds=time.monotonic() - start_s
             )

@@ -22,7 +22,7 @@ from .answers.value_formatting import render
 from .frontend.read import read
 from .native.machine.cache import Cache, find_cache_folder, hash_key_parts
 from .native.program.program_cache import package_source_digest
-from .system_loading import universe_of
+from .system_loading import build_universe_reporting_all_errors
 
 __all__ = ["VerdictCacheKeys", "is_cacheable", "open_verdict_cache"]
 
@@ -49,7 +49,7 @@ class VerdictCacheKeys:
     def __init__(self) -> None:
         self._read: dict[tuple[type[Protocol], str, int], str] = {}
 
-    def key_for(self, subject: Model | Proof, *question: str) -> str:
+    def compute_key(self, subject: Model | Proof, *question: str) -> str:
         """Return the key of a model or proof with the options ``question``. **Errors**
         SpecError."""
         parts = (
@@ -60,7 +60,7 @@ class VerdictCacheKeys:
         return hash_key_parts([package_source_digest(), *question, *parts])
 
     def _model_key_parts(self, model: Model) -> Iterator[str]:
-        universe = universe_of(model)
+        universe = build_universe_reporting_all_errors(model)
         yield self._protocol_digest(model)
         for sort, elements in universe.elements.items():
             shown = [render(e.members if isinstance(e, SubsetOf) else e) for e in elements]

@@ -42,12 +42,12 @@ __all__ = [
     "SearchOrder",
     "SimulationSettings",
     "check",
+    "override_model_check_options",
     "property_names",
     "run_check_stages",
     "sample_random_behaviour",
     "simulate",
     "software_versions",
-    "with_check_options",
 ]
 
 M = TypeVar("M", Model, TlaModel)
@@ -90,7 +90,7 @@ def check(
     )
     plan = validate_plan_and_choose_engine(model, plan)
     verdict = run_with_large_stack_if_tla(
-        model, lambda: run_check_stages(_load_model(model, plan), _search_all_states)
+        model, lambda: run_check_stages(_load_model(model, plan), _search_states_and_check_liveness)
     )
     evidence = verdict.evidence
     if isinstance(verdict, Holds) and not (evidence.states or evidence.remarks.assumptions_only):
@@ -126,7 +126,7 @@ def simulate(
     )
     plan = validate_plan_and_choose_engine(model, plan)
     return run_with_large_stack_if_tla(
-        model, lambda: run_check_stages(_load_model(model, plan), _take_random_walks)
+        model, lambda: run_check_stages(_load_model(model, plan), _walk_randomly_and_check)
     )
 
 
@@ -178,7 +178,7 @@ def _load_model(model: AnyModel, plan: Plan) -> Loaded:
     return LoadedProtocol(model, plan)
 
 
-def _search_all_states(loaded: Loaded) -> Exploration:
+def _search_states_and_check_liveness(loaded: Loaded) -> Exploration:
     found = loaded.search()
     if found.complete and (loaded.plan.keep_going or not found.findings):
         found = loaded.check_liveness_after_search(found)
@@ -186,11 +186,11 @@ def _search_all_states(loaded: Loaded) -> Exploration:
     return found
 
 
-def _take_random_walks(loaded: Loaded) -> Exploration:
-    return loaded.check_after_walks(_walk_with_engine(loaded))
+def _walk_randomly_and_check(loaded: Loaded) -> Exploration:
+    return loaded.check_after_walks(_choose_engine_and_walk(loaded))
 
 
-def _walk_with_engine(loaded: Loaded) -> Exploration:
+def _choose_engine_and_walk(loaded: Loaded) -> Exploration:
     plan, walks = loaded.plan, loaded.plan.walks
     assert walks is not None
     if plan.engine is Engine.NATIVE:
@@ -240,7 +240,7 @@ def _require_model_argument(given: object) -> None:
 
 
 # ------------------------------------------------------------------------------------ options
-def with_check_options(
+def override_model_check_options(
     model: M,
     *,
     properties: Sequence[str] = (),

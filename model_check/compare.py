@@ -82,7 +82,9 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
         self.reworded = []
         self.narrowing = []
         with suppress(Unsupported):  # a helper with a loop: nothing is taken to be the same
-            self.record_identical_definitions(inline(self.base.spec), inline(self.mine.spec))
+            self.classify_shared_and_changed_definitions(
+                inline(self.base.spec), inline(self.mine.spec)
+            )
         changed = tuple(a for a in theirs.actions if a.name not in self.shared)
         rest = replace(theirs, actions=changed, properties=(), refinements=())
         self.changed = (
@@ -95,7 +97,7 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
         """Build an interpreter that encodes values as the second protocol does."""
         return Interpreter(spec, self.mine.model, refined_by=self.mine, protocol=protocol)
 
-    def record_identical_definitions(self, theirs: n.Spec, ours: n.Spec) -> None:
+    def classify_shared_and_changed_definitions(self, theirs: n.Spec, ours: n.Spec) -> None:
         """Record the actions and properties that are identical; a shared action is run only
         once."""
         self.shared = {a.name for a in theirs.actions if a in ours.actions}

@@ -44,18 +44,19 @@ class TlaModuleComparison(TraceInclusionChecker[TlaSystem]):
         self._positions = [here.index(name) for name in there]
         theirs, ours = self.base.machine.model, self.mine.machine.model
         before = {
-            c.name: _transitive_definitions(c, theirs) for c in _configured_properties(theirs)
+            c.name: _transitive_definitions_of_formula(c, theirs)
+            for c in _configured_properties(theirs)
         }
         self.reworded = [
             c.name
             for c in _configured_properties(ours)
-            if c.name in before and _transitive_definitions(c, ours) != before[c.name]
+            if c.name in before and _transitive_definitions_of_formula(c, ours) != before[c.name]
         ]
-        bounds = [_transitive_definitions(c, theirs) for c in theirs.constraints]
+        bounds = [_transitive_definitions_of_formula(c, theirs) for c in theirs.constraints]
         self.narrowing = [
             f"constraint {c.name}"
             for c in ours.constraints
-            if _transitive_definitions(c, ours) not in bounds
+            if _transitive_definitions_of_formula(c, ours) not in bounds
         ]
 
     def project_onto_base_state(self, state: State) -> State:
@@ -106,7 +107,7 @@ def _configured_properties(model: Model) -> list[NamedFormula]:
     return [*model.invariants, *model.properties, *model.postconditions, *model.possible]
 
 
-def _transitive_definitions(claim: NamedFormula, model: Model) -> list[object]:
+def _transitive_definitions_of_formula(claim: NamedFormula, model: Model) -> list[object]:
     """List the syntax that a formula depends on, so that equal lists have the same meaning.
 
     A formula that reaches into a named instance depends on all other modules.
@@ -115,7 +116,7 @@ def _transitive_definitions(claim: NamedFormula, model: Model) -> list[object]:
     waiting, visited = [(claim.formula, claim.scope)], set[int]()
     while waiting:
         expression, scope = waiting.pop()
-        for name in _names_used(expression):
+        for name in _names_used_in_expression(expression):
             entries = [given for given in model.configuration.constants if given.name == name]
             closure += [(given.name, given.module, given.text) for given in entries]
             replacements = [(given.text, model.root.scope) for given in entries if given.replaces]
@@ -126,11 +127,11 @@ def _transitive_definitions(claim: NamedFormula, model: Model) -> list[object]:
                     and id(meaning) not in visited
                 ):
                     visited.add(id(meaning))
-                    waiting += _collect_definition(meaning, model, closure)
+                    waiting += _add_definition_to_closure(meaning, model, closure)
     return closure
 
 
-def _collect_definition(
+def _add_definition_to_closure(
     meaning: DefinedOperator | Substitution, model: Model, closure: list[object]
 ) -> list[tuple[s.Expr, Scope]]:
     """Add the syntax of a name to a closure, and return the expressions in it."""
@@ -156,13 +157,13 @@ def _constant_and_variable_names(modules: list[s.Module]) -> set[str]:
     return {declared.name for m in modules for declared in (*m.constants, *m.variables)}
 
 
-def _names_used(expression: s.Expr) -> Iterator[str]:
+def _names_used_in_expression(expression: s.Expr) -> Iterator[str]:
     if isinstance(expression, s.Subexpression):
-        yield from _names_used(expression.whole)
+        yield from _names_used_in_expression(expression.whole)
     elif isinstance(expression, s.Apply):
         yield expression.path[0][0] if expression.path else expression.name
         for _, arguments in expression.path:
             for argument in arguments:
-                yield from _names_used(argument)
+                yield from _names_used_in_expression(argument)
     for child, _ in children(expression):
-        yield from _names_used(child)
+        yield from _names_used_in_expression(child)

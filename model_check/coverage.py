@@ -35,7 +35,7 @@ __all__ = [
     "format_coverage_table",
     "measure_exhaustive_line_coverage",
     "measure_sampled_line_coverage",
-    "uncovered_in_own_file",
+    "uncovered_locations_in_protocol_file",
     "unreached_line_warnings",
 ]
 
@@ -63,7 +63,7 @@ class LineCoverage:
     witnesses: Mapping[State, Sequence[str]] = field(default_factory=dict)
 
     @property
-    def uncovered(self) -> list[CoveragePoint]:
+    def uncovered_locations(self) -> list[CoveragePoint]:
         """The first unreached statement of each block whose `if` or `for` was reached, and the
         unevaluated subexpressions of reached statements."""
         reached = {p.span for p in self.places if p.count}
@@ -79,7 +79,7 @@ class LineCoverage:
 
 
 @contextmanager
-def _reporting_unexpected_none() -> Generator[None, None, None]:
+def _convert_unexpected_none_to_spec_error() -> Generator[None, None, None]:
     """Report a None that a search in plain Python has overlooked, as the other engines do."""
     try:
         yield
@@ -87,7 +87,7 @@ def _reporting_unexpected_none() -> Generator[None, None, None]:
         raise none_used(Span(*error.args)) from None
 
 
-@_reporting_unexpected_none()
+@_convert_unexpected_none_to_spec_error()
 def measure_sampled_line_coverage(
     model: Model,
     system: System | None = None,
@@ -116,7 +116,7 @@ def measure_sampled_line_coverage(
     return LineCoverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
 
 
-@_reporting_unexpected_none()
+@_convert_unexpected_none_to_spec_error()
 def measure_exhaustive_line_coverage(model: Model) -> LineCoverage:
     """Count how often each location is reached when every step of every state is taken once."""
     system = build_transition_system(model, Engine.INTERPRET)
@@ -152,7 +152,7 @@ def unreached_line_warnings(
     warning names the smallest instance that reaches the location, if one is found in time."""
     until_s = time.monotonic() + seconds
     found = []
-    for place in uncovered_in_own_file(model, coverage):
+    for place in uncovered_locations_in_protocol_file(model, coverage):
         text = text_of(place.span)
         if text.isidentifier() and not place.part:  # a statement located by the object it changes
             text = linecache.getline(place.span.file, place.span.line).strip()
@@ -163,10 +163,12 @@ def unreached_line_warnings(
     return found
 
 
-def uncovered_in_own_file(model: Model, coverage: LineCoverage) -> list[CoveragePoint]:
+def uncovered_locations_in_protocol_file(
+    model: Model, coverage: LineCoverage
+) -> list[CoveragePoint]:
     """The uncovered locations in the file that defines the protocol."""
     own, _ = class_ast(model.protocol)
-    return [place for place in coverage.uncovered if place.span.file == own]
+    return [place for place in coverage.uncovered_locations if place.span.file == own]
 
 
 def format_coverage_table(coverage: LineCoverage) -> list[str]:
@@ -174,7 +176,7 @@ def format_coverage_table(coverage: LineCoverage) -> list[str]:
     said = f"times that each line was reached, from {coverage.states:,} states"
     lines = [said if coverage.whole else f"{said} and not all"]
     places = {(p.span.file, p.span.line): p for p in reversed(coverage.places) if not p.part}
-    parts = [p.span for p in coverage.uncovered if p.part]
+    parts = [p.span for p in coverage.uncovered_locations if p.part]
     for file in dict.fromkeys(file for file, _ in places):
         lines += ["", shown_path(file)]
         for line in sorted(line for its, line in places if its == file):

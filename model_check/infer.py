@@ -187,31 +187,31 @@ class _InferenceRun:
 
     def run(self) -> InferenceResult:
         try:
-            if self.start.proof.instances and (settled := self.try_given_lemmas()):
+            if self.start.proof.instances and (settled := self.try_refuting_or_existing_lemmas()):
                 return settled
             return self.infer_and_prove_lemmas()
         except RandomWalkViolationError as found:
             self.report(f"replaying a violation of {found.claim}")
             if (
-                violation := replay_violation(self.shrink_violation(found))
+                violation := replay_violation(self.find_violation_in_smaller_instance(found))
                 or replay_violation(found)
             ) is None:
                 return self.build_incomplete_result(explain_failed_replay(found))
-            if self.has_fixed_quorums and found.instance.subsets:
+            if self.is_imported_from_tla and found.instance.subsets:
                 return self.recheck_with_module_quorums(violation)
-            return self.refuted_result(violation)
+            return self.build_refuted_result(violation)
         except Unsupported as error:
             with suppress(Unsupported):
                 if violation := self.model_check_user_models() or self.continue_swarm_search(
                     LAST_TURNS
                 ):
-                    return self.refuted_result(violation)
+                    return self.build_refuted_result(violation)
             if self.last is None and self.start.proof.instances:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
             return self.build_incomplete_result(f"no lemmas were inferred: {error}")
 
     @property
-    def has_fixed_quorums(self) -> bool:
+    def is_imported_from_tla(self) -> bool:
         """Whether the protocol is an import of a TLA+ module, which defines its quorums itself."""
         return getattr(sys.modules[self.start.proof.of.__module__], "__file__", "") in SOURCE_MAPS
 
@@ -227,31 +227,33 @@ class _InferenceRun:
                 model.universe()  # its constants may not fit these sizes
             self.start = replace(self.start, models=[*own, *resized])
         if real := self.model_check_user_models():
-            return self.refuted_result(real)
+            return self.build_refuted_result(real)
         sorts = " and ".join(sort.__name__ for sort in violation.model.quorums)
         return self.build_incomplete_result(
             f"{', '.join(violation.claims)} needs more facts about {sorts} than the import "
             f"keeps: it fails in `{violation.model.name}`"
         )
 
-    def shrink_violation(self, found: RandomWalkViolationError) -> RandomWalkViolationError:
+    def find_violation_in_smaller_instance(
+        self, found: RandomWalkViolationError
+    ) -> RandomWalkViolationError:
         """Return a violation in an instance that is as small as the walks can find."""
         assert self.search is not None
         for bounds in next_smaller_sizes(found.instance.bounds):
             try:
-                self.search.add_instance(bounds)
+                self.search.encode_and_sample_instance(bounds)
             except RandomWalkViolationError as smaller:
-                return self.shrink_violation(smaller)
+                return self.find_violation_in_smaller_instance(smaller)
             except TimeoutError:
                 break
         return found
 
-    def try_given_lemmas(self) -> InferenceResult | None:
+    def try_refuting_or_existing_lemmas(self) -> InferenceResult | None:
         """Look for a violation in the user's instances, and try the inherited lemmas as they are,
         without those that are seen to be false."""
-        turns = FIRST_TURNS if self.conditions.has_sequences else int(bool(self.start.inherited))
+        turns = FIRST_TURNS if self.conditions.uses_sequences else int(bool(self.start.inherited))
         if violation := self.continue_swarm_search(turns):
-            return self.refuted_result(
+            return self.build_refuted_result(
                 violation
             )  # sooner than the solver gives up on a large proof
         dropped = list(self.unused)
@@ -266,14 +268,14 @@ class _InferenceRun:
             dropped += found.broken.claims
         if found.broken is not None:
             claims = tuple(x for x in found.broken.claims if x not in self.optional)
-            return self.refuted_result(replace(found.broken, claims=claims))
+            return self.build_refuted_result(replace(found.broken, claims=claims))
         if found.false:
-            return self.build_inference_result(source, self.unproved_result(found))
+            return self.build_inference_result(source, self.build_empty_proof_result(found))
         has_lemmas = self.start.inherited or self.optional
         if has_lemmas and not self.prove(source, self.quick_prover_settings).unproved:
             return self.build_incomplete_result("")
         if self.start.inherited and (violation := self.continue_swarm_search(FIRST_TURNS)):
-            return self.refuted_result(violation)
+            return self.build_refuted_result(violation)
         return None
 
     def report_phase_and_time_left(self, text: str) -> float:
@@ -285,7 +287,7 @@ class _InferenceRun:
 
     def continue_swarm_search(self, turns: int) -> InvariantViolation | None:
         """Continue the swarm search of the user's models and of larger ones."""
-        if self.has_fixed_quorums or not self.start.models or not self.conditions.goals:
+        if self.is_imported_from_tla or not self.start.models or not self.conditions.goals:
             return None
         for search in islice(self.swarm_search_schedule, turns):
             seconds = self.report_phase_and_time_left(f"random search of `{search.model.name}`")
@@ -322,10 +324,10 @@ class _InferenceRun:
     def infer_and_prove_lemmas(self) -> InferenceResult:
         search = self.search = LemmaSearch(self.conditions, self.optional, self.limits, self.report)
         first, *others = initial_instance_sizes(self.conditions)
-        search.add_instance(first)
+        search.encode_and_sample_instance(first)
         for bounds in others:
             with suppress(Unsupported):
-                search.add_instance(bounds)
+                search.encode_and_sample_instance(bounds)
         if not self.start.proof.instances and search.walks:
             models = models_covering_actions(*list(search.walks.items())[-1])
             self.start = replace(self.start, proof=replace(self.start.proof, instances=models))
@@ -333,7 +335,7 @@ class _InferenceRun:
             if violation := self.model_check_user_models() or self.continue_swarm_search(
                 LAST_TURNS
             ):
-                return self.refuted_result(violation)
+                return self.build_refuted_result(violation)
             self.add_instances_until_lemmas_fail(search, None, every=True)  # for a violation
         reason = "no lemma of the language excludes a counterexample to induction"
         for _ in range(MAX_ROUNDS if has_lemmas else 0):
@@ -341,7 +343,7 @@ class _InferenceRun:
             result = self.prove(source, self.quick_prover_settings)
             broken = result.witnesses.broken
             if broken and not set(broken.claims).isdisjoint(search.goals):
-                return self.refuted_result(broken)
+                return self.build_refuted_result(broken)
             if not result.unproved and not broken:
                 break
             if not self.add_instances_until_lemmas_fail(search, result):
@@ -365,7 +367,7 @@ class _InferenceRun:
             if all(bounds != x.bounds for x in search.instances):
                 with suppress(Unsupported):
                     before = list(search.claims)
-                    search.add_instance(bounds)
+                    search.encode_and_sample_instance(bounds)
                     if not every and (before != search.claims or search.find_counterexample()):
                         return True
         return False
@@ -388,7 +390,9 @@ class _InferenceRun:
     def lemmas_to_proof_source(self, search: LemmaSearch) -> ProofSource:
         protocol = self.start.proof.protocol
         writer = LemmaWriter({*dir(protocol), *(f.name for f in self.conditions.spec.fields)})
-        written = {x: writer.write(x) for x in sorted(search.lemmas, key=lambda x: x.complexity)}
+        written = {
+            x: writer.lemma_to_source(x) for x in sorted(search.lemmas, key=lambda x: x.complexity)
+        }
 
         def name_of(claim: Claim) -> str:
             return claim if isinstance(claim, str) else written[claim].name
@@ -420,10 +424,10 @@ class _InferenceRun:
         return result
 
     # ------------------------------------------------------------------------------------ results
-    def refuted_result(self, violation: InvariantViolation) -> InferenceResult:
+    def build_refuted_result(self, violation: InvariantViolation) -> InferenceResult:
         source = ProofSource(self.start)
         found = NonVacuityEvidence(instances=(violation.model.name,), broken=violation)
-        return self.build_inference_result(source, self.unproved_result(found))
+        return self.build_inference_result(source, self.build_empty_proof_result(found))
 
     def build_incomplete_result(self, reason: str) -> InferenceResult:
         """Return the prover's last result, or the lemmas so far if the search has gone on since."""
@@ -442,9 +446,11 @@ class _InferenceRun:
             name = claim if cti.step is None else f"{cti.step.action.name}/{claim}"
             obstacle = UnresolvedCti(claim, name, *replay_counterexample(cti))
         found = NonVacuityEvidence(instances=tuple(m.name for m in self.start.proof.instances))
-        return self.build_inference_result(source, self.unproved_result(found), reason, obstacle)
+        return self.build_inference_result(
+            source, self.build_empty_proof_result(found), reason, obstacle
+        )
 
-    def unproved_result(self, found: NonVacuityEvidence) -> ProofResult:
+    def build_empty_proof_result(self, found: NonVacuityEvidence) -> ProofResult:
         return ProofResult(self.conditions, {}, found, None, 0.0, partial=True)
 
     def build_inference_result(

@@ -22,7 +22,7 @@ from .backends.fol.signature import EncodingOptions
 from .backends.fol.terms import Term
 from .induction.cache import CachedProof, ProofCache
 from .induction.cores import OnDemand
-from .induction.inherited_invariants import with_inherited_invariants
+from .induction.inherited_invariants import mark_inherited_invariants
 from .induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
 from .induction.proof_obligations import (
     ProofObligation,
@@ -135,7 +135,7 @@ class ProofResult:
             return ExitCode.ASSUMPTION
         if self.unproved or self.partial:
             return ExitCode.INCONCLUSIVE
-        if not self.witnesses.rule_out_vacuity or not self.conditions.goals:
+        if not self.witnesses.is_vacuity_ruled_out or not self.conditions.goals:
             return ExitCode.VACUOUS
         return ExitCode.HOLDS
 
@@ -166,7 +166,7 @@ def prove(
             "leave out --minimise"
         )
     start_s, before_s = time.monotonic(), cpu_time_s()
-    conditions = with_inherited_invariants(
+    conditions = mark_inherited_invariants(
         add_ranking_obligations(add_refinement_obligations(generate_obligations(proof)))
     )
     cells = conditions.select_obligations(selection)
@@ -206,12 +206,12 @@ def prove(
                 if (
                     time.monotonic() > written_s + CACHE_WRITE_INTERVAL_S
                 ):  # so an interruption loses little
-                    store.write(unwritten)
+                    store.add_proofs(unwritten)
                     unwritten.clear()
                     written_s = time.monotonic()
 
         results = inherited | prover.prove(cells, record_result)
-        store.write(unwritten)
+        store.add_proofs(unwritten)
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
         minimal = remove_redundant_lemmas(
@@ -220,7 +220,7 @@ def prove(
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):
         validated = cross_check_encodings_with_python(prover, results.values(), found)
-    fragment = _logic_fragment(
+    fragment = _classify_logic_fragment(
         prover, _obligations_needing_solver(conditions, cells, results), results.values()
     )
     return ProofResult(
@@ -290,7 +290,7 @@ def _obligations_needing_solver(
             yield cell
 
 
-def _logic_fragment(
+def _classify_logic_fragment(
     prover: Prover, cells: Iterable[ProofObligation], results: Iterable[ObligationResult]
 ) -> LogicFragment | None:
     """Return the logic fragment of all these obligations; None if one is not first-order."""
@@ -303,7 +303,7 @@ def _logic_fragment(
             if is_trivially_preserved(cell):
                 continue
             for q in lowering.queries(cell):
-                formulas.update((f, None) for _, f in lowering.named_assertions(q))
+                formulas.update((f, None) for _, f in lowering.query_to_named_assertions(q))
     except Unsupported:
         return None
     return classify_logic_fragment(formulas)

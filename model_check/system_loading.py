@@ -16,7 +16,12 @@ from .tla_model import TlaModel
 if TYPE_CHECKING:
     from .tla.system import TlaSystem
 
-__all__ = ["Engine", "build_transition_system", "load_system_and_properties", "universe_of"]
+__all__ = [
+    "Engine",
+    "build_transition_system",
+    "build_universe_reporting_all_errors",
+    "load_system_and_properties",
+]
 
 
 class Engine(Enum):
@@ -77,7 +82,7 @@ def load_system_and_properties(
     )
 
 
-def universe_of(model: Model) -> Universe:
+def build_universe_reporting_all_errors(model: Model) -> Universe:
     """Return the elements and constants of a model.
 
     **Errors** SpecError with the errors of the model together with those of its protocol, which

@@ -75,7 +75,7 @@ _Next = tuple[dict[State, list[State]], dict[State, None], bool]
 whether both protocols reach them by identical steps."""
 
 
-def _with_searched_depth(direction: InclusionResult, steps: int) -> InclusionResult:
+def _record_depth_if_undecided(direction: InclusionResult, steps: int) -> InclusionResult:
     return (
         replace(direction, steps=max(direction.steps, steps))
         if direction.is_undecided
@@ -123,13 +123,13 @@ class TraceInclusionChecker(ABC, Generic[S]):
         def hidden_steps(state: State) -> list[Transition]:
             return [
                 step
-                for step in self.variant_steps(state)
+                for step in self.variant_successors_within_constraint(state)
                 if self.project_onto_base_state(step.target) == seen
             ]
 
         return frozenset(visit.state for visit in ReachableStates(states, hidden_steps))
 
-    def variant_steps(self, state: State) -> Sequence[Transition]:
+    def variant_successors_within_constraint(self, state: State) -> Sequence[Transition]:
         return self.mine.successors(state) if self.mine.within(state) else ()
 
     def check_inclusion_both_ways(
@@ -178,8 +178,8 @@ class TraceInclusionChecker(ABC, Generic[S]):
             late = visit.depth and until_s is not None and time.monotonic() > until_s
             if late or not (gained.is_undecided or lost.is_undecided):
                 return TwoWayInclusionResult(
-                    _with_searched_depth(gained, visit.depth - 1),
-                    _with_searched_depth(lost, visit.depth - 1),
+                    _record_depth_if_undecided(gained, visit.depth - 1),
+                    _record_depth_if_undecided(lost, visit.depth - 1),
                 )
         none = InclusionResult(complete=True)
         return TwoWayInclusionResult(
@@ -229,7 +229,7 @@ class TraceInclusionChecker(ABC, Generic[S]):
             state, place = cast("tuple[State, int]", node)
             return [
                 step._replace(target=(step.target, at))
-                for step in self.variant_steps(state)
+                for step in self.variant_successors_within_constraint(state)
                 for at in (place, place + 1)
                 if self.project_onto_base_state(step.target) == run[at]
             ]

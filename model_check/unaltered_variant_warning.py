@@ -13,7 +13,7 @@ from ..spec.lang.errors import SpecError, Unsupported, UsageError
 from ..spec.lang.model import Model
 from ..spec.lang.protocol import Protocol, fields_of, methods_of
 from ..spec.lang.source import span_of
-from .answers.phrases import count
+from .answers.phrases import pluralise
 from .compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
 from .explore.system import UnusedCodeWarning
 from .frontend.discover import SPEC
@@ -50,7 +50,7 @@ def warn_if_variant_equals_base(
         if found.gained.run is not None or found.lost.run is not None:
             return None
         complete &= found.gained.complete and found.lost.complete
-    where = f"in {count(len(models), 'model')}" + ("" if complete else ", as far as compared")
+    where = f"in {pluralise(len(models), 'model')}" + ("" if complete else ", as far as compared")
     return UnusedCodeWarning(
         f"the change to {', '.join(rules)} altered no step of {base.__name__} {where}",
         span_of(getattr(protocol, rules[0])),

@@ -87,7 +87,7 @@ def taken(model: Model, text: str) -> Behaviour:
             return vars(execution.thaw(step.state)) | counter
 
     def shown(step: Taken) -> Step:
-        arguments = zip(codec.parameter_types(step.action), step.arguments, strict=True)
+        arguments = zip(codec.action_parameter_types(step.action), step.arguments, strict=True)
         return Step(step.action, dict(arguments), state(step))
 
     first, *others = (Behaviour(state(way[0]), tuple(map(shown, way[1:])), loop) for way in ways)

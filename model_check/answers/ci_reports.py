@@ -24,10 +24,10 @@ __all__ = [
     "FORMATS",
     "ReportEntry",
     "SourceLocation",
-    "format_code_quality",
     "format_github_annotations",
+    "format_gitlab_code_quality",
     "format_junit",
-    "format_markdown",
+    "format_markdown_summary",
     "format_sarif",
 ]
 
@@ -85,11 +85,11 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
 
 def format_junit(entries: Sequence[ReportEntry]) -> str:
     """Write one test case per entry, and one suite per file."""
-    root = ElementTree.Element("testsuites", _suite_attributes(entries))
+    root = ElementTree.Element("testsuites", _junit_suite_attributes(entries))
     room = min(TEXT_CHARACTERS, JUNIT_CHARACTERS // max(1, sum(bool(e.code) for e in entries)))
     for file in dict.fromkeys(e.name.rpartition("/")[0] for e in entries):
         own = [e for e in entries if e.name.rpartition("/")[0] == file]
-        suite = ElementTree.SubElement(root, "testsuite", _suite_attributes(own), name=file)
+        suite = ElementTree.SubElement(root, "testsuite", _junit_suite_attributes(own), name=file)
         for e in own:
             name, took = e.name.rpartition("/")[2], f"{e.seconds:.3f}"
             case = ElementTree.SubElement(suite, "testcase", classname=file, name=name, time=took)
@@ -103,7 +103,7 @@ def format_junit(entries: Sequence[ReportEntry]) -> str:
                 ElementTree.SubElement(case, "skipped", message=e.headline)
     ElementTree.indent(root)
     text = ElementTree.tostring(root, encoding="unicode")
-    return f'<?xml version="1.0" encoding="UTF-8"?>\n{_replace_invalid_xml(text)}\n'
+    return f'<?xml version="1.0" encoding="UTF-8"?>\n{_replace_invalid_xml_characters(text)}\n'
 
 
 def _truncate_middle(text: str, most: int) -> str:
@@ -119,7 +119,7 @@ def _truncated_headline(e: ReportEntry) -> str:
     return _truncate_middle(e.headline, LINE_CHARACTERS)
 
 
-def _suite_attributes(entries: Sequence[ReportEntry]) -> dict[str, str]:
+def _junit_suite_attributes(entries: Sequence[ReportEntry]) -> dict[str, str]:
     errors = sum(e.code in ERRORS for e in entries)
     return {
         "tests": str(len(entries)),
@@ -129,7 +129,7 @@ def _suite_attributes(entries: Sequence[ReportEntry]) -> dict[str, str]:
     }
 
 
-def _replace_invalid_xml(text: str) -> str:
+def _replace_invalid_xml_characters(text: str) -> str:
     """Replace the characters that XML 1.0 forbids (section 2.2)."""
     return re.sub("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]", "\ufffd", text)
 
@@ -185,7 +185,7 @@ def _sarif_result(e: ReportEntry, most_steps: int) -> dict[str, object]:
     result: dict[str, object] = {
         "ruleId": e.rule,
         "level": "error",
-        "message": _sarif_message(f"{e.name}: {_truncated_headline(e)}\n\n{text}"),
+        "message": _escape_sarif_message(f"{e.name}: {_truncated_headline(e)}\n\n{text}"),
         "locations": [_sarif_location(e.at)],
         "partialFingerprints": {"model/v1": _stable_finding_id(e)},
     }
@@ -197,7 +197,7 @@ def _sarif_result(e: ReportEntry, most_steps: int) -> dict[str, object]:
     if flow := [
         {
             "location": _sarif_location(at)
-            | {"message": _sarif_message(_truncate_middle(call, LINE_CHARACTERS))}
+            | {"message": _escape_sarif_message(_truncate_middle(call, LINE_CHARACTERS))}
         }
         for call, at in steps
     ]:
@@ -205,7 +205,7 @@ def _sarif_result(e: ReportEntry, most_steps: int) -> dict[str, object]:
     return result
 
 
-def _sarif_message(text: str) -> dict[str, str]:
+def _escape_sarif_message(text: str) -> dict[str, str]:
     """Escape a SARIF message, in which ``{0}`` would be a placeholder and ``[a](b)`` a link."""
     return {"text": re.sub("[{}]", r"\g<0>\g<0>", text).replace("](", "] (")}
 
@@ -221,7 +221,7 @@ def _stable_finding_id(e: ReportEntry) -> str:
     return hashlib.sha256(f"{e.name}\0{e.rule}".encode()).hexdigest()
 
 
-def format_code_quality(entries: Sequence[ReportEntry]) -> str:
+def format_gitlab_code_quality(entries: Sequence[ReportEntry]) -> str:
     """Write a list of findings in GitLab's subset of the Code Climate format."""
     found = [
         {
@@ -265,7 +265,7 @@ def _escape_github_property(text: str) -> str:
     return _escape_github_message(text).replace(":", "%3A").replace(",", "%2C")
 
 
-def format_markdown(entries: Sequence[ReportEntry]) -> str:
+def format_markdown_summary(entries: Sequence[ReportEntry]) -> str:
     """Write a table of all entries, followed by the report of each failed one."""
     wrong = [e for e in entries if e.code]
     total = f"{len(entries)} model{'s' * (len(entries) != 1)} and proofs checked"
@@ -295,6 +295,6 @@ def _escape_markdown_cell(text: str) -> str:
 FORMATS = {
     "junit": format_junit,
     "sarif": format_sarif,
-    "gitlab": format_code_quality,
-    "markdown": format_markdown,
+    "gitlab": format_gitlab_code_quality,
+    "markdown": format_markdown_summary,
 }

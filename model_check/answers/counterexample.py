@@ -246,7 +246,7 @@ def notation_of(system: System) -> Notation:
 def behaviour_from_path(system: System, path: Path, loop: int | None = None) -> Behaviour:
     """Convert a path of opaque states to a printable behaviour."""
     if isinstance(system, SystemWithCustomNotation):
-        return _behaviour_with_custom_notation(system, system, path, loop)
+        return _path_to_behaviour_in_custom_notation(system, system, path, loop)
     return Behaviour(
         system.show(path.initial),
         tuple(
@@ -257,7 +257,7 @@ def behaviour_from_path(system: System, path: Path, loop: int | None = None) -> 
     )
 
 
-def _behaviour_with_custom_notation(
+def _path_to_behaviour_in_custom_notation(
     system: System, presentation: SystemWithCustomNotation, path: Path, loop: int | None
 ) -> Behaviour:
     variables = tuple(system.show(state) for state in path.states())

@@ -16,7 +16,7 @@ from .player import TraceData, player_script, player_style, render_player_html
 from .sequence_chart import NOBODY, Event, Message, SequenceChart
 from .value_formatting import render
 
-__all__ = ["render_fragment", "render_page", "render_svg", "wrap_in_html_page"]
+__all__ = ["render_notebook_fragment", "render_page", "render_svg", "wrap_in_html_page"]
 
 COLUMN, LINE, CHARACTER, MARGIN, NUMBERS = 130, 18, 7.3, 16, 30
 """Pixels: between two nodes, between two lines, a character's width, around all, for the numbers of
@@ -46,7 +46,7 @@ def render_page(
     title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None
 ) -> str:
     """Return an HTML page with a player for the behaviour, and the text report."""
-    figure = _render_player(behaviour, story, "step")
+    figure = _render_figure_with_player(behaviour, story, "step")
     return wrap_in_html_page(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
 
 
@@ -76,19 +76,21 @@ h1 {{ overflow-wrap: anywhere; }}
 """
 
 
-def render_fragment(
+def render_notebook_fragment(
     title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None
 ) -> str:
     """Return the same as :func:`render_page` as an HTML fragment, for a notebook."""
     return (
         f'<div class="ballotproof"><style>{STYLE}</style><p><strong>{escape(title)}</strong></p>'
-        f"{_render_player(behaviour, story)}"
+        f"{_render_figure_with_player(behaviour, story)}"
         f"<details><summary>details</summary><pre>{escape(text)}</pre>"
         "</details></div>"
     )
 
 
-def _render_player(behaviour: Behaviour | None, story: TraceData | None, name: str = "") -> str:
+def _render_figure_with_player(
+    behaviour: Behaviour | None, story: TraceData | None, name: str = ""
+) -> str:
     figure = "" if behaviour is None else f"<figure>{render_svg(behaviour)}</figure>\n"
     if story is None:
         return figure
@@ -98,7 +100,7 @@ def _render_player(behaviour: Behaviour | None, story: TraceData | None, name: s
 
 def render_svg(behaviour: Behaviour) -> str:
     """Return the drawing as a complete SVG file."""
-    return _SvgChart(behaviour).text()
+    return _SvgChart(behaviour).render_document()
 
 
 class _SvgChart:
@@ -115,7 +117,7 @@ class _SvgChart:
         self.parts: list[str] = []
         self.widest = 0
 
-    def text(self) -> str:
+    def render_document(self) -> str:
         y = MARGIN + LINE
         for i, node in enumerate(self.nodes):
             name = NOBODY if node is None else render(node)

@@ -61,7 +61,7 @@ def outcome_of(
     if same and not differences:
         if code is not ExitCode.VACUOUS:
             code = ExitCode.HOLDS
-        if _expects_uncounted_orbits(verdict, expect):
+        if _is_expected_orbit_count_unavailable(verdict, expect):
             return Outcome(verdict, expect, None, (), code)
     elif same or code in (ExitCode.HOLDS, ExitCode.VACUOUS):
         code = ExitCode.UNEXPECTED
@@ -110,7 +110,7 @@ def _compare_with_expectation(
             assert_never(expect)
 
 
-def _expects_uncounted_orbits(verdict: Verdict, expect: expected.Expectation) -> bool:
+def _is_expected_orbit_count_unavailable(verdict: Verdict, expect: expected.Expectation) -> bool:
     """Whether the only expected count is of orbits, and the search did not count them."""
     if not isinstance(expect, expected.Holds) or verdict.evidence.permutations is not None:
         return False

@@ -239,7 +239,7 @@ class ItfCodec:
     def encode_behaviour(self, behaviour: Behaviour, meta: TraceMetadata) -> ItfDocument:
         """Encode a behaviour as a self-contained document."""
         meta.format, meta.format_description = FORMAT, DESCRIPTION
-        meta.var_types = {name: type_name(t) for name, t in self.fields.items()}
+        meta.var_types = {name: format_type_annotation(t) for name, t in self.fields.items()}
         states: list[dict[str, Any]] = []
         steps = list(behaviour.steps)
         with self.universe:
@@ -258,7 +258,7 @@ class ItfCodec:
         return ItfDocument(vars=list(self.fields), states=states, meta=meta, loop=behaviour.loop)
 
     def _encode_arguments(self, step: Step) -> dict[str, Any]:
-        types = self.parameter_types(step.action)
+        types = self.action_parameter_types(step.action)
         return {n: encode(v, types.get(n)) for n, v in step.arguments.items()}
 
     def decode_behaviour(self, document: ItfDocument) -> Behaviour:
@@ -296,7 +296,7 @@ class ItfCodec:
 
     def _decode_step(self, action: str, raw: Any, state: dict[str, Any], place: str) -> Step:
         """Decode the arguments of an action, and pair them with the state that it leads to."""
-        types = self.parameter_types(action)
+        types = self.action_parameter_types(action)
         if not isinstance(raw, dict):
             raise UsageError(f"{place}.arguments: expected an object")
         arguments = {}
@@ -306,7 +306,7 @@ class ItfCodec:
             arguments[name] = self.decode(value, types[name], f"{place}.arguments.{name}")
         return Step(action, {name: arguments[name] for name in types if name in arguments}, state)
 
-    def parameter_types(self, action: str) -> dict[str, Any]:
+    def action_parameter_types(self, action: str) -> dict[str, Any]:
         """The types of an action's parameters, those that the model adds included."""
         method = self._actions.get(action)
         if method is not None:
@@ -340,15 +340,17 @@ class ItfCodec:
         """Decode ``raw`` as a value of type ``t``; call it inside the universe. Records are
         memoised, because a message occurs in many states."""
         if not (isinstance(raw, dict) and "tag" in raw):
-            return self._decode(raw, t, where)
+            return self._decode_uncached(raw, t, where)
         key = t, msgspec.json.encode(raw)
         if key not in self._records:
-            self._records[key] = self._decode(raw, t, where)
+            self._records[key] = self._decode_uncached(raw, t, where)
         return self._records[key]
 
-    def _decode(self, raw: Any, t: Any, where: str) -> Any:
+    def _decode_uncached(self, raw: Any, t: Any, where: str) -> Any:
         def type_error() -> UsageError:
-            return UsageError(f"{where}: expected {type_name(t)}, found {_truncate_json(raw)}")
+            return UsageError(
+                f"{where}: expected {format_type_annotation(t)}, found {_truncate_json(raw)}"
+            )
 
         def decode_element(value: Any, kind: Any, place: object) -> Any:
             return self.decode(value, kind, f"{where}[{place}]")
@@ -450,7 +452,7 @@ class ItfCodec:
                     return None
             elif getattr(kind, "__record__", False):
                 if kind.__name__ == tag:
-                    return self._decode(raw, kind, where)
+                    return self._decode_uncached(raw, kind, where)
             else:
                 others.append(kind)
         if len(others) != 1:
@@ -584,7 +586,7 @@ def encode(value: Any, t: Any) -> Any:
 
 
 def _encode_tuple(value: tuple[Any, ...], t: Any) -> Any:
-    for kind in (t, *_union_members(t)):
+    for kind in (t, *_union_type_alternatives(t)):
         arguments = get_args(kind)
         if get_origin(kind) is tuple:
             if len(arguments) == 2 and arguments[1] is ...:
@@ -610,13 +612,16 @@ def _encode_network(network: Network[Any], t: Any) -> Any:
             return {"#map": [[encode(m, t), _encode_bigint(bag[m])] for m in sort_values(bag)]}
 
 
-def _union_members(t: Any) -> tuple[Any, ...]:
+def _union_type_alternatives(t: Any) -> tuple[Any, ...]:
     return get_args(t) if get_origin(t) in (Union, UnionType) else ()
 
 
 def _element_type(t: Any, *origins: type[Any]) -> Any:
     """The element type of a collection, found through ``T | None``."""
-    return next((get_args(k)[0] for k in (t, *_union_members(t)) if get_origin(k) in origins), None)
+    return next(
+        (get_args(k)[0] for k in (t, *_union_type_alternatives(t)) if get_origin(k) in origins),
+        None,
+    )
 
 
 def _encode_bigint(number: int) -> dict[str, str]:
@@ -639,7 +644,7 @@ def decode_integer(raw: Any) -> int | None:
             return None
 
 
-def type_name(t: Any) -> str:
+def format_type_annotation(t: Any) -> str:
     """Format a type as the specification writes it: ``Map[Acceptor, Ballot | None]``."""
     arguments = get_args(t)
     if t in (None, NoneType):
@@ -647,9 +652,9 @@ def type_name(t: Any) -> str:
     if t is ...:
         return "..."
     if get_origin(t) in (Union, UnionType):
-        return " | ".join(map(type_name, arguments))
+        return " | ".join(map(format_type_annotation, arguments))
     name = getattr(get_origin(t) or t, "__name__", str(t))
-    return f"{name}[{', '.join(map(type_name, arguments))}]" if arguments else name
+    return f"{name}[{', '.join(map(format_type_annotation, arguments))}]" if arguments else name
 
 
 def _truncate_json(raw: Any) -> str:

@@ -140,13 +140,13 @@ class _ValueConverter:
         arguments = get_args(t)
         match get_origin(t):
             case None if t in (None, NoneType):
-                return NONE if _is_none(raw) else raw
+                return NONE if _is_foreign_none_value(raw) else raw
             case None if isinstance(t, type) and issubclass(t, SubsetOf):
                 return {"#set": [self.convert_value(x, t.base()) for x in _collection_items(raw)]}
             case None if isinstance(t, type) and issubclass(t, Sort):
                 return self.convert_element(raw, t)
             case None if isinstance(t, type) and issubclass(t, Enum):
-                said = _normalise_name(str(_variant_tag(raw)))
+                said = _normalise_name(str(_variant_tag_or_value(raw)))
                 return next((x.name for x in t if _normalise_name(x.name) == said), raw)
             case None if getattr(t, "__record__", False):
                 return self.convert_record(raw, [t])
@@ -183,7 +183,7 @@ class _ValueConverter:
 
     def convert_element(self, raw: Any, sort: type[Sort]) -> Any:
         number = decode_integer(raw)
-        name = number if number is not None else _variant_tag(raw)
+        name = number if number is not None else _variant_tag_or_value(raw)
         if not isinstance(name, int | str):
             return raw
         if isinstance(name, str):
@@ -197,7 +197,7 @@ class _ValueConverter:
         records = [kind for kind in some if getattr(kind, "__record__", False)]
         if len(some) < len(kinds):
             sorts = any(isinstance(kind, type) and issubclass(kind, Sort) for kind in some)
-            if _is_none(raw) or (sorts and decode_integer(raw) == -1):
+            if _is_foreign_none_value(raw) or (sorts and decode_integer(raw) == -1):
                 return NONE
             if isinstance(raw, dict) and raw.get("tag") == "Some":
                 return self.convert_union(raw.get("value"), some)
@@ -256,14 +256,15 @@ class _ValueConverter:
                 return {"#set": [self.convert_value(x, t) for x, _ in _element_multiplicities(raw)]}
 
 
-def _variant_tag(raw: Any) -> Any:
+def _variant_tag_or_value(raw: Any) -> Any:
     """Return the tag of a variant, and any other value unchanged."""
     return raw["tag"] if isinstance(raw, dict) and raw.keys() == {"tag", "value"} else raw
 
 
-def _is_none(raw: Any) -> bool:
+def _is_foreign_none_value(raw: Any) -> bool:
     return raw is None or (
-        isinstance(_variant_tag(raw), str) and _normalise_name(_variant_tag(raw)) in NOTHING
+        isinstance(_variant_tag_or_value(raw), str)
+        and _normalise_name(_variant_tag_or_value(raw)) in NOTHING
     )
 
 

@@ -15,7 +15,7 @@ from ..tla.notation import force_if_lazy
 from ..tla_model import DiscoveredTlaModel
 from .counterexample import Behaviour, ViolatedProperty
 
-__all__ = ["decode_value", "encode_behaviour", "encode_value", "format_trace"]
+__all__ = ["decode_value", "encode_behaviour", "encode_value", "format_replayable_itf"]
 
 MOST_NUMBER = 2**53
 
@@ -40,7 +40,7 @@ def encode_behaviour(behaviour: Behaviour, source: str) -> dict[str, Any]:
     return document
 
 
-def format_trace(
+def format_replayable_itf(
     behaviour: Behaviour, found: DiscoveredTlaModel, claim: ViolatedProperty | None = None
 ) -> str:
     """Return the text of an ITF file, with all that ``ballotproof replay`` needs to know."""

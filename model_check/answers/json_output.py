@@ -44,8 +44,8 @@ __all__ = [
     "ReplayedStateJson",
     "RunResultJson",
     "bounds_to_json",
-    "encode_document",
     "encode_model_list",
+    "encode_run_result",
     "error_to_json",
     "first_counterexample_as_itf",
     "first_counterexample_as_itf_text",
@@ -303,7 +303,7 @@ def model_result_to_json(
     )
 
 
-def _flatten_model_json(answer: ModelResultJson) -> Mapping[str, object]:
+def _merge_evidence_into_model_json(answer: ModelResultJson) -> Mapping[str, object]:
     """Flatten a model's entry and its evidence into one JSON object."""
     said = msgspec.structs.asdict(answer)
     evidence = said.pop("evidence")
@@ -382,11 +382,11 @@ def first_counterexample_as_itf_text(
     if not isinstance(found, DiscoveredTlaModel):
         document = first_counterexample_as_itf(found, verdict)
         return None if document is None else document.text()
-    from .itf_tla import format_trace  # noqa: PLC0415  # only for TLA+
+    from .itf_tla import format_replayable_itf  # noqa: PLC0415  # only for TLA+
 
     for each in (violation.counterexample for violation in violations_of(verdict)):
         if each.behaviour is not None:
-            return format_trace(each.behaviour, found, each.claim)
+            return format_replayable_itf(each.behaviour, found, each.claim)
     return None
 
 
@@ -416,7 +416,7 @@ def _violation_to_itf(
     return behaviour_to_document(found.model, broken.behaviour, found.source, broken.claim, **said)
 
 
-def encode_document(
+def encode_run_result(
     command: str,
     code: ExitCode,
     seconds: float,
@@ -430,7 +430,7 @@ def encode_document(
         tool=dict(tool),
         exit_code=int(code),
         seconds=round(seconds, 3),
-        models=[_flatten_model_json(model) for model in models],
+        models=[_merge_evidence_into_model_json(model) for model in models],
         error=None if error is None else error_to_json(error),
     )
     return _encode_indented(made)

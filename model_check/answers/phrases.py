@@ -8,17 +8,17 @@ from ..explore.search import StopReason
 from .counterexample import Counterexample
 from .evidence import Evidence
 
-__all__ = ["count", "describe_stop_reason", "describe_trace_length"]
+__all__ = ["describe_stop_reason", "describe_trace_length", "pluralise"]
 
 
-def count(number: int, noun: str) -> str:
+def pluralise(number: int, noun: str) -> str:
     """Format a number with its noun: ``1 step``, ``3,921 states``."""
     return f"{number:,} {noun}{'s' * (number != 1)}"
 
 
 def describe_trace_length(counterexample: Counterexample) -> str:
     """Describe the length of a counterexample."""
-    steps = count(counterexample.steps, "step")
+    steps = pluralise(counterexample.steps, "step")
     match counterexample.cycle:
         case None:
             return steps
@@ -62,6 +62,6 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
         case StopReason.IMPORT:
             return f"nothing violated, but the import leaves out {evidence.stopped_by}"
         case StopReason.SAMPLED:
-            return f"nothing violated in {count(evidence.walks, 'random walk')}"
+            return f"nothing violated in {pluralise(evidence.walks, 'random walk')}"
         case _:
             assert_never(why)

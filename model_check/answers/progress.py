@@ -51,7 +51,7 @@ class Progress:
         self._phase = name
         self._last_s = self._clock()
         if self._terminal and not self._quiet:
-            self._write(name, "reading the specification")
+            self._write_status_line(name, "reading the specification")
 
     def report(self, so_far: Exploration) -> None:
         """Write the progress if it is due. Call this often."""
@@ -69,7 +69,7 @@ class Progress:
         if self._quiet or now - self._last_s < self._every_s:
             return
         self._last_s = now
-        self._write(self._phase, figures())
+        self._write_status_line(self._phase, figures())
 
     def clear(self) -> None:
         """Remove the line from the terminal, before something else is written."""
@@ -78,7 +78,7 @@ class Progress:
             self._stream.flush()
         self._shown = False
 
-    def _write(self, phase: str, figures: str) -> None:
+    def _write_status_line(self, phase: str, figures: str) -> None:
         if self._terminal:
             import shutil  # noqa: PLC0415  # only on a terminal
 

@@ -99,7 +99,7 @@ class _Replayer:
         self.execution = Execution(model)
         self.system = build_transition_system(model, Engine.PYTHON)
         self.claims = PropertyChecker(self.system, model.properties, deadlock=model.deadlock)
-        self.targets = lru_cache(REMEMBERED)(self._successors_by_action)
+        self.targets = lru_cache(REMEMBERED)(self._successors_of_action_call)
         self.of_state = lru_cache(REMEMBERED)(self.claims.check_state)
         self.of_step = lru_cache(REMEMBERED)(self.claims.check_step)
 
@@ -172,7 +172,7 @@ class _Replayer:
             ]
         return ReplayedState("initial state", False, tuple(reasons), tuple(broken))
 
-    def _successors_by_action(
+    def _successors_of_action_call(
         self, before: Snapshot, action: str, arguments: tuple[object, ...]
     ) -> list[Snapshot]:
         steps = self.execution.steps_of(action, before)

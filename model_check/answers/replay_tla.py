@@ -81,7 +81,7 @@ class _TraceReplayer:
     def matches_recorded_state(self, state: State, recorded: Values) -> bool:
         return values_equal(decode_value(encode_value(as_tla_state(state).values), ""), recorded)
 
-    def continue_from_invalid_state(self, recorded: Values) -> TlaState:
+    def build_state_from_recorded_values(self, recorded: Values) -> TlaState:
         """Continue from a state that the module does not allow; names become model values."""
         values = decode_value(encode_value(recorded), "", ModelValue.made)
         return TlaState(values, len(self.path) + 1)
@@ -123,7 +123,7 @@ class _TraceReplayer:
         ) is not None:
             self.append_replayed_state("initial state", as_tla_state(found))
             return
-        state = self.continue_from_invalid_state(recorded)
+        state = self.build_state_from_recorded_values(recorded)
         differences = self.describe_differences(initial[0], state) if len(initial) == 1 else []
         self.append_replayed_state(
             "initial state", state, ["this is no initial state", *differences]
@@ -140,7 +140,7 @@ class _TraceReplayer:
         elif self.matches_recorded_state(source, recorded):  # every behaviour may stutter
             self.append_replayed_state("(stuttering)", source)
         else:
-            state = self.continue_from_invalid_state(recorded)
+            state = self.build_state_from_recorded_values(recorded)
             name = call if isinstance(call, str) and call else "no action"
             self.append_replayed_state(
                 name, state, self.describe_closest_enabled_step(steps, state)
@@ -167,7 +167,7 @@ class _TraceReplayer:
 
     # -------------------------------------------------------------------------------- liveness
     def check_liveness(self, loop: int) -> Replay:
-        lasso = _Lasso(self.system, self.path, loop)
+        lasso = _LassoFormulaEvaluator(self.system, self.path, loop)
         unfair = tuple(dict.fromkeys(lasso.unmet_fairness()))
         violated = [
             ViolatedProperty(PropertyKind.LIVENESS, name)
@@ -177,7 +177,7 @@ class _TraceReplayer:
         return Replay(tuple(self.results), tuple(violated), unfair)
 
 
-class _Lasso:
+class _LassoFormulaEvaluator:
     """The infinite behaviour of a path whose last state is the one at position ``loop``.
 
     ``steps`` has the source and target at each position; those from ``loop`` on repeat for ever.

@@ -15,7 +15,7 @@ from ..text_files import write_text
 from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from .ansi_colours import PLAIN
 from .counterexample import Behaviour, Counterexample
-from .counterexample_drawing import render_fragment, render_page, render_svg
+from .counterexample_drawing import render_notebook_fragment, render_page, render_svg
 from .expectation import outcome_of
 from .json_output import first_counterexample_as_itf_text, violations_of
 from .player import TraceData, build_trace_data
@@ -84,7 +84,9 @@ class Result:
         return f"<{self._protocol_name}: {self.headline}>"
 
     def _repr_html_(self) -> str:
-        return render_fragment(self.headline, self._behaviour, str(self), self._trace_data())
+        return render_notebook_fragment(
+            self.headline, self._counterexample_behaviour, str(self), self._player_trace_data()
+        )
 
     def save(self, path: str | PathLike[str]) -> None:
         """Write a file in the format of its suffix: ``.html`` for the full report, ``.svg`` for a
@@ -97,11 +99,11 @@ class Result:
         match file.suffix.lower():
             case ".html" | ".htm":
                 self.write_page(file)
-            case ".svg" | ".json" if self._behaviour is None:
+            case ".svg" | ".json" if self._counterexample_behaviour is None:
                 raise UsageError(f"{file}: there is no counterexample to draw; save it as .html")
             case ".svg":
-                assert self._behaviour is not None
-                write_text(file, render_svg(self._behaviour))
+                assert self._counterexample_behaviour is not None
+                write_text(file, render_svg(self._counterexample_behaviour))
             case ".json":
                 text = first_counterexample_as_itf_text(self._model_with_origin(), self.verdict)
                 assert text is not None
@@ -116,7 +118,12 @@ class Result:
         """
         write_text(
             file,
-            render_page(headline(self.verdict), self._behaviour, str(self), self._trace_data()),
+            render_page(
+                headline(self.verdict),
+                self._counterexample_behaviour,
+                str(self),
+                self._player_trace_data(),
+            ),
         )
 
     @property
@@ -124,10 +131,10 @@ class Result:
         return self.model.name if isinstance(self.model, TlaModel) else self.model.protocol.__name__
 
     @property
-    def _behaviour(self) -> Behaviour | None:
+    def _counterexample_behaviour(self) -> Behaviour | None:
         return None if self.counterexample is None else self.counterexample.behaviour
 
-    def _trace_data(self) -> TraceData | None:
+    def _player_trace_data(self) -> TraceData | None:
         found = self.counterexample
         if found is None or found.behaviour is None:
             return None

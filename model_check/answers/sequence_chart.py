@@ -83,8 +83,8 @@ class SequenceChart:
         if sort is None:
             return None
         reader = EventExtractor(sort, find_message_fields(behaviour))
-        events = list(reader.events(behaviour))
-        nodes: list[Sort | None] = list(reader.nodes(behaviour, events))
+        events = list(reader.extract_events(behaviour))
+        nodes: list[Sort | None] = list(reader.find_all_nodes(behaviour, events))
         ends = [m.source for e in events for m in (*e.sent, *e.received)]
         if None in [*(e.node for e in events if e.step.action not in FAULTS), *ends]:
             nodes.insert(0, None)
@@ -141,7 +141,7 @@ class EventExtractor:
     sort: type[Sort]
     fields: tuple[str, ...]
 
-    def nodes(self, behaviour: Behaviour, events: Sequence[Event]) -> list[Sort]:
+    def find_all_nodes(self, behaviour: Behaviour, events: Sequence[Event]) -> list[Sort]:
         """Return every node: the keys of the maps, and the nodes that steps name."""
         found: set[Sort] = set()
         for value in behaviour.initial.values():
@@ -155,7 +155,7 @@ class EventExtractor:
             found |= {end for end in ends if end is not None}
         return sort_values(found)
 
-    def events(self, behaviour: Behaviour) -> Iterator[Event]:
+    def extract_events(self, behaviour: Behaviour) -> Iterator[Event]:
         senders: dict[Any, Sort | None] = {}
         before = behaviour.initial
         for step in behaviour.steps:

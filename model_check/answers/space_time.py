@@ -77,12 +77,15 @@ class _TextChart:
         self.beside = width - self.end - 4 >= 16
 
     def lines(self) -> list[str]:
-        rows = [self.header(), "".join(self.lifeline_only_row()).rstrip()]
+        rows = [self.node_name_header(), "".join(self.lifeline_only_row()).rstrip()]
         for number, event in enumerate(self.chart.events, start=1):
             rows += self.event_rows(number, event)
         if self.chart.for_ever:
-            rows += self.add_caption(self.lifeline_only_row(), self.chart.for_ever)
-        return [row if len(row) <= self.width else self.clip(row, self.width) for row in rows]
+            rows += self.lines_of_captioned_row(self.lifeline_only_row(), self.chart.for_ever)
+        return [
+            row if len(row) <= self.width else self.truncate_with_ellipsis(row, self.width)
+            for row in rows
+        ]
 
     def column_spacing_for_label(self, message: Message) -> int:
         """Return the column distance that the whole label of a message needs."""
@@ -92,10 +95,12 @@ class _TextChart:
         across = abs(nodes.index(message.source) - nodes.index(message.dest))
         return -(-(len(message.label()) + 5) // across) if across else len(message.label()) + 4
 
-    def header(self) -> str:
+    def node_name_header(self) -> str:
         row = [" "] * (self.end + self.pitch)
         for place, node in zip(self.column_positions(), self.chart.nodes, strict=True):
-            name = self.clip(NOBODY if node is None else render(node), self.pitch - 1)
+            name = self.truncate_with_ellipsis(
+                NOBODY if node is None else render(node), self.pitch - 1
+            )
             self.write_at(row, max(0, place - (len(name) - 1) // 2), name)
         return "".join(row).rstrip()
 
@@ -116,16 +121,16 @@ class _TextChart:
         return [event.step.call(), *(f"sends {render(m.record)}" for m in event.sent)]
 
     def event_rows(self, number: int, event: Event) -> Iterator[str]:
-        drawn = [self.draw_receive(m) for m in event.received] or [self.draw_event(event)]
+        drawn = [self.draw_receive(m) for m in event.received] or [self.draw_event_marker(event)]
         call, *sends = self.event_captions(event)
         said = [call] + [""] * (len(drawn) - 1) + sends
         drawn += [self.draw_send(m) for m in event.sent]
         for i, (row, words) in enumerate(zip(drawn, said, strict=True)):
             if i == 0:
                 self.write_at(row, 0, f"{number:>{self.gutter - 2}}")
-            yield from self.add_caption(row, words)
+            yield from self.lines_of_captioned_row(row, words)
 
-    def add_caption(self, row: list[str], words: str) -> Iterator[str]:
+    def lines_of_captioned_row(self, row: list[str], words: str) -> Iterator[str]:
         """Yield a row of the drawing with its text, beside it or below it."""
         line = "".join(row).ljust(self.end)
         if self.beside and words:
@@ -136,7 +141,7 @@ class _TextChart:
             if words:
                 yield " " * self.gutter + words
 
-    def draw_event(self, event: Event) -> list[str]:
+    def draw_event_marker(self, event: Event) -> list[str]:
         row = self.lifeline_only_row()
         place = self.column_position(event.node)
         if place is not None:
@@ -212,7 +217,9 @@ class _TextChart:
     def fit_label(self, label: str, room: int) -> str:
         """Shorten a label to fit: whole, only the message's name, or clipped."""
         fitting = [text for text in (label, label.partition("(")[0]) if len(text) <= room]
-        return fitting[0] if fitting else self.clip(label, room) if room > 0 else ""
+        return (
+            fitting[0] if fitting else self.truncate_with_ellipsis(label, room) if room > 0 else ""
+        )
 
-    def clip(self, text: str, room: int) -> str:
+    def truncate_with_ellipsis(self, text: str, room: int) -> str:
         return text if len(text) <= room else text[: max(0, room - 1)] + self.marks.ellipsis

@@ -16,7 +16,7 @@ from .value_formatting import (
     is_record,
     record_fields,
     render,
-    render_key,
+    render_map_key,
     sort_values,
 )
 
@@ -40,7 +40,7 @@ def diff_values(place: str, old: Any, new: Any) -> Iterator[str]:
         case Map(), Map():
             entries = dict(old.items())
             for key, value in new.items():
-                yield from diff_values(f"{place}[{render_key(key)}]", entries.get(key), value)
+                yield from diff_values(f"{place}[{render_map_key(key)}]", entries.get(key), value)
         case _ if isinstance(old, COLLECTIONS) and isinstance(new, COLLECTIONS):
             yield from _diff_collections(
                 place, element_multiplicities(old), element_multiplicities(new)
@@ -93,10 +93,10 @@ def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> I
 
 def format_whole_state(state: Mapping[str, Any]) -> list[str]:
     """Return a whole state, one line for each field. A constant map shows its value once."""
-    return [f"{name} = {_render_initial_value(value)}" for name, value in state.items()]
+    return [f"{name} = {_render_collapsing_constant_map(value)}" for name, value in state.items()]
 
 
-def _render_initial_value(value: Any) -> str:
+def _render_collapsing_constant_map(value: Any) -> str:
     if isinstance(value, Map):
         values = [v for _, v in value.items()]
         if len(values) > 1 and all(type(v) is type(values[0]) and v == values[0] for v in values):

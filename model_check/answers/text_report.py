@@ -16,7 +16,7 @@ from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, Us
 from ..tla_model import DiscoveredTlaModel
 from .ansi_colours import Colouriser
 from .expectation import Outcome, format_expectation
-from .phrases import count
+from .phrases import pluralise
 from .progress import format_duration
 from .verdict import (
     AssumptionFalse,
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 __all__ = [
     "ModelResult",
     "align_columns",
-    "format_action_counts",
+    "format_action_coverage_table",
     "format_full_report",
     "format_result_line",
     "format_result_paragraph",
@@ -90,7 +90,7 @@ class ModelResult:
 
 
 # ------------------------------------------------------------------------------------- phrases
-def colour_role_of(code: ExitCode, verdict: Verdict | None) -> str:
+def verdict_colour_role(code: ExitCode, verdict: Verdict | None) -> str:
     """Return the colour role of a verdict."""
     if holds_vacuously(verdict):
         return "open"
@@ -110,15 +110,16 @@ def headline_with_unverified_assumption(verdict: Verdict) -> str:
 def format_statistics(evidence: Evidence) -> str:
     """Format the counts and the time of a search."""
     if evidence.gates is not None:
-        return f"{count(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
+        return f"{pluralise(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
     said = [
-        "at least " * evidence.at_least + count(evidence.states, evidence.states_or_orbits_label)
+        "at least " * evidence.at_least
+        + pluralise(evidence.states, evidence.states_or_orbits_label)
     ]
     if evidence.depth is not None:
         said.append(f"depth {evidence.depth}")
-    said.append(count(evidence.transitions, "transition"))
+    said.append(pluralise(evidence.transitions, "transition"))
     if evidence.walks:
-        said.append(count(evidence.walks, "walk"))
+        said.append(pluralise(evidence.walks, "walk"))
     if evidence.outside:
         least = "at least " * evidence.outside_at_least
         said.append(f"{least}{evidence.outside:,} checked beyond the constraint")
@@ -155,9 +156,9 @@ def format_result_line(result: ModelResult, paint: Colouriser) -> str:
         mark = paint("open", "open ")  # neither refuted nor shown
     expected = ", as expected" if result.outcome.as_expected else ""
     if evidence.gates is None:
-        seen = count(evidence.states, evidence.states_or_orbits_label)
+        seen = pluralise(evidence.states, evidence.states_or_orbits_label)
     else:
-        seen = f"at most {count(evidence.bounds.steps or 0, 'step')}"
+        seen = f"at most {pluralise(evidence.bounds.steps or 0, 'step')}"
     said = f"{headline_with_unverified_assumption(verdict).rstrip(',')}{expected}, {seen}"
     if result.same_as is not None:
         return f"{mark}  {name}: {said}, the same instance as {result.same_as.slug}"
@@ -195,7 +196,7 @@ def format_result_paragraph(
     warned = format_warnings(verdict)
     if warned:
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
-    role = colour_role_of(outcome.code, verdict)
+    role = verdict_colour_role(outcome.code, verdict)
     head = headline_with_unverified_assumption(verdict)
     lines += format_headline_with_bounds(paint(role, head), evidence, width, len(head))
     if isinstance(verdict, AssumptionFalse):
@@ -213,7 +214,7 @@ def format_result_paragraph(
             )
         lines.append(INDENT + f"{evidence.search}, {format_engine_and_seed(evidence)}")
         if evidence.cross_checked:
-            states = count(evidence.cross_checked, "state")
+            states = pluralise(evidence.cross_checked, "state")
             lines.append(f"{INDENT}{states} cross-checked against {evidence.remarks.reference}")
             if evidence.not_cross_checked:
                 lines[-1] += f", which is too slow for {', '.join(evidence.not_cross_checked)}"
@@ -235,7 +236,7 @@ def format_full_report(
     """Format the full report of one model: the paragraph, and the table of action counts."""
     lines = format_result_paragraph(result, paint, width=width, marks=marks)
     if result.outcome is not None and result.outcome.verdict.evidence.actions:
-        lines += ["", *format_action_counts(result.outcome.verdict.evidence)]
+        lines += ["", *format_action_coverage_table(result.outcome.verdict.evidence)]
     return lines
 
 
@@ -331,7 +332,7 @@ def format_warnings(verdict: Verdict) -> list[str]:
     if isinstance(verdict, Unknown):
         said += [f"warning: {name} was not reached so far" for name in evidence.unreached]
     if evidence.not_seen:
-        blocks = count(evidence.not_seen, "block")
+        blocks = pluralise(evidence.not_seen, "block")
         said.append(f"note: {blocks} not reached in a sample of the states; --coverage checks all")
     if evidence.unjudged and evidence.gates is not None:
         names = ", ".join(evidence.unjudged)
@@ -351,7 +352,7 @@ def format_dead_action(action: DeadAction, so_far: str) -> list[str]:
     blocking = action.blocking_guard
     if blocking is not None:
         said.append(f"  line {blocking.line}: {blocking.text}")
-        said.append(f"  was evaluated {count(blocking.asked, 'time')} and never held")
+        said.append(f"  was evaluated {pluralise(blocking.asked, 'time')} and never held")
     elif action.requires:
         said.append("  each of its guards held at times, but never all of them")
     return said
@@ -375,7 +376,7 @@ def format_violation(
 
 
 # ------------------------------------------------------------------------------------- tables
-def format_action_counts(evidence: Evidence) -> list[str]:
+def format_action_coverage_table(evidence: Evidence) -> list[str]:
     """Format the table of action counts."""
     rows = [("action", "steps", "enabled in", f"new {evidence.states_or_orbits_label}s")]
     rows += [
@@ -403,7 +404,7 @@ def format_results_table(results: Sequence[ModelResult], *, width: int) -> list[
             states = (
                 f"{e.states:,}"
                 if e.permutations is None
-                else count(e.states, e.states_or_orbits_label)
+                else pluralise(e.states, e.states_or_orbits_label)
             )
             seen = (states, depth, f"{e.transitions:,}")
         figures.append((seen[0], seen[1], seen[2], format_duration(e.seconds)))
@@ -454,7 +455,7 @@ def format_run_summary_line(
         said += "".join(f", but in {number} of them {what}" for what, number in empty.items())
         return paint("open" if empty else "good", said)
     words = ", ".join(dict.fromkeys(_failure_category(r) for r in results if r.needs_attention))
-    text = f"{len(results) - good} of {count(len(results), 'model')} to look at: {words}"
+    text = f"{len(results) - good} of {pluralise(len(results), 'model')} to look at: {words}"
     return paint("bad", f"{text} (exit code {int(code)})")
 
 

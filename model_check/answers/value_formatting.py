@@ -22,7 +22,7 @@ __all__ = [
     "render",
     "render_call",
     "render_elements",
-    "render_key",
+    "render_map_key",
     "sort_key",
     "sort_values",
 ]  # fmt: skip
@@ -111,14 +111,16 @@ def render(value: Any) -> str:
         case frozenset() | Set() | Bag() | Network():
             return "{" + ", ".join(render_elements(value)) + "}"
         case Map():
-            return "{" + ", ".join(f"{render_key(k)}: {render(v)}" for k, v in value.items()) + "}"
+            return (
+                "{" + ", ".join(f"{render_map_key(k)}: {render(v)}" for k, v in value.items()) + "}"
+            )
         case _ if is_record(value):
             return render_call(type(value).__name__, (v for _, v in record_fields(value)))
         case _:
             return repr(value)
 
 
-def render_key(key: Any) -> str:
+def render_map_key(key: Any) -> str:
     """Format a key as it appears between the brackets of ``log[s1, 2]``."""
     return ", ".join(map(render, key)) if type(key) is tuple else render(key)
 

@@ -9,7 +9,7 @@ import msgspec
 
 from .ansi_colours import Colouriser
 from .json_output import violations_of
-from .phrases import count, describe_trace_length
+from .phrases import describe_trace_length, pluralise
 from .text_report import align_columns
 from .verdict import AssumptionFalse, ExitCode, Verdict, exit_code_of_kind, worst_exit_code
 
@@ -53,7 +53,7 @@ class ProtocolResult(msgspec.Struct, frozen=True, kw_only=True):
     claims: dict[str, PropertyResult]
     coverage: dict[str, int]
 
-    def newly_violated(self, other: ProtocolResult) -> list[str]:
+    def newly_violated_properties(self, other: ProtocolResult) -> list[str]:
         """The properties that are violated here and not in ``other``."""
         broken = (name for name, fate in self.claims.items() if fate.is_violated)
         return [name for name in broken if not other.claims.get(name, ABSENT).is_violated]
@@ -95,7 +95,7 @@ class DistinguishingRun(msgspec.Struct, frozen=True, kw_only=True):
 
     def __str__(self) -> str:
         if self.found:
-            return count(self.steps, "step")
+            return pluralise(self.steps, "step")
         return "none" if self.complete else f"none to {self.steps}"
 
 
@@ -124,7 +124,9 @@ class InstanceComparison(msgspec.Struct, frozen=True, kw_only=True):
 
     @property
     def code(self) -> ExitCode:
-        codes = [self.mine.claims[name].code for name in self.mine.newly_violated(self.base)]
+        codes = [
+            self.mine.claims[name].code for name in self.mine.newly_violated_properties(self.base)
+        ]
         refused = any(fate.code is ExitCode.ASSUMPTION for fate in self.mine.claims.values())
         if not self.mine.complete:
             codes.append(ExitCode.ASSUMPTION if refused else ExitCode.LIMIT)
@@ -195,7 +197,7 @@ class Comparison(msgspec.Struct, kw_only=True):
                 self.base, self.mine, [x.lost for x in self.instances], paint
             ),
             () if self.proof is None else self.proof.text(),
-            self._property_table(paint),
+            self._changed_property_table(paint),
         ):
             if lines := list(part):
                 yield from ["", *lines]
@@ -210,7 +212,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         if any(one.mine.symmetry for one in self.instances):
             yield "* counted up to symmetry"
         if states := sum(x.cross_checked for one in self.instances for x in (one.gained, one.lost)):
-            yield f"native search: {count(states, 'state')} cross-checked against plain Python"
+            yield f"native search: {pluralise(states, 'state')} cross-checked against plain Python"
 
     def _action_coverage_table(self) -> Iterator[str]:
         there, here = Counter[str](), Counter[str]()
@@ -233,7 +235,7 @@ class Comparison(msgspec.Struct, kw_only=True):
             yield paint("bad", f"{one} does what {other} forbids, {when}:")
             yield from run.text
         elif cut := [run.steps for run in found if not run.complete]:
-            within = count(min(cut), "step")
+            within = pluralise(min(cut), "step")
             yield f"{one} does nothing that {other} forbids within {within}; --time looks further."
         else:
             yield f"{one} does nothing that {other} forbids: it refines it {self._scope_phrase}."
@@ -244,7 +246,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         own = dict.fromkeys(x for one in self.instances for x in one.narrowing)
         return f"{said}, under {self.mine}'s {' and '.join(own)}" if own else said
 
-    def _property_table(self, paint: Colouriser) -> Iterator[str]:
+    def _changed_property_table(self, paint: Colouriser) -> Iterator[str]:
         """List each property whose result differs, with the instance that shows it in fewest
         steps."""
         rows: dict[str, tuple[int, tuple[str, ...]]] = {}
@@ -258,7 +260,9 @@ class Comparison(msgspec.Struct, kw_only=True):
         if rows:
             head_row = ("properties", self.base, self.mine, "instance")
             yield from align_columns([head_row, *(row for _, row in rows.values())])
-        lost = {name for one in self.instances for name in one.mine.newly_violated(one.base)}
+        lost = {
+            name for one in self.instances for name in one.mine.newly_violated_properties(one.base)
+        }
         if lost:
             least = "at least " * (not all(one.mine.complete for one in self.instances))
             noun = "property" if len(lost) == 1 else "properties"

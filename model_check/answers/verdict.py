@@ -22,7 +22,7 @@ from ..explore.property_checks import PropertyKind
 from ..explore.search import StopReason
 from .counterexample import Counterexample
 from .evidence import ActionCoverage, CheckedProperty, DeadAction, Evidence
-from .phrases import count, describe_stop_reason, describe_trace_length
+from .phrases import describe_stop_reason, describe_trace_length, pluralise
 
 __all__ = [
     "ActionCoverage",
@@ -259,7 +259,7 @@ def headline(verdict: Verdict) -> str:
                 return f"{first.name} never reached{more}"
             return f"{first.name} violated in {describe_trace_length(first.counterexample)}{more}"
         case Deadlocked(_, violation):
-            return f"deadlock in {count(violation.counterexample.steps, 'step')}"
+            return f"deadlock in {pluralise(violation.counterexample.steps, 'step')}"
         case AssumptionFalse(_, assumption):
             return f"assumption {assumption} is false"
         case Unknown(evidence, why):

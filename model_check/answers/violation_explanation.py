@@ -165,10 +165,10 @@ class _ViolationExplainer:
             case ast.Call(func=ast.Name(id="implies"), args=[_, conclusion]) if not value:
                 return descend(conclusion, scope, is_value=False)
             case ast.Call(func=ast.Name(id="all"), args=[ast.GeneratorExp() as g]) if not value:
-                inner = self.bind_witness(g, namespace, scope, value=False)
+                inner = self.find_and_bind_quantifier_witness(g, namespace, scope, value=False)
                 return descend(g.elt, inner, is_value=False)
             case ast.Call(func=ast.Name(id="any"), args=[ast.GeneratorExp() as g]) if value:
-                inner = self.bind_witness(g, namespace, scope, value=True)
+                inner = self.find_and_bind_quantifier_witness(g, namespace, scope, value=True)
                 return descend(g.elt, inner, is_value=True)
             case ast.Call(
                 func=ast.Attribute(value=ast.Name(id=owner), attr=name), args=args, keywords=[]
@@ -194,7 +194,7 @@ class _ViolationExplainer:
     ) -> ast.expr:
         return next(p for p in parts if bool(_evaluate_in_scope(p, namespace, scope)) is value)
 
-    def bind_witness(
+    def find_and_bind_quantifier_witness(
         self,
         generator: ast.GeneratorExp,
         namespace: dict[str, Any],

@@ -27,18 +27,18 @@ __all__ = [
     "RESOURCES",
     "SOLVER",
     "TARGETS",
-    "target_argument",
     "TLA_CONSTANTS",
     "Duration",
     "MemorySize",
-    "combine_options",
+    "combine_option_decorators",
     "explicitly_given_flags",
     "output_file_option",
+    "target_argument",
 ]  # fmt: skip
 F = TypeVar("F", bound=Callable[..., Any])
 
 
-def enable_debug(context: click.Context, _: click.Parameter, value: bool) -> None:
+def debug_option_callback(context: click.Context, _: click.Parameter, value: bool) -> None:
     root = context.find_root().command
     if value and isinstance(root, CommandGroup):
         root.debug = True
@@ -94,7 +94,7 @@ class MemorySize(click.ParamType[int]):
 POSITIVE = click.IntRange(min=1)
 
 
-def combine_options(*declared: Callable[[F], F]) -> Callable[[F], F]:
+def combine_option_decorators(*declared: Callable[[F], F]) -> Callable[[F], F]:
     """Combine several options into one decorator, in the order in which the help shows them."""
 
     def decorate(command: F) -> F:
@@ -145,7 +145,7 @@ def require_name_equals_value(
     return given
 
 
-INSTANCE = combine_options(
+INSTANCE = combine_option_decorators(
     click.option(
         "--size",
         "sizes",
@@ -207,7 +207,7 @@ PROPERTIES = click.option(
     help="Check only this property. May be repeated.",
 )
 
-CHECKING = combine_options(
+CHECKING = combine_option_decorators(
     PROPERTIES,
     click.option(
         "--deadlock/--no-deadlock",
@@ -240,7 +240,7 @@ CHECKING = combine_options(
     click.option("--keep-going", is_flag=True, help="Find a counterexample for each property."),
 )
 
-LIMITS = combine_options(
+LIMITS = combine_option_decorators(
     click.option(
         "--max-states", type=POSITIVE, metavar="N", help="Stop after N states (exit code 20)."
     ),
@@ -253,7 +253,7 @@ LIMITS = combine_options(
     ),
 )
 
-MACHINE = combine_options(
+MACHINE = combine_option_decorators(
     click.option(
         "--threads",
         type=click.IntRange(1, 256),
@@ -287,7 +287,7 @@ EVERY = click.option(
 
 JSON = click.option("--json", is_flag=True, help="Print one JSON document and nothing else.")
 
-OUTPUT = combine_options(
+OUTPUT = combine_option_decorators(
     JSON,
     click.option("--quiet", "-q", is_flag=True, help="Print no progress and no line per model."),
     click.option(
@@ -321,7 +321,7 @@ DEBUG = click.option(
     "--debug",
     is_flag=True,
     expose_value=False,
-    callback=enable_debug,
+    callback=debug_option_callback,
     help="Show the traceback when something goes wrong.",
 )
 

@@ -11,7 +11,7 @@ import msgspec
 
 from ...spec.lang.errors import Unsupported, UsageError
 from ..answers.ansi_colours import Colouriser
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, slug_of
 from ..induction.file_names import unique_file_names
@@ -103,7 +103,7 @@ class Certifier:
         # The statement has its own formulas, so they are compared with plain Python as well.
         validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
         self.directory.write_and_check_certificate(name, made)
-        lacking = f"no refutation was found for {count(len(made.missing), 'proof obligation')}"
+        lacking = f"no refutation was found for {pluralise(len(made.missing), 'proof obligation')}"
         self.answers[name] = CertificateJson(
             directory=str(self.directory.path),
             verified=not made.missing,
@@ -122,7 +122,7 @@ class Certifier:
         answer = self.answers[name]
         if answer.verified:
             command = f"python -I -S {shlex.quote(str(self.directory.path / 'check.py'))}"
-            done = count(answer.obligations, "proof obligation")
+            done = pluralise(answer.obligations, "proof obligation")
             yield f"  {paint('good', 'certified')}: {done}; to check again: {command}"
             return
         yield f"  {paint('open', 'not certified')}: {answer.reason}"

@@ -24,7 +24,7 @@ from ..answers.ci_reports import (
     ReportEntry,
     SourceLocation,
     format_github_annotations,
-    format_markdown,
+    format_markdown_summary,
 )
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..cache_keys import VerdictCacheKeys, is_cacheable, open_verdict_cache
@@ -64,7 +64,7 @@ class ProjectSettings(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 @dataclass(frozen=True, slots=True)
-class Job:
+class CheckOrProofJob:
     """A model, proof or TLA+ module, its location, and the cache key of its result. A module has no
     key, because it may read files and the environment during the search. Nor have some proofs."""
 
@@ -75,7 +75,7 @@ class Job:
 
 def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     """Check and prove everything that the project names, uncached jobs first; write the reports."""
-    options = with_project_settings(options)
+    options = fill_options_from_pyproject(options)
     files = [file for file in reports.values() if file]
     if len({Path(file).resolve() for file in files}) < len(files):
         raise UsageError("two reports would be written to one file; give each its own")
@@ -87,23 +87,23 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     if not questions and not entries:
         raise UsageError("nothing was checked, since every model and proof is slow; add --all")
     known: list[ReportEntry] = []
-    new: list[Job] = []
+    new: list[CheckOrProofJob] = []
     for question in questions:
         if question.key is None or (answer := kept.get(question.key)) is None:
             new.append(question)
         else:
             known.append(msgspec.json.decode(answer, type=ReportEntry))
     for entry in entries:
-        click.echo(format_entry(entry))
+        click.echo(format_entry_status_line(entry))
     for question, entry in run_jobs(new, options) if new else ():
         if entry.code == ExitCode.INTERRUPTED:
             raise KeyboardInterrupt
-        click.echo(format_entry(entry))
+        click.echo(format_entry_status_line(entry))
         if question.key is not None and entry.code in FINAL:
             kept.put(question.key, msgspec.json.encode(changed(entry, known=True)))
         entries.append(entry)
     for entry in known:
-        click.echo(format_entry(entry))
+        click.echo(format_entry_status_line(entry))
     entries += known
     wrong = [e for e in entries if e.code]
     for entry in wrong:
@@ -114,12 +114,12 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     )
     for why, many in Counter(e.headline for e in entries if e.unearned and not e.code).items():
         click.echo(f"but in {many} of them {why}")
-    write_reports(list(with_unique_names(entries)), reports)
+    write_reports(list(make_entry_names_unique(entries)), reports)
     return worst_exit_code(ExitCode(e.code) for e in entries)
 
 
 # ------------------------------------------------------------------------------- what is meant
-def with_project_settings(options: Options) -> Options:
+def fill_options_from_pyproject(options: Options) -> Options:
     """Fill in missing options from pyproject.toml. **Errors** UsageError."""
     file = Path("pyproject.toml")
     found = ProjectSettings()
@@ -146,17 +146,17 @@ def with_project_settings(options: Options) -> Options:
     )
 
 
-def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
+def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEntry]]:
     """Return a job per model and proof, and an entry per unreadable file; with ``--strict``, also
     per unchecked protocol. **Errors** UsageError."""
-    questions: list[Job] = []
+    questions: list[CheckOrProofJob] = []
     mistakes: list[ReportEntry] = []
     keys, slow = VerdictCacheKeys(), 0
     files = list(find_specifications(options.targets))
     for file in files:
         at = SourceLocation(Path(shown_path(str(file))).as_posix())
         if file.suffix == ".tla":
-            questions.append(Job(file, at, None))
+            questions.append(CheckOrProofJob(file, at, None))
             continue
         try:
             for found in list_models_and_proofs(file):
@@ -166,12 +166,14 @@ def collect_jobs(options: Options) -> tuple[list[Job], list[ReportEntry]]:
                     continue
                 at = SourceLocation(at.file, definition_line_of(found, file))
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
-                name = keys.key_for(subject, *asked)
+                name = keys.compute_key(subject, *asked)
                 if options.strict and isinstance(found, FoundModel):  # looks at other files too
-                    name = keys.key_for(
+                    name = keys.compute_key(
                         subject, *asked, *map(repr, warn_of_unused_code(found.model))
                     )
-                questions.append(Job(found, at, name if is_cacheable(subject) else None))
+                questions.append(
+                    CheckOrProofJob(found, at, name if is_cacheable(subject) else None)
+                )
             for reason in describe_unlisted_protocols(file):
                 click.echo(f"warning: {reason}, so it was not checked")
                 mistakes += [unchecked_protocol_entry(file, reason)] * options.strict
@@ -200,7 +202,9 @@ def unchecked_protocol_entry(file: Path, reason: str) -> ReportEntry:
 
 
 # ------------------------------------------------------------------------------------- answers
-def run_jobs(new: Sequence[Job], options: Options) -> Iterator[tuple[Job, ReportEntry]]:
+def run_jobs(
+    new: Sequence[CheckOrProofJob], options: Options
+) -> Iterator[tuple[CheckOrProofJob, ReportEntry]]:
     """Run the models in parallel, then the proofs one by one, since each uses all processors."""
     from ..induction.worker_pool import run_in_parallel  # noqa: PLC0415  # only when something is new
     from .report_entries import check_and_build_report_entry  # noqa: PLC0415  # likewise
@@ -212,7 +216,7 @@ def run_jobs(new: Sequence[Job], options: Options) -> Iterator[tuple[Job, Report
         yield from zip(some, run_in_parallel(tasks, jobs), strict=True)
 
 
-def with_unique_names(entries: Sequence[ReportEntry]) -> Iterator[ReportEntry]:
+def make_entry_names_unique(entries: Sequence[ReportEntry]) -> Iterator[ReportEntry]:
     """Make the names unique, because a code host shows only one of several with the same name."""
     met: Counter[str] = Counter()
     for entry in entries:
@@ -220,7 +224,7 @@ def with_unique_names(entries: Sequence[ReportEntry]) -> Iterator[ReportEntry]:
         yield changed(entry, name=entry.name + f"[{met[entry.name]}]" * (met[entry.name] > 1))
 
 
-def format_entry(entry: ReportEntry) -> str:
+def format_entry_status_line(entry: ReportEntry) -> str:
     mark = "FAIL" if entry.code else "open" if entry.unearned else "ok  "
     took = "known" if entry.known else f"{entry.seconds:.1f} s"
     return f"{mark}  {entry.name}: {entry.headline}, {took}"
@@ -237,4 +241,4 @@ def write_reports(entries: list[ReportEntry], reports: Mapping[str, str | None])
     if os.environ.get("GITHUB_ACTIONS") == "true":
         click.echo(format_github_annotations(entries))
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
-            write_text(Path(summary), format_markdown(entries), "a", folders=True)
+            write_text(Path(summary), format_markdown_summary(entries), "a", folders=True)

@@ -14,7 +14,7 @@ from ...spec.lang.errors import (
     Unsupported,
     UsageError,
 )
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode, FailsWithOtherConstantsError, FalseAssumptionError
 from ..explore.search import Limits, SimulationSettings
 from ..explore.system import UnusedCodeWarning
@@ -27,8 +27,8 @@ __all__ = [
     "print_count_of_skipped_slow",
     "print_error",
     "print_warnings",
-    "search_limits",
-    "simulation_settings",
+    "search_limits_from_options",
+    "simulation_settings_from_options",
 ]
 
 
@@ -47,7 +47,9 @@ def print_count_of_skipped_slow(number: int, what: str) -> None:
     """Print on stderr how many slow models, proofs or instances were skipped, if any."""
     if number:
         them = "it" if number == 1 else "them"
-        click.echo(f"{count(number, f'slow {what}')} left out; --all takes {them} too", err=True)
+        click.echo(
+            f"{pluralise(number, f'slow {what}')} left out; --all takes {them} too", err=True
+        )
 
 
 def echo_json(answer: object) -> None:
@@ -80,11 +82,11 @@ def print_error(error: BallotproofError) -> ExitCode:
     return code
 
 
-def search_limits(options: Options) -> Limits:
+def search_limits_from_options(options: Options) -> Limits:
     return Limits(states=options.max_states, seconds=options.time_s, depth=options.depth)
 
 
-def simulation_settings(options: Options) -> SimulationSettings:
+def simulation_settings_from_options(options: Options) -> SimulationSettings:
     seed = int.from_bytes(os.urandom(4)) if options.seed is None else options.seed
     number = options.walks or (100 if options.time_s is None else SimulationSettings.MANY)
     return SimulationSettings(seed=seed, number=number, steps=options.steps, first=options.first)

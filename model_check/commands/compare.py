@@ -48,7 +48,7 @@ from ..tla_model import (
 from ..trace_inclusion import InclusionResult
 from .common import echo_lines, error_message_and_exit_code, print_warnings
 from .options import Options
-from .run_models import apply_options
+from .run_models import apply_options_to_model
 from .targets import import_file_of_target, models_of_target
 from .tla import reject_options_invalid_for_tla
 
@@ -101,7 +101,7 @@ def plan_protocol_comparison(
     found = (
         [import_tla_for_comparison(last, options)]
         if is_tla_target(last)
-        else variant_instances(last, options)
+        else select_variant_instances(last, options)
     )
     for target in (last, *first) if first else ():
         import_file_of_target(target)
@@ -111,7 +111,9 @@ def plan_protocol_comparison(
         base = import_tla_for_comparison(first[0], options).model.protocol
     else:
         base = (
-            nearest_base_protocol(mine, first[0]) if first else base_protocol_of_variant(mine, last)
+            nearest_ancestor_in_target(mine, first[0])
+            if first
+            else base_protocol_of_variant(mine, last)
         )
     # Files list their large models last; started first, they leave no processor idle at the end.
     tasks: list[Task] = [
@@ -130,7 +132,7 @@ def import_tla_for_comparison(target: str, options: Options) -> FoundModel:
     """Import a module to compare it with Python. **Errors** UsageError unless that is exact."""
     from .tla_import import import_model  # noqa: PLC0415  # loads the parser
 
-    found = import_model(select_tla_module(target, options))
+    found = import_model(tla_model_from_target(target, options))
     protocol, reason = found.model.protocol, ""
     if dropped := dropped_properties(protocol):
         reason = f"its import leaves out {', '.join(dropped)}"
@@ -144,9 +146,9 @@ def import_tla_for_comparison(target: str, options: Options) -> FoundModel:
     return found
 
 
-def select_tla_module(target: str, options: Options) -> DiscoveredTlaModel:
+def tla_model_from_target(target: str, options: Options) -> DiscoveredTlaModel:
     reject_options_invalid_for_tla(options, 1, 0)
-    return apply_options(DiscoveredTlaModel(target, TlaModel(Path(target))), options)
+    return apply_options_to_model(DiscoveredTlaModel(target, TlaModel(Path(target))), options)
 
 
 def plan_module_comparison(options: Options, paint: Colouriser) -> tuple[Comparison, list[Task]]:
@@ -155,7 +157,7 @@ def plan_module_comparison(options: Options, paint: Colouriser) -> tuple[Compari
         raise UsageError(
             f"name the module to compare it with: ballotproof compare BASE.tla {options.targets[0]}"
         )
-    base, mine = (select_tla_module(target, options).model for target in options.targets)
+    base, mine = (tla_model_from_target(target, options).model for target in options.targets)
     names = options.targets if base.name == mine.name else (base.name, mine.name)
     work = partial(compare_modules, base, mine, options, paint)
     return Comparison(base=names[0], mine=names[1]), [
@@ -193,7 +195,7 @@ def run_catching_errors(task: Task) -> InstanceComparison | ProofReuseResult | F
 
 
 # ----------------------------------------------------------------------------- what is meant
-def variant_instances(target: str, options: Options) -> list[FoundModel]:
+def select_variant_instances(target: str, options: Options) -> list[FoundModel]:
     """Return the instances of the protocol that a target names; only the first if options change
     it."""
     found = models_of_target(target)
@@ -206,11 +208,11 @@ def variant_instances(target: str, options: Options) -> list[FoundModel]:
         )
     found = [f for f in found if f.model.protocol is mine]
     found = [f for f in found if options.every_model or not f.model.slow] or found
-    first = apply_options(found[0], options)
+    first = apply_options_to_model(found[0], options)
     return found if first.model == found[0].model else [first]
 
 
-def nearest_base_protocol(mine: type[Protocol], target: str) -> type[Protocol]:
+def nearest_ancestor_in_target(mine: type[Protocol], target: str) -> type[Protocol]:
     """Among the protocols that a target names, choose the variant's nearest ancestor."""
     there = list(dict.fromkeys(f.model.protocol for f in find_models(target)))
     near = [cls for cls in mine.__mro__ if cls in there]
@@ -255,7 +257,9 @@ def compare_protocols_in_instance(
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
         remarked=tuple(
-            x for x in there.claims if decorator_kind(base, x) != decorator_kind(model.protocol, x)
+            x
+            for x in there.claims
+            if method_decorator_kind(base, x) != method_decorator_kind(model.protocol, x)
         ),
     )
 
@@ -266,12 +270,12 @@ def check_variant_with_early_stop(
     """Check the variant, but stop early if it has many more states and a new violation."""
     most = base.states + FEW_STATES
     result = check_up_to(most)
-    if not result.complete and result.states >= most and not result.newly_violated(base):
+    if not result.complete and result.states >= most and not result.newly_violated_properties(base):
         return check_up_to(None)
     return result
 
 
-def decorator_kind(protocol: type[Protocol], name: str) -> str | None:
+def method_decorator_kind(protocol: type[Protocol], name: str) -> str | None:
     """The kind of property or action that a method is decorated as."""
     return getattr(getattr(protocol, name, None), "__kind__", None)
 
@@ -280,7 +284,7 @@ def check_with_cache(model: Model, options: Options, most: int | None = None) ->
     """Check every property. The result is cached, since the base rarely changes between runs."""
     kept, name = (
         open_verdict_cache(enabled=options.cache),
-        VerdictCacheKeys().key_for(model, "compare"),
+        VerdictCacheKeys().compute_key(model, "compare"),
     )
     if (known := kept.get(name)) is not None:
         return msgspec.json.decode(known, type=ProtocolResult)

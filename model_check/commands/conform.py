@@ -14,7 +14,7 @@ from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.source import span_of
 from ..answers.instance_bounds import instance_bounds_of
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode
 from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import SPEC, find_models
@@ -29,7 +29,7 @@ from ..observed.logs.trace_validation import (
 )
 from .common import print_warnings
 
-__all__ = ["model_for_log", "run_conform"]
+__all__ = ["build_model_from_log_header", "run_conform"]
 
 
 def run_conform(
@@ -44,7 +44,7 @@ def run_conform(
     logs = read_etcd_trace(paths) if is_etcd_trace(paths[0]) else read_logs(paths)
     head, lines = logs.head, logs.lines
     try:
-        model = model_for_log(head, spec)
+        model = build_model_from_log_header(head, spec)
         validate_unlogged_action_names(model, head.unseen)
     except UsageError as error:
         said = str(error).removeprefix("--size ").removeprefix("--const ")
@@ -62,7 +62,9 @@ def run_conform(
         )
     found = validate_trace(model, lines, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
-    click.echo(f"{shown}: {count(len(lines), 'line')}, validated against {model.protocol.__name__}")
+    click.echo(
+        f"{shown}: {pluralise(len(lines), 'line')}, validated against {model.protocol.__name__}"
+    )
     click.echo(
         f"  {_describe_instance(model, head)}{_describe_checked_properties(model, invariants)}"
     )
@@ -75,7 +77,7 @@ def run_conform(
         what = f"{found.violated} is violated" if found.violated else "this cannot be explained"
         what = "inconclusive, no explanation was found" if found.inconclusive else what
         click.echo(f"  {found.line.place}: {what} (line {found.number} in order)")
-        steps = " or ".join(found.line.steps) or "a state"
+        steps = " or ".join(found.line.alternative_action_names) or "a state"
         click.echo(f"    {steps} {_format_arguments(found.line.arguments)}")
         if found.inconclusive:
             suspected = [f"every behaviour found violates {found.violated}"] * bool(found.violated)
@@ -89,8 +91,8 @@ def run_conform(
         click.echo("  nothing to explain: the log has no step and no state")
         return int(ExitCode.HOLDS)
     click.echo(
-        f"  explained: {count(sum(found.taken.values()), 'step')}, {found.unseen} of them unseen; "
-        f"possible states at the end: {found.states}"
+        f"  explained: {pluralise(sum(found.taken.values()), 'step')}, "
+        f"{found.unseen} of them unseen; possible states at the end: {found.states}"
     )
     for name in Execution(model).actions:
         click.echo(f"  {found.taken[name]:>8}  {name}")
@@ -138,7 +140,7 @@ def _describe_instance(model: Model, head: LogHeader) -> str:
     return f"{said} ({', '.join(silent)} as in the first model, since the log omits them)"
 
 
-def model_for_log(head: LogHeader, spec: str | None) -> Model:
+def build_model_from_log_header(head: LogHeader, spec: str | None) -> Model:
     """Return the first model of the specification, with the sizes that the log declares."""
     target = spec or head.spec
     if not target:

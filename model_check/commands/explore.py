@@ -19,7 +19,7 @@ from ..answers.verdict import ExitCode
 from ..text_files import write_text
 from ..tla_model import run_with_large_stack_if_tla
 from .options import Options
-from .run_models import apply_options, select_models
+from .run_models import apply_options_to_model, select_models
 
 __all__ = ["run_explore"]
 
@@ -35,7 +35,7 @@ def run_explore(options: Options, html: str | None, port: int) -> int:
     if len(found) > 1:
         names = ", ".join(one.identity for one in found[:4])
         raise UsageError(f"one model at a time can be explored; name one, such as {names}")
-    model = apply_options(found[0], options).model
+    model = apply_options_to_model(found[0], options).model
     explorer = run_with_large_stack_if_tla(model, lambda: Explorer(found[0].identity, model))
     if html is None:
         return serve(explorer, port)
@@ -107,9 +107,11 @@ class RequestHandler(BaseHTTPRequestHandler):
 
     def serve_page_or_state(self, asked: re.Match[str] | None) -> None:
         if self.path == "/":
-            self.send_text("text/html; charset=utf-8", render_page(self.explorer.page_data()))
+            self.send_text(
+                "text/html; charset=utf-8", render_page(self.explorer.pack_states_for_page())
+            )
         elif asked is not None and int(asked[1]) < len(self.explorer.states):
-            place = self.explorer.describe_state(int(asked[1]))
+            place = self.explorer.expand_state_for_page(int(asked[1]))
             self.send_text("application/json", json.dumps(place, ensure_ascii=False))
         else:
             self.send_error(HTTPStatus.NOT_FOUND)

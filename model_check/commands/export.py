@@ -21,9 +21,9 @@ from ..frontend.read import read
 from ..tla_model import DiscoveredTlaModel, is_tla_target, run_with_large_stack_if_tla
 from .common import echo_lines
 from .options import Options
-from .run_models import apply_options, select_models
+from .run_models import apply_options_to_model, select_models
 from .targets import models_of_target
-from .tla import itf_text
+from .tla import behaviour_to_itf_text
 
 __all__ = ["run_export"]
 
@@ -38,7 +38,7 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
     if to not in ("dot", "itf") and (steps is not None or options.max_states):
         raise UsageError("--steps and --max-states are for --to dot and --to itf")
     first, *others = _find_models(options, to)
-    found = apply_options(first, options)
+    found = apply_options_to_model(first, options)
     texts, notes = render_export_files(found, to, steps, options)
     files = {folder / name: text for name, text in texts.items()}
     try:
@@ -71,7 +71,7 @@ def _find_models(options: Options, to: str) -> Sequence[FoundModel | DiscoveredT
     return select_models(options)[0]
 
 
-def _file_stem(found: FoundModel | DiscoveredTlaModel) -> str:
+def _export_file_stem(found: FoundModel | DiscoveredTlaModel) -> str:
     return (
         found.model.name if isinstance(found, DiscoveredTlaModel) else found.model.protocol.__name__
     )
@@ -80,7 +80,7 @@ def _file_stem(found: FoundModel | DiscoveredTlaModel) -> str:
 def render_export_files(
     found: FoundModel | DiscoveredTlaModel, to: str, steps: int | None, options: Options
 ) -> Written:
-    name = _file_stem(found)
+    name = _export_file_stem(found)
     if to == "dot":
         draw = partial(export_dot, found.model, steps=steps, most=options.max_states or MOST_STATES)
         return {f"{name}.dot": run_with_large_stack_if_tla(found.model, draw)}, []
@@ -126,7 +126,7 @@ def export_counterexample_or_sample(
     verdict = check(model, limits=Limits(states=most, depth=None if steps is None else steps + 1))
     if exit_code_of_verdict(verdict) is ExitCode.INTERRUPTED:
         raise KeyboardInterrupt
-    said, file = headline(verdict), f"{_file_stem(found)}.itf.json"
+    said, file = headline(verdict), f"{_export_file_stem(found)}.itf.json"
     if (text := first_counterexample_as_itf_text(found, verdict)) is not None:
         return {file: text}, [said]
     walks = SimulationSettings(seed=0, steps=30 if steps is None else steps)
@@ -134,7 +134,7 @@ def export_counterexample_or_sample(
     if run is None:
         raise UsageError(f"{model.name} has no behaviour: {said}")
     if isinstance(found, DiscoveredTlaModel):
-        text = itf_text(run, found)
+        text = behaviour_to_itf_text(run, found)
     else:
         text = behaviour_to_document(found.model, run, found.source, seed=0).text()
     return {file: text}, [f"a sample behaviour, since no counterexample was found ({said})"]

@@ -17,7 +17,7 @@ from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.restriction import IMPORTED_FROM
 from ..answers.ansi_colours import Colouriser
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.progress import Progress
 from ..frontend.discover import FoundProof, NoProofsError, find_models
 from ..induction.bounded_json import encode_itf_trace
@@ -29,10 +29,10 @@ from ..tla_model import is_tla_target
 from .options import ProveOptions
 from .proof_runs import Lookup
 
-__all__ = ["InferenceInputFinder", "InferenceJson", "InferenceRunner", "format_inference"]
+__all__ = ["InferenceJson", "InferenceRunner", "StartingProofFinder", "format_inference"]
 
 
-class InferenceInputFinder:
+class StartingProofFinder:
     """Looks up the proofs of a target, and makes one for each protocol if the target has none.
 
     With ``auto``, every proof may gain lemmas; otherwise only those made here, for a file, and
@@ -86,7 +86,7 @@ class InferenceRunner:
     """
 
     def __init__(
-        self, starts: InferenceInputFinder, options: ProveOptions, found: Sequence[FoundProof]
+        self, starts: StartingProofFinder, options: ProveOptions, found: Sequence[FoundProof]
     ) -> None:
         self._starts, self._options = starts, options
         self._written: Path | None = None
@@ -129,7 +129,7 @@ class InferenceRunner:
         if options.write is not None and not made.result.witnesses.broken:
             self._written = Path(options.write)
             try:
-                text = made.source.file_text(self._written.parent)
+                text = made.source.format_proof_file(self._written.parent)
                 self._written.write_text(text, encoding="utf-8")
             except OSError as error:
                 raise UsageError(f"{options.write} cannot be written: {error.strerror}") from error
@@ -188,9 +188,9 @@ def format_inference(made: InferenceResult, paint: Colouriser) -> Iterator[str]:
         yield f"  leaves out the lemmas that are false or not needed: {', '.join(source.dropped)}"
     if source.lemmas:
         yield (
-            f"  {count(len(source.lemmas), 'lemma')} inferred from "
-            f"{count(made.counterexamples, 'counterexample')} to induction in "
-            f"{count(made.instances, 'instance')}{', but not proved' * bool(made.reason)}"
+            f"  {pluralise(len(source.lemmas), 'lemma')} inferred from "
+            f"{pluralise(made.counterexamples, 'counterexample')} to induction in "
+            f"{pluralise(made.instances, 'instance')}{', but not proved' * bool(made.reason)}"
         )
         yield from ("", *source.method_lines(), "")
     elif not made.reason:
@@ -243,7 +243,7 @@ def _inference_to_json(one: FoundProof, made: InferenceResult) -> InferenceJson:
             )
             for x in source.lemmas
         ],
-        text=source.file_text(),
+        text=source.format_proof_file(),
         inherited=None
         if source.start.inherited is None
         else source.start.inherited.protocol.__name__,

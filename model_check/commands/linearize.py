@@ -12,7 +12,12 @@ from ...spec.lang.errors import UsageError
 from ..answers.verdict import ExitCode
 from ..observed.history.events import to_hashable_value
 from ..observed.history.linearize import Budget, Linearizable, NotLinearizable, Undecided, linearize
-from ..observed.history.objects import OBJECTS, TRANSACTIONS, SharedObject, with_initial_value
+from ..observed.history.objects import (
+    OBJECTS,
+    TRANSACTIONS,
+    SharedObject,
+    copy_object_with_initial_value,
+)
 from ..observed.history.picture import picture
 from ..observed.history.read import read_history_file
 from ..observed.history.values import format_value
@@ -45,7 +50,9 @@ def run_linearize(
     )
     if initial is not None:
         try:
-            shared = with_initial_value(shared, to_hashable_value(msgspec.json.decode(initial)))
+            shared = copy_object_with_initial_value(
+                shared, to_hashable_value(msgspec.json.decode(initial))
+            )
         except (ValueError, msgspec.DecodeError) as error:
             raise UsageError(f"--initial {initial}: {error}") from None
     history = found.history
@@ -66,7 +73,7 @@ def run_linearize(
     match verdict:
         case Linearizable(order):
             click.echo(
-                f"  {_consistency_name(shared)}: {len(order)} operations in an order that fits"
+                f"  {_linearizability_label(shared)}: {len(order)} operations in an order that fits"
             )
             code = ExitCode.HOLDS
         case NotLinearizable():
@@ -87,7 +94,7 @@ def run_linearize(
     return int(code)
 
 
-def _consistency_name(shared: SharedObject) -> str:
+def _linearizability_label(shared: SharedObject) -> str:
     return "linearizable" + " (strictly serializable)" * (shared.step is TRANSACTIONS.step)
 
 
@@ -95,7 +102,7 @@ def _describe_violation(found: NotLinearizable, shared: SharedObject) -> list[st
     where = "" if found.key is None else f"key {format_value(found.key)}: "
     client = format_value(found.last.client)
     lines = [
-        f"  not {_consistency_name(shared)}: {where}client {client} gets {found.last},",
+        f"  not {_linearizability_label(shared)}: {where}client {client} gets {found.last},",
         f"  and no order of the {len(found.history)} operations so far explains that",
         "",
         f"  the longest order that fits, and what the {shared.name} then holds",

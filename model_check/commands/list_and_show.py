@@ -18,7 +18,7 @@ from ..frontend.discover import SPEC, FoundModel, find_models, shipped_models
 from ..system_loading import Engine
 from .common import echo_lines
 from .options import Options
-from .run_models import apply_options
+from .run_models import apply_options_to_model
 
 __all__ = ["run_list", "run_show"]
 
@@ -71,7 +71,7 @@ def run_show(options: Options) -> int:
     from ..frontend.read import read  # noqa: PLC0415  # likewise
     from ..ir.show import show  # noqa: PLC0415  # likewise
 
-    made = apply_options(one, options)
+    made = apply_options_to_model(one, options)
     click.echo(
         f"# {made.identity}: {instance_bounds_of(made.model, made.model.universe())}", err=True
     )

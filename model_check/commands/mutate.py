@@ -13,7 +13,7 @@ import msgspec
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
 from ..answers.ansi_colours import Colouriser, colouriser_for
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.progress import Progress, format_duration
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..answers.text_report import align_columns
@@ -30,7 +30,7 @@ from ..induction.prover import ProverSettings
 from ..induction.worker_pool import run_in_parallel
 from ..prove import ProofResult, cpu_time_s, prove
 from .common import echo_json, echo_lines
-from .proof_runs import apply_to_each_proof, find_target_proofs
+from .proof_runs import find_target_proofs, run_on_each_proof_catching_errors
 
 __all__ = ["MutateOptions", "run_mutate"]
 
@@ -87,7 +87,7 @@ def run_mutate(options: MutateOptions) -> int:
     codes: list[ExitCode] = []
     results: list[MutationResult] = []
     work = partial(_classify_mutants, options=options, progress=progress)
-    attempts = apply_to_each_proof(
+    attempts = run_on_each_proof_catching_errors(
         find_target_proofs(options.targets), work, lambda made: made.code, progress
     )
     for number, attempt in enumerate(attempts):
@@ -105,7 +105,7 @@ def run_mutate(options: MutateOptions) -> int:
                 echo_lines(
                     [
                         *[""] * bool(number and not options.quiet),
-                        *_format_result(made, paint, options),
+                        *_format_mutation_report(made, paint, options),
                     ]
                 )
     code = worst_exit_code(codes)
@@ -153,7 +153,7 @@ def _classify_mutants(
     for one in run_in_parallel([partial(remembered.classify, m) for m in mutants], jobs):
         done.append(one)
         progress.report_lazy_text_if_due(
-            lambda: f"{len(done)} of {len(mutants)} mutants: {_format_counts(done)}"
+            lambda: f"{len(done)} of {len(mutants)} mutants: {_format_outcome_counts(done)}"
         )
     return MutationResult(found, mutants, done, len(every), cpu_time_s() - start_s)
 
@@ -176,13 +176,15 @@ def _select_mutants(
 
 
 # ----------------------------------------------------------------------------------------- text
-def _format_result(r: MutationResult, paint: Colouriser, options: MutateOptions) -> Iterator[str]:
+def _format_mutation_report(
+    r: MutationResult, paint: Colouriser, options: MutateOptions
+) -> Iterator[str]:
     """Describe each mutant, then count the mutants of each class."""
     counted = Counter(j.outcome for j in r.classified)
     of = f" of {r.every:,}" if len(r.mutants) < r.every else ""
     head = f"{r.found.identity}: {len(r.mutants):,}{of} mutants"
     if options.quiet:
-        yield f"{head}: {_format_counts(r.classified)}"
+        yield f"{head}: {_format_outcome_counts(r.classified)}"
         return
     yield paint("action", head)
     for m, j in zip(r.mutants, r.classified, strict=True):
@@ -196,14 +198,14 @@ def _format_result(r: MutationResult, paint: Colouriser, options: MutateOptions)
             yield from (f"      {line}".rstrip() for line in j.broken.text)
             yield ""
     yield ""
-    yield from (f"  {line}" for line in _summary_table(r))
+    yield from (f"  {line}" for line in _kind_by_outcome_table(r))
     yield f"  {format_duration(r.seconds)} of processor time"
     if counted[MutantOutcome.UNDECIDED]:
-        said = count(counted[MutantOutcome.UNDECIDED], "mutant")
+        said = pluralise(counted[MutantOutcome.UNDECIDED], "mutant")
         yield f"  {said} undecided; raise --states or --resources"
 
 
-def _format_counts(classified: Iterable[MutantResult]) -> str:
+def _format_outcome_counts(classified: Iterable[MutantResult]) -> str:
     """Count the mutants of each class, in words."""
     counted = Counter(j.outcome for j in classified)
     return ", ".join(f"{counted[c]} {c.value}" for c in MutantOutcome if counted[c])
@@ -219,7 +221,7 @@ def _describe_mutation(m: Mutant) -> str:
     return "" if m.kind in WHOLE and m.source_line else f": {m.what}"
 
 
-def _summary_table(r: MutationResult) -> list[str]:
+def _kind_by_outcome_table(r: MutationResult) -> list[str]:
     """Tabulate the mutants, with a row per kind and a column per class."""
     cells = Counter((m.kind, j.outcome) for m, j in zip(r.mutants, r.classified, strict=True))
     classes = [c for c in MutantOutcome if any(cells[k, c] for k in MutationKind)]

@@ -19,7 +19,7 @@ from ...spec.lang.classes import dataclass
 from ..answers.progress import Progress, format_duration
 from ..answers.verdict import ExitCode, holds_vacuously, verdict_json_keyword
 from ..frontend.discover import FoundModel
-from ..induction.worker_pool import can_fork, submit_tasks
+from ..induction.worker_pool import can_fork, forked_pool_running_tasks
 from .run_models import ModelCommandRunner
 
 __all__ = ["ModelSummary", "check_models"]
@@ -71,7 +71,7 @@ def _check_in_parallel(
     run: ModelCommandRunner, found: Sequence[FoundModel], jobs: int
 ) -> Iterator[ModelSummary]:
     start_s = time.monotonic()
-    with submit_tasks(
+    with forked_pool_running_tasks(
         [partial(_check_in_worker, run, one) for one in found], jobs, patient=True
     ) as waiting:
         try:
@@ -84,7 +84,7 @@ def _check_in_parallel(
                         )
                     result = future.result()
                 except KeyboardInterrupt:
-                    result = interrupted_summary(one)
+                    result = make_interrupted_model_summary(one)
                 yield result
         finally:
             for future in waiting:
@@ -98,19 +98,19 @@ def _wait_briefly_for_future(one: Future[ModelSummary]) -> bool:
 def _check_in_worker(run: ModelCommandRunner, here: FoundModel) -> ModelSummary:
     """Check one model in a worker process."""
     run.progress = Progress(sys.stderr, quiet=True)
-    if _InterruptHandler.met:
-        return interrupted_summary(here)
-    signal.signal(signal.SIGINT, _InterruptHandler.handle_signal)
-    _InterruptHandler.busy = True
+    if _WorkerInterruptHandler.met:
+        return make_interrupted_model_summary(here)
+    signal.signal(signal.SIGINT, _WorkerInterruptHandler.handle_signal)
+    _WorkerInterruptHandler.busy = True
     try:
         return _check_capturing_output(run, here)
     except KeyboardInterrupt:
-        return interrupted_summary(here)
+        return make_interrupted_model_summary(here)
     finally:
-        _InterruptHandler.busy = False
+        _WorkerInterruptHandler.busy = False
 
 
-class _InterruptHandler:
+class _WorkerInterruptHandler:
     """Handles Ctrl-C in a worker, which abandons its model and starts no other. It must not die,
     because the pool would then count as broken."""
 
@@ -124,7 +124,7 @@ class _InterruptHandler:
             raise KeyboardInterrupt
 
 
-def interrupted_summary(found: FoundModel) -> ModelSummary:
+def make_interrupted_model_summary(found: FoundModel) -> ModelSummary:
     return ModelSummary(found.module, ExitCode.INTERRUPTED, "unknown", 0, 0.0, "", "")
 
 

@@ -24,9 +24,9 @@ from .targets import resolve_targets
 
 __all__ = [
     "ProofAttempt",
-    "apply_to_each_proof",
     "find_target_proofs",
     "make_target_to_proofs_resolver",
+    "run_on_each_proof_catching_errors",
     "select_proofs_skipping_slow",
     "warn_of_unchecked_parts",
 ]
@@ -117,7 +117,7 @@ def warn_of_unchecked_parts(one: FoundProof, *, has_results: bool) -> Iterator[U
         )
 
 
-def apply_to_each_proof(
+def run_on_each_proof_catching_errors(
     found: Sequence[FoundProof],
     work: Callable[[FoundProof], T],
     code: Callable[[T], ExitCode],

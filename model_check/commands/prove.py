@@ -12,7 +12,7 @@ import msgspec
 
 from ...spec.lang.errors import UsageError
 from ..answers.ansi_colours import Colouriser, colouriser_for
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.progress import Progress, format_duration
 from ..answers.terminal import can_encode, wrap_comma_separated
 from ..answers.text_report import align_columns
@@ -32,12 +32,12 @@ from ..infer import InferenceResult
 from ..prove import ProofResult, prove
 from .certify import CertificateJson, Certifier, prepend_inherited_proofs
 from .common import echo_json, echo_lines, print_count_of_skipped_slow, print_warnings
-from .lemma_inference import InferenceInputFinder, InferenceJson, InferenceRunner, format_inference
+from .lemma_inference import InferenceJson, InferenceRunner, StartingProofFinder, format_inference
 from .options import ProveOptions
 from .proof_runs import (
     ProofAttempt,
-    apply_to_each_proof,
     make_target_to_proofs_resolver,
+    run_on_each_proof_catching_errors,
     select_proofs_skipping_slow,
     warn_of_unchecked_parts,
 )
@@ -54,7 +54,7 @@ def run_prove(options: ProveOptions) -> int:
         from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
 
         invalidate_certificates(Path(options.certify), options.targets)
-    starts = InferenceInputFinder(
+    starts = StartingProofFinder(
         make_target_to_proofs_resolver(options), auto=options.auto, selected=bool(options.cells)
     )
     found, slow = select_proofs_skipping_slow(
@@ -98,7 +98,7 @@ def run_prove(options: ProveOptions) -> int:
     code = worst_exit_code(a.code for a in attempts)
     if graph is not None:
         write_lemma_graphs(
-            graph, [lemma_graph(a.found, a.made) for a in attempts if a.made is not None]
+            graph, [build_lemma_graph(a.found, a.made) for a in attempts if a.made is not None]
         )
     if options.json:
         answers = [proof_to_json(a.found, a.made) for a in attempts if a.made is not None]
@@ -160,7 +160,7 @@ def run_proofs(
             certifier.certify(one.identity, made, settings, report_progress)
         return made
 
-    for a in apply_to_each_proof(
+    for a in run_on_each_proof_catching_errors(
         found, prove_one, lambda made: made.code, progress, keep_errors=options.json
     ):
         if inferrer and (inference := inferrer.results.get(a.found.identity)) and not a.error:
@@ -205,13 +205,13 @@ def make_writable_folder(folder: Path) -> None:
         raise UsageError(f"cannot write to {folder}: {error.strerror}") from error
 
 
-def lemma_graph(one: FoundProof, p: ProofResult) -> LemmaGraph:
+def build_lemma_graph(one: FoundProof, p: ProofResult) -> LemmaGraph:
     """Build the dependency graph of the lemmas, after minimisation if that was requested."""
     conditions, results = p.conditions, p.results
     if p.minimal is not None:
         conditions, results = p.minimal.conditions, p.minimal.results
     lemmas = {name: r.lemmas for name, r in results.items()}
-    return LemmaGraph.from_lemmas(one.identity, conditions, lemmas)
+    return LemmaGraph.from_lemmas_used_by_obligations(one.identity, conditions, lemmas)
 
 
 def write_lemma_graphs(file: Path, graphs: Sequence[LemmaGraph]) -> None:
@@ -260,7 +260,7 @@ def format_proof_report(
     states, configurations = one.import_cross_checked
     if states:
         yield (
-            f"  {count(states, 'state')} in {count(configurations, 'configuration')} "
+            f"  {pluralise(states, 'state')} in {pluralise(configurations, 'configuration')} "
             "cross-checked against the TLA+ evaluator"
         )
     yield from format_open_obligations(p, paint, is_inferred=inference is not None)
@@ -271,8 +271,7 @@ def format_proof_report(
 
 def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
     """Format the verdict as one line."""
-    proof = one.proof
-    of = proof.of.__name__
+    of = one.proof.of.__name__
     done = sum(r.status.holds for r in p.results.values())
     match p.code:
         case ExitCode.HOLDS:
@@ -294,8 +293,9 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
         case _ if not p.unproved:
             what = paint("open", "in part: the selected proof obligations are proved")
         case _:
-            what = paint("open", f"open: {count(len(p.unproved), 'proof obligation')} not proved")
-    goals = f"{done} of {count(len(p.results), 'proof obligation')}, " if p.results else ""
+            unproved = pluralise(len(p.unproved), "proof obligation")
+            what = paint("open", f"open: {unproved} not proved")
+    goals = f"{done} of {pluralise(len(p.results), 'proof obligation')}, " if p.results else ""
     said = f"{one.identity} of {of}: {what}; {goals}{format_duration(p.seconds)}"
     if p.scope is not None and p.scope.left_out:
         apart = ", ".join(f"{name} ({kind})" for name, kind in p.scope.left_out.items())
@@ -335,7 +335,7 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser) -> Iterator[str]:
     elif w.untriggered and not w.false and not w.broken:
         names = ", ".join(w.untriggered)
         yield paint("open", f"  no instance was seen to wait for the conclusion of {names}")
-    elif w.rule_out_vacuity:
+    elif w.is_vacuity_ruled_out:
         yield (
             f"  assumptions hold and every action happens in "
             f"{', '.join(f'`{x}`' for x in dict.fromkeys(w.fired.values()))}"
@@ -417,7 +417,7 @@ def format_statistics(p: ProofResult) -> Iterator[str]:
     asked = [r for r in results if r.status is ProofStatus.PROVED]
     known = sum(r.status is ProofStatus.KNOWN for r in results)
     solvers = f"Z3 {z3_version()}"
-    said = [f"{count(len(asked), 'proof obligation')} proved by {solvers}"]
+    said = [f"{pluralise(len(asked), 'proof obligation')} proved by {solvers}"]
     if known:
         said.append(f"{known} from the cache")
     seconds = sum(r.seconds for r in results)
@@ -425,10 +425,10 @@ def format_statistics(p: ProofResult) -> Iterator[str]:
     yield "  " + ", ".join(said)
     if p.validated.states:
         sizes = ", ".join(f"{sort}={size}" for sort, size in p.validated.sizes.items())
-        said = [f"{count(p.validated.states, 'state')} cross-checked against plain Python"]
+        said = [f"{pluralise(p.validated.states, 'state')} cross-checked against plain Python"]
         said += [f"up to {sizes}"] if sizes else []
         if p.validated.undetermined:
-            said.append(f"but {count(p.validated.undetermined, 'formula')} could not be evaluated")
+            said += [f"but {pluralise(p.validated.undetermined, 'formula')} could not be evaluated"]
         yield "  " + ", ".join(said)
     if p.solver == "both":
         confirmed = [r for r in results if r.confirmed is not None]
@@ -458,8 +458,8 @@ def format_lemma_minimisation(m: MinimalProof) -> Iterator[str]:
         yield "  every lemma is needed"
     else:
         yield (
-            f"  proved without {count(len(m.removed_lemmas), 'lemma')}: "
-            f"{count(len(m.results), 'proof obligation')} are left, all proved"
+            f"  proved without {pluralise(len(m.removed_lemmas), 'lemma')}: "
+            f"{pluralise(len(m.results), 'proof obligation')} are left, all proved"
         )
     for name, others in m.dropped.items():
         with_it = f", nor {', '.join(others)}, which cannot be proved without it" if others else ""
@@ -565,7 +565,7 @@ def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colourise
         if seeded:
             tried = [r.stable for r in results if r.stable is not None]
             row.append(f"{sum(n == of for n, of in tried):,} of {len(tried):,}")
-        row += [format_duration(a.made.cpu_s), verdict_word(a.code, a.made)]
+        row += [format_duration(a.made.cpu_s), proof_verdict_label(a.code, a.made)]
         rows.append(row)
         fragment = a.made.fragment
         fragments.append("  " + (fragment.describe() if fragment is not None else "unknown"))
@@ -586,7 +586,7 @@ def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colourise
     return [*lines, "", closing]
 
 
-def verdict_word(code: ExitCode, p: ProofResult) -> str:
+def proof_verdict_label(code: ExitCode, p: ProofResult) -> str:
     """The verdict in the table. Only a missing certificate changes the code of a proof."""
     return WORDS.get(code, "open") if code is p.code else "not certified"
 

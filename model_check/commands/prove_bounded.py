@@ -157,7 +157,7 @@ def _check_instance(
             resources=options.resources,
             cells=tuple(conditions.select_obligations(options.cells)) if options.cells else None,
             ctis=options.ctis,
-            effort=_reachability_limits(options),
+            effort=_reachability_limits_from_options(options),
             validate=validate_finite_instance,
         )
         if made.outcome is InstanceProofVerdict.INDUCTIVE:
@@ -173,7 +173,8 @@ def _check_instance(
     paint = colouriser_for(sys.stdout)
     text = "\n".join([paint("action", head), *made.report_lines(paint), ""])
     if options.quiet:
-        text = f"{made.outcome.value:<33} {head}: {made.matrix.summary()}{made.verdict_caveat}"
+        counts = made.matrix.format_status_counts()
+        text = f"{made.outcome.value:<33} {head}: {counts}{made.verdict_caveat_text}"
     return _InstanceResult(
         found.identity, code, text, instance_result_to_json(found, made, code, seconds)
     )
@@ -218,7 +219,7 @@ def _bounded_proof_to_json(
     )
 
 
-def _reachability_limits(options: Options) -> ReachabilityLimits:
+def _reachability_limits_from_options(options: Options) -> ReachabilityLimits:
     """The limits of the search for the states of counterexamples to induction."""
     made = ReachabilityLimits(solver=SolverName(options.solver), steps=options.steps)
     if options.max_states is not None:

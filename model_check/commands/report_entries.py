@@ -23,7 +23,7 @@ from ..frontend.specification_files import has_matching_cfg_file
 from ..tla_model import DiscoveredTlaModel, TlaModel
 from .common import error_message_and_exit_code
 from .options import Options, ProveOptions
-from .run_models import prepare_check
+from .run_models import build_check_runner
 
 __all__ = ["check_and_build_report_entry", "make_error_entries"]
 
@@ -36,11 +36,11 @@ def check_and_build_report_entry(
     name = f"{at.file}/{found.stem}" if isinstance(found, Path) else found.identity
     try:
         if isinstance(found, Path):
-            entry = _check_tla_module(name, found, at, options)
+            entry = _check_tla_module_as_entry(name, found, at, options)
         elif isinstance(found, FoundModel):
-            entry = _check_python_model(found, at, options)
+            entry = _check_python_model_as_entry(found, at, options)
         else:
-            entry = _run_proof(found, at, options)
+            entry = _prove_as_report_entry(found, at, options)
     except BallotproofError as error:
         entry = changed(make_error_entries(name, at, error)[0], text=str(error))
     return changed(entry, seconds=time.monotonic() - start_s)
@@ -65,8 +65,10 @@ def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -
     ]
 
 
-def _check_python_model(found: FoundModel, at: SourceLocation, options: Options) -> ReportEntry:
-    result = prepare_check(replace(options, quiet=True)).check_model(found)
+def _check_python_model_as_entry(
+    found: FoundModel, at: SourceLocation, options: Options
+) -> ReportEntry:
+    result = build_check_runner(replace(options, quiet=True)).check_model(found)
     if result.outcome is None:
         assert result.error is not None
         raise result.error
@@ -97,10 +99,12 @@ def _check_python_model(found: FoundModel, at: SourceLocation, options: Options)
     return changed(entry, rule=broken[0].name, at=locate_method(broken[0].name), steps=steps)
 
 
-def _check_tla_module(name: str, file: Path, at: SourceLocation, options: Options) -> ReportEntry:
+def _check_tla_module_as_entry(
+    name: str, file: Path, at: SourceLocation, options: Options
+) -> ReportEntry:
     if not has_matching_cfg_file(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
-    result = prepare_check(replace(options, quiet=True)).check_model(
+    result = build_check_runner(replace(options, quiet=True)).check_model(
         DiscoveredTlaModel(str(file), TlaModel(file))
     )
     if result.outcome is None:
@@ -125,7 +129,7 @@ def _check_tla_module(name: str, file: Path, at: SourceLocation, options: Option
     return changed(entry, rule=broken[0].name, at=at, steps=steps)
 
 
-def _run_proof(found: FoundProof, at: SourceLocation, options: Options) -> ReportEntry:
+def _prove_as_report_entry(found: FoundProof, at: SourceLocation, options: Options) -> ReportEntry:
     from ..induction.prover import ProverSettings  # noqa: PLC0415  # brings the solver
     from ..prove import prove  # noqa: PLC0415  # likewise
     from .prove import format_proof_report as told_of_proof  # noqa: PLC0415  # likewise

@@ -23,7 +23,7 @@ from ...spec.lang.model import Expectation, Model
 from ..answers.ansi_colours import colouriser_for
 from ..answers.counterexample import Behaviour
 from ..answers.expectation import outcome_of
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import (
@@ -39,10 +39,10 @@ from ..check import (
     SearchOrder,
     SimulationSettings,
     check,
+    override_model_check_options,
     sample_random_behaviour,
     simulate,
     software_versions,
-    with_check_options,
 )
 from ..explore.resources import Resources
 from ..explore.system import UnusedCodeWarning
@@ -53,17 +53,17 @@ from .common import (
     error_message_and_exit_code,
     print_count_of_skipped_slow,
     print_warnings,
-    search_limits,
-    simulation_settings,
+    search_limits_from_options,
+    simulation_settings_from_options,
 )
 from .options import Options
 from .tla import (
-    itf_text,
-    python_only_flags,
+    behaviour_to_itf_text,
+    given_python_only_flags,
     reject_options_invalid_for_tla,
     write_counterexample_files,
 )
-from .unaltered_variants import find_unaltered_variants, results_to_json_with_warnings
+from .unaltered_variants import find_variants_with_no_effect, results_to_json_with_warnings
 
 if TYPE_CHECKING:
     from ..answers.json_output import ModelResultJson
@@ -72,9 +72,9 @@ if TYPE_CHECKING:
 
 __all__ = [
     "ModelCommandRunner",
-    "apply_options",
-    "prepare_bounded_model_check",
-    "prepare_check",
+    "apply_options_to_model",
+    "build_bounded_check_runner",
+    "build_check_runner",
     "run_bounded_model_check",
     "run_check",
     "run_resume",
@@ -140,11 +140,11 @@ def select_models(
     With ``in_folders``, a folder also stands for its configured modules, unless an option is given
     that only Python has. **Errors** UsageError, SpecError.
     """
-    in_folders &= not python_only_flags(options)
+    in_folders &= not given_python_only_flags(options)
     if in_folders and any(Path(target).is_dir() for target in options.targets):
-        from .targets import expand_tla_folders  # noqa: PLC0415  # loads the Python front end
+        from .targets import expand_folders_to_tla_modules  # noqa: PLC0415  # loads the Python front end
 
-        options = replace(options, targets=expand_tla_folders(options.targets))
+        options = replace(options, targets=expand_folders_to_tla_modules(options.targets))
     files = [Path(target) for target in dict.fromkeys(options.targets) if is_tla_target(target)]
     others = tuple(target for target in options.targets if not is_tla_target(target))
     if files:
@@ -160,10 +160,10 @@ def select_models(
 
 
 @overload
-def apply_options(found: FoundModel, options: Options) -> FoundModel: ...
+def apply_options_to_model(found: FoundModel, options: Options) -> FoundModel: ...
 @overload
-def apply_options(found: DiscoveredTlaModel, options: Options) -> DiscoveredTlaModel: ...
-def apply_options(
+def apply_options_to_model(found: DiscoveredTlaModel, options: Options) -> DiscoveredTlaModel: ...
+def apply_options_to_model(
     found: FoundModel | DiscoveredTlaModel, options: Options
 ) -> FoundModel | DiscoveredTlaModel:
     """Apply the options that change the instance, and those that select what is checked."""
@@ -173,7 +173,7 @@ def apply_options(
             configuration=Path(options.config) if options.config else found.model.configuration,
             constants=(*found.model.constants, *options.constants),
         )
-        return replace(found, model=_with_selected_properties(module, options))
+        return replace(found, model=_apply_property_and_symmetry_options(module, options))
     from ..frontend.model_overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
 
     overrides = Overrides(
@@ -184,12 +184,15 @@ def apply_options(
         restarts=options.restarts,
     )
     return replace(
-        found, model=_with_selected_properties(apply_overrides(found.model, overrides), options)
+        found,
+        model=_apply_property_and_symmetry_options(
+            apply_overrides(found.model, overrides), options
+        ),
     )
 
 
-def _with_selected_properties(model: M, options: Options) -> M:
-    return with_check_options(
+def _apply_property_and_symmetry_options(model: M, options: Options) -> M:
+    return override_model_check_options(
         model, properties=options.properties, deadlock=options.deadlock, symmetry=options.symmetry
     )
 
@@ -204,14 +207,14 @@ def search_resources_from_options(options: Options) -> Resources:
         resume=options.resume,
         cluster=options.cluster,
         workers=options.workers,
-        fingerprint=fingerprint_seed(options),
+        fingerprint=parse_or_draw_fingerprint_seed(options),
         fingerprint_bits=options.hash_only or 128,
         forget_outside=options.forget_outside,
         options={} if options.checkpoint is None else asdict(options),
     )
 
 
-def fingerprint_seed(options: Options) -> int | None:
+def parse_or_draw_fingerprint_seed(options: Options) -> int | None:
     """Return the seed of the hash function if fingerprints are requested. **Errors** UsageError."""
     text = options.fingerprint_seed
     if not options.fingerprint and options.hash_only is None:
@@ -234,10 +237,10 @@ def run_check(options: Options) -> int:
     """``ballotproof check``."""
     if options.checkpoint is not None and options.begun_in is None:
         options = replace(options, begun_in=os.getcwd())
-    return prepare_check(options).run()
+    return build_check_runner(options).run()
 
 
-def prepare_check(options: Options) -> ModelCommandRunner:
+def build_check_runner(options: Options) -> ModelCommandRunner:
     """Prepare a ``check`` without running it."""
     order = SearchOrder.BREADTH_FIRST if options.search == "bfs" else SearchOrder.DEPTH_FIRST
 
@@ -246,7 +249,7 @@ def prepare_check(options: Options) -> ModelCommandRunner:
             model,
             engine=Engine(options.engine),
             order=order,
-            limits=search_limits(options),
+            limits=search_limits_from_options(options),
             cache=options.cache,
             checked=options.checked,
             resources=search_resources_from_options(options),
@@ -329,7 +332,7 @@ def state_limit_unless_reached(most: int | None, states: int) -> int | None:
 
 def run_simulate(options: Options) -> int:
     """``ballotproof simulate``."""
-    walks = simulation_settings(options)
+    walks = simulation_settings_from_options(options)
     if options.sample:
         return print_sample_behaviour(options, walks)
 
@@ -338,7 +341,7 @@ def run_simulate(options: Options) -> int:
             model,
             walks,
             engine=Engine(options.engine),
-            limits=search_limits(options),
+            limits=search_limits_from_options(options),
             keep_going=options.keep_going,
             cache=options.cache,
             checked=options.checked,
@@ -350,10 +353,10 @@ def run_simulate(options: Options) -> int:
 
 def run_bounded_model_check(options: Options) -> int:
     """``ballotproof bound``."""
-    return prepare_bounded_model_check(options).run()
+    return build_bounded_check_runner(options).run()
 
 
-def prepare_bounded_model_check(options: Options) -> ModelCommandRunner:
+def build_bounded_check_runner(options: Options) -> ModelCommandRunner:
     """Prepare a ``bound`` without running it."""
     from ..bound import check_bounded, expected_verdict_within_bound  # noqa: PLC0415  # brings Z3
 
@@ -396,7 +399,7 @@ class ModelCommandRunner:
         self.progress = Progress(sys.stderr, quiet=options.json or options.quiet)
         self.start_s = time.monotonic()
         self.expected: Callable[[Expectation | None, Verdict], Expectation | None] = (
-            _unchanged_expectation
+            _keep_expectation_unchanged
         )
         self.answers: list[ModelResultJson] = []
         self.results: list[ModelResult] = []
@@ -426,7 +429,7 @@ class ModelCommandRunner:
         alone = self.alone = len(found) == 1
         self.check_and_print_each_model(found, alone=alone)
         code = worst_exit_code(r.code for r in self.results)
-        unaltered = find_unaltered_variants(self.results) if self.command == "check" else {}
+        unaltered = find_variants_with_no_effect(self.results) if self.command == "check" else {}
         if self.options.strict and unaltered and not code:
             code = ExitCode.VACUOUS
         if self.options.strict and not code:
@@ -467,7 +470,7 @@ class ModelCommandRunner:
         """Check one model. An error in its specification is its result, and the others go on."""
         is_module = isinstance(found, DiscoveredTlaModel)
         try:
-            name, found = found.model.name, apply_options(found, self.options)
+            name, found = found.model.name, apply_options_to_model(found, self.options)
             if self.command == "bound" and isinstance(found, DiscoveredTlaModel):
                 from .tla_import import import_model  # noqa: PLC0415  # loads both front ends
 
@@ -559,7 +562,7 @@ class ModelCommandRunner:
                 [
                     "",
                     *search_and_format_line_coverage(
-                        result.found.model.load, search_limits(self.options)
+                        result.found.model.load, search_limits_from_options(self.options)
                     ),
                 ]
             )
@@ -578,13 +581,13 @@ class ModelCommandRunner:
             echo_lines("there is no model to check")
         if left_out:
             them = "it" if left_out == 1 else "them"
-            echo_lines(f"{count(left_out, 'slow model')} left out; --all checks {them} too")
+            echo_lines(f"{pluralise(left_out, 'slow model')} left out; --all checks {them} too")
 
     def print_json(self, code: ExitCode, error: BaseException | None = None) -> None:
         seconds = time.monotonic() - self.start_s
-        from ..answers.json_output import encode_document  # noqa: PLC0415  # slow to load
+        from ..answers.json_output import encode_run_result  # noqa: PLC0415  # slow to load
 
-        made = encode_document(
+        made = encode_run_result(
             self.command, code, seconds, software_versions(), self.answers, error
         )
         echo_lines(made.decode())
@@ -608,7 +611,7 @@ class ModelCommandRunner:
             Result(found.model, verdict).write_page(Path(self.options.html))
 
 
-def _unchanged_expectation(expect: Expectation | None, _: Verdict) -> Expectation | None:
+def _keep_expectation_unchanged(expect: Expectation | None, _: Verdict) -> Expectation | None:
     return expect
 
 
@@ -621,7 +624,7 @@ def print_sample_behaviour(options: Options, walks: SimulationSettings) -> int:
         raise UsageError(f"--sample {flag} is for one model, and these are meant: {names}")
     paint = colouriser_for(sys.stdout)
     for one in found:
-        made = apply_options(one, options)
+        made = apply_options_to_model(one, options)
         behaviour = sample_random_behaviour(made.model, walks, engine=Engine(options.engine))
         heading = paint("action", f"{made.module}: {made.model.name}")
         if behaviour is None:
@@ -645,7 +648,7 @@ def write_sample_as_itf(
     from ..text_files import write_text  # noqa: PLC0415  # likewise
 
     if isinstance(found, DiscoveredTlaModel):
-        text = itf_text(behaviour, found)
+        text = behaviour_to_itf_text(behaviour, found)
     else:
         trace = behaviour_to_document(
             found.model, behaviour, found.source, engine=options.engine, seed=seed

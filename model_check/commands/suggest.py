@@ -11,7 +11,7 @@ import msgspec
 from ...spec.lang.classes import dataclass
 from ...spec.lang.proof import Proof
 from ..answers.ansi_colours import Colouriser, colouriser_for
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..backends.fol.solver import z3_version
@@ -30,8 +30,8 @@ from ..induction.prover import ObligationResult, ProverSettings
 from ..infer import QUERY_RESOURCES, InferenceResult, infer_lemmas_and_prove
 from ..prove import prove
 from .common import echo_json, echo_lines
-from .lemma_inference import InferenceInputFinder
-from .proof_runs import apply_to_each_proof, find_target_proofs
+from .lemma_inference import StartingProofFinder
+from .proof_runs import find_target_proofs, run_on_each_proof_catching_errors
 
 __all__ = ["SuggestOptions", "Suggestions", "format_suggestions", "run_suggest", "suggest_lemmas"]
 
@@ -63,13 +63,13 @@ class Suggestions:
         return found.claims if found else ()
 
     @property
-    def left(self) -> list[str]:
+    def still_failing_obligations(self) -> list[str]:
         """An obligation that still fails in an instance, if there is one."""
         obstacle = self.inference and self.inference.obstacle
         return [obstacle.obligation] if obstacle else []
 
     @property
-    def open(self) -> list[str]:
+    def unproved_obligations(self) -> list[str]:
         """The obligations that are not proved for every size with the lemmas."""
         return [r.name for r in self.inference.result.unproved] if self.inference else []
 
@@ -103,7 +103,7 @@ def _find_failing_obligations(proof: Proof, settings: ProverSettings) -> Suggest
 
 def run_suggest(options: SuggestOptions) -> int:
     """Suggest lemmas for everything that the targets name, and return the exit code."""
-    starts = InferenceInputFinder(find_proofs, auto=True)
+    starts = StartingProofFinder(find_proofs, auto=True)
     found = find_target_proofs(options.targets, lookup=starts)
     settings = ProverSettings(resources=options.resources or QUERY_RESOURCES)
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
@@ -118,7 +118,7 @@ def run_suggest(options: SuggestOptions) -> int:
         )
 
     for number, attempt in enumerate(
-        apply_to_each_proof(found, suggest_for, exit_code_of, progress)
+        run_on_each_proof_catching_errors(found, suggest_for, exit_code_of_suggestions, progress)
     ):
         codes.append(attempt.code)
         if attempt.made is None:
@@ -138,7 +138,7 @@ def run_suggest(options: SuggestOptions) -> int:
     return int(code)
 
 
-def exit_code_of(made: Suggestions) -> ExitCode:
+def exit_code_of_suggestions(made: Suggestions) -> ExitCode:
     """Return the exit code for one proof."""
     if made.inference is None or made.inference.code is ExitCode.VACUOUS:
         return ExitCode.HOLDS
@@ -154,21 +154,27 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
         yield "  `ballotproof prove` says what is proved for every size"
         return
     fail = "proof obligation fails" if len(made.failing) == 1 else "proof obligations fail"
-    some = _abbreviate_names(made.failing)
+    some = _first_few_names(made.failing)
     yield f"{paint('action', head)}: {len(made.failing)} {fail} in {made.place}: {some}"
     if made.violated_properties:
         yield paint("bad", f"  a reachable state violates {', '.join(made.violated_properties)}")
         yield "  no lemma repairs that; `ballotproof prove --auto` shows the behaviour"
         return
-    tried = count(inference.proposed, "candidate")
-    yield from (f"  {tried} tried on {count(inference.instances, 'instance')}", "")
-    if exit_code_of(made) is ExitCode.HOLDS:
+    tried = pluralise(inference.proposed, "candidate")
+    yield from (f"  {tried} tried on {pluralise(inference.instances, 'instance')}", "")
+    if exit_code_of_suggestions(made) is ExitCode.HOLDS:
         yield paint("good", "with these lemmas every proof obligation is proved for every size")
-    elif made.left:
-        yield paint("open", f"no candidates prove {_abbreviate_names(made.left)}; these may help")
-    elif made.open:
+    elif made.still_failing_obligations:
         yield paint(
-            "open", f"with these lemmas, not proved for every size: {_abbreviate_names(made.open)}"
+            "open",
+            f"no candidates prove {_first_few_names(made.still_failing_obligations)}; "
+            "these may help",
+        )
+    elif made.unproved_obligations:
+        yield paint(
+            "open",
+            "with these lemmas, not proved for every size: "
+            + _first_few_names(made.unproved_obligations),
         )
     else:
         yield paint("open", f"inference stopped: {inference.reason or 'an assumption is false'}")
@@ -181,7 +187,7 @@ def format_suggestions(one: FoundProof, made: Suggestions, paint: Colouriser) ->
     yield from ("", *lines)
 
 
-def _abbreviate_names(names: list[str]) -> str:
+def _first_few_names(names: list[str]) -> str:
     return ", ".join(names[:4]) + (", ..." if len(names) > 4 else "")
 
 
@@ -228,10 +234,10 @@ def suggestions_to_json(one: FoundProof, made: Suggestions) -> ProofSuggestionsJ
     return ProofSuggestionsJson(
         module=one.module,
         proof=one.proof.name,
-        exit_code=int(exit_code_of(made)),
+        exit_code=int(exit_code_of_suggestions(made)),
         failing=made.failing,
-        left=made.left,
-        open=made.open,
+        left=made.still_failing_obligations,
+        open=made.unproved_obligations,
         broken=list(made.violated_properties),
         states=made.inference.states if made.inference else 0,
         candidates=made.inference.proposed if made.inference else 0,
@@ -251,7 +257,7 @@ def _lemmas_to_json(made: Suggestions, inference: InferenceResult) -> Iterator[S
             name=lemma.name,
             claim=lemma.expression,
             text="\n".join([*helpers, *lemma.method_lines()]),
-            closes=bool(result.results) and not made.left,
+            closes=bool(result.results) and not made.still_failing_obligations,
             needed_for=next((x for x in users if not x.endswith(f"/{lemma.name}")), None),
             proved=lemma.name in proved,
         )

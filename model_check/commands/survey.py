@@ -17,7 +17,7 @@ import click
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
 from ..answers.ansi_colours import Colouriser, colouriser_for
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.progress import Progress, format_duration
 from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
@@ -40,7 +40,7 @@ from .options import Options, ProveOptions
 from .parallel_models import ModelSummary, check_models
 from .proof_runs import ProofAttempt
 from .prove import format_headline, format_proof_report, run_proofs
-from .run_models import prepare_bounded_model_check, prepare_check, select_python_models
+from .run_models import build_bounded_check_runner, build_check_runner, select_python_models
 
 __all__ = ["run_survey"]
 
@@ -72,28 +72,28 @@ def run_survey(options: Options) -> int:
         print_time_estimate(len(found), len(proofs), jobs)
     print_heading("every state of the instances", options, paint)
     told_of: set[str] = set()
-    for result in check_models(prepare_check(options), found, jobs):
+    for result in check_models(build_check_runner(options), found, jobs):
         table[result.module].explored.append(result)
-        print_model_output(result, told_of)
-    print_heading(f"all behaviours of at most {count(options.steps, 'step')}", options, paint)
-    if not is_interrupted(table):
+        print_captured_model_output(result, told_of)
+    print_heading(f"all behaviours of at most {pluralise(options.steps, 'step')}", options, paint)
+    if not was_any_run_interrupted(table):
         asked = [f for f in found if not properties_if_all_unsupported(f.model)]
-        for result in check_models(prepare_bounded_model_check(options), asked, jobs):
+        for result in check_models(build_bounded_check_runner(options), asked, jobs):
             table[result.module].bounded.append(result)
-            print_model_output(result, told_of)
+            print_captured_model_output(result, told_of)
 
     print_heading("every size", options, paint)
-    if not is_interrupted(table):
+    if not was_any_run_interrupted(table):
         for attempt in attempt_all_proofs(proofs, options):
             table[table_row_name_of_proof(attempt.found)].proofs.append(attempt)
             print_proof_result(attempt, options, paint)
 
     echo_lines(["", *format_table(table, options.steps), ""])
-    code = worst_exit_code(c for row in table.values() for c in exit_codes(row))
+    code = worst_exit_code(c for row in table.values() for c in exit_codes_of_row(row))
     echo_lines(format_conclusion(table, options.steps, code, paint))
     if left_out:
         them = "it" if left_out == 1 else "them"
-        echo_lines(f"{count(left_out, 'slow model')} left out; --all takes {them} too")
+        echo_lines(f"{pluralise(left_out, 'slow model')} left out; --all takes {them} too")
     print_count_of_skipped_slow(len(about) - len(proofs), "proof")
     return int(code)
 
@@ -135,8 +135,8 @@ def attempt_all_proofs(
     return run_proofs(proofs, ProverSettings(jobs=count_processors()), quiet, progress)
 
 
-def is_interrupted(table: Mapping[str, SurveyRow]) -> bool:
-    return any(ExitCode.INTERRUPTED in exit_codes(row) for row in table.values())
+def was_any_run_interrupted(table: Mapping[str, SurveyRow]) -> bool:
+    return any(ExitCode.INTERRUPTED in exit_codes_of_row(row) for row in table.values())
 
 
 # ------------------------------------------------------------------------------- as it goes on
@@ -144,13 +144,13 @@ def print_time_estimate(models: int, proofs: int, jobs: int) -> None:
     """Announce how many shipped models and proofs are checked, and how long that takes."""
     minutes = max(1, round(WHOLE_S / jobs / 60))
     click.echo(
-        f"{count(models, 'model')} and {count(proofs, 'proof')}, {jobs} at a time: about "
-        f"{count(minutes, 'minute')}, or less if proofs are cached",
+        f"{pluralise(models, 'model')} and {pluralise(proofs, 'proof')}, {jobs} at a time: about "
+        f"{pluralise(minutes, 'minute')}, or less if proofs are cached",
         err=True,
     )
 
 
-def print_model_output(result: ModelSummary, told_of: set[str]) -> None:
+def print_captured_model_output(result: ModelSummary, told_of: set[str]) -> None:
     """Print the captured output of a model. An error that several models share is printed once."""
     click.echo(result.said, nl=False)
     if result.mistakes not in told_of:
@@ -195,12 +195,13 @@ def format_table(table: Mapping[str, SurveyRow], steps: int) -> list[str]:
                 f"{states:,}" if row.explored else "",
                 summarise_verdicts(row.explored),
                 summarise_verdicts(row.bounded),
-                "" if several else "".join(map(format_proved_count, row.proofs)) or "-",
-                format_duration(total_seconds(row)),
+                "" if several else "".join(map(format_proved_obligation_count, row.proofs)) or "-",
+                format_duration(total_seconds_of_row(row)),
             )
         )
         rows += [
-            (f"  {a.found.identity}", "", "", "", "", format_proved_count(a), "") for a in several
+            (f"  {a.found.identity}", "", "", "", "", format_proved_obligation_count(a), "")
+            for a in several
         ]
     return align_columns(rows)
 
@@ -218,7 +219,7 @@ def summarise_verdicts(results: Sequence[ModelSummary]) -> str:
     return said + "!" * any(r.code is not ExitCode.HOLDS for r in results)
 
 
-def format_proved_count(attempt: ProofAttempt[ProofResult]) -> str:
+def format_proved_obligation_count(attempt: ProofAttempt[ProofResult]) -> str:
     """Format how many of a proof's obligations are proved."""
     if attempt.made is None:
         return "error!"
@@ -228,13 +229,13 @@ def format_proved_count(attempt: ProofAttempt[ProofResult]) -> str:
     return said + "!" * (attempt.code is not ExitCode.HOLDS)
 
 
-def total_seconds(row: SurveyRow) -> float:
+def total_seconds_of_row(row: SurveyRow) -> float:
     """The wall time spent on a row."""
     proofs = [a.made.seconds for a in row.proofs if a.made is not None]
     return sum(r.seconds for r in (*row.explored, *row.bounded)) + sum(proofs)
 
 
-def exit_codes(row: SurveyRow) -> list[ExitCode]:
+def exit_codes_of_row(row: SurveyRow) -> list[ExitCode]:
     models = [r.code for r in (*row.explored, *row.bounded)]
     return [*models, *(a.code for a in row.proofs)]
 
@@ -246,7 +247,7 @@ def format_conclusion(
     wrong = [
         name
         for name, row in table.items()
-        if worst_exit_code(exit_codes(row)) is not ExitCode.HOLDS
+        if worst_exit_code(exit_codes_of_row(row)) is not ExitCode.HOLDS
     ]
     if wrong:
         names = ", ".join(wrong)
@@ -255,7 +256,9 @@ def format_conclusion(
     proofs = sum(len(row.proofs) for row in table.values())
     asked = sum(len(row.bounded) for row in table.values())
     also = " and" if asked == models else f", {asked:,} of them also"
-    said = f"{count(models, 'model')} as they should be, explored{also} by Z3 within {steps} steps"
+    said = (
+        f"{pluralise(models, 'model')} as they should be, explored{also} by Z3 within {steps} steps"
+    )
     limited = sum(is_proved_for_some_sizes_only(a) for row in table.values() for a in row.proofs)
-    said += f"; {count(proofs - limited, 'proof')} for every size"
+    said += f"; {pluralise(proofs - limited, 'proof')} for every size"
     return paint("good", said + f", {limited} for small sizes only" * bool(limited))

@@ -14,12 +14,12 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.ansi_colours import colouriser_for
 from ..answers.instance_bounds import liveness_property_names
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..answers.progress import Progress
 from ..answers.terminal import width
 from ..answers.text_report import ModelResult, align_columns, format_full_report
 from ..answers.verdict import ExitCode, Unknown, Verdict, Violated, headline
-from ..check import property_names, with_check_options
+from ..check import override_model_check_options, property_names
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel, find_models
 from ..frontend.model_overrides import format_network, parse_network
@@ -43,12 +43,12 @@ def run_sweep(
     strategies: Sequence[str] = (),
     seed: int = 0,
 ) -> int:
-    models = select_properties(find_models(options.targets[0]), options.properties)
+    models = restrict_models_to_properties(find_models(options.targets[0]), options.properties)
     checked = {found.identity for found in select_python_models(options)[0]}
-    given = [parse_size_range_axis("size", x) for x in options.sizes] + [
-        parse_size_range_axis("const", x) for x in options.constants
+    given = [parse_parameter_range("size", x) for x in options.sizes] + [
+        parse_parameter_range("const", x) for x in options.constants
     ]
-    given += [parse_size_range_axis("restarts", f"restarts={restarts}")] if restarts else []
+    given += [parse_parameter_range("restarts", f"restarts={restarts}")] if restarts else []
     for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
         if times > 1:
             raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
@@ -72,7 +72,7 @@ def run_sweep(
         again = format_reproduction_command(failure, options, networks, restarts, seed)
     print_warnings(warn_of_cross_step_aliases(grid.model))
     if options.json:
-        echo_json(json_document(swept, missed, again))
+        echo_json(sweep_result_to_json(swept, missed, again))
         return code
     echo_lines([*format_table(swept), *format_searches_outside_table(swept)])
     if failure is None:
@@ -90,12 +90,14 @@ def run_sweep(
     return code
 
 
-def select_properties(models: Sequence[FoundModel], names: Sequence[str]) -> list[FoundModel]:
+def restrict_models_to_properties(
+    models: Sequence[FoundModel], names: Sequence[str]
+) -> list[FoundModel]:
     """Restrict the models to the named properties, and drop those of protocols that lack one.
 
     **Errors** UsageError if the first model lacks one, or if one is of a kind that is not swept.
     """
-    first = with_check_options(models[0].model, properties=names)
+    first = override_model_check_options(models[0].model, properties=names)
     for name in names:
         if name not in (*safety_property_names(first), *liveness_property_names(first)):
             raise UsageError(
@@ -103,13 +105,13 @@ def select_properties(models: Sequence[FoundModel], names: Sequence[str]) -> lis
                 f"use `ballotproof check {shlex.quote(models[0].identity)} --property {name}`"
             )
     return [
-        replace(found, model=with_check_options(found.model, properties=names))
+        replace(found, model=override_model_check_options(found.model, properties=names))
         for found in models
         if set(names) <= set(property_names(found.model))
     ]
 
 
-def parse_size_range_axis(kind: Literal["size", "const", "restarts"], said: str) -> ParameterRange:
+def parse_parameter_range(kind: Literal["size", "const", "restarts"], said: str) -> ParameterRange:
     """Parse ``Server=3``, ``Server=3..5`` or ``Server=3..``. **Errors** UsageError."""
     parts = re.fullmatch(r"(\w+)=([0-9]{1,6})(?:\.\.([0-9]{0,6}))?", said)
     if parts is None or (parts[3] and int(parts[3]) < int(parts[2])):
@@ -168,7 +170,7 @@ def format_table(portfolio: Portfolio) -> Iterator[str]:
     rows = [["network" * any(grid.networks), *(a.name for a in grid.axes), "states", "time"]]
     words = [""]
     for point in sorted(swept.verdicts, key=lambda p: (p.network, p.values)):
-        if point not in covered or covered.isdisjoint(grid.neighbours(point, 1)):
+        if point not in covered or covered.isdisjoint(grid.adjacent_points_in_direction(point, 1)):
             seen = swept.verdicts[point].evidence
             figures = [f"{seen.states:,}", f"{seen.seconds:.1f} s"]
             rows.append([point.network, *map(str, point.values), *figures])
@@ -183,13 +185,13 @@ def format_table(portfolio: Portfolio) -> Iterator[str]:
     yield ""
 
 
-def describe_explored_fraction(attempt: SearchAttempt) -> str:
+def describe_search_extent(attempt: SearchAttempt) -> str:
     """Say how much of its instance a search has seen."""
     verdict, seen = attempt.verdict, attempt.verdict.evidence
     if attempt.strategy == "random" and isinstance(verdict, Unknown):
-        return f"{count(seen.transitions, 'step')} in {count(seen.walks, 'walk')}"
+        return f"{pluralise(seen.transitions, 'step')} in {pluralise(seen.walks, 'walk')}"
     if attempt.strategy == "bounded" and not attempt.failed:
-        return f"all behaviours of up to {count(seen.bounds.steps or 0, 'step')}"
+        return f"all behaviours of up to {pluralise(seen.bounds.steps or 0, 'step')}"
     return format_verdict(verdict)
 
 
@@ -204,9 +206,7 @@ def format_searches_outside_table(portfolio: Portfolio) -> Iterator[str]:
     for strategy, heading in headings.items():
         if attempts := [a for a in portfolio.attempts() if a.strategy == strategy]:
             yield heading
-            yield from (
-                f"  {a.model.name}: {describe_explored_fraction(a)}{a.note}" for a in attempts
-            )
+            yield from (f"  {a.model.name}: {describe_search_extent(a)}{a.note}" for a in attempts)
             yield ""
     yield from (line for note in portfolio.notes() for line in (note, ""))
 
@@ -214,16 +214,16 @@ def format_searches_outside_table(portfolio: Portfolio) -> Iterator[str]:
 def format_conclusion(portfolio: Portfolio) -> Iterator[str]:
     grid, swept = portfolio.grid, portfolio.safety
     if swept.verified_points:
-        claims = _count_properties(len(list(grid.model.properties or ())))
+        claims = _format_safety_property_count(len(list(grid.model.properties or ())))
         least = ", ".join(f"{a.name}={a.low}" for a in grid.axes)
-        instances = count(len(swept.verified_points), "instance")
+        instances = pluralise(len(swept.verified_points), "instance")
         seen = [swept.verdicts[point].evidence for point in swept.verified_points]
         bounds = " and ".join(seen[0].bounds.constraints)
         within = f", within {bounds}" if bounds else ""
         yield f"{grid.model.protocol.__name__} keeps {claims} in {instances}{within}."
         if any(e.outside for e in seen) and all(e.states == e.initial for e in seen):
             yield "warning: every step was cut off; only initial states were explored"
-        states = count(sum(e.cross_checked for e in seen), "state")
+        states = pluralise(sum(e.cross_checked for e in seen), "state")
         yield f"{states} cross-checked against plain Python."
         if len(swept.verified_points) > 1 and least:
             yield f"The table has the largest; they begin with {least}."
@@ -235,14 +235,14 @@ def format_conclusion(portfolio: Portfolio) -> Iterator[str]:
         yield "Time ran out before the models and the requested ranges were covered; raise --time."
 
 
-def _count_properties(number: int) -> str:
+def _format_safety_property_count(number: int) -> str:
     return f"{number} safety {'property' if number == 1 else 'properties'}"
 
 
 def describe_known_bug_instance(grid: InstanceGrid, known: Model) -> str:
     said = [f"{sort.__name__}={size}" for sort, size in known.sizes.items()]
     said += [f"{a.name}={known.constants[a.name]}" for a in grid.axes if a.name in known.constants]
-    said += [count(known.restarts, "restart")] * bool(known.restarts)
+    said += [pluralise(known.restarts, "restart")] * bool(known.restarts)
     said += [f"network {format_network(known.network) or 'set'}"] * any(grid.networks)
     return ", ".join(said)
 
@@ -266,7 +266,7 @@ def search_attempt_to_json(attempt: SearchAttempt) -> dict[str, object]:
         "strategy": attempt.strategy,
         "instance": list(command_line_for_instance(attempt)),
         "exhaustive": seen.complete,
-        "result": describe_explored_fraction(attempt) + attempt.note,
+        "result": describe_search_extent(attempt) + attempt.note,
         "seconds": seen.seconds,
         "cross_checked": seen.cross_checked,
     }
@@ -281,7 +281,7 @@ def found_failure_to_json(failure: SearchAttempt, again: str) -> dict[str, objec
     }
 
 
-def json_document(portfolio: Portfolio, missed: Sequence[FoundModel], again: str) -> object:
+def sweep_result_to_json(portfolio: Portfolio, missed: Sequence[FoundModel], again: str) -> object:
     grid, swept, failure = portfolio.grid, portfolio.safety, portfolio.failure
 
     def encode_point(point: GridPoint) -> dict[str, object]:

@@ -26,7 +26,7 @@ from ..frontend.specification_files import (
 )
 
 __all__ = [
-    "expand_tla_folders",
+    "expand_folders_to_tla_modules",
     "has_protocol_without_models",
     "import_file_of_target",
     "models_of_target",
@@ -65,7 +65,7 @@ def import_file_of_target(target: str) -> None:
         import_file(file)
 
 
-def expand_tla_folders(targets: Sequence[str]) -> tuple[str, ...]:
+def expand_folders_to_tla_modules(targets: Sequence[str]) -> tuple[str, ...]:
     """Add the configured TLA+ modules of each folder, and drop a folder that has nothing else."""
     expanded: list[str] = []
     for target in targets:

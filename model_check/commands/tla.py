@@ -14,15 +14,15 @@ from .common import echo_lines
 from .options import Options
 
 __all__ = [
-    "itf_text",
-    "python_only_flags",
+    "behaviour_to_itf_text",
+    "given_python_only_flags",
     "reject_options_invalid_for_tla",
     "run_import",
     "write_counterexample_files",
 ]
 
 
-def python_only_flags(options: Options) -> list[str]:
+def given_python_only_flags(options: Options) -> list[str]:
     """Return the given flags that describe an instance in a way that only Python has."""
     for_python = {
         "--size": options.sizes,
@@ -38,19 +38,19 @@ def reject_options_invalid_for_tla(options: Options, modules: int, others: int) 
 
     **Errors** UsageError.
     """
-    if flags := ", ".join(python_only_flags(options)):
+    if flags := ", ".join(given_python_only_flags(options)):
         raise UsageError(f"{flags} is for specifications in Python, and not for TLA+ modules")
     if modules + others > 1 and (options.itf or options.config or options.replay_module):
         raise UsageError("--config, --itf and --replay-module are for one module")
 
 
-def itf_text(
+def behaviour_to_itf_text(
     behaviour: Behaviour, found: DiscoveredTlaModel, claim: ViolatedProperty | None = None
 ) -> str:
     """Return a behaviour as the text of an ITF file."""
-    from ..answers.itf_tla import format_trace  # noqa: PLC0415  # only on request
+    from ..answers.itf_tla import format_replayable_itf  # noqa: PLC0415  # only on request
 
-    return format_trace(behaviour, found, claim)
+    return format_replayable_itf(behaviour, found, claim)
 
 
 def write_counterexample_files(
@@ -67,7 +67,7 @@ def write_counterexample_files(
     from ..tla.replay_module import build_replay_module  # noqa: PLC0415  # likewise
 
     if options.itf is not None:
-        write_text(Path(options.itf), itf_text(behaviour, found, first.claim))
+        write_text(Path(options.itf), behaviour_to_itf_text(behaviour, found, first.claim))
     if options.replay_module is not None:
         file = Path(options.replay_module)
         module, configuration = with_large_stack(

@@ -95,7 +95,7 @@ def import_module_as_inductive_proof(
     imported, translation = _import_module_as_model(found, for_proof=for_every_size)
     try:
         done = (
-            _cross_check(found.model, translation, imported.model)
+            _cross_check_translation(found.model, translation, imported.model)
             if for_every_size
             else CrossCheckSummary()
         )
@@ -103,7 +103,7 @@ def import_module_as_inductive_proof(
         imported, translation = _import_module_as_model(
             found, careful=True, for_proof=for_every_size
         )
-        done = _cross_check(found.model, translation, imported.model)
+        done = _cross_check_translation(found.model, translation, imported.model)
     protocol = imported.model.protocol
     if for_every_size:  # the configuration asks for these too, but induction does not prove them
         parts = translation.correspondence.marked.values()
@@ -119,7 +119,7 @@ def import_module_as_inductive_proof(
     )
 
 
-def _cross_check(
+def _cross_check_translation(
     module: TlaModel, translation: translator.ImportResult, model: Model
 ) -> CrossCheckSummary:
     try:
@@ -174,13 +174,15 @@ def _build_source_map(text: str, source: tla.Model) -> Callable[[Span], Span]:
     """Map each method of a translation to its TLA+ definition, and all else to the module."""
     locations: dict[int, Span] = {}
     for node in ast.walk(ast.parse(text)):
-        if isinstance(node, ast.FunctionDef) and (at := _find_definition(node.name, source)):
+        if isinstance(node, ast.FunctionDef) and (
+            at := _find_tla_definition_of_method(node.name, source)
+        ):
             first = min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])
             locations |= dict.fromkeys(range(first, (node.end_lineno or first) + 1), at)
     return lambda span: locations.get(span.line, source.root.module.at)
 
 
-def _find_definition(method: str, source: tla.Model) -> Span | None:
+def _find_tla_definition_of_method(method: str, source: tla.Model) -> Span | None:
     """Locate the definition that a method is named after, with or without suffixes such as _2."""
     name = "Init" if method == "init" else method
     while name:

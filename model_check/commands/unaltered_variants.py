@@ -16,13 +16,13 @@ if TYPE_CHECKING:
     from ..answers.json_output import ModelResultJson
     from ..explore.system import UnusedCodeWarning
 
-__all__ = ["find_unaltered_variants", "results_to_json_with_warnings"]
+__all__ = ["find_variants_with_no_effect", "results_to_json_with_warnings"]
 
 COMPARISON_S = 20.0
 """A variant is compared with its base for this long, plus three times as long as its check took."""
 
 
-def find_unaltered_variants(results: Sequence[ModelResult]) -> dict[int, UnusedCodeWarning]:
+def find_variants_with_no_effect(results: Sequence[ModelResult]) -> dict[int, UnusedCodeWarning]:
     """Return a warning for each such variant, by the position of its first result.
 
     Only the user's protocols are compared, and only if all their models hold without an expected

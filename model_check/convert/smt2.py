@@ -35,6 +35,6 @@ def export_smt2(proof: Proof) -> str:
         if not questions:
             lines.append(f"; {cell.name} needs no solver")
         for question in questions:
-            text = lowering.signature.to_smtlib(lowering.named_assertions(question))
+            text = lowering.signature.to_smtlib(lowering.query_to_named_assertions(question))
             lines.append(f'\n(echo "{question.name}")\n(push 1)\n{text}(check-sat)\n(pop 1)')
     return "\n".join([*lines, ""])

@@ -260,7 +260,9 @@ class _InstanceJsonEncoder:
             initial=initial,
             claim=cti.claim,
             error=None if cti.mistake is None else error_to_json(cti.mistake),
-            trace=self.encode_behaviour(cti.behaviour, _cti_title(cti.cell, start), cti.claim),
+            trace=self.encode_behaviour(
+                cti.behaviour, _cti_trace_description(cti.cell, start), cti.claim
+            ),
             reach=None if j.reach is None else self.reachability_to_json(j.reach),
             excluded_by=list(j.excluded),
         )
@@ -304,5 +306,5 @@ class _InstanceJsonEncoder:
         return encode_itf_trace(self.source, self.model, behaviour, description=said, claim=claim)
 
 
-def _cti_title(cell: ProofObligation, start: str) -> str:
+def _cti_trace_description(cell: ProofObligation, start: str) -> str:
     return f"{cell.name} fails: a counterexample to induction, from {start}"

@@ -90,7 +90,7 @@ class ProofCache:
     def read(self) -> CachedProofs:
         return self._kept.get(self._name) or {}
 
-    def write(self, found: Mapping[str, CachedProof]) -> None:
+    def add_proofs(self, found: Mapping[str, CachedProof]) -> None:
         """Add newly proved obligations to the entry."""
         memory = self.read()
         for cell, known in found.items():

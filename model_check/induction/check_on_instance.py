@@ -18,7 +18,7 @@ from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.restriction import dropped_properties
 from ..answers.ansi_colours import PLAIN, Colouriser
 from ..answers.instance_bounds import instance_bounds_of
-from ..answers.phrases import count
+from ..answers.phrases import pluralise
 from ..backends.z3.solver import SolverName
 from .cti import Cti, replay_cti, shrink_counterexample
 from .cti_reachability import (
@@ -121,7 +121,7 @@ class InstanceProofResult:
         return InstanceProofVerdict.INDUCTIVE
 
     @property
-    def verdict_caveat(self) -> str:
+    def verdict_caveat_text(self) -> str:
         """The qualification that follows the verdict: omitted properties, or limited pre-states."""
         if dropped := dropped_properties(self.model.protocol):
             return f"; the import leaves out {', '.join(dropped)}"
@@ -151,10 +151,12 @@ class InstanceProofResult:
             lines += [f"  {line}" for line in self.vacuity.report_lines()]
         if self.cross_checked:
             lines.append(
-                f"  {count(self.cross_checked, 'state')} cross-checked against plain Python"
+                f"  {pluralise(self.cross_checked, 'state')} cross-checked against plain Python"
             )
         good = self.outcome is InstanceProofVerdict.INDUCTIVE
-        said = f"{self.matrix.summary()}: {self.outcome.value}{self.verdict_caveat}"
+        said = (
+            f"{self.matrix.format_status_counts()}: {self.outcome.value}{self.verdict_caveat_text}"
+        )
         lines.append(paint("good" if good else "bad", said))
         if good:
             lines.append(
@@ -168,23 +170,23 @@ class InstanceProofResult:
             return
         reach = j.reach
         if reach.way is not None:
-            yield paint("bad", f"This state is reachable in {count(reach.steps, 'step')}:")
+            yield paint("bad", f"This state is reachable in {pluralise(reach.steps, 'step')}:")
             yield from reach.way.text(paint)
         elif reach.never and reach.apart:
-            few = count(reach.states, "state")
+            few = pluralise(reach.states, "state")
             yield (
                 f"This state is unreachable (all {few} that could lead to it searched; "
                 "the sets only grow)."
             )
         elif reach.never:
-            yield f"This state is unreachable (all {count(reach.states, 'state')} searched)."
+            yield f"This state is unreachable (all {pluralise(reach.states, 'state')} searched)."
         elif self.seen is not None and self.seen.mistake is None:
             how = (
                 f"{reach.states:,} states explored"
                 + ", then bounded model checking" * reach.formulas
             )
             yield (
-                f"This state is not reached within {count(reach.steps, 'step')} ({how}); "
+                f"This state is not reached within {pluralise(reach.steps, 'step')} ({how}); "
                 "longer behaviours were not checked."
             )
         yield from self._describe_candidate_lemmas(j)
@@ -205,7 +207,7 @@ class InstanceProofResult:
             else:
                 yield (
                     f"The candidate `{name}` excludes it, but is not an invariant: it is false "
-                    f"after {count(false, 'step')}."
+                    f"after {pluralise(false, 'step')}."
                 )
         if not j.excluded and (j.reach is None or j.reach.way is None):
             names = ", ".join(f"`{x}`" for x in self.seen.candidates)
@@ -271,7 +273,7 @@ def check_proof_on_instance(
     ]
     laws = evaluate_assumptions(finite.model.protocol, finite.codec.universe)
     if failing and (all(laws.values()) or not model.assume):
-        diagnose_failures(made, conditions, effort or ReachabilityLimits(solver=solver))
+        check_reachability_of_ctis(made, conditions, effort or ReachabilityLimits(solver=solver))
     if cells is None:
         made.vacuity = check_vacuity(finite)
     made.limits = tuple(sorted(finite.free.typable.own_limits))
@@ -281,7 +283,7 @@ def check_proof_on_instance(
     return made
 
 
-def diagnose_failures(
+def check_reachability_of_ctis(
     made: InstanceProofResult, conditions: VerificationConditions, effort: ReachabilityLimits
 ) -> None:
     """Search for reachable violations of the failing properties, and for each CTI's first state."""

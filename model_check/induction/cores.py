@@ -100,7 +100,7 @@ class OnDemand:
                 "" if cell.action is None else repr((cell.action.parameters, cell.action.body)),
                 "" if cell.goal is None else repr(replace(cell.goal, doc="")),
                 cell.name,
-                _instance_key(c, c.proof.instances[0]),
+                _instance_cache_key_for_proof(c, c.proof.instances[0]),
                 f"{self.solver.value} {solver_version(self.solver)}",
             ]
         )
@@ -148,7 +148,7 @@ def _cached_cores(
             "cores 1",
             repr(conditions.spec),
             repr([p.name for p in (*conditions.invariants, *conditions.steps)]),
-            _instance_key(conditions, model),
+            _instance_cache_key_for_proof(conditions, model),
             repr(resources),
             f"{solver.value} {solver_version(solver)}",
         ]
@@ -160,7 +160,7 @@ def _cached_cores(
     return made
 
 
-def _instance_key(conditions: VerificationConditions, model: Model) -> str:
+def _instance_cache_key_for_proof(conditions: VerificationConditions, model: Model) -> str:
     """Serialise everything that determines an instance, for use in a cache key."""
     instance = adapt_model_to_proof(conditions.proof, model)
     return repr(

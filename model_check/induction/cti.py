@@ -111,12 +111,14 @@ class _CtiShrinker:
                 list(self._literals_for_absent_members(self.finite.before[f.name], f.sort))
             )
         for f in self.finite.spec.fields:
-            self._simplify_values(self.finite.before[f.name], f.sort, self.simplest.get(f.name))
-        if self._still_fails():
+            self._simplify_scalar_values(
+                self.finite.before[f.name], f.sort, self.simplest.get(f.name)
+            )
+        if self._has_cti_under_literals():
             self.found = self.finite.read_counterexample(self.cell)
         return self.found
 
-    def _still_fails(self, *literals: Literal) -> bool:
+    def _has_cti_under_literals(self, *literals: Literal) -> bool:
         """Return whether there is still a counterexample in which these literals are true."""
         if FALSE in literals:
             return False
@@ -148,14 +150,14 @@ class _CtiShrinker:
         """Make as many of the literals true as possible, by bisection: most succeed together."""
         if not absent:
             return
-        self._still_fails()
+        self._has_cti_under_literals()
         there = [x for x in absent if not self._is_true_in_model(x)]
         some = set(there)
         self._assert_literals_permanently([x for x in absent if x not in some])
         work = [there] if there else []
         while work:
             part = work.pop()
-            if self._can_remove_all_members(part):
+            if self._still_fails_without_members(part):
                 self._assert_literals_permanently(part)
             elif len(part) > 1:
                 middle = len(part) // 2
@@ -163,38 +165,42 @@ class _CtiShrinker:
             else:
                 self._assert_literals_permanently([self.finite.circuit.negate(part[0])])
 
-    def _can_remove_all_members(self, part: Sequence[Literal]) -> bool:
+    def _still_fails_without_members(self, part: Sequence[Literal]) -> bool:
         """Return whether the literals can all be true, using one new literal that implies them."""
         if len(part) == 1:
-            return self._still_fails(part[0])
+            return self._has_cti_under_literals(part[0])
         together = self.finite.circuit.new_input()
         self.finite.solver.add_clauses([[self.finite.circuit.negate(together), x] for x in part])
-        return self._still_fails(together)
+        return self._has_cti_under_literals(together)
 
     # Scalars: prefer the initial value, and then the first value of the sort.
-    def _simplify_values(self, x: Guarded, sort: Sort, simple: Value) -> None:
+    def _simplify_scalar_values(self, x: Guarded, sort: Sort, simple: Value) -> None:
         match sort:
             case SetSort() | BagSort():
                 pass
             case MapSort():
                 entries = [None] * len(x) if simple is None else simple
                 for entry, value in zip(x, entries, strict=True):
-                    self._simplify_values(entry, sort.value, value)
+                    self._simplify_scalar_values(entry, sort.value, value)
             case BoolSort():
                 want = x if simple else self.finite.circuit.negate(x)
                 self._assert_literals_permanently(
-                    [want if self._still_fails(want) else self.finite.circuit.negate(want)]
+                    [
+                        want
+                        if self._has_cti_under_literals(want)
+                        else self.finite.circuit.negate(want)
+                    ]
                 )
             case _:
-                self._choose_simplest_value(x, simple)
+                self._assert_simplest_feasible_value(x, simple)
 
-    def _choose_simplest_value(self, cases: dict[Value, Literal], simple: Value) -> None:
+    def _assert_simplest_feasible_value(self, cases: dict[Value, Literal], simple: Value) -> None:
         wanted = [v for v in (simple, next(iter(cases))) if v in cases]
         for v in dict.fromkeys(wanted):
-            if self._still_fails(cases[v]):
+            if self._has_cti_under_literals(cases[v]):
                 self._assert_literals_permanently([cases[v]])
                 return
-        self._still_fails()
+        self._has_cti_under_literals()
         self._assert_literals_permanently(
             [c for c in cases.values() if self._is_true_in_model(c)][:1]
         )
@@ -268,7 +274,7 @@ class _CtiReplayer:
                 called = self.system.arguments_by_name(taken)
                 shown = Step(step.action, called, self._state_for_display(step.state))
                 behaviour = Behaviour(self._state_for_display(state), (shown,))
-                return self._confirm_violation(found, behaviour, state, step.state)
+                return self._confirm_violation_and_build_cti(found, behaviour, state, step.state)
         raise self._solver_python_mismatch_error(found)
 
     def _state_for_display(self, state: Snapshot) -> dict[str, object]:
@@ -283,12 +289,12 @@ class _CtiReplayer:
             behaviour = Behaviour(self._state_for_display(state), ())
             try:
                 if not self.system.execution.holds(found.cell.property_name, state):
-                    return self._confirm_violation(found, behaviour, state, state)
+                    return self._confirm_violation_and_build_cti(found, behaviour, state, state)
             except SpecError:
-                return self._confirm_violation(found, behaviour, state, state)
+                return self._confirm_violation_and_build_cti(found, behaviour, state, state)
         raise self._solver_python_mismatch_error(found)
 
-    def _confirm_violation(
+    def _confirm_violation_and_build_cti(
         self, found: SolverCounterexample, behaviour: Behaviour, before: Snapshot, after: Snapshot
     ) -> Cti:
         """Build the CTI after checking that plain Python also finds the property violated."""

@@ -20,7 +20,7 @@ __all__ = [
     "ActionFormulaBuilder",
     "Variables",
     "prime_expression",
-    "quantify",
+    "quantify_over_sorts",
     "wrap_in_let",
 ]
 
@@ -31,7 +31,7 @@ Variables = Mapping[str, n.Var]
 NONE: Variables = {}
 
 
-def quantify(op: n.FoldOp, variables: Iterable[n.Var], body: n.Expr) -> n.Expr:
+def quantify_over_sorts(op: n.FoldOp, variables: Iterable[n.Var], body: n.Expr) -> n.Expr:
     """Quantify a formula with ALL or ANY over the whole sort of each variable."""
     generators = tuple(
         n.Generator(x.name, x.sort, n.WholeSort(x.sort, SetSort(x.sort)), None) for x in variables
@@ -193,7 +193,7 @@ class ActionFormulaBuilder:
                     value = self.substitute_variables(s.value, names, fields)
                     return n.LetIn(x.name, value, run(rest, names, {**fields, s.field: x}), BOOL)
                 case n.Branch() if start and _contains_only_assignments([s]):
-                    bound, names, fields = self._join_branches(s, names, fields)
+                    bound, names, fields = self._merge_branch_assignments(s, names, fields)
                     return wrap_in_let(bound, run(rest, names, fields))
                 case n.Branch():
                     then, orelse = (run((*b, *rest), names, fields) for b in (s.then, s.orelse))
@@ -214,9 +214,9 @@ class ActionFormulaBuilder:
                     )
 
         enumerated = [arguments[p.name] for p in chosen if not p.drawn]
-        return quantify(op, enumerated, run(action.body, arguments, start))
+        return quantify_over_sorts(op, enumerated, run(action.body, arguments, start))
 
-    def _join_branches(
+    def _merge_branch_assignments(
         self, s: n.Branch, names: Variables, fields: Variables
     ) -> tuple[list[tuple[n.Var, n.Expr]], Variables, Variables]:
         """Define a variable for each local and field that a branch without guards assigns. Return

@@ -218,13 +218,17 @@ class FiniteInstance:
                 start = self.encoded_initial_states()
                 if start.taken == FALSE:
                     return (FALSE,)
-                return start.taken, no(self._property_after_step(cell, start))
+                return start.taken, no(self._post_state_property_literal(cell, start))
             case ObligationKind.CONSECUTION | ObligationKind.STEP:
                 assert cell.action is not None
                 made = self.encoded_action(cell.action)
                 if made.taken == FALSE:
                     return (FALSE,)
-                return made.taken, no(made.mistake), no(self._property_after_step(cell, made))
+                return (
+                    made.taken,
+                    no(made.mistake),
+                    no(self._post_state_property_literal(cell, made)),
+                )
             case ObligationKind.DEFINED if cell.goal is not None:
                 self.evaluator.encode_property(cell.goal.value, self.before)
                 return (self.evaluator.pop_runtime_error_literal(),)
@@ -234,7 +238,7 @@ class FiniteInstance:
             case ObligationKind.IMPLIED:
                 return (no(self.hypotheses[cell.property_name]),)
 
-    def _property_after_step(self, cell: ProofObligation, step: EncodedAction) -> Literal:
+    def _post_state_property_literal(self, cell: ProofObligation, step: EncodedAction) -> Literal:
         """Return the literal for the obligation's property in the post-state, or for the step."""
         assert cell.goal is not None
         key = (id(step.action), id(cell.goal))
@@ -254,7 +258,7 @@ class FiniteInstance:
             cell.part is ObligationKind.CONSECUTION
             and cell.action is not None
             and self.encoded_action(cell.action).taken != FALSE
-            and self._property_after_step(cell, self.encoded_action(cell.action))
+            and self._post_state_property_literal(cell, self.encoded_action(cell.action))
             == self.hypotheses[cell.property_name]
         )
 

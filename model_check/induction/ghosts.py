@@ -154,7 +154,7 @@ def erase_ghosts(body: Block, ghosts: frozenset[str], needed: Collection[n.Expr]
 
     while True:
         made = _without_unused_locals(
-            _without_redundant_guards(_without_ghost_assignments(body, ghosts, must_keep)),
+            _without_repeated_domain_guards(_without_ghost_assignments(body, ghosts, must_keep)),
             must_keep,
         )
         if made == body:
@@ -175,7 +175,7 @@ def _without_ghost_assignments(body: Block, ghosts: frozenset[str], stays: Stays
     return walk.rewrite_statements(filter_statement, body)
 
 
-def _without_redundant_guards(body: Block) -> Block:
+def _without_repeated_domain_guards(body: Block) -> Block:
     """Remove the guards that repeat how a parameter was drawn.
 
     An extension that reads the parameter first has to write ``require(m in ...)`` itself, and the

@@ -23,10 +23,10 @@ from ..ir import walk
 from .ghosts import is_alpha_equivalent_property
 from .proof_obligations import VerificationConditions, generate_obligations
 
-__all__ = ["with_inherited_invariants"]
+__all__ = ["mark_inherited_invariants"]
 
 
-def with_inherited_invariants(conditions: VerificationConditions) -> VerificationConditions:
+def mark_inherited_invariants(conditions: VerificationConditions) -> VerificationConditions:
     """Mark the invariants that follow from ``Proof.inherits``, once that proof and the refinements
     are proved. **Errors** SpecError if that proof does not cover the abstract protocol."""
     proof, parent = conditions.proof, conditions.proof.inherits

@@ -39,7 +39,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
     conditions: dict[str, tuple[str, ...]]
 
     @classmethod
-    def from_lemmas(
+    def from_lemmas_used_by_obligations(
         cls,
         proof: str,
         conditions: VerificationConditions,
@@ -48,7 +48,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         """Build the graph from each obligation's lemmas, primed or not; None means unproved."""
         made: dict[str, tuple[str, ...]] = {}
         for name, found in lemmas.items():
-            claim = _property_of_obligation(name)
+            claim = _property_in_obligation_name(name)
             if f"any state/{claim}" in lemmas and name != f"any state/{claim}":
                 continue
             used = dict.fromkeys(x.removesuffix("'") for x in found or ())
@@ -59,7 +59,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         every = [*conditions.invariant_order_indices, *steps]
         claims = [x for x in every if x not in conditions.goals]
         claims += [x for x in conditions.goals if x in every]
-        if any(_property_of_obligation(name) == conditions.definedness_label for name in made):
+        if any(_property_in_obligation_name(name) == conditions.definedness_label for name in made):
             claims.append(conditions.definedness_label)
         return cls(proof=proof, goals=conditions.goals, claims=tuple(claims), conditions=made)
 
@@ -71,7 +71,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         for name, lemmas in self.conditions.items():
             row, _, _ = name.partition("/")
             for lemma in lemmas:
-                made.setdefault((lemma, _property_of_obligation(name)), []).append(row)
+                made.setdefault((lemma, _property_in_obligation_name(name)), []).append(row)
         place = {x: i for i, x in enumerate(self.claims)}
         order = sorted(made, key=lambda a: (place[a[1]], place[a[0]]))
         return {arrow: tuple(made[arrow]) for arrow in order}
@@ -111,7 +111,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         """Return whether an edge agrees with the topological order."""
         return self.topological_order[lemma] < self.topological_order[claim]
 
-    def layers(self) -> list[list[str]]:
+    def assign_drawing_layers(self) -> list[list[str]]:
         """Assign the properties to layers for drawing (Sugiyama's method).
 
         A property goes in the layer after the last of its earlier lemmas. One without lemmas goes
@@ -133,7 +133,7 @@ class LemmaGraph(msgspec.Struct, frozen=True, kw_only=True, dict=True):
         return _reduce_crossings(layers, arrows)
 
 
-def _property_of_obligation(condition: str) -> str:
+def _property_in_obligation_name(condition: str) -> str:
     """Return the property in an obligation's name: ``agreement`` in ``accept/agreement``."""
     return condition.partition("/")[2]
 
@@ -202,7 +202,7 @@ def render_svg(s: LemmaGraph) -> list[str]:
 
     The tooltip of an edge lists its actions.
     """
-    layers = s.layers()
+    layers = s.assign_drawing_layers()
     box = _layout_boxes(layers)
     width = max((x + w for x, _, w in box.values()), default=0) + MARGIN
     height = max((y for _, y, _ in box.values()), default=0) + HEIGHT + MARGIN

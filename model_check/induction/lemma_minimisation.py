@@ -129,7 +129,7 @@ class LemmaMinimiser:
             conditions = small
             if self.bounded:
                 return conditions, {}
-            results = self.prove_unbounded(conditions)
+            results = self.prove_for_every_size(conditions)
             open_cells = (c for c in conditions.obligations if not results[c.name].status.holds)
             lost = self.lemmas_with_failed_obligations(open_cells, "is not proved")
             if lost is None:
@@ -173,7 +173,9 @@ class LemmaMinimiser:
             for known in self.memory.get(cell.name, ())
         )
 
-    def prove_unbounded(self, conditions: VerificationConditions) -> Mapping[str, ObligationResult]:
+    def prove_for_every_size(
+        self, conditions: VerificationConditions
+    ) -> Mapping[str, ObligationResult]:
         """Prove all obligations of a part of the proof for every size, and remember the proofs."""
         cores = LemmaSubsetUnsatCores(self.cores, conditions)
         prover = Prover(conditions, self.settings, self.memory, cores)
@@ -217,7 +219,7 @@ class LemmaMinimiser:
             dropped[name] = tuple(x for x in before if x not in there and x != name)
             conditions = left
         if results is None:
-            results = {} if self.bounded else self.prove_unbounded(conditions)
+            results = {} if self.bounded else self.prove_for_every_size(conditions)
         return MinimalProof(conditions, dropped, needed, results)
 
 

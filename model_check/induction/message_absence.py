@@ -62,10 +62,14 @@ def find_tests_of_message_absence(spec: n.Spec, claims: Collection[str]) -> tupl
     if not networks:
         return ()
     reader = _MonotonicityAnalysis(networks)
-    found = [e for a in (spec.init, *spec.actions) for e in reader.analyse_block(a.body, {})]
+    found = [
+        e
+        for a in (spec.init, *spec.actions)
+        for e in reader.find_absence_tests_in_block(a.body, {})
+    ]
     for p in spec.properties:
         if p.name in claims:
-            found += reader.analyse_property(p)
+            found += reader.find_absence_tests_in_property(p)
     return tuple(dict.fromkeys(found))
 
 
@@ -74,34 +78,36 @@ class _MonotonicityAnalysis:
     networks: frozenset[str]
 
     # ------------------------------------------------------------------------------ statements
-    def analyse_block(self, body: tuple[n.Stmt, ...], known: Locals) -> Iterator[n.Expr]:
+    def find_absence_tests_in_block(
+        self, body: tuple[n.Stmt, ...], known: Locals
+    ) -> Iterator[n.Expr]:
         """Yield the expressions that may disable a block or alter its effect if messages are
         added."""
         scope = dict(known)
         for s in body:
             match s:
                 case n.Require(condition=e) | n.Choose(domain=e):
-                    if self.monotonicity_of(e, scope).falls:
+                    if self.monotonicity_of_expression(e, scope).falls:
                         yield from self.non_monotonic_conjuncts(e, scope)
                 case n.Let():
-                    scope[s.name] = self.monotonicity_of(s.value, scope)
+                    scope[s.name] = self.monotonicity_of_expression(s.value, scope)
                     if _may_fail_without_message(s.value, scope[s.name]):
                         yield s.value
                 case n.Assign():
-                    change = self.monotonicity_of(s.value, scope)
+                    change = self.monotonicity_of_expression(s.value, scope)
                     if change.falls if s.field in self.networks else change:
                         yield s.value
                 case n.Branch():
-                    if self.monotonicity_of(s.test, scope):
+                    if self.monotonicity_of_expression(s.test, scope):
                         yield s.test
-                    yield from self.analyse_block(s.then, scope)
-                    yield from self.analyse_block(s.orelse, scope)
+                    yield from self.find_absence_tests_in_block(s.then, scope)
+                    yield from self.find_absence_tests_in_block(s.orelse, scope)
                     scope |= self.monotonicity_of_assigned_locals(s, scope)
                 case n.Loop():
-                    if self.monotonicity_of(s.domain, scope):
+                    if self.monotonicity_of_expression(s.domain, scope):
                         yield s.domain
                     scope |= self.monotonicity_of_assigned_locals(s, scope)
-                    yield from self.analyse_block(s.body, scope)
+                    yield from self.find_absence_tests_in_block(s.body, scope)
                 case n.EffectCall() | n.Return():
                     raise AssertionError("helpers must be inlined first")
 
@@ -115,26 +121,28 @@ class _MonotonicityAnalysis:
         """
         inside = list(walk.statements_in((s,)))
         changes = any(
-            self.monotonicity_of(e, scope) for x in inside for e in walk.direct_expressions(x)
+            self.monotonicity_of_expression(e, scope)
+            for x in inside
+            for e in walk.direct_expressions(x)
         )
         names = [x.name for x in inside if isinstance(x, n.Let)]
         return {x: BOTH if changes else scope.get(x, NONE) for x in names}
 
-    def analyse_property(self, p: n.Property) -> Iterator[n.Expr]:
+    def find_absence_tests_in_property(self, p: n.Property) -> Iterator[n.Expr]:
         """Yield the expressions that may make a property true only with more messages."""
         scope: dict[str, MonotonicDirection] = {}
         for s in p.body:
             match s:
                 case n.Let():
-                    scope[s.name] = self.monotonicity_of(s.value, scope)
+                    scope[s.name] = self.monotonicity_of_expression(s.value, scope)
                     if _may_fail_without_message(s.value, scope[s.name]):
                         yield s.value
                 case n.Return(value=n.Node() as value):
-                    if self.monotonicity_of(value, scope).rises:
+                    if self.monotonicity_of_expression(value, scope).rises:
                         yield value
                 case _:  # a property with branches
                     for e in walk.subexpressions((s,)):
-                        if self.monotonicity_of(e, scope):
+                        if self.monotonicity_of_expression(e, scope):
                             yield e
                             break
 
@@ -142,17 +150,17 @@ class _MonotonicityAnalysis:
         """Yield the conjuncts of a guard that may become false when messages are added."""
         if isinstance(e, n.And):
             for part in e.parts:
-                if self.monotonicity_of(part, scope).falls:
+                if self.monotonicity_of_expression(part, scope).falls:
                     yield from self.non_monotonic_conjuncts(part, scope)
         else:
             yield e
 
     # ----------------------------------------------------------------------------- expressions
-    def monotonicity_of(self, e: n.Expr, scope: Locals) -> MonotonicDirection:
+    def monotonicity_of_expression(self, e: n.Expr, scope: Locals) -> MonotonicDirection:
         """Return the directions in which an expression's value can change."""
 
         def direction(x: n.Expr) -> MonotonicDirection:
-            return self.monotonicity_of(x, scope)
+            return self.monotonicity_of_expression(x, scope)
 
         match e:
             case n.Field() | n.NextField():
@@ -172,13 +180,13 @@ class _MonotonicityAnalysis:
             case n.Add() | n.UnionOf() | n.Intersect() | n.Min() | n.Max():
                 return direction(e.left) | direction(e.right)
             case n.ClassFilter() | n.SubsetMembers():
-                return self.monotonicity_of_operand(
+                return self.monotonicity_of_sole_changing_operand(
                     e, e.collection if isinstance(e, n.ClassFilter) else e.of, scope
                 )
             case n.In() | n.WithElement():
-                return self.monotonicity_of_operand(e, e.collection, scope)
+                return self.monotonicity_of_sole_changing_operand(e, e.collection, scope)
             case n.WithoutElement():
-                return self.monotonicity_of_operand(e, e.collection, scope)
+                return self.monotonicity_of_sole_changing_operand(e, e.collection, scope)
             case n.Size():
                 return direction(e.of)
             case n.If() if not direction(e.test):
@@ -187,7 +195,7 @@ class _MonotonicityAnalysis:
                 bound = direction(e.value)
                 if _may_fail_without_message(e.value, bound):
                     return BOTH
-                return self.monotonicity_of(e.body, {**scope, e.name: bound})
+                return self.monotonicity_of_expression(e.body, {**scope, e.name: bound})
             case n.Fold():
                 return self.monotonicity_of_comprehension(e, scope)
             case _:
@@ -205,36 +213,36 @@ class _MonotonicityAnalysis:
         for part in parts:
             if (found.rises if until else found.falls) and walk.may_raise_error(part):
                 return BOTH
-            found |= self.monotonicity_of(part, scope)
+            found |= self.monotonicity_of_expression(part, scope)
         return found
 
-    def monotonicity_of_operand(
+    def monotonicity_of_sole_changing_operand(
         self, e: n.Expr, changing: n.Expr, scope: Locals
     ) -> MonotonicDirection:
         """Return the direction of one operand if no other operand changes, else both directions."""
         others = [x for x in walk.children(e) if x is not changing]
-        if any(self.monotonicity_of(x, scope) for x in others):
+        if any(self.monotonicity_of_expression(x, scope) for x in others):
             return BOTH
-        return self.monotonicity_of(changing, scope)
+        return self.monotonicity_of_expression(changing, scope)
 
     def monotonicity_of_comprehension(self, e: n.Fold, scope: Locals) -> MonotonicDirection:
         """Analyse a comprehension: how its bindings change, and how its body does."""
-        if e.default is not None and self.monotonicity_of(e.default, scope):
+        if e.default is not None and self.monotonicity_of_expression(e.default, scope):
             return BOTH
         bindings, inner = NONE, dict(scope)
         for g in e.generators:
             if bindings.falls and walk.may_raise_error(g.domain):
                 return BOTH
-            bindings |= self.monotonicity_of(g.domain, inner)
+            bindings |= self.monotonicity_of_expression(g.domain, inner)
             inner[g.name] = NONE  # an element does not change when others are added
             if g.where is not None:
-                where = self.monotonicity_of(g.where, inner)
+                where = self.monotonicity_of_expression(g.where, inner)
                 if bindings.falls and walk.may_raise_error(g.where):
                     return BOTH
                 bindings |= where
         if bindings.falls and walk.may_raise_error(e.body):
             return BOTH
-        body = self.monotonicity_of(e.body, inner)
+        body = self.monotonicity_of_expression(e.body, inner)
         match e.op:
             case n.FoldOp.ANY:
                 return bindings | body

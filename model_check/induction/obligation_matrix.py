@@ -71,7 +71,7 @@ class ObligationMatrix:
             return " "
         return UNTOUCHED if cell.name in self.untouched else MARKS[self.standing[cell.name]]
 
-    def summary(self) -> str:
+    def format_status_counts(self) -> str:
         """Say how many obligations hold, fail and are unknown."""
         count = self.count_by_status()
         total = sum(count.values())

@@ -161,7 +161,7 @@ class VerificationConditions:
     inherited: tuple[str, ...] = ()
     original: n.Spec | None = None
 
-    def with_rule_premises_as_goals(
+    def add_rule_premises_to_goals(
         self, added: Sequence[RankingRulePremise | RefinementPremise]
     ) -> VerificationConditions:
         """Add premises to the goals. **Errors** Unsupported if the name of one is taken."""
@@ -352,7 +352,7 @@ class VerificationConditions:
         return made
 
     @cached_property
-    def majorities(self) -> tuple[MajorityEncoding, ...]:
+    def majority_encodings(self) -> tuple[MajorityEncoding, ...]:
         """The sorts of majorities of sets that the obligations speak of."""
         bodies = [
             self.majority_to_quorum_rewriter(a).body for a in (self.spec.init, *self.spec.actions)
@@ -363,7 +363,7 @@ class VerificationConditions:
         return tuple(dict.fromkeys(x.majorities for x in tests if x is not None))
 
     @cached_property
-    def has_sequences(self) -> bool:
+    def uses_sequences(self) -> bool:
         """Whether an action or an invariant reads a sequence or a range."""
         bodies = [*(a.body for a in self.spec.actions), *(p.body for p in self.invariants)]
         return any(isinstance(e.sort, SeqSort) for x in bodies for e in walk.subexpressions(x))
@@ -399,7 +399,9 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
         proof=proof,
         spec=extended,
         invariants=invariants,
-        steps=tuple(p for p in steps if p.name in goals or not _is_property_of(p, original)),
+        steps=tuple(
+            p for p in steps if p.name in goals or not _is_property_declared_in(p, original)
+        ),
         assumptions=extended.properties_of_kind(n.PropertyKind.ASSUMPTION),
         goals=goals,
         candidates=tuple(p for p in candidates if p.kind is n.PropertyKind.INVARIANT),
@@ -440,7 +442,7 @@ def _candidate_invariants(
     possible = {
         p.name: p
         for p in own
-        if not _is_property_of(p, original)
+        if not _is_property_declared_in(p, original)
         or (p.kind is n.PropertyKind.INVARIANT and p.name not in goals)
     }
     for name in proof.candidates:
@@ -454,7 +456,7 @@ def _candidate_invariants(
     return tuple(p for p in own if p.name in set(proof.candidates))
 
 
-def _is_property_of(p: n.Property, spec: n.Spec) -> bool:
+def _is_property_declared_in(p: n.Property, spec: n.Spec) -> bool:
     return any(q.name == p.name for q in spec.properties)
 
 

@@ -157,7 +157,7 @@ def check_proof_on_variant(
     memory = ProofCache(before.proof, enabled=cache).read() | store.read()
     prover = _TimeLimitedProver(after, ProverSettings(), memory)
     results = prover.prove_with_increasing_effort(cells, start_s + seconds)
-    store.write({name: r.known for name, r in results.items() if r.known is not None})
+    store.add_proofs({name: r.known for name, r in results.items() if r.known is not None})
     proved = [
         cell.name
         for cell in cells

@@ -101,19 +101,22 @@ class ProofScope:
             yield "`ballotproof check --network bag:lossy` checks networks that lose messages"
 
 
-def _uses_majorities(conditions: VerificationConditions) -> bool:
+def _uses_majority_axiom(conditions: VerificationConditions) -> bool:
     """Return whether a proof, or one that it inherits from, uses the axiom of majorities."""
     parent = conditions.proof.inherits
-    if conditions.majorities or parent is None:
-        return bool(conditions.majorities)
-    return _uses_majorities(generate_obligations(parent))
+    if conditions.majority_encodings or parent is None:
+        return bool(conditions.majority_encodings)
+    return _uses_majority_axiom(generate_obligations(parent))
 
 
 def compute_proof_scope(conditions: VerificationConditions) -> ProofScope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
-    axioms = [*["quorums intersect"] * quorums, *[MAJORITY_AXIOM] * _uses_majorities(conditions)]
+    axioms = [
+        *["quorums intersect"] * quorums,
+        *[MAJORITY_AXIOM] * _uses_majority_axiom(conditions),
+    ]
     declared = tuple(p.name for p in conditions.assumptions)
     # An extension may redeclare a field without its durable or volatile annotation.
     marks = (persistence(annotation)[1] for annotation in fields_of(proof.of).values())
@@ -147,7 +150,7 @@ def compute_proof_scope(conditions: VerificationConditions) -> ProofScope:
         absences=tuple(f"{e.span}" for e in found),
         left_out=left_out,
         network=str(proof.network) if sends and not keeps else None,
-        liveness=_describe_liveness(conditions, keeps_messages=sends and keeps),
+        liveness=_describe_proved_liveness(conditions, keeps_messages=sends and keeps),
         refines=tuple(
             r.abstract.name
             + " (both on the set network)" * (keeps and bool(_identically_mapped_networks(r)))
@@ -172,7 +175,7 @@ def _networks_read_by_refinement_mappings(conditions: VerificationConditions) ->
                 yield e
 
 
-def _describe_liveness(conditions: VerificationConditions, *, keeps_messages: bool) -> str:
+def _describe_proved_liveness(conditions: VerificationConditions, *, keeps_messages: bool) -> str:
     """Name the proved liveness properties and their assumptions. Unlike safety, liveness on the set
     network says nothing about a network that loses messages."""
     if not conditions.rankings:
@@ -213,7 +216,7 @@ def _step_invariants_unproved_for_stuttering(
 
     def holds_when_stuttering(p: n.Property, lemmas: tuple[str, ...] | None) -> bool:
         problems = map(
-            lowering.named_assertions,
+            lowering.query_to_named_assertions,
             lowering.queries(ProofObligation(ObligationKind.STEP, still, p), lemmas),
         )
         replies = (solve_with_z3(lowering.signature, x, resources=RESOURCES) for x in problems)
@@ -299,7 +302,7 @@ def _sort_size_limits_by_solver(conditions: VerificationConditions) -> dict[str,
     """
     said = [e for p in conditions.assumptions for e in subexpressions(p.body)]
     if not any(map(_is_constant_or_quorum_system, said)) or not any(
-        map(_can_distinguish_elements, said)
+        map(_uses_more_than_quorum_logic, said)
     ):
         return {}
     from ..backends.fol.solver import SolverAnswer, solve_with_z3  # noqa: PLC0415  # importing Z3 takes a while
@@ -310,7 +313,9 @@ def _sort_size_limits_by_solver(conditions: VerificationConditions) -> dict[str,
     def is_size_impossible(sort: ElementSort, size: int) -> bool:
         some = [signature.fresh_constant("element", signature.sort_name(sort)) for _ in range(size)]
         two_alike = t.disjunction(t.equal(a, b) for a, b in combinations(some, 2))
-        problem = lowering.named_assertions(Query("size", {}, lowering.assumptions, two_alike))
+        problem = lowering.query_to_named_assertions(
+            Query("size", {}, lowering.assumptions, two_alike)
+        )
         reply = solve_with_z3(signature, problem, resources=RESOURCES, models=True)
         return reply.answer is SolverAnswer.UNSATISFIABLE
 
@@ -326,7 +331,7 @@ def _sort_size_limits_by_solver(conditions: VerificationConditions) -> dict[str,
     return found
 
 
-def _can_distinguish_elements(e: n.Expr) -> bool:
+def _uses_more_than_quorum_logic(e: n.Expr) -> bool:
     """Return whether an expression uses more than logic and quorum membership.
 
     If the assumptions use only those, any element can be duplicated within the same quorums, so

@@ -45,7 +45,7 @@ from .strategies import (
     first_attempt_encoding,
     guess_lemma_sets,
     mbqi_strategy,
-    strategies_with_abstraction,
+    strategies_with_opaque_subformulas,
 )
 
 __all__ = [
@@ -176,7 +176,7 @@ class Prover:
                     if before is None or before.status is not ProofStatus.IMPLIED:
                         lemmas = implied[cell.property_name].lemmas
                         new.append(ObligationResult(cell.name, ProofStatus.IMPLIED, lemmas=lemmas))
-                elif before is None or not self.is_non_circular(cell, before.lemmas):
+                elif before is None or not self.is_lemma_use_non_circular(cell, before.lemmas):
                     waiting.append(cell)
             for result in chain(new, self._prove_all(waiting)):
                 if result.status.holds or not self._in_haste:
@@ -187,7 +187,7 @@ class Prover:
         order = [*(r.name for r in implied.values()), *(cell.name for cell in cells)]
         return {name: found[name] for name in order}
 
-    def is_non_circular(self, cell: ProofObligation, lemmas: Iterable[str]) -> bool:
+    def is_lemma_use_non_circular(self, cell: ProofObligation, lemmas: Iterable[str]) -> bool:
         """Return whether a proof from these lemmas is not circular, given the known
         implications."""
         primed = set(lemmas) - self.conditions.invariants_by_name.keys()
@@ -231,7 +231,9 @@ class Prover:
         order = self.conditions.invariant_order_indices
         for p in sorted(wanted.values(), key=lambda p: -order[p.name]):  # the last ones first
             among = [
-                x for x in self.conditions.invariants_by_name if not self.depends_on(x, p.name)
+                x
+                for x in self.conditions.invariants_by_name
+                if not self.is_derived_from_invariant(x, p.name)
             ]
             if p.name not in self.conditions.goals:
                 reasons = self.conditions.lemmas_cited_in_docstring(p.name)
@@ -251,9 +253,11 @@ class Prover:
         """Record that an invariant follows from ``lemmas`` in every state, as proved elsewhere."""
         self._implied[claim] = lemmas
 
-    def depends_on(self, name: str, claim: str) -> bool:
+    def is_derived_from_invariant(self, name: str, claim: str) -> bool:
         """Return whether ``name`` is ``claim``, or is implied by invariants that depend on it."""
-        return name == claim or any(self.depends_on(x, claim) for x in self._implied.get(name, ()))
+        return name == claim or any(
+            self.is_derived_from_invariant(x, claim) for x in self._implied.get(name, ())
+        )
 
     def position_in_proof_order(self, name: str) -> int:
         """Return an invariant's position in the proof order; an implied one has that of its last
@@ -291,7 +295,7 @@ class Prover:
         for known in self.memory.get(cell.name, ()):
             if self.settings.solver != "z3" and known.confirmed != (cvc5_version() or ""):
                 continue
-            if not self.is_non_circular(cell, known.lemmas):
+            if not self.is_lemma_use_non_circular(cell, known.lemmas):
                 continue
             how = (known.style, known.split)
             if hash_obligation_inputs(self.conditions, cell, known.lemmas, how) == known.digest:
@@ -329,7 +333,7 @@ class Prover:
                     return replace(result, seconds=time.process_time() - start_s)
                 if reply.answer is SolverAnswer.SATISFIABLE and not strategy.style.named:
                     if among is None and set(strategy.lemmas) >= set(
-                        self.usable_hypotheses(cell, None)
+                        self.usable_hypothesis_names(cell, None)
                     ):
                         best, sizes = _describe_solver_counterexample(reply.sizes), reply.sizes
                         break
@@ -363,7 +367,7 @@ class Prover:
         main = default_encoding(self.conditions)
         most = self.settings.resources
         named = self.lemma_hints_from_source(cell, among)
-        for h in self.cached_hints(cell, among):
+        for h in self.lemma_hints_from_cache(cell, among):
             yield ProofStrategy(
                 h.name, h.lemmas, h.style or main, min(most, 10 * FIRST_TRY_RESOURCES), h.split
             )
@@ -374,12 +378,12 @@ class Prover:
         if among is not None:
             yield from self.cheap_implication_strategies(cell, among)
             if self.settings.thorough and not self._in_haste:
-                yield from strategies_with_abstraction(
+                yield from strategies_with_opaque_subformulas(
                     main, self.explicitly_named_lemma_hints(cell, among), most
                 )
                 yield from escalating_strategies(main, named, [little], styles=2)
                 yield from escalating_strategies(
-                    main, self.heuristic_hints(cell, among), [little], styles=0
+                    main, self.heuristic_lemma_hints(cell, among), [little], styles=0
                 )
             return
         yield from self.first_choice_strategies(cell, named)
@@ -390,29 +394,31 @@ class Prover:
         yield from escalating_strategies(main, named, [little], styles=0)
         if not self.settings.thorough:
             return
-        yield from strategies_with_abstraction(main, self.explicitly_named_lemma_hints(cell), most)
+        yield from strategies_with_opaque_subformulas(
+            main, self.explicitly_named_lemma_hints(cell), most
+        )
         yield from escalating_strategies(main, named, [little], styles=2)
         yield from escalating_strategies(main, named, [more], styles=2)
         cores = self.unsat_core_hints(cell)
-        yield from strategies_with_abstraction(main, cores[:1], most)
+        yield from strategies_with_opaque_subformulas(main, cores[:1], most)
         found = [*named, *cores]
         yield from escalating_strategies(main, found, [little, min(most, 8 * FIRST_TRY_RESOURCES)])
         yield from self.mbqi_strategies(cell, [*cores, *named], most)
-        yield from escalating_strategies(main, [*found, *self.heuristic_hints(cell)], [most])
+        yield from escalating_strategies(main, [*found, *self.heuristic_lemma_hints(cell)], [most])
 
     def mbqi_strategies(
         self, cell: ProofObligation, hints: Sequence[LemmaHint], limit: int
     ) -> Iterator[ProofStrategy]:
         """Yield MBQI from the first hint and from all invariants, and then from all hypotheses in
         the form that may refute the obligation. It seldom ends on the indices of a sequence."""
-        if not self.conditions.has_sequences:
+        if not self.conditions.uses_sequences:
             main = default_encoding(self.conditions)
-            for hint in (*hints[:1], self.heuristic_hints(cell)[-1]):
+            for hint in (*hints[:1], self.heuristic_lemma_hints(cell)[-1]):
                 style = replace(main, by_premises=True)
                 yield ProofStrategy(
                     f"{hint.name}, by premises", hint.lemmas, style, limit, models=True
                 )
-            every = LemmaHint("all lemmas", tuple(self.usable_hypotheses(cell, None)))
+            every = LemmaHint("all lemmas", tuple(self.usable_hypothesis_names(cell, None)))
             yield mbqi_strategy(main, every, limit)
 
     def first_choice_strategies(
@@ -425,7 +431,7 @@ class Prover:
         yield from escalating_strategies(first, written or named[:1], [small], styles=0)
         for h in self.explicitly_named_lemma_hints(cell):
             if written and h.name == written[0].name:
-                yield from islice(strategies_with_abstraction(first, [h], small), 1)
+                yield from islice(strategies_with_opaque_subformulas(first, [h], small), 1)
         reasons = [h for h in named if h.name == "reasons of the text"]
         yield from escalating_strategies(first, written or reasons, [ample], styles=0)
 
@@ -438,7 +444,7 @@ class Prover:
         hints = [h for h in self.explicitly_named_lemma_hints(cell, among) if h.lemmas]
         yield from escalating_strategies(first, hints, [small], styles=0)
         for h in hints:
-            yield from islice(strategies_with_abstraction(first, [h], most), 2)
+            yield from islice(strategies_with_opaque_subformulas(first, [h], most), 2)
             yield ProofStrategy(
                 f"{h.name}, all unfolded",
                 h.lemmas,
@@ -459,16 +465,20 @@ class Prover:
         wanted = {*lemmas, *own}
         return LemmaHint(name, tuple(x for x in among if x in wanted))
 
-    def usable_hypotheses(self, cell: ProofObligation, among: Sequence[str] | None) -> list[str]:
+    def usable_hypothesis_names(
+        self, cell: ProofObligation, among: Sequence[str] | None
+    ) -> list[str]:
         """Return the names of all invariants, primed or not, that the obligation may assume."""
         return [
             *(self.conditions.invariants_by_name if among is None else among),
             *self.post_state_hypotheses(cell),
         ]
 
-    def cached_hints(self, cell: ProofObligation, among: Sequence[str] | None) -> list[LemmaHint]:
+    def lemma_hints_from_cache(
+        self, cell: ProofObligation, among: Sequence[str] | None
+    ) -> list[LemmaHint]:
         """Return the sets of lemmas that proved this obligation in earlier runs."""
-        usable = self.usable_hypotheses(cell, among)
+        usable = self.usable_hypothesis_names(cell, among)
         return [
             replace(
                 self.make_lemma_hint(cell, known.strategy, known.lemmas, usable),
@@ -486,7 +496,7 @@ class Prover:
         These are the ``lemmas=`` entries for the obligation or its property; the lemmas that the
         property's docstring cites, also primed; and the lemmas that those cite in turn.
         """
-        usable = self.usable_hypotheses(cell, among)
+        usable = self.usable_hypothesis_names(cell, among)
         written = self.conditions.proof.lemmas
         found = [
             self.make_lemma_hint(cell, "lemmas of the text", written[x], usable)
@@ -527,7 +537,7 @@ class Prover:
         core = None if self.cores is None else self.cores.core(cell)
         if core is None:
             return []
-        usable = self.usable_hypotheses(cell, None)
+        usable = self.usable_hypothesis_names(cell, None)
         reasons = self.conditions.lemmas_cited_in_docstring(cell.property_name)
         after = [f"{x}'" for x in reasons]
         return [
@@ -536,11 +546,11 @@ class Prover:
             self.make_lemma_hint(cell, "core and reasons, kept", [*core, *reasons, *after], usable),
         ]
 
-    def heuristic_hints(
+    def heuristic_lemma_hints(
         self, cell: ProofObligation, among: Sequence[str] | None = None
     ) -> list[LemmaHint]:
         """Return sets of lemmas chosen by the fields that they read, and finally all lemmas."""
-        usable = self.usable_hypotheses(cell, among)
+        usable = self.usable_hypothesis_names(cell, among)
         own = (cell.property_name,) if assumes_own_invariant(cell) else ()
         made = guess_lemma_sets(self.conditions, cell, own)
         return [self.make_lemma_hint(cell, name, lemmas, usable) for name, lemmas in made.items()]
@@ -584,8 +594,8 @@ class Prover:
         questions = lowering.queries(cell, strategy.lemmas)
         sorts = frozenset(lowering.signature.subsets) if style.closed == "quorums" else None
         for q in questions:
-            for extra in self.case_splits(q) if strategy.split else [()]:
-                problem = lowering.named_assertions(q, extra)
+            for extra in self.branch_condition_combinations(q) if strategy.split else [()]:
+                problem = lowering.query_to_named_assertions(q, extra)
                 shorter = abstract_shared_subformulas(problem, sorts) if style.closed else None
                 changed = (
                     shorter is not None if style.closed else lowering.omits_relevant_axioms(problem)
@@ -594,7 +604,7 @@ class Prover:
                 made.append(shorter or problem)
         return made, special
 
-    def case_splits(self, q: Query) -> list[tuple[Term, ...]]:
+    def branch_condition_combinations(self, q: Query) -> list[tuple[Term, ...]]:
         """Return every combination of outcomes of the action's first six branch conditions."""
         made: list[tuple[Term, ...]] = [()]
         for test in q.tests[:6]:
@@ -699,7 +709,7 @@ class Prover:
         self, lowering: QueryEncoder, q: Query, style: EncodingOptions
     ) -> Problem:
         """Return a query's assertions, with subformulas made opaque if the style asks for it."""
-        problem = lowering.named_assertions(q)
+        problem = lowering.query_to_named_assertions(q)
         return (abstract_shared_subformulas(problem, None) if style.closed else None) or problem
 
     def count_successful_random_seeds(

@@ -82,7 +82,7 @@ class QueryEncoder:
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
 
-    def rewrite_counts_and_records(self, x: Body) -> Body:
+    def abstract_majorities_and_records(self, x: Body) -> Body:
         """Return an action or a property with quorums for counts, and sealed records if any."""
         return self.seal(self.conditions.majority_to_quorum_rewriter(x))
 
@@ -100,7 +100,7 @@ class QueryEncoder:
             return ()
         env = SymbolicEnvironment({}, {})
         return tuple(
-            self.evaluator.evaluate_formula(self.rewrite_counts_and_records(p).value, env)
+            self.evaluator.evaluate_formula(self.abstract_majorities_and_records(p).value, env)
             for p in self.conditions.assumptions
         )
 
@@ -109,7 +109,7 @@ class QueryEncoder:
         if name not in self._hypotheses:
             p = self.conditions.invariants_by_name[name]
             self._hypotheses[name] = self.evaluator.evaluate_formula(
-                self.rewrite_counts_and_records(p).value, SymbolicEnvironment({}, self.before)
+                self.abstract_majorities_and_records(p).value, SymbolicEnvironment({}, self.before)
             )
         return self._hypotheses[name]
 
@@ -120,7 +120,7 @@ class QueryEncoder:
         """
         if id(action) not in self._cases:
             found = execute_symbolically(
-                self.evaluator, self.rewrite_counts_and_records(action), self.before
+                self.evaluator, self.abstract_majorities_and_records(action), self.before
             )
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
@@ -151,7 +151,7 @@ class QueryEncoder:
         assert cell.action is not None
         made = []
         for i, case in enumerate(self.action_cases(cell.action)):
-            goal = self._changed_conjuncts(cell, self.goal_formula(cell, case))
+            goal = self._drop_unchanged_conjuncts(cell, self.goal_formula(cell, case))
             if goal is t.TRUE:
                 continue
             name = f"{cell.name} {strip_name_prefixes(case.label)}".strip()
@@ -174,7 +174,7 @@ class QueryEncoder:
 
     def _encode_post_state_invariant_uncached(self, name: str, case: SymbolicActionResult) -> Term:
         return self.evaluator.evaluate_formula(
-            self.rewrite_counts_and_records(self.conditions.invariants_by_name[name]).value,
+            self.abstract_majorities_and_records(self.conditions.invariants_by_name[name]).value,
             SymbolicEnvironment({}, case.fields),
         )
 
@@ -184,7 +184,8 @@ class QueryEncoder:
         """Encode the property after the step. A step invariant must also be well defined."""
         if cell.part is not ObligationKind.STEP:
             return self.evaluator.evaluate_formula(
-                self.rewrite_counts_and_records(goal).value, SymbolicEnvironment({}, case.fields)
+                self.abstract_majorities_and_records(goal).value,
+                SymbolicEnvironment({}, case.fields),
             )
         arguments = {p.name: case.parameters[p.name] for p in goal.parameters}
         env = SymbolicEnvironment(arguments, self.before, case.fields)
@@ -193,11 +194,13 @@ class QueryEncoder:
     def encode_with_definedness(self, p: n.Property, env: SymbolicEnvironment) -> tuple[Term, Term]:
         """Return the formulas that evaluating a property raises no error, and that it is true."""
         held, obligations = self._collect_definedness_conditions(
-            lambda: self.evaluator.evaluate_formula(self.rewrite_counts_and_records(p).value, env)
+            lambda: self.evaluator.evaluate_formula(
+                self.abstract_majorities_and_records(p).value, env
+            )
         )
         return t.conjunction(obligations), held
 
-    def _changed_conjuncts(self, cell: ProofObligation, goal: Term) -> Term:
+    def _drop_unchanged_conjuncts(self, cell: ProofObligation, goal: Term) -> Term:
         """Drop the conjuncts of an invariant that are syntactically the same in the pre-state, and
         so need no solver."""
         if (
@@ -230,13 +233,13 @@ class QueryEncoder:
             action = cell.action
             found, obligations = self._collect_definedness_conditions(
                 lambda: execute_symbolically(
-                    self.evaluator, self.rewrite_counts_and_records(action), self.before
+                    self.evaluator, self.abstract_majorities_and_records(action), self.before
                 )
             )
             facts += [f for case in found for f in case.facts]
         else:
             assert cell.goal is not None
-            body = self.rewrite_counts_and_records(cell.goal).value
+            body = self.abstract_majorities_and_records(cell.goal).value
             _, obligations = self._collect_definedness_conditions(
                 lambda: self.evaluator.evaluate_formula(body, SymbolicEnvironment({}, self.before))
             )
@@ -257,7 +260,7 @@ class QueryEncoder:
             ev.collecting, ev.obligations = False, []
 
     # --------------------------------------------------------------------------- solver input
-    def hypothesis_for_solver(self, f: Term) -> Term:
+    def preprocess_hypothesis(self, f: Term) -> Term:
         """Return a hypothesis in the form that the solver receives."""
         names = self.definitions
         return (
@@ -266,12 +269,14 @@ class QueryEncoder:
             else self._memoised(("lemma", f), names.unfold_hypothesis_and_add_triggers, f)
         )
 
-    def named_assertions(self, q: Query, extra: Iterable[Term] = ()) -> list[tuple[str, Term]]:
+    def query_to_named_assertions(
+        self, q: Query, extra: Iterable[Term] = ()
+    ) -> list[tuple[str, Term]]:
         """Return the named formulas that are unsatisfiable together if the query's goal follows."""
         hypotheses, facts, goal = q.hypotheses, (*q.facts, *extra), t.negate(q.goal)
         if self.definitions is not None:
             names = self.definitions
-            hypotheses = {x: self.hypothesis_for_solver(f) for x, f in hypotheses.items()}
+            hypotheses = {x: self.preprocess_hypothesis(f) for x, f in hypotheses.items()}
             facts = tuple(map(names.unfold, facts))
             goal = self._memoised(("goal", goal), names.unfold_goal_and_mark_lookups, goal)
         made = [(f"lemma.{name}", f) for name, f in hypotheses.items()]

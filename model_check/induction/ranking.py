@@ -59,7 +59,13 @@ from ...spec.lang.errors import Unsupported
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import BOOL, INT, Sort, TupleSort
-from .enabledness import TRUE, ActionFormulaBuilder, Variables, prime_expression, quantify
+from .enabledness import (
+    TRUE,
+    ActionFormulaBuilder,
+    Variables,
+    prime_expression,
+    quantify_over_sorts,
+)
 from .proof_obligations import ANY_STATE, VerificationConditions, may_name_ranking_premise
 from .ranking_arguments import read_rankings
 from .ranking_ir import (
@@ -83,7 +89,7 @@ def add_ranking_obligations(conditions: VerificationConditions) -> VerificationC
     arguments = read_rankings(proof, spec)
     if not arguments:
         return conditions
-    ranked = conditions.with_rule_premises_as_goals(
+    ranked = conditions.add_rule_premises_to_goals(
         [x for argument in arguments for x in RankingFormulas(spec, argument).premises()]
     )
     known = {x for cell in ranked.obligations for x in (cell.name, cell.property_name)}
@@ -126,30 +132,28 @@ class RankingFormulas:
         # The model checker evaluates the whole property in every state, so it must be defined.
         progress = n.LetIn(
             "#",
-            self._instantiate_property(),
+            self._substitute_property_parameters(),
             n.Implies(self.awaiting_goal_formula(), some_helps),
             BOOL,
         )
         yield self._make_premise(PremiseKind.CAN_PROGRESS, progress, rank, ANY_STATE)
         if self.pending() != TRUE:
-            stays = self._require_on_steps_before_goal(prime_expression(self.pending()))
+            stays = self._guard_by_goal_not_reached(prime_expression(self.pending()))
             yield self._make_premise(PremiseKind.STAYS_PENDING, stays, argument.pending or rank)
-        never_rises = self._require_on_steps_before_goal(
-            self.rank_comparison_formula(strictly=False)
-        )
+        never_rises = self._guard_by_goal_not_reached(self.rank_comparison_formula(strictly=False))
         yield self._make_premise(PremiseKind.RANK_NEVER_RISES, never_rises, rank)
         for helpful in argument.helpful:
             kept = self._quantify_over_helpful_arguments(
                 n.FoldOp.ALL, helpful, partial(self._helpful_after_step_formula, helpful)
             )
-            stays = self._require_on_steps_before_goal(
+            stays = self._guard_by_goal_not_reached(
                 n.Or((self.rank_comparison_formula(strictly=True), kept))
             )
             yield self._make_premise(
                 PremiseKind.STAYS_HELPFUL, stays, helpful.condition, None, helpful
             )
             for action in helpful.actions:
-                lowers = self._require_on_steps_before_goal(
+                lowers = self._guard_by_goal_not_reached(
                     self._rank_decrease_formula(helpful, action)
                 )
                 yield self._make_premise(
@@ -174,14 +178,14 @@ class RankingFormulas:
         closed = n.Property(
             "_".join(words),
             n.PropertyKind.STEP_INVARIANT,
-            (n.Return(quantify(n.FoldOp.ALL, self.parameters, formula)),),
+            (n.Return(quantify_over_sorts(n.FoldOp.ALL, self.parameters, formula)),),
             doc="\n".join(x.doc for x in cited),
             parameters=() if action is None else action.parameters,
             span=source.span,
         )
         return RankingRulePremise(kind, self.argument, closed, action, helpful)
 
-    def _require_on_steps_before_goal(self, formula: n.Expr) -> n.Expr:
+    def _guard_by_goal_not_reached(self, formula: n.Expr) -> n.Expr:
         """Require a formula of the steps that the rule is about."""
         if self.goal.kind is n.PropertyKind.EVENTUALLY_ALWAYS:
             return formula
@@ -196,19 +200,21 @@ class RankingFormulas:
                     f"{s.span}: the helpful action {action.name} assigns its parameter {s.name}; "
                     "use a new name"
                 )
-        holds = self._instantiate_method(
+        holds = self._substitute_method_parameters(
             helpful.condition, [arguments[x] for x in helpful.fairness.each]
         )
         return n.Implies(holds, self.rank_comparison_formula(strictly=True))
 
     # --------------------------------------------------------------------------- the property
-    def _instantiate_property(self) -> n.Expr:
+    def _substitute_property_parameters(self) -> n.Expr:
         names = (p.name for p in self.goal.parameters)
         return self.builder.substitute_variables(
             self.goal.value, dict(zip(names, self.parameters, strict=True))
         )
 
-    def _instantiate_method(self, method: InlinedMethod, each: Sequence[n.Var] = ()) -> n.Expr:
+    def _substitute_method_parameters(
+        self, method: InlinedMethod, each: Sequence[n.Var] = ()
+    ) -> n.Expr:
         names = (p.name for p in method.parameters)
         arguments = dict(zip(names, (*self.parameters, *each), strict=True))
         return self.builder.substitute_variables(method.value, arguments)
@@ -216,7 +222,7 @@ class RankingFormulas:
     def leads_to_antecedent(self) -> n.Expr:
         """P: the states from which the conclusion must follow."""
         if self.goal.kind is n.PropertyKind.LEADS_TO:
-            return n.TupleItem(self._instantiate_property(), 0, BOOL)
+            return n.TupleItem(self._substitute_property_parameters(), 0, BOOL)
         is_eventually = self.goal.kind is n.PropertyKind.EVENTUALLY
         return self.builder.initial_state_formula(self.spec) if is_eventually else TRUE
 
@@ -224,15 +230,15 @@ class RankingFormulas:
         """Q: what must come true."""
         is_pair = self.goal.kind is n.PropertyKind.LEADS_TO
         return (
-            n.TupleItem(self._instantiate_property(), 1, BOOL)
+            n.TupleItem(self._substitute_property_parameters(), 1, BOOL)
             if is_pair
-            else self._instantiate_property()
+            else self._substitute_property_parameters()
         )
 
     def pending(self) -> n.Expr:
         """The condition that holds from the premise until the conclusion."""
         if self.argument.pending is not None:
-            return self._instantiate_method(self.argument.pending)
+            return self._substitute_method_parameters(self.argument.pending)
         return self.leads_to_antecedent() if self.goal.kind is n.PropertyKind.LEADS_TO else TRUE
 
     def awaiting_goal_formula(self) -> n.Expr:
@@ -251,7 +257,7 @@ class RankingFormulas:
 
         def of_step(arguments: Variables) -> n.Expr:
             each = [arguments[x] for x in helpful.fairness.each]
-            parts = self._instantiate_method(helpful.condition, each), body(each)
+            parts = self._substitute_method_parameters(helpful.condition, each), body(each)
             return n.And(parts) if op is n.FoldOp.ANY else n.Implies(*parts)
 
         cases = tuple(
@@ -267,7 +273,9 @@ class RankingFormulas:
             for a in helpful.actions
         )
         return prime_expression(
-            n.And((n.Or(tuple(enabled)), self._instantiate_method(helpful.condition, each)))
+            n.And(
+                (n.Or(tuple(enabled)), self._substitute_method_parameters(helpful.condition, each))
+            )
         )
 
     # ------------------------------------------------------------------------------- the rank
@@ -277,40 +285,47 @@ class RankingFormulas:
 
         def compare_all(op: n.FoldOp, *, strictly: bool) -> n.Expr:
             point = [self.builder.fresh_variable(p.name, p.sort) for p in further]
-            return quantify(op, point, self._compare_lexicographically(point, strictly=strictly))
+            return quantify_over_sorts(
+                op, point, self._lexicographic_comparison_formula(point, strictly=strictly)
+            )
 
         if not strictly:
             return compare_all(n.FoldOp.ALL, strictly=False)
         falls = compare_all(n.FoldOp.ANY, strictly=True)
         return n.And((compare_all(n.FoldOp.ALL, strictly=False), falls)) if further else falls
 
-    def _compare_lexicographically(self, point: Sequence[n.Var], *, strictly: bool) -> n.Expr:
+    def _lexicographic_comparison_formula(
+        self, point: Sequence[n.Var], *, strictly: bool
+    ) -> n.Expr:
         """Compare the ranks lexicographically, for one value of the further parameters."""
         rank = self.argument.rank
         old, new = (self.builder.fresh_variable("rank", rank.result) for _ in range(2))
         result: n.Expr = n.Literal(not strictly, BOOL)
-        pairs = zip(_rank_components(new), _rank_components(old), strict=True)
+        pairs = zip(_flatten_rank_tuple(new), _flatten_rank_tuple(old), strict=True)
         for a, b in reversed(list(pairs)):
-            at_most, below = _compare_rank_component(a, b, a.sort)
+            at_most, below = _component_comparison_formulas(a, b, a.sort)
             result = n.And((at_most, n.Or((below, result))))
         result = n.LetIn(
-            new.name, prime_expression(self._instantiate_method(rank, point)), result, BOOL
+            new.name,
+            prime_expression(self._substitute_method_parameters(rank, point)),
+            result,
+            BOOL,
         )
-        return n.LetIn(old.name, self._instantiate_method(rank, point), result, BOOL)
+        return n.LetIn(old.name, self._substitute_method_parameters(rank, point), result, BOOL)
 
 
-def _rank_components(rank: n.Expr) -> list[n.Expr]:
+def _flatten_rank_tuple(rank: n.Expr) -> list[n.Expr]:
     """Flatten nested tuples, most significant component first."""
     if not isinstance(rank.sort, TupleSort):
         return [rank]
     return [
         x
         for i, of in enumerate(rank.sort.items)
-        for x in _rank_components(n.TupleItem(rank, i, of))
+        for x in _flatten_rank_tuple(n.TupleItem(rank, i, of))
     ]
 
 
-def _compare_rank_component(new: n.Expr, old: n.Expr, sort: Sort) -> tuple[n.Expr, n.Expr]:
+def _component_comparison_formulas(new: n.Expr, old: n.Expr, sort: Sort) -> tuple[n.Expr, n.Expr]:
     """Return the formulas that a component does not rise, and that, given this, it falls."""
     if sort == BOOL:
         return n.Implies(new, old), n.And((old, n.Not(new)))

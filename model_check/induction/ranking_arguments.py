@@ -75,7 +75,7 @@ class _RankingReader:
 
     def read_liveness_property(self) -> n.Property:
         """Return the liveness property, which the proof's class must leave as it is."""
-        proof, name = self.proof, _name_of(self.ranking.of)
+        proof, name = self.proof, _name_or_repr(self.ranking.of)
         stated = read_inlined_protocol_ir(proof, proof.of).properties
         known = {p.name: p for p in stated if p.kind in n.LIVENESS}
         if name not in known:
@@ -94,7 +94,7 @@ class _RankingReader:
         self, goal: n.Property, action: Callable[..., Any], given: Callable[..., Any]
     ) -> HelpfulAction:
         """Pair a condition with the first fairness assumption whose ``each`` it takes."""
-        name, condition = _name_of(action), self.read_boolean_method("helpful", given)
+        name, condition = _name_or_repr(action), self.read_boolean_method("helpful", given)
         assumed = [f for f in self.proof.fairness if name in f.actions]
         if not assumed:
             raise self.error(
@@ -134,7 +134,7 @@ class _RankingReader:
         return method
 
     def read_method(self, argument: str, given: Callable[..., Any]) -> InlinedMethod:
-        protocol, name = self.proof.protocol, _name_of(given)
+        protocol, name = self.proof.protocol, _name_or_repr(given)
         method = translate_method_to_ir(self.proof, self.spec, name)
         if method is None:
             raise self.error(
@@ -170,7 +170,7 @@ def translate_method_to_ir(proof: Proof, spec: n.Spec, name: str) -> InlinedMeth
     return InlinedMethod(name, parameters, value, function.result, function.doc, function.span)
 
 
-def _name_of(given: object) -> str:
+def _name_or_repr(given: object) -> str:
     return getattr(given, "__name__", repr(given))
 
 

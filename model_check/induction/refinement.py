@@ -34,7 +34,7 @@ from .enabledness import (
     ActionFormulaBuilder,
     Variables,
     prime_expression,
-    quantify,
+    quantify_over_sorts,
     wrap_in_let,
 )
 from .proof_obligations import (
@@ -81,7 +81,7 @@ def add_refinement_obligations(conditions: VerificationConditions) -> Verificati
                 conditions, problem, f"define it in {proof.protocol.__name__}"
             )
         witnesses[action.__name__] = method
-    return conditions.with_rule_premises_as_goals(
+    return conditions.add_rule_premises_to_goals(
         [x for r in found for x in _ForwardSimulation(conditions, r, witnesses).premises()]
     )
 
@@ -136,7 +136,7 @@ class _ForwardSimulation:
             kind = n.PropertyKind.STEP_INVARIANT
             return n.Property(name, kind, (n.Return(e),), r.doc, given, span=r.span)
 
-        starts = self.bind_abstract_state(
+        starts = self.wrap_in_abstract_state_bindings(
             lambda image: self.abstract_step_formula(r.abstract.init, {}, image, ())
         )
         initial = as_property(
@@ -162,7 +162,7 @@ class _ForwardSimulation:
             r, as_property(step_name, self.step_simulation_formula((), ())), None, by_action
         )
 
-    def bind_abstract_state(
+    def wrap_in_abstract_state_bindings(
         self, body: Callable[[Variables], n.Expr], *, after: bool = False
     ) -> n.Expr:
         """Build a formula about the abstract fields, before the step or ``after`` it."""
@@ -193,8 +193,10 @@ class _ForwardSimulation:
             steps = (self.abstract_step_formula(a, old, new, concrete) for a in actions)
             return n.Or((n.And(tuple(n.Eq(new[x], old[x]) for x in new)), *steps))
 
-        return self.bind_abstract_state(
-            lambda old: self.bind_abstract_state(lambda new: relate(old, new), after=True)
+        return self.wrap_in_abstract_state_bindings(
+            lambda old: self.wrap_in_abstract_state_bindings(
+                lambda new: relate(old, new), after=True
+            )
         )
 
     def abstract_step_formula(
@@ -208,7 +210,7 @@ class _ForwardSimulation:
         witness = self.witnesses.get(action.name)
         if witness is None or action is self.refinement.abstract.init:
             return self.builder.transition_formula(action, given, old, new)
-        supplied = self.witness_parameters(action, witness)
+        supplied = self.parameters_returned_by_witness(action, witness)
         earlier = _names_and_sorts(action.parameters[: -len(supplied)])
         if not _names_and_sorts(witness.parameters) <= earlier | _names_and_sorts(concrete):
             return self.builder.transition_formula(
@@ -231,9 +233,11 @@ class _ForwardSimulation:
                 (given[p.name], n.TupleItem(whole, i, p.sort) if len(supplied) > 1 else whole)
             )
         step = self.builder.transition_formula(action, given, old, new)
-        return quantify(n.FoldOp.ANY, free.values(), wrap_in_let(bound, step))
+        return quantify_over_sorts(n.FoldOp.ANY, free.values(), wrap_in_let(bound, step))
 
-    def witness_parameters(self, action: n.Action, witness: InlinedMethod) -> Sequence[n.Parameter]:
+    def parameters_returned_by_witness(
+        self, action: n.Action, witness: InlinedMethod
+    ) -> Sequence[n.Parameter]:
         """Return the last parameters of an abstract action, whose values a witness returns."""
         concrete = [p for a in self.conditions.spec.actions for p in a.parameters]
         for i in range(len(action.parameters)):

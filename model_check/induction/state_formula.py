@@ -47,7 +47,9 @@ class ModelWithNamedElements(Model):
     def universe(self) -> Universe:
         made = super().universe()
         for sort, pool in made.elements.items():
-            made.constants |= {_constant_name(sort.__name__, i): x for i, x in enumerate(pool)}
+            made.constants |= {
+                _element_constant_name(sort.__name__, i): x for i, x in enumerate(pool)
+            }
         return made
 
 
@@ -59,11 +61,15 @@ def bind_constant_to_each_element(model: Model) -> ModelWithNamedElements:
 
 def declare_constant_for_each_element(spec: n.Spec, codec: Codec) -> n.Spec:
     """Return the specification with a constant declared for each element of the instance."""
-    names = [(_constant_name(s.name, i), s) for s in spec.sorts for i in range(codec.sort_size(s))]
+    names = [
+        (_element_constant_name(s.name, i), s)
+        for s in spec.sorts
+        for i in range(codec.sort_size(s))
+    ]
     return replace(spec, constants=(*spec.constants, *names))
 
 
-def _constant_name(sort: str, number: int) -> str:
+def _element_constant_name(sort: str, number: int) -> str:
     return f"the_{sort}_{number}"
 
 
@@ -106,7 +112,7 @@ def value_to_expression(codec: Codec, sort: Sort, v: Value) -> n.Expr:
         case BoolSort() | IntSort() | EnumSort():
             return n.Literal(v, sort)
         case ElementSort() | SubsetSort():
-            return n.Constant(_constant_name(sort.name, v), sort)
+            return n.Constant(_element_constant_name(sort.name, v), sort)
         case RecordSort() | UnionSort():
             record = codec.records[v[0]]
             parts = zip(record.fields, v[1:], strict=True)

@@ -27,7 +27,7 @@ __all__ = [
     "first_attempt_encoding",
     "guess_lemma_sets",
     "mbqi_strategy",
-    "strategies_with_abstraction",
+    "strategies_with_opaque_subformulas",
 ]
 
 FIRST_TRY_RESOURCES = 200_000
@@ -108,7 +108,7 @@ def escalating_strategies(
                 yield ProofStrategy(f"{name}, by cases", lemmas, main, limit, split=True)
 
 
-def strategies_with_abstraction(
+def strategies_with_opaque_subformulas(
     main: EncodingOptions, hints: Iterable[LemmaHint], most: int
 ) -> Iterator[ProofStrategy]:
     """Yield strategies that give the solver less: subformulas made opaque, or quorum axioms
@@ -150,7 +150,7 @@ def guess_lemma_sets(
     conditions: VerificationConditions, cell: ProofObligation, own: tuple[str, ...]
 ) -> Mapping[str, list[str]]:
     """Return heuristic sets of lemmas: none, those over the same fields, and all."""
-    fields = fields_of_obligation(cell)
+    fields = fields_accessed_by_obligation(cell)
     near = [
         x for x, p in conditions.invariants_by_name.items() if walk.fields_read(p.body) <= fields
     ]
@@ -161,7 +161,7 @@ def guess_lemma_sets(
     }
 
 
-def fields_of_obligation(cell: ProofObligation) -> set[str]:
+def fields_accessed_by_obligation(cell: ProofObligation) -> set[str]:
     """Return the fields that the property reads, and those that the action reads or writes."""
     found: set[str] = set()
     if cell.action is not None:

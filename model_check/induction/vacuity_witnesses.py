@@ -71,7 +71,7 @@ class NonVacuityEvidence:
     enabling: dict[str, tuple[Interpreter, State]] = field(default_factory=dict, compare=False)
 
     @property
-    def rule_out_vacuity(self) -> bool:
+    def is_vacuity_ruled_out(self) -> bool:
         """Whether the assumptions hold, every action was taken, and no invariant was violated."""
         missing = self.dead or self.untriggered
         return bool(self.instances) and not (self.false or missing or self.broken)
@@ -166,7 +166,7 @@ class _WitnessSearch:
         for path, steps in islice(paths, MAX_NOVEL_STATES):
             for step in steps:
                 if step.action not in taken:
-                    if self.record_invariant_violation(path):
+                    if self.check_and_record_invariant_violation(path):
                         return
                     taken.add(step.action)
                     self.record_action_taken(path.last, step)
@@ -179,7 +179,7 @@ class _WitnessSearch:
         for visit in islice(states, max(most, len(states))):
             if self.is_done and visit.number >= MIN_SEARCHED_STATES and not every:
                 return
-            if self.record_invariant_violation(states.path_to(visit)):
+            if self.check_and_record_invariant_violation(states.path_to(visit)):
                 return
             for step in states.expand(visit):
                 self.record_action_taken(visit.state, step)
@@ -190,7 +190,7 @@ class _WitnessSearch:
         for _ in range(STEPS):
             if (
                 self.is_done
-                or self.record_invariant_violation(path)
+                or self.check_and_record_invariant_violation(path)
                 or not self.system.within(path.last)
             ):
                 return
@@ -220,7 +220,7 @@ class _WitnessSearch:
             )
         )
 
-    def record_invariant_violation(self, path: Path) -> bool:
+    def check_and_record_invariant_violation(self, path: Path) -> bool:
         """Record the path if its last state violates an invariant; return whether any path has."""
         self.record_satisfied_antecedents(path.last)
         false = self.system.broken_invariants(path.last)

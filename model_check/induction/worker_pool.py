@@ -20,7 +20,7 @@ from typing import Any, ParamSpec, TypeVar
 
 from ..explore.resources import count_processors
 
-__all__ = ["can_fork", "create_forked_process_pool", "run_in_parallel", "submit_tasks"]
+__all__ = ["can_fork", "create_forked_process_pool", "forked_pool_running_tasks", "run_in_parallel"]
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -103,18 +103,18 @@ def run_in_parallel(
     if jobs < 2 or not can_fork():
         yield from (task() for task in tasks)
         return
-    with submit_tasks(tasks, jobs) as waiting:
+    with forked_pool_running_tasks(tasks, jobs) as waiting:
         yield from (done.result() for done in (waiting if in_order else as_completed(waiting)))
 
 
 @contextmanager
-def submit_tasks(
+def forked_pool_running_tasks(
     tasks: Sequence[Callable[[], T]], jobs: int, *, patient: bool = False
 ) -> Generator[list[Future[T]]]:
     """Submit the tasks to a pool of ``jobs`` workers. After an error, no further task starts."""
     _tasks[:] = tasks
     with create_forked_process_pool(jobs, patient=patient) as pool:
-        waiting = [pool.submit(_run_task, number) for number in range(len(tasks))]
+        waiting = [pool.submit(_run_task_by_index, number) for number in range(len(tasks))]
         try:
             yield waiting
         except Exception:
@@ -126,5 +126,5 @@ _tasks: list[Callable[[], Any]] = []
 """The tasks, which the workers inherit when they are forked."""
 
 
-def _run_task(number: int) -> Any:
+def _run_task_by_index(number: int) -> Any:
     return _tasks[number]()

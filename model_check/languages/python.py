@@ -24,7 +24,7 @@ from ..explore.search import Exploration, Finding, StopReason
 from ..explore.system import PythonSystem, State, UnusedCodeWarning
 from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..search_plan import Plan, refuse_fingerprints_for_liveness
-from ..system_loading import Engine, build_transition_system, universe_of
+from ..system_loading import Engine, build_transition_system, build_universe_reporting_all_errors
 from .base import ABORTED
 from .python_search import ProtocolSearchStage
 
@@ -56,7 +56,7 @@ class LoadedProtocol(ProtocolSearchStage):
         super().__init__(plan, engine.value)
         _refuse_unsupported_liveness(model, plan)
         self.model = model
-        self.universe = universe_of(model)
+        self.universe = build_universe_reporting_all_errors(model)
         laws = evaluate_assumptions(model.protocol, self.universe)
         self._false_assumptions = [name for name, true in laws.items() if not true]
         ignored = () if model.assume else self._false_assumptions
@@ -260,7 +260,7 @@ class LoadedProtocol(ProtocolSearchStage):
         examined, return the number of blocks that it did not reach, and no warnings."""
         if not self.plan.coverage or not found.complete or not found.states:
             return 0, []
-        from ..coverage import uncovered_in_own_file, unreached_line_warnings  # noqa: PLC0415  # loads the interpreter
+        from ..coverage import uncovered_locations_in_protocol_file, unreached_line_warnings  # noqa: PLC0415  # loads the interpreter
 
         coverage = self.measure_coverage(self.system, found)
         if coverage is None:
@@ -268,7 +268,7 @@ class LoadedProtocol(ProtocolSearchStage):
             return 0, [UnusedCodeWarning(message, class_span(self.model.protocol))]
         if coverage.whole:
             return 0, unreached_line_warnings(self.model, coverage)
-        return len(uncovered_in_own_file(self.model, coverage)), []
+        return len(uncovered_locations_in_protocol_file(self.model, coverage)), []
 
 
 def _refuse_unsupported_liveness(model: Model, plan: Plan) -> None:

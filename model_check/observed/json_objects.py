@@ -66,7 +66,7 @@ class JsonObjectReader(Generic[T]):
     ) -> tuple[bytes, int]:
         """Extend the text by lines until its brackets are closed, and return it with the remaining
         depth. The text is empty if the file is truncated."""
-        parts, depth = [text], _bracket_depth(text)
+        parts, depth = [text], _net_open_bracket_count(text)
         for _ in range(MOST_LINES):
             if depth <= 0:
                 return b"\n".join(parts), depth
@@ -75,7 +75,7 @@ class JsonObjectReader(Generic[T]):
                 break
             line = following[1]
             parts.append(line)
-            depth += _bracket_depth(line)
+            depth += _net_open_bracket_count(line)
         whole = b"\n".join(parts)
         if line.endswith(b"\n") or not (
             _is_truncated_json(whole) or _is_truncated_json(whole + b"0")
@@ -129,7 +129,7 @@ SPACE = b", \t\r\n"
 """The characters allowed around objects."""
 
 
-def _bracket_depth(line: bytes) -> int:
+def _net_open_bracket_count(line: bytes) -> int:
     """Return the number of opening brackets minus the number of closing ones."""
     bare = STRING.sub(b"", line)
     return sum(map(bare.count, (b"{", b"["))) - sum(map(bare.count, (b"}", b"]")))

@@ -21,7 +21,7 @@ from ..compare import MOST_PERMUTATIONS, base_protocol_of
 from ..coverage import (
     find_smallest_covering_instance,
     measure_sampled_line_coverage,
-    uncovered_in_own_file,
+    uncovered_locations_in_protocol_file,
 )
 from ..explore.reachable import ReachableStates
 from ..explore.search import Limits, StopReason
@@ -124,7 +124,10 @@ class InstanceGridSearch(PortfolioSearch):
     def search_for_time_slice(self, seconds: float, announce: Announce) -> SearchAttempt | None:
         grid, done = self.grid, self._done
         turn_s, cost, point = heapq.heappop(self._waiting)
-        model, below = grid.model_at(point), list(grid.neighbours(point, -1))
+        model, below = (
+            grid.build_model_at_point(point),
+            list(grid.adjacent_points_in_direction(point, -1)),
+        )
         states = max((done[p] for p in below), default=0)
         if reason := explain_invalid_instance(model):
             self.skipped[point] = reason
@@ -134,7 +137,7 @@ class InstanceGridSearch(PortfolioSearch):
         announce(model.name)
         if point in self.verdicts:
             states = max(states, INTERPRETER_STATE_LIMIT)
-        verdict = _check_instance(model, seconds, states)
+        verdict = _check_instance_choosing_engine(model, seconds, states)
         attempt = SearchAttempt(
             self.name,
             self._origin,
@@ -162,7 +165,7 @@ class InstanceGridSearch(PortfolioSearch):
 
     def _are_smaller_instances_skipped(self, below: Sequence[GridPoint]) -> bool:
         """Whether the two layers below a skipped point were skipped too, and nothing is owed."""
-        further = [q for p in below for q in self.grid.neighbours(p, -1)]
+        further = [q for p in below for q in self.grid.adjacent_points_in_direction(p, -1)]
         settled = all(
             p in self.skipped or p in self._done for p in self.grid.largest_requested_points()
         )
@@ -170,8 +173,8 @@ class InstanceGridSearch(PortfolioSearch):
 
     def _mark_done_and_queue_larger(self, point: GridPoint, states: int) -> None:
         self._done[point] = states
-        for above in self.grid.neighbours(point, 1):
-            if all(p in self._done for p in self.grid.neighbours(above, -1)):
+        for above in self.grid.adjacent_points_in_direction(point, 1):
+            if all(p in self._done for p in self.grid.adjacent_points_in_direction(above, -1)):
                 heapq.heappush(
                     self._waiting, (FIRST_TURN_S, self._estimate_log_state_count(above), above)
                 )
@@ -198,9 +201,12 @@ class InstanceGridSearch(PortfolioSearch):
         time.
         """
         grid, done = self.grid, self._done
-        below = list(grid.neighbours(point, -1))
+        below = list(grid.adjacent_points_in_direction(point, -1))
         growth = (
-            done[p] ** 2 / (done[q] + 1) for p in below for q in grid.neighbours(p, -1) if done[q]
+            done[p] ** 2 / (done[q] + 1)
+            for p in below
+            for q in grid.adjacent_points_in_direction(p, -1)
+            if done[q]
         )
         guess = max(least, *(done[p] for p in below), min(growth, default=0))
         guess += 1_000 if guess < INTERPRETER_STATE_LIMIT else COMPILATION_COST_STATES
@@ -209,7 +215,9 @@ class InstanceGridSearch(PortfolioSearch):
 
 def find_axes_needed_for_coverage(grid: InstanceGrid, seconds: float = COVERAGE_S) -> set[str]:
     """Return the axes that must grow before a variant reaches all the lines of its own file."""
-    model = grid.model_at(GridPoint(tuple(axis.low for axis in grid.axes), grid.networks[0]))
+    model = grid.build_model_at_point(
+        GridPoint(tuple(axis.low for axis in grid.axes), grid.networks[0])
+    )
     if base_protocol_of(model.protocol) is None or explain_invalid_instance(model):
         return set()
     until_s, system = time.monotonic() + seconds, build_transition_system(model, Engine.INTERPRET)
@@ -219,7 +227,7 @@ def find_axes_needed_for_coverage(grid: InstanceGrid, seconds: float = COVERAGE_
     states = [x.state for x in islice(visits, 10 * COVERAGE_STATES) if system.within(x.state)]
     words = [
         word.partition("=")[0].removeprefix("--")
-        for place in uncovered_in_own_file(
+        for place in uncovered_locations_in_protocol_file(
             model, measure_sampled_line_coverage(model, system, states, search=False)
         )
         for word in (
@@ -229,7 +237,7 @@ def find_axes_needed_for_coverage(grid: InstanceGrid, seconds: float = COVERAGE_
     return {axis.name for axis in grid.axes if axis.name in words}
 
 
-def _check_instance(model: Model, seconds: float, least: int) -> Verdict:
+def _check_instance_choosing_engine(model: Model, seconds: float, least: int) -> Verdict:
     limits, orbits = Limits(seconds=seconds), model.symmetry is not False
     free = (size for sort, size in model.sizes.items() if not issubclass(sort, TotalOrder))
     few = math.prod(map(math.factorial, free)) <= MOST_PERMUTATIONS

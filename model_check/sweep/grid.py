@@ -84,11 +84,11 @@ class InstanceGrid:
             network=point.network or None,
         )
 
-    def model_at(self, point: GridPoint) -> Model:
+    def build_model_at_point(self, point: GridPoint) -> Model:
         said = self.model_overrides_at(point)
         return replace(apply_overrides(self.model, said), name=said.describe() or self.model.name)
 
-    def neighbours(self, point: GridPoint, by: int) -> Iterator[GridPoint]:
+    def adjacent_points_in_direction(self, point: GridPoint, by: int) -> Iterator[GridPoint]:
         """Yield the immediate successors (``by`` is 1) or predecessors (``by`` is -1) of a
         point."""
         for i, (axis, value) in enumerate(zip(self.axes, point.values, strict=True)):

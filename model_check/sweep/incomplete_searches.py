@@ -84,7 +84,7 @@ class RandomSearch(PortfolioSearch):
     def next_time_slice_s(self) -> float | None:
         return None if self._is_exhausted else max(1.5 * FIRST_TURN_S, self.used_s / 4)
 
-    def _choose_instance(self) -> tuple[EnlargedInstance, ResumableSwarmSearch] | None:
+    def _choose_new_or_resumed_search(self) -> tuple[EnlargedInstance, ResumableSwarmSearch] | None:
         self._turns += 1
         wants_new = self._turns <= 3 or self._turns % 2 or not self._started
         if wants_new and (instance := next(self._instances, None)) is not None:
@@ -94,7 +94,7 @@ class RandomSearch(PortfolioSearch):
         return self._started[min(ranked)[1]] if self._started else None
 
     def search_for_time_slice(self, seconds: float, announce: Announce) -> SearchAttempt | None:
-        if (chosen := self._choose_instance()) is None:
+        if (chosen := self._choose_new_or_resumed_search()) is None:
             self._is_exhausted = True
             return None
         (origin, overrides, model, varied), sampled = chosen

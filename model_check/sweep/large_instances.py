@@ -101,7 +101,9 @@ def _candidate_instances(
         larger = _enlarge_instance(
             families[0], grid, SizeIncrease((3, 4, 5)[number % 3], 1, 1, 0), nodes
         )
-        varied = list(_vary_node_sets(larger, nodes, given, chance)) if is_variant else []
+        varied = (
+            list(_randomise_node_set_constants(larger, nodes, given, chance)) if is_variant else []
+        )
         if varied:  # a node that the written constants do not name would take no part
             growth = growth._replace(nodes=min(growth.nodes, 3))
         if not varied or number % 2 == 0:
@@ -150,10 +152,12 @@ def _enlarge_instance(
         values.append(axis.clamp(value))
     point = GridPoint(tuple(values), grid.networks[growth.network % len(grid.networks)])
     grid = replace(grid, model=strip_to_safety_model(origin.model))
-    return EnlargedInstance(origin, grid.model_overrides_at(point), grid.model_at(point))
+    return EnlargedInstance(
+        origin, grid.model_overrides_at(point), grid.build_model_at_point(point)
+    )
 
 
-def _vary_node_sets(
+def _randomise_node_set_constants(
     instance: EnlargedInstance, nodes: str, given: Sequence[ParameterRange], chance: random.Random
 ) -> Iterator[EnlargedInstance]:
     """Yield the instance with other sets of nodes, if its constants have a table of such sets.

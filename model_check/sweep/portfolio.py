@@ -63,7 +63,7 @@ class Portfolio:
         requires_liveness: bool = False,
         seed: int = 0,
     ) -> None:
-        completion = _missing_parameters(models[0].model, given)
+        completion = _overrides_for_missing_parameters(models[0].model, given)
         models, written = (
             [_fill_missing_parameters(x, given) for x in xs] for xs in (models, written)
         )
@@ -151,10 +151,12 @@ class Portfolio:
         if is_early and self.safety in turns and self.safety.next_time_slice_s() == FIRST_TURN_S:
             return self.safety, turns[self.safety]
         return min(
-            turns.items(), key=lambda x: (x[0].used_s + x[1]) / self._time_share(x[0]), default=None
+            turns.items(),
+            key=lambda x: (x[0].used_s + x[1]) / self._time_budget_weight(x[0]),
+            default=None,
         )
 
-    def _time_share(self, strategy: PortfolioSearch) -> float:
+    def _time_budget_weight(self, strategy: PortfolioSearch) -> float:
         is_owed = any(
             x is strategy and not x.has_checked_required_instances for x in self._required
         )
@@ -197,7 +199,7 @@ class Portfolio:
         return worst_exit_code(codes)
 
 
-def _missing_parameters(model: Model, given: Sequence[ParameterRange]) -> Overrides:
+def _overrides_for_missing_parameters(model: Model, given: Sequence[ParameterRange]) -> Overrides:
     """Return the start of each range for which a model has no value, as in a file without
     ``MODELS``."""
     sizes = {x.__name__ for x in sorts_of(model.protocol) if x not in model.sizes}
@@ -209,7 +211,7 @@ def _missing_parameters(model: Model, given: Sequence[ParameterRange]) -> Overri
 
 
 def _fill_missing_parameters(found: FoundModel, given: Sequence[ParameterRange]) -> FoundModel:
-    missing = _missing_parameters(found.model, given)
+    missing = _overrides_for_missing_parameters(found.model, given)
     if not (missing.sizes or missing.constants):
         return found
     return replace(

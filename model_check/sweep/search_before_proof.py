@@ -33,7 +33,9 @@ def schedule_swarm_searches(
     ]
     own.sort(key=lambda m: not m.slow)  # a slow model is large enough for more bugs
     started: list[ResumableSwarmSearch] = []
-    for number, model in enumerate(chain(own[:OWN_MODELS], _larger_models(own, restarts=restarts))):
+    for number, model in enumerate(
+        chain(own[:OWN_MODELS], _generate_enlarged_models(own, restarts=restarts))
+    ):
         started.append(ResumableSwarmSearch(model, seed=0))
         yield started[-1]
         if number:
@@ -42,7 +44,7 @@ def schedule_swarm_searches(
         yield from started
 
 
-def _larger_models(models: Sequence[Model], *, restarts: bool) -> Iterator[Model]:
+def _generate_enlarged_models(models: Sequence[Model], *, restarts: bool) -> Iterator[Model]:
     if not models:
         return
     with suppress(BallotproofError):  # a protocol that cannot be resized keeps its own models

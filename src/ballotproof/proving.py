@@ -42,7 +42,7 @@ class ProofOutcome:
     @property
     def source(self) -> str:
         """The proof as the text of a Python file, which ``ballotproof prove`` checks."""
-        return self._inference.source.file_text()
+        return self._inference.source.format_proof_file()
 
     @property
     def counterexample(self) -> Behaviour | None:

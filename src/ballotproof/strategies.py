@@ -15,7 +15,11 @@ from hypothesis import strategies as st
 from .model_check.answers.counterexample import Behaviour, Step, behaviour_from_path
 from .model_check.explore.search import Path
 from .model_check.explore.system import Transition
-from .model_check.system_loading import Engine, build_transition_system, universe_of
+from .model_check.system_loading import (
+    Engine,
+    build_transition_system,
+    build_universe_reporting_all_errors,
+)
 from .spec.lang.errors import UsageError
 from .spec.lang.model import Model, evaluate_assumptions
 
@@ -35,7 +39,9 @@ def behaviours(
         raise UsageError("this takes an instance: Model(name=..., protocol=..., sizes={...})")
     if not 0 <= min_steps <= max_steps:
         raise UsageError(f"no behaviour has from {min_steps} to {max_steps} steps")
-    for law, true in evaluate_assumptions(model.protocol, universe_of(model)).items():
+    for law, true in evaluate_assumptions(
+        model.protocol, build_universe_reporting_all_errors(model)
+    ).items():
         if model.assume and not true:
             raise UsageError(f"the assumption {law} is false of {model.name}")
     system = build_transition_system(model, Engine.INTERPRET)

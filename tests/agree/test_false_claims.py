@@ -186,7 +186,7 @@ def refuted(system):
 def proved(lowering, cell):
     """By patterns; without tags by a search for models, which finds more instances."""
     models = not lowering.style.tags
-    problems = map(lowering.named_assertions, lowering.queries(cell, ()))
+    problems = map(lowering.query_to_named_assertions, lowering.queries(cell, ()))
     replies = (
         solve_with_z3(lowering.signature, p, resources=20_000, models=models) for p in problems
     )

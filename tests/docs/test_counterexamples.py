@@ -19,7 +19,7 @@ from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.space_time import UNICODE
 from ballotproof.model_check.answers.text_report import ModelResult, format_result_paragraph
 from ballotproof.model_check.answers.verdict import Unknown, Verdict
-from ballotproof.model_check.check import check, with_check_options
+from ballotproof.model_check.check import check, override_model_check_options
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import (
@@ -73,7 +73,7 @@ def refutation(model: Model) -> Verdict:
     verdict = check(model, engine=Engine.INTERPRET, limits=Limits(states=QUICK))
     if not isinstance(verdict, Unknown):
         return verdict
-    all_states = with_check_options(
+    all_states = override_model_check_options(
         model, symmetry=bool(model.symmetry)
     )  # as the interpreter sees them
     return check(all_states, engine=Engine.NATIVE, resources=Resources(threads=1))

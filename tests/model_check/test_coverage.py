@@ -185,7 +185,7 @@ def test_never_is_not_said_of_a_part(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_few_states_reach_every_line_of_paxos() -> None:
     model = replace(MODELS[0], sizes={**MODELS[0].sizes, Ballot: 2}, expect=None)
     found = measure_sampled_line_coverage(model)
-    assert (found.whole, found.uncovered) == (True, [])
+    assert (found.whole, found.uncovered_locations) == (True, [])
     assert 0 < found.states < 1_000
 
 

@@ -169,7 +169,7 @@ def test_a_counterexample_to_induction_has_distinct_quorums(
     def stop(*_: object) -> bool:
         raise TimeoutError
 
-    monkeypatch.setattr(LemmaSearch, "_block_cti", stop)
+    monkeypatch.setattr(LemmaSearch, "_block_cti_or_drop_claim", stop)
     monkeypatch.setattr(search_module, "GRACE_S", 600)
     monkeypatch.setattr(infer, "initial_instance_sizes", lambda x: initial_instance_sizes(x)[:1])
     run = prove(VARIANTS.parent / "inference_suite" / "vertical_paxos.py", "--json")

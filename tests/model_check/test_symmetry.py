@@ -8,7 +8,7 @@ import pytest
 
 from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode, Holds, Violated
-from ballotproof.model_check.check import SearchOrder, check, with_check_options
+from ballotproof.model_check.check import SearchOrder, check, override_model_check_options
 from ballotproof.model_check.languages.python_search import uses_symmetry
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.broken.paxos_own_value import MODELS as BROKEN
@@ -64,7 +64,7 @@ def test_states_and_orbits_are_compared_with_what_is_expected_of_each(engine: En
 
 def test_the_option_forgets_a_count_of_the_other_kind() -> None:
     def expected(model: Model, symmetry: bool | None) -> ExpectHolds:
-        found = with_check_options(model, symmetry=symmetry).expect
+        found = override_model_check_options(model, symmetry=symmetry).expect
         assert isinstance(found, ExpectHolds)
         return found
 

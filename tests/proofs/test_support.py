@@ -52,5 +52,6 @@ def test_it_is_what_the_solver_used(found: FoundProof) -> None:
     assert not made.unproved
     lemmas = {name: r.lemmas for name, r in made.results.items()}
     assert (
-        LemmaGraph.from_lemmas(found.identity, made.conditions, lemmas) == RECORDED[found.identity]
+        LemmaGraph.from_lemmas_used_by_obligations(found.identity, made.conditions, lemmas)
+        == RECORDED[found.identity]
     )

@@ -337,7 +337,7 @@ ENCODING = {
         Dormant,
         lambda: rewritten(
             queries.QueryEncoder,
-            "_changed_conjuncts",
+            "_drop_unchanged_conjuncts",
             "t.alpha_normalise(f) not in before",
             "False",
         ),

@@ -19,7 +19,7 @@ from ballotproof.model_check.answers.player import TraceData, build_trace_data
 from ballotproof.model_check.answers.result import Result
 from ballotproof.model_check.answers.text_report import format_warnings
 from ballotproof.model_check.answers.verdict import Unknown, Verdict, headline, violations_of
-from ballotproof.model_check.check import check, with_check_options
+from ballotproof.model_check.check import check, override_model_check_options
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
@@ -88,7 +88,9 @@ def check_source(
             label = model if model in models else next(iter(models))
             answer = {"models": list(models), "model": label}
             # An expected result describes the text as it was before the edit.
-            chosen = with_check_options(replace(models[label], expect=None), properties=properties)
+            chosen = override_model_check_options(
+                replace(models[label], expect=None), properties=properties
+            )
             verdict = check(
                 chosen,
                 engine=Engine.INTERPRET,

@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 from msgspec.structs import replace
 
-from ....model_check.commands.conform import model_for_log
+from ....model_check.commands.conform import build_model_from_log_header
 from ....model_check.observed.logs import read
 from ....model_check.observed.logs.trace_validation import TraceRejected, validate_trace
 from ....model_check.text_files import read_byte_lines
@@ -135,7 +135,7 @@ def validate_logs_against_specs(logs: Mapping[str, list[Line]]) -> Counter[str]:
     """Validate logs, and count how often each action was taken. **Errors** Nonconforming."""
     taken: Counter[str] = Counter()
     for name, (head, *lines) in logs.items():
-        model = model_for_log(msgspec.convert(head, read.LogHeader), None)
+        model = build_model_from_log_header(msgspec.convert(head, read.LogHeader), None)
         found = validate_trace(model, msgspec.convert(lines, list[read.LogLine]), 0, ())
         if isinstance(found, TraceRejected):
             why = "; ".join(found.why)

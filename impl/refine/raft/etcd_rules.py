@@ -154,8 +154,11 @@ class TraceChecker:
         """Handle a bootstrap line. The last one gives the server's initial state."""
         conf = frozenset(e.conf[0])
         if e.name == "ApplyConfChange":
-            require(bool(e.cc.newconf) or not e.log, "at the beginning it needs prop.cc.newconf")
-            conf = frozenset(e.cc.newconf) or conf
+            require(
+                bool(e.conf_change.newconf) or not e.log,
+                "at the beginning it needs prop.cc.newconf",
+            )
+            conf = frozenset(e.conf_change.newconf) or conf
         log = (1,) * e.log
         state = e.state
         durable = (state.term, state.vote, log, state.commit)
@@ -165,7 +168,7 @@ class TraceChecker:
         )
 
     def dispatch_event_to_handler(self, n: ServerState, e: Event) -> None:
-        if e.name == "ApplyConfChange" and frozenset(e.cc.newconf) == n.conf:
+        if e.name == "ApplyConfChange" and frozenset(e.conf_change.newconf) == n.conf:
             return  # the library applies its bootstrap entries a second time
         require(
             e.name not in UNJUDGED,

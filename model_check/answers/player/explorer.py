@@ -136,7 +136,7 @@ class Explorer:
         )
         return chart.nodes, replace(event, received=tuple(received))
 
-    def describe_state(self, number: int) -> ExploredState:
+    def expand_state_for_page(self, number: int) -> ExploredState:
         """Describe the state with this number. **Errors** IndexError if it is not discovered
         yet."""
         state = self.states[number]
@@ -188,10 +188,10 @@ class Explorer:
         """Return every state and step, or None if there are more than ``most`` states."""
         places: dict[int, ExploredState] = {}
         while len(places) < len(self.states) <= most:
-            places[len(places)] = self.describe_state(len(places))
-        return None if len(self.states) > most else self.page_data(places)
+            places[len(places)] = self.expand_state_for_page(len(places))
+        return None if len(self.states) > most else self.pack_states_for_page(places)
 
-    def page_data(self, places: dict[int, ExploredState] | None = None) -> ExplorerData:
+    def pack_states_for_page(self, places: dict[int, ExploredState] | None = None) -> ExplorerData:
         """Pack these states for a page; by default the initial ones, and the page requests the
         rest."""
         things: dict[str, int] = {}
@@ -199,7 +199,7 @@ class Explorer:
         def intern(x: object) -> int:
             return things.setdefault(json.dumps(x), len(things))
 
-        found = {n: self.describe_state(n) for n in self.first} if places is None else places
+        found = {n: self.expand_state_for_page(n) for n in self.first} if places is None else places
         return {
             "title": self.title,
             "nodes": node_labels(self.nodes),

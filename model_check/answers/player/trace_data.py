@@ -27,7 +27,7 @@ from ..value_formatting import (
     record_fields,
     render,
     render_elements,
-    render_key,
+    render_map_key,
 )
 
 __all__ = ["TraceData", "build_trace_data"]
@@ -186,7 +186,7 @@ def _format_field_lines(name: str, value: Any) -> Iterator[tuple[str, str | list
     match value:
         case Map():
             for key, entry in value.items():
-                yield f"{name}[{render_key(key)}]", render(entry)
+                yield f"{name}[{render_map_key(key)}]", render(entry)
         case Set() | frozenset() | Bag() | Network():
             yield name, render_elements(value)
         case _:
@@ -223,11 +223,13 @@ def _map_entries_keyed_by_node(
                 place = name + "".join(f"[{render(x)}]" for x in rest)
                 yield (
                     place,
-                    [*map(_abbreviate_item, entry)] if type(entry) is tuple else render(entry),
+                    [*map(_abbreviate_sequence_item, entry)]
+                    if type(entry) is tuple
+                    else render(entry),
                 )
 
 
-def _abbreviate_item(item: Any) -> str:
+def _abbreviate_sequence_item(item: Any) -> str:
     """Abbreviate an item of a sequence: ``Entry(t1, v1)`` becomes ``t1 v1``."""
     return " ".join(render(x) for _, x in record_fields(item)) if is_record(item) else render(item)
 
@@ -241,26 +243,28 @@ def action_sources(
     for name, method in methods_of(protocol, "action").items():
         if name in actions:
             try:
-                text = _action_source(protocol, name)
+                text = _action_source_with_overridden_helpers(protocol, name)
             except (OSError, TypeError):  # typed in, not read from a file
                 continue
             summary = " ".join((inspect.getdoc(method) or "").partition("\n\n")[0].split())
             yield name, {"place": str(span_of(method)), "text": text, "summary": summary}
 
 
-def _action_source(protocol: type[Protocol], action: str) -> str:
+def _action_source_with_overridden_helpers(protocol: type[Protocol], action: str) -> str:
     """The source of an action, followed by that of its helpers that a variant overrides."""
-    text = _method_source(protocol, action)
+    text = _method_source_with_super_calls(protocol, action)
     called = dict.fromkeys(re.findall(r"\bself\.(\w+)\(", text))
     changed = [
         name
         for name in called
         if name in vars(protocol) and _definitions_in_mro(protocol, name)[1:]
     ]
-    return "\n\n".join([text, *(_method_source(protocol, name) for name in changed)])
+    return "\n\n".join(
+        [text, *(_method_source_with_super_calls(protocol, name) for name in changed)]
+    )
 
 
-def _method_source(protocol: type[Protocol], name: str) -> str:
+def _method_source_with_super_calls(protocol: type[Protocol], name: str) -> str:
     """The source of a method, followed by the definitions that it calls through ``super()``."""
     texts = []
     for method in _definitions_in_mro(protocol, name):

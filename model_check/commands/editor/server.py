@@ -44,7 +44,7 @@ class Document:
     verdicts: dict[int, ReportEntry] = field(default_factory=dict)
     running: dict[int, asyncio.Task[None]] = field(default_factory=dict)
 
-    def clear_verdicts(self) -> None:
+    def cancel_checks_and_clear_verdicts(self) -> None:
         for task in self.running.values():
             task.cancel()
         self.running.clear()
@@ -60,14 +60,14 @@ class Server(LanguageServer):
 
     # ------------------------------------------------------------------------------ asking
     def start_analysis(self, uri: str) -> None:
-        self.close(uri)
+        self.close_document(uri)
         file = Path(to_fs_path(uri) or "")
         if file.suffix == ".py" and is_specification_file(file):
             document = self.documents[uri] = Document(file)
             document.reading = asyncio.create_task(self._analyse(uri, document))
 
     async def _analyse(self, uri: str, document: Document) -> None:
-        entries = await self.run_worker(document.file, READ_S)
+        entries = await self.run_worker_subprocess(document.file, READ_S)
         document.subjects = [e for e in entries if not e.code]
         document.mistakes = list({(e.at, e.headline): e for e in entries if e.code}.values())
         self.publish_diagnostics(uri)
@@ -88,15 +88,19 @@ class Server(LanguageServer):
 
     async def _run_check(self, uri: str, document: Document, number: int) -> None:
         most_s = READ_S + self.seconds
-        for entry in await self.run_worker(document.file, most_s, str(number), str(self.seconds)):
+        for entry in await self.run_worker_subprocess(
+            document.file, most_s, str(number), str(self.seconds)
+        ):
             document.verdicts[number] = entry
         del document.running[number]
         self.publish_diagnostics(uri)
 
-    async def run_worker(self, file: Path, most_s: float, *question: str) -> list[ReportEntry]:
+    async def run_worker_subprocess(
+        self, file: Path, most_s: float, *question: str
+    ) -> list[ReportEntry]:
         process = await asyncio.create_subprocess_exec(
             *(sys.executable, "-P", "-m", f"{__package__}.worker", str(file), *question),
-            cwd=self.root,
+            cwd=self.workspace_root,
             stdin=asyncio.subprocess.DEVNULL,
             stdout=asyncio.subprocess.PIPE,
             stderr=None,  # the editor's log
@@ -119,15 +123,15 @@ class Server(LanguageServer):
             )
         ]
 
-    def close(self, uri: str) -> None:
+    def close_document(self, uri: str) -> None:
         if (document := self.documents.pop(uri, None)) is not None:
-            document.clear_verdicts()
+            document.cancel_checks_and_clear_verdicts()
             if document.reading is not None:
                 document.reading.cancel()
             self.publish_diagnostics(uri)
 
     @property
-    def root(self) -> Path:
+    def workspace_root(self) -> Path:
         return Path(self.workspace.root_path or ".").resolve()
 
     # ----------------------------------------------------------------------------- showing
@@ -150,7 +154,7 @@ class Server(LanguageServer):
         link."""
         related = [(f"{i}  {call}", at) for i, (call, at) in enumerate(entry.steps, 1)]
         at = entry.at
-        if (self.root / at.file).resolve() != file.resolve():
+        if (self.workspace_root / at.file).resolve() != file.resolve():
             related.insert(0, ("written here", at))
             at = SourceLocation(str(file), otherwise)
         return lsp.Diagnostic(
@@ -167,7 +171,7 @@ class Server(LanguageServer):
 
     def to_lsp_location(self, at: SourceLocation) -> lsp.Location:
         """Convert columns to the editor's unit, which is usually UTF-16 code units."""
-        file, text = self.root / at.file, ""
+        file, text = self.workspace_root / at.file, ""
         with suppress(OSError, IndexError):
             text = file.read_text("utf-8-sig", "replace").split("\n")[at.line - 1]
         units = self.workspace.position_codec.client_num_units
@@ -210,7 +214,7 @@ def serve(seconds: float) -> None:
         server.unsaved.add(params.text_document.uri)
         for uri, document in server.documents.items():
             if document.verdicts or document.running:
-                document.clear_verdicts()
+                document.cancel_checks_and_clear_verdicts()
                 server.publish_diagnostics(uri)
 
     @server.feature(lsp.TEXT_DOCUMENT_DID_SAVE)
@@ -222,7 +226,7 @@ def serve(seconds: float) -> None:
     @server.feature(lsp.TEXT_DOCUMENT_DID_CLOSE)
     def on_close(params: lsp.DidCloseTextDocumentParams) -> None:
         server.unsaved.discard(params.text_document.uri)
-        server.close(params.text_document.uri)
+        server.close_document(params.text_document.uri)
 
     @server.feature(lsp.TEXT_DOCUMENT_CODE_LENS)
     async def on_code_lens(params: lsp.CodeLensParams) -> list[lsp.CodeLens]:

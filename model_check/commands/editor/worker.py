@@ -19,14 +19,16 @@ from ...frontend.discover import FoundModel, FoundProof
 from ...frontend.file_listing import definition_line_of, list_models_and_proofs
 from ...frontend.read import read
 from ...frontend.specification_files import has_models
-from ...system_loading import universe_of
+from ...system_loading import build_universe_reporting_all_errors
 from ..options import Options
 from ..report_entries import check_and_build_report_entry, make_error_entries
 
 NO_PROTOCOL = "BP102"
 
 
-def handle_request(file: Path, number: str | None = None, seconds: str = "60") -> list[ReportEntry]:
+def diagnose_file_or_run_check(
+    file: Path, number: str | None = None, seconds: str = "60"
+) -> list[ReportEntry]:
     top = SourceLocation(Path(shown_path(str(file))).as_posix())
     try:
         placed = [
@@ -59,7 +61,7 @@ def diagnose_model_or_proof(
             generate_obligations(found.proof)
         else:
             if sized:
-                universe_of(found.model)
+                build_universe_reporting_all_errors(found.model)
             read(found.model.protocol, found.model)
     except BallotproofError as error:
         return [entry, *make_error_entries(subject.name, at, error)]
@@ -69,4 +71,4 @@ def diagnose_model_or_proof(
 if __name__ == "__main__":
     with os.fdopen(os.dup(1), "wb") as out:
         os.dup2(2, 1)  # what the specification prints is no part of the answer
-        out.write(msgspec.json.encode(handle_request(Path(sys.argv[1]), *sys.argv[2:])))
+        out.write(msgspec.json.encode(diagnose_file_or_run_check(Path(sys.argv[1]), *sys.argv[2:])))

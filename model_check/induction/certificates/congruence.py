@@ -87,7 +87,7 @@ class CongruenceClosure:
             self._add_proof_edge(a, b, reason)
             if small in self._values:
                 self._undo.append((a, b, small, small, []))
-                return self.explain(small, large)
+                return self.explain_equality(small, large)
             added: list[tuple[Any, ...]] = []
             self._undo.append((a, b, small, large, added))
             moved = self._members[small]
@@ -112,7 +112,7 @@ class CongruenceClosure:
                     added.append(signature)
         return None
 
-    def assume(self, literal: int) -> list[int] | None:
+    def assert_literal(self, literal: int) -> list[int] | None:
         """Take a literal as true. Returns contradictory literals, if any."""
         operator, _, sides = self.terms.rows[abs(literal)]
         pairs = [(x, value) for x, value in ((literal, TRUE), (-literal, -TRUE)) if x in self.root]
@@ -123,7 +123,7 @@ class CongruenceClosure:
                 return conflict
         return None
 
-    def explain(self, left: int, right: int) -> list[int]:
+    def explain_equality(self, left: int, right: int) -> list[int]:
         """The literals that make two terms equal."""
         literals: dict[int, None] = {}
         seen: set[int] = set()

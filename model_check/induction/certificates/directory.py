@@ -34,7 +34,7 @@ class CertificateDirectory:
         self._entries = {
             name: {"proof": name, "failure": "the run did not finish"} for name in stems
         }
-        with self._reporting_write_errors():
+        with self._convert_write_errors_to_usage_errors():
             path.mkdir(parents=True, exist_ok=True)
             earlier = self._files_of_previous_run()
             self._write_manifest()
@@ -45,7 +45,7 @@ class CertificateDirectory:
     def record_failure(self, name: str, reason: str) -> None:
         """Record why a proof has no certificate."""
         self._entries[name] = {"proof": name, "failure": reason}
-        with self._reporting_write_errors():
+        with self._convert_write_errors_to_usage_errors():
             self._write_manifest()
 
     def proof_name_and_hash(self, name: str) -> dict[str, str]:
@@ -64,7 +64,7 @@ class CertificateDirectory:
             "system": "{\n" + ",\n".join(system) + "\n}\n",
             "certificate": "[\n" + ",\n".join(map(_compact_json, certificate.entries)) + "\n]\n",
         }
-        with self._reporting_write_errors():
+        with self._convert_write_errors_to_usage_errors():
             for kind, text in texts.items():
                 (self.path / f"{stem}.{kind}.json").write_bytes(text.encode())
                 entry[kind] = hashlib.sha256(text.encode()).hexdigest()
@@ -98,7 +98,7 @@ class CertificateDirectory:
         (self.path / MANIFEST).write_bytes(json.dumps(manifest, indent=1).encode() + b"\n")
 
     @contextmanager
-    def _reporting_write_errors(self) -> Iterator[None]:
+    def _convert_write_errors_to_usage_errors(self) -> Iterator[None]:
         try:
             yield
         except OSError as error:

@@ -32,7 +32,7 @@ class SymbolTable:
         self._names: dict[Function, str] = {}
         self._variables: dict[Term, int] = {}
 
-    def declare(self, f: Function) -> str:
+    def declare_function(self, f: Function) -> str:
         """The name of a function. The suffix by which a signature separates overloaded names
         depends on the order of first use, so it is assigned again here."""
         name = f.name.replace("/more", "")
@@ -46,7 +46,9 @@ class SymbolTable:
 
     def declare_sort(self, sort: str, members: Sequence[str]) -> None:
         if sort not in (BOOL, INT) and sort not in self.terms.members:
-            self.terms.members[sort] = [self.declare(Function(m, (), sort)) for m in members]
+            self.terms.members[sort] = [
+                self.declare_function(Function(m, (), sort)) for m in members
+            ]
 
     def term_for_free_variable(self, x: Term) -> int:
         """The term for a variable as long as it is free."""
@@ -54,7 +56,7 @@ class SymbolTable:
             self._variables[x] = self.terms.make("variable", (len(self._variables), x.sort))
         return self._variables[x]
 
-    def conjunction(self, formulas: Iterable[int]) -> int:
+    def make_conjunction(self, formulas: Iterable[int]) -> int:
         """A flat conjunction without the conjunct true."""
         parts: list[int] = []
         for f in formulas:
@@ -64,7 +66,7 @@ class SymbolTable:
             parts += self.terms.rows[f][2] if nested else (f,)
         return parts[0] if len(parts) == 1 else self.terms.make("and", None, *parts)
 
-    def forall(self, variables: Sequence[int], body: int) -> int:
+    def make_lambda_lifted_forall(self, variables: Sequence[int], body: int) -> int:
         """The lambda-lifted quantifier; the body itself if it has none of the variables."""
         terms = self.terms
         bound = {
@@ -103,16 +105,16 @@ class FormulaTranslator:
 
     def action_cases(self, cell: ProofObligation) -> list[SymbolicActionResult]:
         """Return the cases of an obligation's action."""
-        with self._name_action_parameters(cell.action_label):
+        with self._canonically_naming_new_constants(cell.action_label):
             return [] if cell.action is None else self.lowering.action_cases(cell.action)
 
-    def queries(self, cell: ProofObligation, lemmas: Iterable[str]) -> list[Query]:
+    def obligation_queries(self, cell: ProofObligation, lemmas: Iterable[str]) -> list[Query]:
         """Return the prover's queries for an obligation."""
-        with self._name_action_parameters(cell.action_label):
+        with self._canonically_naming_new_constants(cell.action_label):
             return self.lowering.queries(cell, lemmas)
 
     @contextmanager
-    def _name_action_parameters(self, action: str) -> Iterator[None]:
+    def _canonically_naming_new_constants(self, action: str) -> Iterator[None]:
         """Name the constants made inside by action and position, which all styles agree on."""
         constants = self.lowering.signature.constants
         start = len(constants)
@@ -146,7 +148,7 @@ class FormulaTranslator:
             )
         for sort in (*f.domain, f.range):
             self._declare_sort(sort)
-        name = self.vocabulary.declare(self._parameters.get(f, f))
+        name = self.vocabulary.declare_function(self._parameters.get(f, f))
         return self.vocabulary.terms.make("apply", name, *arguments)
 
     def _declare_sort(self, sort: str) -> None:
@@ -170,19 +172,23 @@ class FormulaTranslator:
             case "not":
                 return -parts[0]
             case "and":
-                return vocabulary.conjunction(parts)
+                return vocabulary.make_conjunction(parts)
             case "or":
-                return -vocabulary.conjunction(-x for x in parts)
+                return -vocabulary.make_conjunction(-x for x in parts)
             case "implies":
-                return -vocabulary.conjunction((parts[0], -parts[1]))
+                return -vocabulary.make_conjunction((parts[0], -parts[1]))
             case "<":
                 return -make("<=", None, parts[1], parts[0])
             case "-":
                 return make("+", None, parts[0], make("*", None, make("number", -1), parts[1]))
             case "forall":
-                return vocabulary.forall([self(x) for x in term.binders], parts[0])
+                return vocabulary.make_lambda_lifted_forall(
+                    [self(x) for x in term.binders], parts[0]
+                )
             case "exists":
-                return -vocabulary.forall([self(x) for x in term.binders], -parts[0])
+                return -vocabulary.make_lambda_lifted_forall(
+                    [self(x) for x in term.binders], -parts[0]
+                )
             case _:
                 return make(term.op, None, *parts)
 

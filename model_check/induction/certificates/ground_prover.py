@@ -147,7 +147,9 @@ class _CdclSearch:
             if implied:
                 literal, a, b = implied.pop()
                 if -literal in self.true:
-                    return self.record_equality_lemma([-literal, *self.equalities.explain(a, b)])
+                    return self.record_equality_lemma(
+                        [-literal, *self.equalities.explain_equality(a, b)]
+                    )
                 if literal not in self.true:
                     self.assign(literal, (a, b))
                 continue
@@ -161,7 +163,7 @@ class _CdclSearch:
             if literal not in self.demands:
                 self.demands[literal] = self.disjunctions_to_satisfy(literal)
             self.agenda += self.demands[literal]
-        farkas = self.arithmetic.check()
+        farkas = self.arithmetic.check_feasibility()
         return None if farkas is None else self.record_arithmetic_lemma(farkas)
 
     def propagate_watches(self, false: int) -> int | None:
@@ -189,13 +191,15 @@ class _CdclSearch:
         return None
 
     def assert_to_theories(self, literal: int) -> int | None:
-        if (facts := self.equalities.assume(literal)) is not None:
+        if (facts := self.equalities.assert_literal(literal)) is not None:
             return self.record_equality_lemma(facts)
         farkas = None
         if self.terms.rows[abs(literal)][0] == "<=":
-            farkas = self.arithmetic.assume(1, literal)
+            farkas = self.arithmetic.assert_bound(1, literal)
         elif literal > 0 and self.is_integer_equation(literal):
-            farkas = self.arithmetic.assume(1, literal) or self.arithmetic.assume(-1, literal)
+            farkas = self.arithmetic.assert_bound(1, literal) or self.arithmetic.assert_bound(
+                -1, literal
+            )
         return None if farkas is None else self.record_arithmetic_lemma(farkas)
 
     def disjunctions_to_satisfy(self, literal: int) -> list[Clause]:
@@ -221,7 +225,9 @@ class _CdclSearch:
         reason = self.reason[literal]
         assert reason is not None
         if isinstance(reason, tuple):
-            reason = self.record_equality_lemma([-literal, *self.equalities.explain(*reason)])
+            reason = self.record_equality_lemma(
+                [-literal, *self.equalities.explain_equality(*reason)]
+            )
             self.reason[literal] = reason
         return reason
 
@@ -298,10 +304,15 @@ class _CdclSearch:
                 marks = self.equalities.undo_log_position(), self.arithmetic.undo_log_position()
                 self.marks.append((len(self.trail), *marks, list(self.agenda)))
                 self.assign(literal, None)
-            elif choices := self.theory_case_splits():
+            elif choices := self.case_splits_excluding_arithmetic_solution():
                 self.agenda += choices
                 conflict = next(
-                    (n for c in choices if (n := self.split_integer_equation(c)) is not None), None
+                    (
+                        n
+                        for c in choices
+                        if (n := self.add_integer_trichotomy_clause(c)) is not None
+                    ),
+                    None,
                 )
             else:
                 return None
@@ -317,10 +328,10 @@ class _CdclSearch:
         best = max(candidates, key=lambda x: activity[abs(x)])
         return -best if -best in self.preferred else best
 
-    def theory_case_splits(self) -> list[Clause]:
+    def case_splits_excluding_arithmetic_solution(self) -> list[Clause]:
         """Case distinctions that exclude the arithmetic solution, if it is no model of the whole
         assignment: it has fractions, or it makes terms equal that are not known to be."""
-        terms, root, value = self.terms, self.equalities.root, self.arithmetic.value
+        terms, root, value = self.terms, self.equalities.root, self.arithmetic.evaluate_term
         if (atom := self.arithmetic.branching_inequality(plain=self.branches % 4 == 3)) is not None:
             self.branches += 1
             return [[atom, -atom]] if self.branches < MAX_BRANCHES else []
@@ -345,7 +356,7 @@ class _CdclSearch:
                     ]
         return [terms.defining_clauses(x)[0] for x in dict.fromkeys(equations)]
 
-    def split_integer_equation(self, choice: Sequence[int]) -> int | None:
+    def add_integer_trichotomy_clause(self, choice: Sequence[int]) -> int | None:
         """Add the clause that two integers are equal or one is smaller, if the choice is that."""
         equation = choice[0]
         if not self.is_integer_equation(equation) or equation in self.split:

@@ -139,13 +139,13 @@ class _RefutationProducer:
             f"after {x[:-1]}" if x.endswith("'") else f"invariant {x}" for x in (*own, *lemmas)
         ]
         names += ["guard", *(x for x in allowed if x.startswith("axiom "))]
-        premises = {x: self.term_for_number(allowed[x]) for x in names if x in allowed}
+        premises = {x: self.term_for_certificate_row(allowed[x]) for x in names if x in allowed}
         if -premises["negated goal"] in (TRUE, *premises.values()):
             return refute(self.terms, premises)
         asked = set()
         for style, resources, seed, models in self.solver_configurations_to_try(result):
             instantiator = self.quantifier_instantiator_for(style)
-            questions = instantiator.translate.queries(cell, lemmas)
+            questions = instantiator.translate.obligation_queries(cell, lemmas)
             question = next((q for q in questions if q.case == case), None)
             instances: list[Instance] | None = []
             if question is not None:
@@ -189,5 +189,5 @@ class _RefutationProducer:
             self._instantiators[style] = QuantifierInstantiator(translator)
         return self._instantiators[style]
 
-    def term_for_number(self, number: int) -> int:
+    def term_for_certificate_row(self, number: int) -> int:
         return self._term_of[number] if number > 0 else -self._term_of[-number]

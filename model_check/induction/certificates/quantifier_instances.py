@@ -70,7 +70,7 @@ class QuantifierInstantiator:
         self, question: Query, style: EncodingOptions, *, resources: int, seed: int, models: bool
     ) -> list[Instance] | None:
         """Return the instances in Z3's refutation of a query; None if it finds no refutation."""
-        formulas = self._solver_formulas(question, style)
+        formulas = self._query_to_solver_formulas(question, style)
         rules: dict[str, _InstantiationRule] = {}
         work = [x for f in formulas for x in _quantifier_occurrences(f, True)]
         for q, positive, skolemised in work:
@@ -112,10 +112,10 @@ class QuantifierInstantiator:
         return list(dict.fromkeys(found))
 
     # ------------------------------------------------------------------------------ the flat form
-    def _solver_formulas(self, question: Query, style: EncodingOptions) -> list[Term]:
+    def _query_to_solver_formulas(self, question: Query, style: EncodingOptions) -> list[Term]:
         """The formulas as the prover gives them to Z3."""
         lowering = self.translate.lowering
-        problem = lowering.named_assertions(question)
+        problem = lowering.query_to_named_assertions(question)
         if style.closed:
             sorts = frozenset(lowering.signature.subsets) if style.closed == "quorums" else None
             problem = (
@@ -123,7 +123,7 @@ class QuantifierInstantiator:
             )
         if (names := lowering.definitions) is not None:
             for part in (p for f in question.hypotheses.values() for p in t.conjuncts(f)):
-                for merged in t.conjuncts(lowering.hypothesis_for_solver(part)):
+                for merged in t.conjuncts(lowering.preprocess_hypothesis(part)):
                     self._origins[merged, True] = part
             for part in t.conjuncts(question.goal):
                 looked = names.unfold(
@@ -144,13 +144,13 @@ class QuantifierInstantiator:
                     else f
                 )
             elif polarity is None or _is_universal(f, polarity):
-                made = self._quantifier_atom(f)
+                made = self._atom_standing_for_quantifier(f)
             else:
                 made = self._skolemise(f, polarity)
             self._flat[f, polarity] = made
         return self._flat[f, polarity]
 
-    def _quantifier_atom(self, q: Term) -> Term:
+    def _atom_standing_for_quantifier(self, q: Term) -> Term:
         if q not in self._atoms:
             name = f"Q{len(self._atoms)}"
             self._quantifiers[name] = q
@@ -161,7 +161,7 @@ class QuantifierInstantiator:
 
     def _skolemise(self, q: Term, positive: bool) -> Term:
         """The body of a quantifier, with Skolem functions for its variables."""
-        atom, skolems = self._quantifier_atom(q), {}
+        atom, skolems = self._atom_standing_for_quantifier(q), {}
         for i, x in enumerate(q.binders):
             function = Function(f"{atom.name}.{i}", tuple(y.sort for y in atom.args), x.sort)
             self._skolems[function.name] = q, x
@@ -171,7 +171,10 @@ class QuantifierInstantiator:
     def _instantiation_rule_for(self, q: Term, positive: bool) -> _InstantiationRule:
         """The rule for a quantifier where it is taken as true, or as false."""
         if (q, positive) not in self._rules:
-            atom, variables = self._quantifier_atom(q), _instantiation_rule_variables(q, positive)
+            atom, variables = (
+                self._atom_standing_for_quantifier(q),
+                _instantiation_rule_variables(q, positive),
+            )
             name = f"{atom.name}.{str(positive).lower()}"
             if _is_universal(q, positive):
                 body = self._replace_quantifiers_by_atoms(q.args[0], positive)
@@ -205,14 +208,14 @@ class QuantifierInstantiator:
             q, x = self._skolems[f.name]
             values = dict(zip(_free_variables(q), arguments, strict=True))
             self._skolem_witnesses_of_quantifier(q, values)
-            return values.get(x) or self.arbitrary_term(x.sort)
+            return values.get(x) or self.placeholder_term_of_sort(x.sort)
         return self.translate.translate_application(f, arguments)
 
-    def arbitrary_term(self, sort: str) -> int:
+    def placeholder_term_of_sort(self, sort: str) -> int:
         """A term for a value that does not matter."""
         return self.terms.make("variable", (0, sort))
 
-    def _bound_variables(self, q: Term) -> list[Term]:
+    def _used_bound_variables(self, q: Term) -> list[Term]:
         """The variables that a quantifier keeps in the checker's form."""
         free = self.terms.free[self.translate(q.args[0])]
         return [x for x in q.binders if self.translate(x) in free]
@@ -230,7 +233,7 @@ class QuantifierInstantiator:
                 tuple(values[y] for y in bound),
             )
             for x in dict.fromkeys((*chain, q))
-            if (bound := self._bound_variables(x)) and x.free.union(bound) <= values.keys()
+            if (bound := self._used_bound_variables(x)) and x.free.union(bound) <= values.keys()
         ]
 
     def _skolem_witnesses_in_formula(
@@ -247,8 +250,8 @@ class QuantifierInstantiator:
         found: list[Instance] = []
         for x in (() if origin is None else _mergeable_nested_quantifiers(origin)[0]) or (q,):
             if x.free <= values.keys():
-                values.update({y: self.arbitrary_term(y.sort) for y in x.binders})
-                if bound := self._bound_variables(x):
+                values.update({y: self.placeholder_term_of_sort(y.sort) for y in x.binders})
+                if bound := self._used_bound_variables(x):
                     atom = abs(self.translate.translate_with_substitution(x, values))
                     _, body, arguments = self.terms.rows[atom]
                     for y, v in zip(bound, self.terms.variables(body), strict=True):
@@ -268,7 +271,7 @@ class _Z3TermReader:
         return (
             self.read_term(bindings[x.name])
             if x.name in bindings
-            else self.owner.arbitrary_term(x.sort)
+            else self.owner.placeholder_term_of_sort(x.sort)
         )
 
     def read_term(self, e: Any) -> int:
@@ -278,7 +281,7 @@ class _Z3TermReader:
         return self._done[key]
 
     def _translate_term(self, e: Any) -> int:
-        make, conjunction = self.owner.terms.make, self.owner.translate.vocabulary.conjunction
+        make, conjunction = self.owner.terms.make, self.owner.translate.vocabulary.make_conjunction
         declaration = e.decl()
         kind, name = declaration.kind(), declaration.name()
         parts = [self.read_term(x) for x in e.children()]
@@ -322,7 +325,7 @@ class _Z3TermReader:
             case z3.Z3_OP_UMINUS:
                 return negate_integer(parts[0])
             case _:  # a symbol of Z3's own
-                return self.owner.arbitrary_term(e.sort().name())
+                return self.owner.placeholder_term_of_sort(e.sort().name())
 
 
 @cache
@@ -396,7 +399,7 @@ def _format_forall(
 
 
 @contextmanager
-def _setting_global_z3_options(options: Mapping[str, object]) -> Iterator[None]:
+def _temporary_global_z3_options(options: Mapping[str, object]) -> Iterator[None]:
     """Set options that Z3 takes only globally."""
     before = {name: z3.get_param(name) for name in options}
     try:
@@ -413,7 +416,7 @@ def _ask_z3_for_proof(text: str, resources: int, seed: int, *, models: bool) -> 
     disable_malloc_trimming()
     arithmetic, eager = TUNINGS[seed % len(TUNINGS)]
     # With DER, Z3 would eliminate a variable that equals a term, and not report that instance.
-    with _setting_global_z3_options(
+    with _temporary_global_z3_options(
         {"rewriter.enable_der": False, "smt.qi.eager_threshold": eager}
     ):
         solver = z3.SimpleSolver(ctx=z3.Context(proof=True))

@@ -51,13 +51,13 @@ class Simplex:
             else:
                 self._bounds[key] = before
 
-    def value(self, term: int) -> Number:
+    def evaluate_term(self, term: int) -> Number:
         """The value of an integer term in the current solution."""
         total: Linear = {}
         self.terms.add_to_linear_sum(total, 1, term)
         return total.pop(CONSTANT, 0) + sum(c * self.values.get(x, 0) for x, c in total.items())
 
-    def assume(self, weight: int, fact: int) -> Farkas | None:
+    def assert_bound(self, weight: int, fact: int) -> Farkas | None:
         """Add an inequality, or with the weights 1 and -1 the two halves of an equation."""
         if (weight, fact) not in self._constraints:
             self._constraints[weight, fact] = self._fact_as_bound(weight, fact)
@@ -77,7 +77,7 @@ class Simplex:
                 self._update_nonbasic(x, limit - self.values[x])
         return None
 
-    def check(self) -> Farkas | None:
+    def check_feasibility(self) -> Farkas | None:
         """Find a solution, or the facts that exclude one. Bland's rule ensures termination."""
         while not self._feasible:
             violated = [
@@ -120,7 +120,7 @@ class Simplex:
         total = make("number", 0)
         for y, c in form.items():
             total = make("+", None, total, make("*", None, make("number", int(c)), y))
-        return make("<=", None, total, make("number", floor(self.value(total))))
+        return make("<=", None, total, make("number", floor(self.evaluate_term(total))))
 
     def _fact_as_bound(self, weight: int, fact: int) -> tuple[int, int, int]:
         """A fact as a bound: the unknown, the side and the limit."""

@@ -68,8 +68,10 @@ class CertificateTransitionSystem:
         stated = {
             "invariants": {
                 x: {
-                    "holds": self._term_number(lowering.encode_pre_state_invariant(x)),
-                    "defined": self._definedness_term(
+                    "holds": self._translate_and_number_formula(
+                        lowering.encode_pre_state_invariant(x)
+                    ),
+                    "defined": self._encode_definedness_condition(
                         ProofObligation(
                             ObligationKind.DEFINED, None, p, conditions.definedness_label
                         )
@@ -90,7 +92,9 @@ class CertificateTransitionSystem:
                 for a in conditions.spec.actions
             },
             "stuttering": {
-                cell.property_name: self._term_number(lowering.goal_formula(cell, case))
+                cell.property_name: self._translate_and_number_formula(
+                    lowering.goal_formula(cell, case)
+                )
                 for cell in resting
                 for case in lowering.action_cases(still)
             },
@@ -109,17 +113,17 @@ class CertificateTransitionSystem:
             "terms": self.numbering.rows,
         }
 
-    def _term_number(self, formula: t.Term) -> int:
+    def _translate_and_number_formula(self, formula: t.Term) -> int:
         return self.numbering(self._translate(formula))
 
-    def _definedness_term(self, cell: ProofObligation) -> int:
+    def _encode_definedness_condition(self, cell: ProofObligation) -> int:
         """Return the term that says that evaluating an action or an invariant raises no error."""
         lowering = self.lowering
         laws = set(lowering.assumptions)
-        return self._term_number(
+        return self._translate_and_number_formula(
             t.conjunction(
                 t.implies(t.conjunction(f for f in q.facts if f not in laws), q.goal)
-                for q in self._translate.queries(cell, ())
+                for q in self._translate.obligation_queries(cell, ())
             )
         )
 
@@ -134,7 +138,9 @@ class CertificateTransitionSystem:
             },
             **({"refinement": refined} if refined else {}),
             "ranking": {
-                cell.property_name: self._term_number(lowering.goal_formula(cell, case))
+                cell.property_name: self._translate_and_number_formula(
+                    lowering.goal_formula(cell, case)
+                )
                 for cell in conditions.obligations
                 if cell.action is ANY_STATE
             },
@@ -156,11 +162,13 @@ class CertificateTransitionSystem:
             after |= {x.property_name: lowering.goal_formula(x, case) for x in steps.values()}
             cases.append(
                 {
-                    "guard": self._term_number(t.conjunction((*case.facts, case.guard))),
-                    "after": {x: self._term_number(f) for x, f in after.items()},
+                    "guard": self._translate_and_number_formula(
+                        t.conjunction((*case.facts, case.guard))
+                    ),
+                    "after": {x: self._translate_and_number_formula(f) for x, f in after.items()},
                 }
             )
-        encoded = {"defined": self._definedness_term(definedness), "cases": cases}
+        encoded = {"defined": self._encode_definedness_condition(definedness), "cases": cases}
         own = [name for kind, _, name in steps if kind == "ranking"]
         return {**encoded, "ranking": own} if own else encoded
 
@@ -175,7 +183,10 @@ class CertificateTransitionSystem:
         }
         for f, laws in (*signature.axioms.items(), *signature.laws.items()):
             grouped.setdefault(_describe_axioms(f), []).extend(laws)
-        numbers = {name: self._term_number(t.conjunction(laws)) for name, laws in grouped.items()}
+        numbers = {
+            name: self._translate_and_number_formula(t.conjunction(laws))
+            for name, laws in grouped.items()
+        }
         return {name: number for name, number in numbers.items() if number != TRUE}
 
 

@@ -27,7 +27,7 @@ from .instance_encoding import (
     Counterexample,
     EncodedInstance,
     EncodedStep,
-    quorum_members_field,
+    declare_quorum_members_field,
 )
 from .search import RandomWalkViolationError
 from .simulation import RandomWalkBatch, iterate_set_bit_positions
@@ -67,7 +67,7 @@ def build_model_with_concrete_constants(
         if sort.name in instance.bounds.sizes:
             sets = [
                 sorted(i + 1 for i in q)
-                for q in _decode_field(instance, quorum_members_field(sort), state)
+                for q in _decode_field(instance, declare_quorum_members_field(sort), state)
             ]
             quorums[classes[sort.name]] = explicit(*sets)
             said.append(f"{sort.name}={sets}")
@@ -116,7 +116,9 @@ def models_covering_actions(instance: EncodedInstance, walks: RandomWalkBatch) -
         for who in left:
             chosen = chosen & who or chosen
         walk = next(iterate_set_bit_positions(chosen))
-        made.append(build_model_with_concrete_constants(instance, walks.samples.state_at(walk)))
+        made.append(
+            build_model_with_concrete_constants(instance, walks.samples.true_inputs_of_state(walk))
+        )
         left = [who for who in left if not who >> walk & 1]
     return made
 
@@ -131,7 +133,7 @@ def replay_violation(found: RandomWalkViolationError) -> InvariantViolation | No
     ):
         steps = found.walks.steps_leading_to_state(position)
         model = build_model_with_concrete_constants(
-            found.instance, found.walks.samples.state_at(position)
+            found.instance, found.walks.samples.true_inputs_of_state(position)
         )
         if model.restarts:
             model = replace(model, restarts=max(1, sum(bool(x.action.added) for x in steps)))
@@ -152,7 +154,7 @@ def explain_failed_replay(found: RandomWalkViolationError) -> str:
     """
     instance, claim = found.instance, found.claim
     subject = "an action" if claim == DEFINED else claim
-    state = found.walks.samples.state_at(next(iterate_set_bit_positions(found.states)))
+    state = found.walks.samples.true_inputs_of_state(next(iterate_set_bit_positions(found.states)))
     if not instance.has_distinct_quorums(state):
         sorts = " or ".join(sort.name for sort in instance.subsets)
         return f"{subject} fails if two elements of {sorts} have the same members"

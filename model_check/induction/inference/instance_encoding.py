@@ -42,7 +42,7 @@ __all__ = [
     "EncodedInstance",
     "EncodedStep",
     "InstanceSizes",
-    "quorum_members_field",
+    "declare_quorum_members_field",
 ]
 
 DEFINED = "/defined"
@@ -106,7 +106,7 @@ def _is_canonical_under_symmetry(elements: Sequence[tuple[s.Sort, int]]) -> bool
     return True
 
 
-def quorum_members_field(sort: s.SubsetSort) -> n.FieldDecl:
+def declare_quorum_members_field(sort: s.SubsetSort) -> n.FieldDecl:
     """Return the field that holds the members of each element of a subset sort."""
     return n.FieldDecl(f"{sort.name}/members", s.MapSort(sort, s.SetSort(sort.of)))
 
@@ -116,7 +116,7 @@ def _replace_constants_with_fields(e: n.Expr) -> n.Expr:
     if isinstance(e, n.Constant):
         return n.Field(e.name, e.sort)
     if isinstance(e, n.SubsetMembers) and isinstance(e.of.sort, s.SubsetSort):
-        field = quorum_members_field(e.of.sort)
+        field = declare_quorum_members_field(e.of.sort)
         return n.MapGet(n.Field(field.name, field.sort), e.of, e.sort)
     return e
 
@@ -140,7 +140,7 @@ class EncodedInstance:
         self.subsets = [x for x in spec.sorts if isinstance(x, s.SubsetSort)]
         self.parameters = (
             *(n.FieldDecl(name, sort) for name, sort in spec.constants),
-            *map(quorum_members_field, self.subsets),
+            *map(declare_quorum_members_field, self.subsets),
         )
         claims = (*conditions.invariants, *conditions.steps, *conditions.assumptions)
         spec = replace(spec, fields=(*spec.fields, *self.parameters), properties=claims)
@@ -179,7 +179,7 @@ class EncodedInstance:
         parts = [self._encode_property(p.name, self.before) for p in self.conditions.assumptions]
         for sort in self.subsets:
             if sort.intersecting:
-                quorums = self.before[quorum_members_field(sort).name]
+                quorums = self.before[declare_quorum_members_field(sort).name]
                 pairs = product(quorums, quorums)
                 parts += [c.or_all([c.and_(q[x], r[x]) for x in q]) for q, r in pairs]
         return c.and_all(parts)
@@ -195,7 +195,7 @@ class EncodedInstance:
         for outcome in self.encoder.action_outcomes(action, self.before):
             changes: dict[int, Literal] = {}
             enabled = outcome.enabled
-            for old, new in self._changed_literals(self.before, outcome.state):
+            for old, new in self._differing_literal_pairs(self.before, outcome.state):
                 if old == FALSE:
                     enabled = self.circuit.and_(enabled, new ^ 1)
                 elif old != TRUE:
@@ -206,19 +206,21 @@ class EncodedInstance:
                 raise Unsupported(f"the action {action.name} has too many choices of arguments")
         return made
 
-    def _changed_literals(self, old: Guarded, new: Guarded) -> Iterator[tuple[Literal, Literal]]:
+    def _differing_literal_pairs(
+        self, old: Guarded, new: Guarded
+    ) -> Iterator[tuple[Literal, Literal]]:
         """Yield the literals at the places where two states, or guarded values, differ."""
         if isinstance(old, int):
             yield old, new
         elif isinstance(old, tuple):
             for x, y in zip(old, new, strict=False):
                 if x is not y and x != y:
-                    yield from self._changed_literals(x, y)
+                    yield from self._differing_literal_pairs(x, y)
         else:
             for key, x in old.items():
                 y = new.get(key, FALSE if isinstance(x, int) else {0: TRUE})
                 if x is not y and x != y:
-                    yield from self._changed_literals(x, y)
+                    yield from self._differing_literal_pairs(x, y)
             for key in new.keys() - old.keys():
                 y = new[key]
                 yield FALSE, y if isinstance(y, int) else y.get(0, FALSE) ^ 1
@@ -251,7 +253,7 @@ class EncodedInstance:
                 work += reversed(list(zip(parts, x[1:], strict=True)))
         return found
 
-    def make_solver_with_assumptions(self, *, sparse: bool = False) -> SatSolver:
+    def make_solver_for_admissible_states(self, *, sparse: bool = False) -> SatSolver:
         """Return a new solver whose models are the states in which the assumptions hold."""
         solver = create_solver(self.circuit, fastest_installed_sat_solver())
         if sparse:
@@ -261,13 +263,13 @@ class EncodedInstance:
 
     @cached_property
     def _solver(self) -> SatSolver:
-        return self.make_solver_with_assumptions()
+        return self.make_solver_for_admissible_states()
 
     def restrict_to_distinct_quorums(self, deadline_s: float) -> None:
         """Continue with a new solver and a new deadline, and find only counterexamples that a model
         can express."""
         self.circuit.deadline_s = deadline_s
-        self._solver = self.make_solver_with_assumptions(
+        self._solver = self.make_solver_for_admissible_states(
             sparse=True
         )  # small sets are easier to read
         self._solver.add_clauses([[self.encode_distinct_quorums()]])
@@ -300,7 +302,7 @@ class EncodedInstance:
         """Return the number of values that a variable of this sort takes."""
         return len(self.values.all_values(sort))
 
-    def encode_atom(self, p: Predicate, arguments: tuple[int, ...]) -> Literal:
+    def encode_predicate_application(self, p: Predicate, arguments: tuple[int, ...]) -> Literal:
         """Encode a predicate of the elements with these numbers."""
         if (p, arguments) not in self._atoms:
             formula = self.vocabulary.formulas[p]
@@ -325,7 +327,8 @@ class EncodedInstance:
         cubes = [
             self.circuit.and_all(
                 [
-                    self.encode_atom(p, tuple([binding[i] for i in variables])) ^ (not value)
+                    self.encode_predicate_application(p, tuple([binding[i] for i in variables]))
+                    ^ (not value)
                     for p, variables, value in lemma.literals
                 ]
             )
@@ -344,7 +347,7 @@ class EncodedInstance:
                 self._holds[claim] = TRUE
         return self._holds[claim]
 
-    def _conjuncts(self, literal: Literal) -> list[Literal]:
+    def _flatten_and_gates(self, literal: Literal) -> list[Literal]:
         work, found = [literal], []
         while work:
             x = work.pop()
@@ -372,7 +375,9 @@ class EncodedInstance:
                     yield step, c.and_(step.enabled, after ^ 1)
         else:
             whole = self.encode_invariant_holds(claim)
-            parts = [(x, self._supports.input_dependencies_of(x)) for x in self._conjuncts(whole)]
+            parts = [
+                (x, self._supports.input_dependencies_of(x)) for x in self._flatten_and_gates(whole)
+            ]
             for step, change in self._steps_up_to_symmetry:
                 if step.action is self.spec.init:
                     yield step, c.and_(step.enabled, change.apply(whole) ^ 1)
@@ -380,7 +385,9 @@ class EncodedInstance:
                     touched = [change.apply(x) for x, support in parts if support & change.support]
                     yield step, c.and_(step.enabled, c.and_all(touched) ^ 1)
 
-    def check_inductive(self, claim: Claim, hypotheses: Sequence[Claim]) -> Counterexample | None:
+    def find_counterexample_to_induction(
+        self, claim: Claim, hypotheses: Sequence[Claim]
+    ) -> Counterexample | None:
         """Return a counterexample to the initiation or the consecution of a claim, if there is any.
         An action is not checked again while the hypotheses that sufficed for it remain."""
         if claim not in self._queries:
@@ -427,7 +434,7 @@ class EncodedInstance:
         equal = [
             self.encoder.values.equality_literal(q, r, s.SetSort(sort.of))
             for sort in self.subsets
-            for q, r in combinations(self.before[quorum_members_field(sort).name], 2)
+            for q, r in combinations(self.before[declare_quorum_members_field(sort).name], 2)
         ]
         return self.circuit.or_all(equal) ^ 1
 

@@ -41,7 +41,7 @@ def initial_instance_sizes(conditions: VerificationConditions) -> list[InstanceS
     # A constant such as `none` often names an element that the protocol sets aside.
     named = {sort for _, sort in conditions.spec.constants if len(elements) > 1}
     usual = {x.name: max(usual_size(x), 3 * (x in named)) for x in sorts}
-    low, high, lengths = _integer_and_length_limits(conditions)
+    low, high, lengths = _guess_integer_and_length_limits(conditions)
     made = [InstanceSizes(tiny, (low, high), lengths), InstanceSizes(usual, (low, high), lengths)]
     return made[: 1 + (tiny != usual)]
 
@@ -83,7 +83,7 @@ def _used_sorts(conditions: VerificationConditions) -> list[s.ElementSort | s.Su
     return [x for x in spec.sorts if x in used]
 
 
-def _integer_and_length_limits(conditions: VerificationConditions) -> tuple[int, int, int]:
+def _guess_integer_and_length_limits(conditions: VerificationConditions) -> tuple[int, int, int]:
     """Return the least and the greatest int, and the greatest length of a sequence. They come from
     the literals of the protocol, since a model's own bounds are often too wide to encode."""
     expressions = [

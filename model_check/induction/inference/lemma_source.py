@@ -68,7 +68,7 @@ class LemmaWriter:
         self._taken = set(taken)
         self._calls: dict[Predicate, Predicate] = {}
 
-    def write(self, lemma: Lemma) -> LemmaSource:
+    def lemma_to_source(self, lemma: Lemma) -> LemmaSource:
         """Return the source of a lemma."""
         for x in lemma.literals:
             if x.predicate not in self._calls:
@@ -79,7 +79,7 @@ class LemmaWriter:
         helpers = {h.name: h for x in lemma.literals for h in self._calls[x.predicate].helpers}
         return LemmaSource(
             self._reserve_unique_name(_generate_lemma_name(lemma)),
-            made.text(),
+            made.format_lemma_expression(),
             tuple(helpers.values()),
         )
 
@@ -94,10 +94,12 @@ class LemmaWriter:
         if len(p.text) <= MAX_INLINE or " for " not in p.text:
             return p
         used = set(re.findall(r"\w+", p.text))
-        names = [_fresh_variable(str(sort), used) for sort in p.sorts]
+        names = [_fresh_variable_name(str(sort), used) for sort in p.sorts]
         parameters = ", ".join(f"{x}: {sort}" for x, sort in zip(names, p.sorts, strict=True))
         helper = HelperMethod(
-            self._reserve_unique_name(p.word), parameters, _simplify_source(p.apply(names))
+            self._reserve_unique_name(p.word),
+            parameters,
+            _tidy_brackets_and_variable_names(p.format_with_arguments(names)),
         )
         text = f"self.{helper.name}({', '.join(f'${i}' for i in range(len(names)))})"
         return Predicate(p.sorts, text, p.word, p.cost, (*p.helpers, helper), p.membership)
@@ -118,7 +120,7 @@ def _generate_lemma_name(lemma: Lemma) -> str:
     return f"{premises[0]}_well_formed" if lemma.constraints else f"never_{premises[0]}"
 
 
-def _fresh_variable(kind: str, used: set[str]) -> str:
+def _fresh_variable_name(kind: str, used: set[str]) -> str:
     letter = kind[0].lower()
     names = (letter if i == 1 else f"{letter}{i}" for i in count(1))
     name = next(x for x in names if x not in used and not keyword.iskeyword(x))
@@ -149,7 +151,7 @@ class _QuantifierLoopBuilder:
             (x for x in order if x in left and self._can_literal_bind_variables(x)), None
         ):
             left.remove(binder)
-            self._bind_variables(binder)
+            self._bind_variables_from_literal(binder)
         self._bind_by_iterating_sorts(range(len(lemma.sorts)))
         self.conditions += [self._format_literal(x) for x in (*left, *kept)]
 
@@ -161,7 +163,7 @@ class _QuantifierLoopBuilder:
         is_new = any(variables[i] not in {*self.terms, *needed} for i in given)
         return is_new and all(self.lemma.sorts[x] != INT for x in needed)
 
-    def _bind_variables(self, literal: Literal) -> None:
+    def _bind_variables_from_literal(self, literal: Literal) -> None:
         p, variables, _ = literal
         if p.membership is not None:
             self._bind_by_iterating_collection(p.membership, p, variables)
@@ -177,7 +179,9 @@ class _QuantifierLoopBuilder:
         given = dict(how.parts)
         self._bind_by_iterating_sorts([x for i, x in enumerate(variables) if i not in given])
         is_element = list(given.values()) == [""]
-        name = _fresh_variable(str(p.sorts[how.parts[0][0]]) if is_element else "m", self._used)
+        name = _fresh_variable_name(
+            str(p.sorts[how.parts[0][0]]) if is_element else "m", self._used
+        )
         self.loops.append(
             f"for {name} in {fill_placeholders(how.domain, self._source_of_variables(variables))}"
         )
@@ -192,32 +196,37 @@ class _QuantifierLoopBuilder:
             if x not in self.terms:
                 sort = self.lemma.sorts[x]
                 self.is_complete &= sort != INT
-                self.terms[x] = _fresh_variable(str(sort), self._used)
+                self.terms[x] = _fresh_variable_name(str(sort), self._used)
                 self.loops.append(f"for {self.terms[x]} in {sort}")
 
     def _source_of_variables(self, variables: Sequence[int]) -> list[str]:
         return [self.terms.get(x, "") for x in variables]
 
     def _format_literal(self, literal: Literal) -> str:
-        return f"({literal.predicate.apply(self._source_of_variables(literal.variables))})"
+        arguments = self._source_of_variables(literal.variables)
+        return f"({literal.predicate.format_with_arguments(arguments)})"
 
-    def text(self) -> str:
+    def format_lemma_expression(self) -> str:
         """Return the lemma as one expression."""
         compared = [f"{self.terms[i]} {op} {self.terms[j]}" for i, op, j in self.lemma.constraints]
         conditions = [*self.conditions, *sorted(compared, key=lambda x: " != " in x)]
         conclusions = [self._format_literal(x) for x in self._negative]
         if not conclusions:
-            conclusions = [_negate(conditions.pop()) if conditions else "False"]
+            conclusions = [_negate_source_text(conditions.pop()) if conditions else "False"]
         if not self.loops:
-            return _simplify_source(" or ".join([*map(_negate, conditions), *conclusions]))
+            return _tidy_brackets_and_variable_names(
+                " or ".join([*map(_negate_source_text, conditions), *conclusions])
+            )
         tests = f" if {' and '.join(conditions)}" if conditions else ""
-        return _simplify_source(f"all({' or '.join(conclusions)} {' '.join(self.loops)}{tests})")
+        return _tidy_brackets_and_variable_names(
+            f"all({' or '.join(conclusions)} {' '.join(self.loops)}{tests})"
+        )
 
 
-def _negate(text: str) -> str:
+def _negate_source_text(text: str) -> str:
     """Negate a formula. Only comparisons of elements and ints occur, whose orders are total.
 
-    >>> _negate("a < b"), _negate("not x"), _negate("f(x)")
+    >>> _negate_source_text("a < b"), _negate_source_text("not x"), _negate_source_text("f(x)")
     ('a >= b', 'x', 'not (f(x))')
     """
     match tree := ast.parse(text, mode="eval").body:
@@ -230,19 +239,19 @@ def _negate(text: str) -> str:
             return f"not ({text})"
 
 
-def _simplify_source(text: str) -> str:
+def _tidy_brackets_and_variable_names(text: str) -> str:
     """Remove the brackets that are not needed, and the underscores of generated variables."""
     used = set(re.findall(r"\w+", text))
     tree = ast.parse(text, mode="eval").body
     names = [x for x in ast.walk(tree) if isinstance(x, ast.Name)]
     generated = dict.fromkeys(x.id for x in names if re.fullmatch(r"[a-z]\d?_", x.id))
-    short = {x: _fresh_variable(x, used) for x in generated}
+    short = {x: _fresh_variable_name(x, used) for x in generated}
     for x in names:
         x.id = short.get(x.id, x.id)
-    return _unparse(tree)
+    return _unparse_without_extra_brackets(tree)
 
 
-def _unparse(tree: ast.expr) -> str:
+def _unparse_without_extra_brackets(tree: ast.expr) -> str:
     """Print an expression; unlike ``ast.unparse``, without double brackets around a generator."""
     text = ast.unparse(tree)
     for x in ast.walk(tree):
@@ -269,7 +278,7 @@ def _format_return_statement(expression: str) -> list[str]:
 
 def _wrap_long_expression(tree: ast.expr, indent: int, front: str) -> Iterator[str]:
     """Break an expression that is too long at its loops and connectives."""
-    margin, text = " " * indent, _unparse(tree)
+    margin, text = " " * indent, _unparse_without_extra_brackets(tree)
     match tree if indent + len(front) + len(text) > WIDTH else None:
         case ast.Call(ast.Name(name), [ast.GeneratorExp(body, loops)]):
             yield f"{margin}{front}{name}("

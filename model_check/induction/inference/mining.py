@@ -54,7 +54,9 @@ def mine_predicates(
     roots = [a.body for a in spec.actions]
     statements = [p.body for p in spec.properties if p.name in wanted]
     helpers = _called_helpers(spec, [*roots, *statements])
-    long_helpers = {f.name for f in helpers if _helper_node_count(spec, f) > SIMPLE_NODES}
+    long_helpers = {
+        f.name for f in helpers if _helper_size_including_callees(spec, f) > SIMPLE_NODES
+    }
     made = [
         Predicate(
             tuple(sort for _, sort in f.parameters),
@@ -72,7 +74,7 @@ def mine_predicates(
         whole = walk.direct_expressions(body[-1]) if body in statements else ()
         for part in walk.subexpressions(body):
             e = _inline_cardinality_definitions(part, definitions)
-            if e.sort == s.BOOL and part not in whole and _is_quantified(e):
+            if e.sort == s.BOOL and part not in whole and _is_quantifier_subset_or_count_test(e):
                 made += _predicates_from_formula(e, definitions, progress, variables, long_helpers)
     return [p for p in made if len(p.sorts) <= MAX_ARITY and "self." in p.text]
 
@@ -90,12 +92,12 @@ def _called_helpers(spec: n.Spec, bodies: Iterable[tuple[n.Stmt, ...]]) -> list[
     return list(found.values())
 
 
-def _helper_node_count(spec: n.Spec, f: n.Function) -> int:
+def _helper_size_including_callees(spec: n.Spec, f: n.Function) -> int:
     bodies = [f.body, *(g.body for g in _called_helpers(spec, [f.body]))]
     return sum(1 for body in bodies for _ in walk.subexpressions(body))
 
 
-def _is_quantified(e: n.Expr) -> bool:
+def _is_quantifier_subset_or_count_test(e: n.Expr) -> bool:
     """Return whether a formula is a quantifier, an inclusion, or a comparison of a count."""
     is_comparison = isinstance(e, n.Lt | n.Le | n.Eq)
     return isinstance(e, n.Fold | n.IsSubset) or (
@@ -103,7 +105,7 @@ def _is_quantified(e: n.Expr) -> bool:
     )
 
 
-def _tests_emptiness(e: n.Lt | n.Le) -> bool:
+def _compares_with_zero_or_one(e: n.Lt | n.Le) -> bool:
     return any(isinstance(x, n.Literal) and x.value in (0, 1) for x in (e.left, e.right))
 
 
@@ -161,7 +163,7 @@ def _predicates_from_formula(
     frame, member, sort, condition = test
     for passed in progress if cost == SIMPLE else ():
         for i in (i for i, x in enumerate(sorts) if passed.sorts == (sort, x)):
-            may = f"{condition} or not {passed.apply([member, f'${i}'])}"
+            may = f"{condition} or not {passed.format_with_arguments([member, f'${i}'])}"
             made = Predicate(
                 sorts, frame.replace("@", may), f"quorum_{word}_possible", cost, passed.helpers
             )
@@ -205,7 +207,7 @@ class _PredicatePrinter:
                 return frame, name, sort, self.format(body, frozenset({name}))
             case n.Lt() | n.Le() if len(
                 counts := _cardinality_subexpressions(e)
-            ) == 1 and not _tests_emptiness(e):
+            ) == 1 and not _compares_with_zero_or_one(e):
                 match counts[0].of if isinstance(counts[0], n.Size) else counts[0]:
                     case n.Fold(
                         generators=(n.Generator(name, sort, n.WholeSort(), n.Expr() as test),)

@@ -23,8 +23,8 @@ __all__ = [
     "MembershipDefinition",
     "Predicate",
     "existential_projections",
-    "field_predicates",
     "fill_placeholders",
+    "generate_field_predicates",
     "join_predicates",
     "snake_case",
     "stateless_predicates",
@@ -77,7 +77,7 @@ class Predicate:
     is_constant: bool = False
     is_progress: bool = False
 
-    def apply(self, arguments: Sequence[str]) -> str:
+    def format_with_arguments(self, arguments: Sequence[str]) -> str:
         """Return the text with these arguments."""
         return fill_placeholders(self.text, arguments)
 
@@ -112,7 +112,7 @@ class _ValueTemplate:
     tests: tuple[str, ...] = ()
     word: str = ""
 
-    def with_numbered_placeholders(self, first: int) -> str:
+    def text_with_numbered_placeholders(self, first: int) -> str:
         numbers = iter(range(first, first + len(self.sorts)))
         return re.sub(r"\?", lambda _: f"${next(numbers)}", self.text)
 
@@ -173,7 +173,7 @@ def _record_or_tuple_templates(
 
 
 # ---------------------------------------------------------------------------------------- fields
-def field_predicates(spec: n.Spec) -> list[Predicate]:
+def generate_field_predicates(spec: n.Spec) -> list[Predicate]:
     """Return the relations into which the fields and the constants are flattened."""
     made = [
         p
@@ -215,7 +215,9 @@ def _predicates_of_value(
         case s.MapSort():
             for key in _value_templates_of_sort(sort.key):
                 index = (
-                    key.with_numbered_placeholders(len(known)).removeprefix("(").removesuffix(")")
+                    key.text_with_numbered_placeholders(len(known))
+                    .removeprefix("(")
+                    .removesuffix(")")
                 )
                 yield from _predicates_of_value(
                     f"{place}[{index}]", sort.value, (*known, *key.sorts), word
@@ -232,7 +234,7 @@ def _predicates_of_value(
             yield from _predicates_of_sequence(place, sort, known, word)
         case s.EnumSort() | s.UnionSort() | s.OptionSort():
             for x in _value_templates_of_sort(sort):
-                text = f"{place} == {x.with_numbered_placeholders(len(known))}".replace(
+                text = f"{place} == {x.text_with_numbered_placeholders(len(known))}".replace(
                     "== None", "is None"
                 )
                 name = f"no_{word}" if x.text == "None" else x.word or word
@@ -267,7 +269,7 @@ def _predicates_of_collection_members(
             parts = tuple(enumerate(x.paths or (), len(known)))
             yield Predicate(
                 (*known, *x.sorts),
-                f"{x.with_numbered_placeholders(len(known))} in {place}",
+                f"{x.text_with_numbered_placeholders(len(known))} in {place}",
                 x.word if is_union else word,
                 membership=None
                 if x.paths is None
@@ -335,7 +337,13 @@ def existential_projections(p: Predicate) -> Iterator[Predicate]:
             ]
             loops = " ".join(f"for {names[i]} in {p.sorts[i]}" for i in hidden)
             sorts = tuple(p.sorts[i] for i in kept)
-            yield Predicate(sorts, f"any({p.apply(names)} {loops})", f"some_{p.word}", 5, p.helpers)
+            yield Predicate(
+                sorts,
+                f"any({p.format_with_arguments(names)} {loops})",
+                f"some_{p.word}",
+                5,
+                p.helpers,
+            )
 
 
 def join_predicates(p: Predicate, q: Predicate) -> Iterator[Predicate]:
@@ -346,8 +354,8 @@ def join_predicates(p: Predicate, q: Predicate) -> Iterator[Predicate]:
             name = _bound_variable_name(p, i)
             left = [f"${k}" for k in range(len(p.sorts) - 1)]
             right = [f"${k}" for k in range(len(left), len(sorts))]
-            both = f"{p.apply([*left[:i], name, *left[i:]])} and "
-            both += q.apply([*right[:j], name, *right[j:]])
+            both = f"{p.format_with_arguments([*left[:i], name, *left[i:]])} and "
+            both += q.format_with_arguments([*right[:j], name, *right[j:]])
             text = f"any({both} for {name} in {p.sorts[i]})"
             yield Predicate(sorts, text, f"{p.word}_{q.word}", 6, (*p.helpers, *q.helpers))
 

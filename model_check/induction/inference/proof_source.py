@@ -67,7 +67,7 @@ class ProofSource:
         )
         return [line for method in methods for line in ("", *method)][1:]
 
-    def class_lines(self) -> list[str]:
+    def format_lemma_class(self) -> list[str]:
         """Format the class that holds the lemmas."""
         bases = ", ".join(x.__name__ for x in self.start.bases)
         doc = f'    """{self.start.proof.of.__name__}, with an inductive invariant."""'
@@ -86,9 +86,9 @@ class ProofSource:
 
     @cached_property
     def proof(self) -> Proof:
-        """The proof that :meth:`file_text` defines."""
+        """The proof that :meth:`format_proof_file` defines."""
         start = self.start.proof
-        text = "\n".join(self.class_lines()) + "\n"
+        text = "\n".join(self.format_lemma_class()) + "\n"
         module = load_source_as_module(text, {**self._classes_in_scope, "invariant": invariant})
         hints = {
             cell: tuple(x for x in used if x.removesuffix("'") not in self.dropped)
@@ -108,11 +108,11 @@ class ProofSource:
         )
         return replace(made, instances=[adapt_model_to_proof(made, m) for m in start.instances])
 
-    def file_text(self, folder: Path | None = None) -> str:
+    def format_proof_file(self, folder: Path | None = None) -> str:
         """Return a file in ``folder`` that defines the proof. It imports the protocol; one that was
         translated from TLA+ has no lasting file, so its text comes first."""
         of = self.start.proof.of
-        body = [*self.class_lines(), "", "", *self._proof_lines()]
+        body = [*self.format_lemma_class(), "", "", *self._format_proof_declaration()]
         home = getattr(sys.modules[of.__module__], "__file__", "")
         if home in SOURCE_MAPS:
             text = Path(home).read_text(encoding="utf-8")
@@ -130,7 +130,7 @@ class ProofSource:
             [*head, *import_lines(body, self._classes_in_scope, ()), "", "", *body, ""]
         )
 
-    def _proof_lines(self) -> Iterator[str]:
+    def _format_proof_declaration(self) -> Iterator[str]:
         proof = self.proof
         yield from ("PROOFS = [", "    Proof(", f"        name={_format_value(proof.name)},")
         yield from (f"        protocol={self.class_name},", f"        of={proof.of.__name__},")
@@ -143,10 +143,14 @@ class ProofSource:
             yield from _format_wrapped_argument("lemmas=", proof.lemmas, 8)
         yield "        instances=["
         for model in proof.instances:
-            yield from ("            Model(", *self._model_lines(model), "            ),")
+            yield from (
+                "            Model(",
+                *self._format_model_arguments(model),
+                "            ),",
+            )
         yield from ("        ],", "    ),", "]")
 
-    def _model_lines(self, model: Model) -> Iterator[str]:
+    def _format_model_arguments(self, model: Model) -> Iterator[str]:
         yield from _format_wrapped_argument("name=", model.name, 16)
         yield f"{' ' * 16}protocol={self.class_name},"
         pools = model.universe().elements

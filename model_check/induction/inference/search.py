@@ -61,13 +61,13 @@ class LemmaLanguage(NamedTuple):
 
 
 LANGUAGES = (
-    LemmaLanguage(PredicateVocabulary.basic_predicates, 3, 6),
+    LemmaLanguage(PredicateVocabulary.state_and_simple_mined_predicates, 3, 6),
     LemmaLanguage(PredicateVocabulary.all_predicates, 3, 4),
-    LemmaLanguage(PredicateVocabulary.basic_predicates, 4, 6),
+    LemmaLanguage(PredicateVocabulary.state_and_simple_mined_predicates, 4, 6),
     LemmaLanguage(PredicateVocabulary.all_predicates, 4, 6),
-    LemmaLanguage(PredicateVocabulary.basic_predicates, 5, 7),
+    LemmaLanguage(PredicateVocabulary.state_and_simple_mined_predicates, 5, 7),
     LemmaLanguage(PredicateVocabulary.all_predicates, 5, 7),
-    LemmaLanguage(PredicateVocabulary.basic_predicates, 6, 8),
+    LemmaLanguage(PredicateVocabulary.state_and_simple_mined_predicates, 6, 8),
 )
 
 UNIVERSAL_LANGUAGES = tuple(
@@ -137,7 +137,7 @@ class LemmaSearch:
         """The number of samples, in which a state may occur several times."""
         return sum(x.samples.present.bit_count() for x in self.walks.values())
 
-    def add_instance(self, bounds: InstanceSizes) -> None:
+    def encode_and_sample_instance(self, bounds: InstanceSizes) -> None:
         """Learn from one more instance. One whose assumptions cannot hold is ignored.
 
         **Errors** RandomWalkViolationError; Unsupported when the instance is too large.
@@ -172,10 +172,10 @@ class LemmaSearch:
             self.report(f"{len(self.lemmas)} lemmas after {self.counterexamples} counterexamples")
             if cti.claim in self.goals:
                 self.obstacle = cti
-            if not self._block_cti(cti) and not self._widen_lemma_language():
+            if not self._block_cti_or_drop_claim(cti) and not self._widen_lemma_language():
                 return False
         self.obstacle = None
-        self._minimise()
+        self._drop_redundant_lemmas()
         return True
 
     def restart_with_universal_lemmas(self) -> bool:
@@ -216,7 +216,7 @@ class LemmaSearch:
             instances = self.instances[:number]
             for claim in self._invariants_supporting_goals(instances):
                 for instance in instances:
-                    if cti := instance.check_inductive(claim, self.claims):
+                    if cti := instance.find_counterexample_to_induction(claim, self.claims):
                         return cti
         return None
 
@@ -234,11 +234,11 @@ class LemmaSearch:
             return cti if cti and cti.instance.has_distinct_quorums(cti.before) else None
         return None
 
-    def _block_cti(self, cti: Counterexample) -> bool:
+    def _block_cti_or_drop_claim(self, cti: Counterexample) -> bool:
         """Add a lemma against a CTI, or give up the claim that it violates. Return False if the
         language is too weak."""
         if self._separator is None:
-            self._separator = self._make_separator()
+            self._separator = self._make_separating_lemma_finder()
         instance, simulator = cti.instance, self._simulators[cti.instance]
         if instance.spec.constants and cti.claim not in self.goals and self.proposed > FEW_LEMMAS:
             # The claim may be false just for these constants, which the samples lack.
@@ -282,7 +282,7 @@ class LemmaSearch:
             if claim in self.goals or column == samples.present
         ]
 
-    def _make_separator(self) -> SeparatingLemmaFinder:
+    def _make_separating_lemma_finder(self) -> SeparatingLemmaFinder:
         predicates = self._language.predicates(self.vocabulary)
         separator = SeparatingLemmaFinder(
             predicates,
@@ -302,7 +302,7 @@ class LemmaSearch:
         return True
 
     # ----------------------------------------------------------------------------- minimisation
-    def _minimise(self) -> None:
+    def _drop_redundant_lemmas(self) -> None:
         """Drop the inferred lemmas that are not needed, the most complex first."""
         self.report(f"minimising {len(self.lemmas)} lemmas")
         self._drop_unneeded_invariants()
@@ -310,7 +310,7 @@ class LemmaSearch:
             if lemma in self.claims and (rest := self._largest_inductive_subset(lemma)) is not None:
                 self.claims = rest
         for instance, claim in product(self.instances, [*self.goals, *self.claims]):
-            instance.check_inductive(claim, self.claims)
+            instance.find_counterexample_to_induction(claim, self.claims)
 
     def _drop_unneeded_invariants(self) -> None:
         needed = list(self._invariants_supporting_goals(self.instances))
@@ -321,7 +321,9 @@ class LemmaSearch:
         rest = [x for x in self.claims if x != without]
         while True:
             pairs = product(self.instances, [*self.goals, *rest])
-            lost = next((x for at, x in pairs if at.check_inductive(x, rest)), None)
+            lost = next(
+                (x for at, x in pairs if at.find_counterexample_to_induction(x, rest)), None
+            )
             if lost is None or lost in self.goals:
                 return rest if lost is None else None
             rest.remove(lost)

@@ -129,7 +129,9 @@ class SeparatingLemmaFinder:
         for p in self.predicates:
             sizes = [instance.sort_size(sort) for sort in p.sorts]
             strides[p] = [len(literals) + 1, *(prod(sizes[i + 1 :]) for i in range(len(sizes)))]
-            literals += [instance.encode_atom(p, x) for x in product(*map(range, sizes))]
+            literals += [
+                instance.encode_predicate_application(p, x) for x in product(*map(range, sizes))
+            ]
         layout = self._copy_records_to_native_memory(strides.values(), 10)
         return _GroundAtomsAndSamples(
             instance, ConeOfInfluence(instance.circuit, literals), strides, layout
@@ -179,10 +181,10 @@ class SeparatingLemmaFinder:
                             break
                         best, bound = lemma, lemma.complexity - variables
             if best is not None:
-                return self._generalise(best)
+                return self._weaken_variable_constraints(best)
         return None
 
-    def _generalise(self, lemma: Lemma) -> Lemma:
+    def _weaken_variable_constraints(self, lemma: Lemma) -> Lemma:
         """Drop or weaken each constraint between variables, as far as the samples allow."""
         for old in lemma.constraints:
             rest = tuple(x for x in lemma.constraints if x != old)
@@ -201,8 +203,12 @@ class SeparatingLemmaFinder:
         cube[2], cube[3] = literals, bound
         while True:
             count = table.count
-            self._diffs = self._ensure_capacity(self._diffs, count * table.words_per_row)
-            self._lists = self._ensure_capacity(self._lists, (MAX_LITERALS + 2) * count + 1)
+            self._diffs = self._grow_native_memory_if_needed(
+                self._diffs, count * table.words_per_row
+            )
+            self._lists = self._grow_native_memory_if_needed(
+                self._lists, (MAX_LITERALS + 2) * count + 1
+            )
             scratch = self._diffs, self._lists, self._masks
             if not self._find(table.memory, atoms, table.rows, count, self._target, cube, *scratch):
                 return None
@@ -226,7 +232,9 @@ class SeparatingLemmaFinder:
     def _add_samples_refuting_candidate(self, table: _TemplateTruthTable) -> bool:
         """Add rows of samples in which the proposed cube is true; return whether there are any."""
         before = table.count
-        table.rows = self._ensure_capacity(table.rows, (before + 4) * table.words_per_row)
+        table.rows = self._grow_native_memory_if_needed(
+            table.rows, (before + 4) * table.words_per_row
+        )
         for grounding in self._groundings.values():
             grounding.instance.circuit.check_deadline()
             bindings, many = self._template_variable_assignments(
@@ -302,7 +310,9 @@ class SeparatingLemmaFinder:
         bindings, many = self._template_variable_assignments(
             table, grounding.instance, canonical=True
         )
-        self._targets = self._ensure_capacity(self._targets, many * table.words_per_row)
+        self._targets = self._grow_native_memory_if_needed(
+            self._targets, many * table.words_per_row
+        )
         atoms, size = len(table.atoms), 8 * table.words_per_row
         self._project(columns, grounding.layout, table.memory, atoms, bindings, many, self._targets)
         data = bytes(self.code.view(self._targets, 0, many * size))
@@ -321,5 +331,5 @@ class SeparatingLemmaFinder:
         flat = [x for record in records for x in (*record, *padding[len(record) :])]
         return self._copy_to_native_memory(array("q", flat).tobytes())
 
-    def _ensure_capacity(self, memory: Memory, words: int) -> Memory:
+    def _grow_native_memory_if_needed(self, memory: Memory, words: int) -> Memory:
         return memory if len(memory) >= words else self.code.grow(memory, 2 * words)

@@ -47,7 +47,7 @@ class SampledStates:
             columns, self.present | other.present << self.size, self.size + other.size
         )
 
-    def state_at(self, position: int) -> dict[int, int]:
+    def true_inputs_of_state(self, position: int) -> dict[int, int]:
         """Return the inputs that are true in one state."""
         return {x: 1 for x, column in self.columns.items() if column >> position & 1}
 
@@ -135,16 +135,18 @@ class BitParallelWalker:
         present = (1 << width) - 1 if choices else 0
         moves = self._step_all_walks(table, columns, present, width, {}, [], stutter=True)
         present = reduce(or_, (who for _, who in moves), 0)
-        return self._walk(columns, present, width, length)
+        return self._run_walk_batch(columns, present, width, length)
 
     def walk_from_state(self, state: Mapping[int, int], width: int, length: int) -> RandomWalkBatch:
         """Take walks from one state."""
         full = (1 << width) - 1
-        return self._walk({x: full for x, bit in state.items() if bit}, full, width, length)
+        return self._run_walk_batch(
+            {x: full for x, bit in state.items() if bit}, full, width, length
+        )
 
     def _choose_constants_and_quorums(self, many: int) -> list[list[int]]:
         """Choose random constants and quorums that satisfy the assumptions, as true inputs."""
-        instance, solver = self.instance, self.instance.make_solver_with_assumptions()
+        instance, solver = self.instance, self.instance.make_solver_for_admissible_states()
         inputs = instance.circuit_inputs_of_fields(instance.parameters)
         required = [instance.encode_distinct_quorums()]
         if solver.solve(*required) is not SatAnswer.SATISFIABLE:
@@ -162,7 +164,7 @@ class BitParallelWalker:
             made.append([x for x in inputs if solver.is_true(2 * x)])
         return made
 
-    def _walk(
+    def _run_walk_batch(
         self, columns: dict[int, int], present: int, width: int, length: int
     ) -> RandomWalkBatch:
         bits = self.random.getrandbits

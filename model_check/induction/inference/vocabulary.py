@@ -28,7 +28,7 @@ from .mining import SIMPLE, mine_predicates
 from .predicates import (
     Predicate,
     existential_projections,
-    field_predicates,
+    generate_field_predicates,
     join_predicates,
     stateless_predicates,
 )
@@ -61,7 +61,7 @@ class PredicateVocabulary:
             for e in walk.subexpressions(body)
             if isinstance(e, n.LeastElement)
         }
-        self._relations = field_predicates(spec)
+        self._relations = generate_field_predicates(spec)
         progress = [p for p in self._relations if p.is_progress and len(p.sorts) == 2]
         claims = [p.name for p in (*conditions.invariants, *conditions.steps)]
         mined = mine_predicates(
@@ -73,11 +73,13 @@ class PredicateVocabulary:
 
     def state_field_predicates(self) -> list[Predicate]:
         """Return the relations of the state."""
-        return self._translate_predicates(self._plain)
+        return self._deduplicate_and_translate_predicates(self._plain)
 
-    def basic_predicates(self) -> list[Predicate]:
+    def state_and_simple_mined_predicates(self) -> list[Predicate]:
         """Return the relations of the state, and the simple formulas of the protocol."""
-        return self._translate_predicates([p for p in self._given if p.cost <= SIMPLE])
+        return self._deduplicate_and_translate_predicates(
+            [p for p in self._given if p.cost <= SIMPLE]
+        )
 
     def all_predicates(self) -> list[Predicate]:
         """Return all mined formulas as well, and the projections and joins of relations."""
@@ -85,13 +87,15 @@ class PredicateVocabulary:
         constant = [p for p in self._relations if p.is_constant and p.cost == 2]
         derived = [x for p in changing for x in existential_projections(p)]
         derived += [x for p in changing for q in constant for x in join_predicates(p, q)]
-        return self._translate_predicates([*self._given, *derived])
+        return self._deduplicate_and_translate_predicates([*self._given, *derived])
 
     def _read_specification(self, protocol: type) -> n.Spec:
         network = self.proof.network or SetNetwork()
         return read(protocol, Model(name="atoms", protocol=protocol, network=network))
 
-    def _translate_predicates(self, predicates: Sequence[Predicate]) -> list[Predicate]:
+    def _deduplicate_and_translate_predicates(
+        self, predicates: Sequence[Predicate]
+    ) -> list[Predicate]:
         """Return the distinct predicates that the front end accepts, cheapest first."""
         distinct: dict[str, Predicate] = {}
         for p in sorted(predicates, key=lambda p: p.cost):
@@ -99,11 +103,11 @@ class PredicateVocabulary:
                 with suppress(SyntaxError):  # a name that the front end has made up
                     distinct.setdefault(_alpha_normalised_text(p), p)
         new = {key: p for key, p in distinct.items() if key not in self._translated}
-        self._translate_batch(list(new.values()))
+        self._translate_predicate_batch_to_ir(list(new.values()))
         self._translated |= {key: p if p in self.formulas else None for key, p in new.items()}
         return [x for key in distinct if (x := self._translated[key]) is not None]
 
-    def _translate_batch(self, predicates: Sequence[Predicate]) -> None:
+    def _translate_predicate_batch_to_ir(self, predicates: Sequence[Predicate]) -> None:
         """Read each predicate as the body of a quantifier. A mined text may not be in the language,
         for example if it relied on a test for None outside it; it is then left out."""
         helpers = {h.name: h for p in predicates for h in p.helpers}.values()
@@ -112,7 +116,7 @@ class PredicateVocabulary:
             names = [f"x{j}__" for j in range(len(p.sorts))]
             domains = ["range(1)" if sort == s.INT else str(sort) for sort in p.sorts]
             loops = " ".join(f"for {x} in {of}" for x, of in zip(names, domains, strict=True))
-            text = f"any({p.apply(names)} {loops})" if names else p.text
+            text = f"any({p.format_with_arguments(names)} {loops})" if names else p.text
             lines += ["    @invariant", f"    def atom_{i}__(self) -> bool: return {text}"]
         lines += [
             f"    def {h.name}(self, {h.parameters}) -> bool: return {h.body}" for h in helpers
@@ -125,8 +129,8 @@ class PredicateVocabulary:
             )
         except (SpecError, SyntaxError):
             if len(predicates) > 1:
-                self._translate_batch(predicates[: len(predicates) // 2])
-                self._translate_batch(predicates[len(predicates) // 2 :])
+                self._translate_predicate_batch_to_ir(predicates[: len(predicates) // 2])
+                self._translate_predicate_batch_to_ir(predicates[len(predicates) // 2 :])
             return
         atoms = tuple(p for p in spec.properties if re.fullmatch(r"atom_\d+__", p.name))
         spec = inline(inline_effects(replace(spec, properties=atoms, actions=(), refinements=())))
@@ -164,7 +168,7 @@ def component_sorts(sort: s.Sort) -> Iterator[s.Sort]:
 
 def _alpha_normalised_text(p: Predicate) -> str:
     """Return a text that is equal for predicates that differ only in bound names and brackets."""
-    tree = ast.parse(p.apply([f"x{i}__" for i in range(len(p.sorts))]))
+    tree = ast.parse(p.format_with_arguments([f"x{i}__" for i in range(len(p.sorts))]))
     names = [x for x in ast.walk(tree) if isinstance(x, ast.Name)]
     bound = list(dict.fromkeys(x.id for x in names if isinstance(x.ctx, ast.Store)))
     for x in names:

@@ -17,7 +17,7 @@ import msgspec
 
 from ....spec.lang.errors import InternalError, Unsupported
 from ....spec.lang.model import Model
-from ...answers.phrases import count
+from ...answers.phrases import pluralise
 from ..cache import CachedProofs
 from ..proof_obligations import VerificationConditions
 from ..prover import ObligationResult, ProverSettings
@@ -133,10 +133,10 @@ class MutantClassifier:
         )
         broken = seen[-1].broken if seen else None
         if broken is not None and (not broken.claim or broken.claim in self.goals):
-            return self.killed_result(mutant, broken)
+            return self.build_killed_result(mutant, broken)
         stand = InductionResult()
         if broken is None:
-            dead = self.check_for_lost_behaviour(mutant, seen)
+            dead = self.check_for_lost_actions_or_states(mutant, seen)
             if dead is not None:
                 return dead
             stand = self.induction.check_mutant(mutant)
@@ -144,11 +144,11 @@ class MutantClassifier:
                 return self.classify_by_induction(mutant, stand, seen)
         deeper = self.search_larger_instances(mutant)
         if deeper is not None:
-            return self.killed_result(mutant, deeper)
+            return self.build_killed_result(mutant, deeper)
         return (
             self.classify_by_induction(mutant, stand, seen)
             if broken is None
-            else self.killed_result(mutant, broken)
+            else self.build_killed_result(mutant, broken)
         )
 
     def instances_violating_dropped_assumption(
@@ -164,20 +164,20 @@ class MutantClassifier:
         ghosts = self.search.ghost_field_names
         if without_ghosts(mutant.conditions, ghosts) == without_ghosts(self.whole, ghosts):
             return None
-        return self.search.search_natively(
+        return self.search.find_violation_with_native_engine(
             mutant.conditions, self.instances_violating_dropped_assumption(mutant, self.larger)
         )
 
-    def killed_result(self, mutant: Mutant, found: MutantViolation) -> MutantResult:
+    def build_killed_result(self, mutant: Mutant, found: MutantViolation) -> MutantResult:
         """Build the result for a behaviour that violates a property."""
-        steps = count(found.steps, "step")
+        steps = pluralise(found.steps, "step")
         after = f"after {steps}" if found.shortest else f"after {steps} (perhaps fewer)"
         lemma = found.claim and found.claim not in mutant.conditions.goals
         what = f"the lemma {found.claim}" if lemma else found.claim
         said = f"{what} is false" if what else "it reads an undefined value"
         return MutantResult(MutantOutcome.KILLED, f"{said} {after} in `{found.instance}`", found)
 
-    def check_for_lost_behaviour(
+    def check_for_lost_actions_or_states(
         self, mutant: Mutant, seen: Sequence[SearchSummary]
     ) -> MutantResult | None:
         """Return a result if the mutant loses an action or a reachable state, else None.

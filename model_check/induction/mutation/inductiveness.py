@@ -59,7 +59,7 @@ class _KnownHintsOnlyProver(Prover):
     ) -> Iterator[ProofStrategy]:
         main = default_encoding(self.conditions)
         most = min(self.settings.resources, 5 * FIRST_TRY_RESOURCES)
-        for h in self.cached_hints(cell, among):
+        for h in self.lemma_hints_from_cache(cell, among):
             yield ProofStrategy(h.name, h.lemmas, h.style or main, most, h.split)
         for h in self.lemma_hints_from_source(cell, among)[:2]:
             yield ProofStrategy(h.name, h.lemmas, main, FIRST_TRY_RESOURCES)
@@ -69,7 +69,7 @@ class _UnprovedObligationError(Exception):
     """Stops the prover at the first obligation that is not proved."""
 
 
-def _with_lower_minimum_integer(model: Model) -> Model | None:
+def _decrement_integer_lower_bound(model: Model) -> Model | None:
     """Lower an instance's least integer by one; return None if its integers are unbounded."""
     if model.integers is None:
         return None
@@ -97,7 +97,7 @@ class InductivenessChecker:
         self.results = results
         self.solver = fastest_installed_sat_solver()
         self._finites: dict[str, FiniteInstance] = {}
-        self.last = [m for m in map(_with_lower_minimum_integer, models) if m is not None]
+        self.last = [m for m in map(_decrement_integer_lower_bound, models) if m is not None]
         self.last += [m for m in conditions.proof.instances if m.slow]
 
     # ------------------------------------------------------------------------- finite instances
@@ -143,7 +143,7 @@ class InductivenessChecker:
         follows = self.invariants_implying_dropped_one(mutant, memory)
         if follows:
             return InductionResult(follows=follows)
-        suspects = self.obligations_to_recheck(mutant, memory)
+        suspects = self.obligations_failing_with_known_lemmas(mutant, memory)
         looked = False
         unknown: str | None = None
         for model in self.models if suspects else ():
@@ -162,7 +162,7 @@ class InductivenessChecker:
         left = self.first_unproved_obligation(mutant, memory)
         if left is not None and looked and unknown is None:
             again = next((c for c in mutant.affected_obligations if c.name == left), None)
-            for finite in self.larger_instances(mutant):
+            for finite in self.encode_on_larger_instances(mutant):
                 if again is not None and finite.check_obligation(again) is ObligationStatus.FAILS:
                     return InductionResult(left, finite.model.name)
         return InductionResult(left, None, unknown is not None, looked)
@@ -190,7 +190,7 @@ class InductivenessChecker:
             return ()
         return self.implied_invariants[mutant.place]
 
-    def larger_instances(self, mutant: Mutant) -> Iterator[FiniteInstance]:
+    def encode_on_larger_instances(self, mutant: Mutant) -> Iterator[FiniteInstance]:
         """Yield instances in which more can fail, with a resource limit: those with one more
         integer at the low end, and the slow ones."""
         if mutant.kind is MutationKind.LAW:
@@ -200,7 +200,9 @@ class InductivenessChecker:
             if finite is not None:
                 yield finite
 
-    def obligations_to_recheck(self, mutant: Mutant, memory: CachedProofs) -> list[ProofObligation]:
+    def obligations_failing_with_known_lemmas(
+        self, mutant: Mutant, memory: CachedProofs
+    ) -> list[ProofObligation]:
         """Return the affected obligations that the earlier lemmas no longer prove. New proofs of
         the others are added to ``memory``."""
         prover = _KnownHintsOnlyProver(mutant.conditions, self.settings, memory)

@@ -63,7 +63,7 @@ def mutate_block(body: tuple[n.Stmt, ...]) -> Iterator[MutatedNode[tuple[n.Stmt,
         before, after = body[:i], body[i + 1 :]
         kind = _mutation_kind_for_deletion(s)
         if kind is not None:
-            spot = _mutation_site(kind, s.span, s)
+            spot = _make_mutation_site(kind, s.span, s)
             yield MutatedNode((*before, *after), kind, show_stmt(s), s.span, spot)
         for a in _mutate_statement(s):
             span = _span_or_enclosing(a.span, s.span)
@@ -76,12 +76,12 @@ def _mutation_kind_for_deletion(s: n.Stmt) -> MutationKind | None:
         case n.Require():
             return MutationKind.GUARD
         case n.Assign():
-            return MutationKind.SEND if _is_send(s) else MutationKind.UPDATE
+            return MutationKind.SEND if _is_message_send(s) else MutationKind.UPDATE
         case _:
             return None
 
 
-def _is_send(s: n.Assign) -> bool:
+def _is_message_send(s: n.Assign) -> bool:
     """Return whether an assignment adds a record to a set, which is how messages are sent."""
     if not isinstance(s.value, n.WithElement) or not isinstance(s.value.sort, SetSort):
         return False
@@ -119,7 +119,7 @@ def _mutate_statement(s: n.Stmt) -> Iterator[MutatedNode[n.Stmt]]:
 def mutate_expression(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
     """Yield every expression that results from dropping a condition or altering a comparison."""
     yield from _mutate_outermost_operator(e)
-    for number, part in enumerate(_children(e)):
+    for number, part in enumerate(_direct_subexpressions(e)):
         for a in mutate_expression(part):
             made = _replace_child(e, number, a.made)
             yield MutatedNode(made, a.kind, a.what, _span_or_enclosing(a.span, e.span), a.spot)
@@ -130,11 +130,11 @@ def _mutate_outermost_operator(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
     match e:
         case n.And() | n.Or() if len(e.parts) > 1:
             for i, part in enumerate(e.parts):
-                if not _is_type_test(part):
+                if not _is_record_type_test(part):
                     rest = e.parts[:i] + e.parts[i + 1 :]
                     made = rest[0] if len(rest) == 1 else replace(e, parts=rest)
                     yield _dropped_condition_mutation(made, part, e)
-        case n.Implies() if not _is_type_test(e.left):
+        case n.Implies() if not _is_record_type_test(e.left):
             yield _dropped_condition_mutation(e.right, e.left, e)
         case n.Lt() | n.Le():
             other = (n.Le if isinstance(e, n.Lt) else n.Lt)(e.left, e.right, span=e.span)
@@ -144,11 +144,11 @@ def _mutate_outermost_operator(e: n.Expr) -> Iterator[MutatedNode[n.Expr]]:
                 MutationKind.COMPARISON,
                 what,
                 e.span,
-                _mutation_site(MutationKind.COMPARISON, e.span, e),
+                _make_mutation_site(MutationKind.COMPARISON, e.span, e),
             )
         case n.Fold():
             for i, g in enumerate(e.generators):
-                if g.where is None or isinstance(g.where, n.And) or _is_type_test(g.where):
+                if g.where is None or isinstance(g.where, n.And) or _is_record_type_test(g.where):
                     continue
                 free = (*e.generators[:i], replace(g, where=None), *e.generators[i + 1 :])
                 yield _dropped_condition_mutation(replace(e, generators=free), g.where, e)
@@ -163,7 +163,7 @@ def _dropped_condition_mutation(made: n.Expr, part: n.Expr, whole: n.Expr) -> Mu
     enclosing expression instead.
     """
     span = part.span if _span_contains(whole.span, part.span) else whole.span
-    spot = _mutation_site(MutationKind.CONDITION, part.span, whole)
+    spot = _make_mutation_site(MutationKind.CONDITION, part.span, whole)
     return MutatedNode(made, MutationKind.CONDITION, show_expr(part), span, spot)
 
 
@@ -173,7 +173,9 @@ def _span_contains(outer: Span, inner: Span) -> bool:
     return outer.file == inner.file and inside
 
 
-def _mutation_site(kind: MutationKind, part: Span, whole: n.Expr | n.Stmt) -> MutationSite | None:
+def _make_mutation_site(
+    kind: MutationKind, part: Span, whole: n.Expr | n.Stmt
+) -> MutationSite | None:
     """Return the site of a mutation; None for code that a compiler pass generated."""
     if n.NOWHERE in (part, whole.span):
         return None
@@ -193,10 +195,10 @@ def mutate_all_inlined_copies(
     return made
 
 
-def _is_type_test(e: n.Expr) -> bool:
+def _is_record_type_test(e: n.Expr) -> bool:
     """Return whether a condition tests the class of a record. Later code relies on such a test for
     its types, so it is never dropped."""
-    return isinstance(e, n.IsRecord) or (isinstance(e, n.Not) and _is_type_test(e.of))
+    return isinstance(e, n.IsRecord) or (isinstance(e, n.Not) and _is_record_type_test(e.of))
 
 
 def _span_or_enclosing(span: Span, outer: Span) -> Span:
@@ -204,7 +206,7 @@ def _span_or_enclosing(span: Span, outer: Span) -> Span:
     return outer if span == n.NOWHERE else span
 
 
-def _children(e: n.Expr) -> list[n.Expr]:
+def _direct_subexpressions(e: n.Expr) -> list[n.Expr]:
     """Return the direct subexpressions, in the order in which ``map_children`` visits them."""
     found: list[n.Expr] = []
 

@@ -17,7 +17,7 @@ from ...ir import walk
 from ..ghosts import erase_ghosts
 from ..proof_obligations import VerificationConditions
 
-__all__ = ["keep_last_message_only", "replay_in_full_system", "without_ghosts"]
+__all__ = ["make_networks_keep_last_message", "replay_in_full_system", "without_ghosts"]
 
 RETAINED_PROPERTY_KINDS = (n.PropertyKind.REACHABLE, n.PropertyKind.CONSTRAINT)
 
@@ -46,7 +46,7 @@ def without_ghosts(conditions: VerificationConditions, ghosts: frozenset[str]) -
     return made
 
 
-def keep_last_message_only(spec: n.Spec) -> n.Spec | None:
+def make_networks_keep_last_message(spec: n.Spec) -> n.Spec | None:
     """Make each set network hold only the last message sent; return None if there is none."""
     networks = {f.name for f in spec.fields if f.network is n.Network.SET}
     if not networks:

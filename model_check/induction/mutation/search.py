@@ -36,7 +36,7 @@ from ..finite_instance import adapt_model_to_proof
 from ..ghosts import ghost_fields
 from ..proof_obligations import VerificationConditions, read_inlined_protocol_ir
 from .mutant import Mutant
-from .reductions import keep_last_message_only, replay_in_full_system, without_ghosts
+from .reductions import make_networks_keep_last_message, replay_in_full_system, without_ghosts
 
 __all__ = [
     "MutantSearch",
@@ -115,8 +115,14 @@ def instances_to_search(proof: Proof, *, slow: bool = False) -> list[Model]:
     models = getattr(module, "MODELS", ())
     own = [m for m in models if isinstance(m, Model) and m.protocol is proof.of and m.slow == slow]
     kept = [m for m in proof.instances if m.slow == slow]
-    theirs = {instance_cache_key(m): m for m in map(partial(_adapt_to_proof, proof), kept)}
-    found = {instance_cache_key(m): m for m in reversed([_adapt_to_proof(proof, m) for m in own])}
+    theirs = {
+        instance_cache_key(m): m
+        for m in map(partial(_adapt_to_proof_without_encoding_bounds, proof), kept)
+    }
+    found = {
+        instance_cache_key(m): m
+        for m in reversed([_adapt_to_proof_without_encoding_bounds(proof, m) for m in own])
+    }
     smaller = {key: m for key, m in reversed(found.items()) if key not in theirs}
     every = [*smaller.values(), *theirs.values()]
     return [m for m in every if all(proof.evaluate_assumptions(m).values())]
@@ -137,7 +143,7 @@ def cap_sort_sizes(model: Model, most: int = 2) -> Model | None:
     return made if all(laws.values()) else None
 
 
-def _adapt_to_proof(proof: Proof, model: Model) -> Model:
+def _adapt_to_proof_without_encoding_bounds(proof: Proof, model: Model) -> Model:
     """Adapt a model to a proof, and remove the bounds that only encodings need."""
     made = replace(adapt_model_to_proof(proof, model), lengths=None, integers=None, fairness=())
     if model.protocol is proof.protocol or (model.network, model.restarts) == (None, made.restarts):
@@ -210,12 +216,12 @@ class MutantSearch:
             first, broken=self._prepare_instance_search(spec, model).search_interpreted().broken
         )
 
-    def search_natively(
+    def find_violation_with_native_engine(
         self, conditions: VerificationConditions, models: Sequence[Model]
     ) -> MutantViolation | None:
         """Search for a violation of a protocol property with the native engine."""
         spec = without_ghosts(conditions, self.ghost_field_names)
-        narrow = keep_last_message_only(spec)
+        narrow = make_networks_keep_last_message(spec)
         looks = [self._prepare_instance_search(spec, m) for m in models]
         for look in looks:
             if narrow is not None:
@@ -260,12 +266,12 @@ class _InstanceSearch:
     effort: SearchLimits
 
     @cached_property
-    def system(self) -> Interpreter:
+    def mutant_interpreter(self) -> Interpreter:
         return _MutantInterpreter(self.spec, self.model)
 
     def search_interpreted(self) -> SearchSummary:
         """Search breadth-first in the interpreter."""
-        system = self.system
+        system = self.mutant_interpreter
         name = self.model.name
         try:
             made = breadth_first(system, PropertyChecker(system), Limits(states=self.effort.states))
@@ -289,7 +295,7 @@ class _InstanceSearch:
         where the interpreter finds no error: a mutant may read an undefined value that has no
         effect.
         """
-        system = self.system
+        system = self.mutant_interpreter
         try:
             made = self.run_native_search((*system.invariants, *system.step_invariants))
         except (
@@ -314,7 +320,7 @@ class _InstanceSearch:
         """Search natively up to the state limit, or until one of the properties is violated."""
         from ...native.search.breadth_first_search import explore_natively  # noqa: PLC0415  # brings the compiler
 
-        system = self.system
+        system = self.mutant_interpreter
         limits = Limits(states=self.effort.deep)
         return explore_natively(
             system, PropertyChecker(system, claims), limits, symmetry=system.symmetry()
@@ -322,7 +328,7 @@ class _InstanceSearch:
 
     def replay_reduced_path(self, path: Path | None) -> MutantViolation | None:
         """Replay a path of the reduced system in this one, and return its violation, if any."""
-        system = self.system
+        system = self.mutant_interpreter
         try:
             whole = None if path is None else replay_in_full_system(system, path)
             if whole is None:
@@ -347,7 +353,7 @@ class _InstanceSearch:
     def build_property_violation(self, finding: Finding, *, shortest: bool) -> MutantViolation:
         """Describe a behaviour that ends in a property violation."""
         assert finding.path is not None
-        behaviour = behaviour_from_path(self.system, finding.path)
+        behaviour = behaviour_from_path(self.mutant_interpreter, finding.path)
         universe = self.model.universe()
         claim = describe_violated_property(
             self.model, universe, finding.kind, finding.name, behaviour
@@ -358,7 +364,7 @@ class _InstanceSearch:
         """Describe a run-time error in the step that follows the path."""
         if path is None:
             return MutantViolation(claim="", steps=0, shortest=True, instance=self.model.name)
-        behaviour = behaviour_from_path(self.system, path)
+        behaviour = behaviour_from_path(self.mutant_interpreter, path)
         made = self.counterexample_to_violation(
             Counterexample(ViolatedProperty(PropertyKind.INVARIANT, ""), behaviour), shortest=True
         )

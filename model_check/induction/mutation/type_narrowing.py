@@ -62,9 +62,11 @@ def retype_or_reject_mutant(
             return inner
         left, right = inner.left, inner.right
         if id(e.left) in ids and isinstance(left, n.Unwrap):
-            return replace(inner, left=left.of, right=_wrap_optional(right, left.of.sort))
+            return replace(inner, left=left.of, right=_wrap_expression_in_some(right, left.of.sort))
         if id(e.right) in ids and isinstance(right, n.Unwrap):
-            return replace(inner, left=_wrap_optional(left, right.of.sort), right=right.of)
+            return replace(
+                inner, left=_wrap_expression_in_some(left, right.of.sort), right=right.of
+            )
         return inner
 
     def widen_block(body: tuple[n.Stmt, ...]) -> tuple[n.Stmt, ...]:
@@ -74,7 +76,7 @@ def retype_or_reject_mutant(
     return wider if len(find_unjustified_narrowings(wider)) <= most else None
 
 
-def _wrap_optional(e: n.Expr, sort: Sort) -> n.Expr:
+def _wrap_expression_in_some(e: n.Expr, sort: Sort) -> n.Expr:
     return n.Some(e, sort, span=e.span)
 
 
@@ -179,7 +181,7 @@ def type_facts_implied_by(e: n.Expr, *, truth: bool) -> Facts:
         case n.And() | n.Or() if isinstance(e, n.And) == truth:
             return NO_FACTS.union(*(type_facts_implied_by(x, truth=truth) for x in e.parts))
         case n.And() | n.Or():
-            return _short_circuit_facts(e.parts, truth=truth)
+            return _facts_common_to_short_circuits(e.parts, truth=truth)
         case n.Implies() if not truth:
             return type_facts_implied_by(e.left, truth=True) | type_facts_implied_by(
                 e.right, truth=False
@@ -199,7 +201,7 @@ def type_facts_implied_by(e: n.Expr, *, truth: bool) -> Facts:
             return NO_FACTS
 
 
-def _short_circuit_facts(parts: tuple[n.Expr, ...], *, truth: bool) -> Facts:
+def _facts_common_to_short_circuits(parts: tuple[n.Expr, ...], *, truth: bool) -> Facts:
     """Return the facts that hold whichever operand was the first to evaluate to ``truth``."""
     ways = []
     before = NO_FACTS
@@ -230,13 +232,11 @@ def _facts_after_assignment(known: Facts, name: str, place: n.Expr, value: n.Exp
     kept = {f for f in known if not _mentions_name(f, name)}
     if isinstance(value, n.Some):
         kept.add((n.IsNone(place), False))
-    kept |= {(_apply_type_test_to_expression(f, place), end) for f, end in known if f.of == value}
+    kept |= {(_retarget_type_test(f, place), end) for f, end in known if f.of == value}
     return frozenset(kept)
 
 
-def _apply_type_test_to_expression(
-    test: n.IsNone | n.IsRecord, place: n.Expr
-) -> n.IsNone | n.IsRecord:
+def _retarget_type_test(test: n.IsNone | n.IsRecord, place: n.Expr) -> n.IsNone | n.IsRecord:
     return n.IsNone(place) if isinstance(test, n.IsNone) else n.IsRecord(place, test.record)
 
 

@@ -21,7 +21,7 @@ from itertools import groupby, pairwise
 
 from ....spec.consistency.history import Access, History, Sources
 
-__all__ = ["ConsistencyOrderingRules", "ContradictoryAccesses", "find_contradiction"]
+__all__ = ["ConsistencyOrderingRules", "ContradictoryAccesses", "find_client_without_valid_order"]
 
 Graph = dict[Access, list[Access]]
 """The immediate predecessors of each access."""
@@ -52,7 +52,7 @@ class ContradictoryAccesses:
     accesses: frozenset[Access]
 
 
-def find_contradiction(
+def find_client_without_valid_order(
     h: History, sources: Sources, rules: ConsistencyOrderingRules, spend: Callable[[], None]
 ) -> ContradictoryAccesses | None:
     """Return None if each client has an order. A read missing from ``sources`` is unconstrained."""
@@ -71,13 +71,13 @@ def find_contradiction(
         if a in sources:
             reads[a.client].append(a)
     for client, own in reads.items():
-        if found := _ClientView(common, own, sources).find_conflicting_accesses(spend):
+        if found := _ClientOrderingGraph(common, own, sources).find_conflicting_accesses(spend):
             seen = {w for a in found if (w := sources.get(a))}
             return ContradictoryAccesses(client, frozenset(found | seen))
     return None
 
 
-class _ClientView:
+class _ClientOrderingGraph:
     """The graph of ordering constraints as one client sees it."""
 
     def __init__(self, common: Graph, reads: list[Access], sources: Sources) -> None:

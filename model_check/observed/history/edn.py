@@ -100,9 +100,9 @@ class EdnMapReader:
                     continue
                 elif token in "])}":
                     frame = _pop_collection(stack, token, number)
-                    if frame.opened == "{" and _is_top_level_map(stack):
+                    if frame.opened == "{" and _pop_tags_if_top_level_map(stack):
                         if len(frame.inside) % 2:
-                            raise _missing_value_error(frame)
+                            raise _map_key_without_value_error(frame)
                         yield frame.line, frame.inside
                         continue
                     if not (stack or frame.inside):
@@ -130,7 +130,7 @@ class EdnMapReader:
             self.cut = begun
 
 
-def _is_top_level_map(stack: list[_UnclosedCollection]) -> bool:
+def _pop_tags_if_top_level_map(stack: list[_UnclosedCollection]) -> bool:
     """Return whether a map that has just ended is a top-level one, not a value inside another.
 
     A top-level map is enclosed by at most one list, and by tags, which are closed here.
@@ -171,7 +171,7 @@ def _build_collection_value(frame: _UnclosedCollection) -> Value:
     if frame.opened != "{":
         return tuple(frame.inside)
     if len(frame.inside) % 2:
-        raise _missing_value_error(frame)
+        raise _map_key_without_value_error(frame)
     pairs = zip(frame.inside[::2], frame.inside[1::2], strict=True)
     items = {format_value(name): (name, value) for name, value in pairs}
     if 2 * len(items) < len(frame.inside):
@@ -179,7 +179,7 @@ def _build_collection_value(frame: _UnclosedCollection) -> Value:
     return MapValue(tuple(items[name] for name in sorted(items)))
 
 
-def _missing_value_error(frame: _UnclosedCollection) -> EdnSyntaxError:
+def _map_key_without_value_error(frame: _UnclosedCollection) -> EdnSyntaxError:
     return EdnSyntaxError(
         frame.line, f"the key {format_value(frame.inside[-1])} of a map has no value"
     )

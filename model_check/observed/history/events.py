@@ -88,7 +88,7 @@ class EventReader:
         found: _EdnEventReader | JsonObjectReader[_EventRejectingMiscasedKeys]
         if is_jepsen_text_format(first):
             found = _EdnEventReader(self.path, JepsenTextReader(read_text_lines(self.path)))
-        elif self._is_edn():
+        elif self._is_edn_file():
             found = _EdnEventReader(self.path, edn.EdnMapReader(read_text_lines(self.path)))
         else:
             found = JsonObjectReader(self.path, _EventRejectingMiscasedKeys, WHAT)
@@ -100,7 +100,7 @@ class EventReader:
         keys = (('"process"', '"type"'), (":process ", ":type "))
         return any(words_occur_more_often_than(self.path, words, most) for words in keys)
 
-    def _is_edn(self) -> bool:
+    def _is_edn_file(self) -> bool:
         lines = read_text_lines(self.path)
         start = "".join(itertools.islice((x for x in map(str.strip, lines) if x), 3))
         inside = start.lstrip("[( ,")

@@ -39,7 +39,7 @@ class _EventNode:
     is_call: bool = True
 
 
-def _link_events(ops: Sequence[Operation]) -> _EventNode:
+def _build_linked_event_list(ops: Sequence[Operation]) -> _EventNode:
     """Link the events in order behind a sentinel, and return the sentinel.
 
     A pending operation has only a call, since it may take effect before any later event.
@@ -81,7 +81,7 @@ def search_all_linearizations(
 ) -> LinearizationSearchResult:
     """Try all orders. ``spend`` is called for each configuration, and may raise to stop."""
     ops = [op for op in history if not shared.is_pending_read(op)]
-    begin = _link_events(ops)
+    begin = _build_linked_event_list(ops)
     missing = sum(not op.pending for op in ops)  # responses still to explain
     step = shared.step
     state = shared.initial

@@ -154,7 +154,7 @@ def linearize(history: History, shared: SharedObject, budget: Budget | None = No
             except BudgetExhausted:
                 return Undecided(key, budget.used)
             if found is False:
-                return _explain_failed_search(
+                return _failed_search_to_violating_prefix(
                     key, ops, search.first_unexplained_response, shared, budget
                 )
             if found:
@@ -180,7 +180,7 @@ def _partition_by_key(
     return parts
 
 
-def _explain_failed_search(
+def _failed_search_to_violating_prefix(
     key: Value, ops: Sequence[Operation], stuck: int, shared: SharedObject, budget: Budget
 ) -> NotLinearizable:
     """Explain a search that got ``stuck`` at a response, with knowledge of all later events.

@@ -29,8 +29,8 @@ __all__ = [
     "SharedObject",
     "UnknownOperation",
     "apply_register_operation",
+    "copy_object_with_initial_value",
     "detect_object_type",
-    "with_initial_value",
 ]
 
 Specialised = tuple[list[Operation], Any, Callable[[Any, Operation], Any]]
@@ -283,7 +283,7 @@ def detect_object_type(names: Iterable[str], ops: Iterable[Operation]) -> Shared
     )
 
 
-def with_initial_value(shared: SharedObject, value: Value) -> SharedObject:
+def copy_object_with_initial_value(shared: SharedObject, value: Value) -> SharedObject:
     """Return the object whose keys start with this value. **Errors** ValueError."""
     if shared.step is apply_register_operation or (shared is COUNTER and type(value) is int):
         return replace(shared, initial=(value,))

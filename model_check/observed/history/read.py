@@ -226,10 +226,10 @@ class _HistoryBuilder:
         elif event.type == "info":
             self.given_up[process] = call.line
         else:
-            key, value = self.key_and_value(line, event)
+            key, value = self.extract_key_and_value(line, event)
             self.check_response_matches_call(line, event, call, key, value)
             argument = None if call.f in GIVE_BACK else call.value
-            result = self.response_value(line, event, call, value)
+            result = self.parse_response_value(line, event, call, value)
             found = Operation(process, call.f, argument, call.place, self.place, result, call.key)
             self.check_operation(line, found)
             self.operations[call.number] = found
@@ -254,7 +254,7 @@ class _HistoryBuilder:
             raise self.error_at(at, f"process {process} has a response but no open call")
         if type(process) is str:
             self.clients.add(process)
-        key, value = self.key_and_value(line, event)
+        key, value = self.extract_key_and_value(line, event)
         self.check_call_arguments(line, event, value)
         self.names.setdefault(f, line)
         if f == "txn" and not self.custom:
@@ -281,7 +281,7 @@ class _HistoryBuilder:
         """Return whether this is an operation of a user-defined or an unknown object."""
         return name not in BASIC and (self.custom or name not in ("add", "txn", *LOCKING))
 
-    def key_and_value(self, line: int, event: Event) -> tuple[Value, Value]:
+    def extract_key_and_value(self, line: int, event: Event) -> tuple[Value, Value]:
         """Return the key and the value of an event; None for one that is absent."""
         if not self.paired:
             return _normalise_unicode_name(to_hashable_value(event.key)), to_hashable_value(
@@ -342,7 +342,9 @@ class _HistoryBuilder:
                 f"{format_value(call.value)} on line {call.line}{hint}",
             )
 
-    def response_value(self, line: int, event: Event, call: _PendingCall, value: Value) -> Value:
+    def parse_response_value(
+        self, line: int, event: Event, call: _PendingCall, value: Value
+    ) -> Value:
         """Return the result of an operation from its ``ok`` event."""
         what, result = event.f, event.result
         if self.is_user_defined_operation(what):

@@ -174,12 +174,12 @@ class LinearizationSearch:
             bit = bits[op]
             if self.taken & bit:
                 self.taken ^= bit
-            elif looks[op] and self._state_after(op, self.state) != IMPOSSIBLE:
+            elif looks[op] and self._state_after_operation(op, self.state) != IMPOSSIBLE:
                 self.order.append(op)
             else:
                 if self.tried >= until:
                     return None
-                if not self._linearize_next(op):
+                if not self._linearize_one_or_backtrack(op):
                     return False
                 self.tried += 1
                 spend()
@@ -188,7 +188,7 @@ class LinearizationSearch:
             self.event += 1
         return True
 
-    def _state_after(self, op: int, state: int) -> int:
+    def _state_after_operation(self, op: int, state: int) -> int:
         """Return the state after an operation, or ``IMPOSSIBLE``."""
         steps = self.steps[self.of[op]]
         after = steps.get(state)
@@ -197,12 +197,12 @@ class LinearizationSearch:
             after = steps[state] = IMPOSSIBLE if found is None else self._intern_state(found)
         return after
 
-    def _linearize_next(self, op: int) -> bool:
+    def _linearize_one_or_backtrack(self, op: int) -> bool:
         """Let one operation take effect so that ``op`` can respond, backtracking if none can."""
         for look in self.looking:
             if (
                 not self.taken & self.bits[look]
-                and self._state_after(look, self.state) != IMPOSSIBLE
+                and self._state_after_operation(look, self.state) != IMPOSSIBLE
             ):
                 self.taken |= self.bits[look]
                 self.order.append(look)
@@ -219,7 +219,7 @@ class LinearizationSearch:
             self.choices.append(
                 _BacktrackPoint(self.event, self.state, self.taken, len(self.order), left)
             )
-        self.state = self._state_after(now, self.state)
+        self.state = self._state_after_operation(now, self.state)
         self.taken |= self.bits[now]
         self.order.append(now)
         return True
@@ -262,7 +262,7 @@ class LinearizationSearch:
         found = {
             x: after
             for x in first.values()
-            if (after := self._state_after(x, self.state)) != IMPOSSIBLE
+            if (after := self._state_after_operation(x, self.state)) != IMPOSSIBLE
         }
         if grows and (op not in found or self.ops[op].name in APPENDING):
             reader = op if op not in found else self.ahead[self.event]
@@ -277,7 +277,11 @@ class LinearizationSearch:
         if op in found:
             lead = {op}
         else:
-            lead = {x for x, after in found.items() if self._state_after(op, after) != IMPOSSIBLE}
+            lead = {
+                x
+                for x, after in found.items()
+                if self._state_after_operation(op, after) != IMPOSSIBLE
+            }
         before = min((rank[x] for x in lead), default=-1)
 
         def priority(x: int) -> tuple[int, int, int]:

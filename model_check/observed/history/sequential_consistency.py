@@ -67,13 +67,13 @@ class InterleavingSearch:
             self._apply_or_undo_operation(taken.pop(), -1)
         return True
 
-    def _key_of(self, op: Operation) -> Hashable:
+    def _object_key_of_operation(self, op: Operation) -> Hashable:
         return equality_key(op.key) if self.shared.by_key else None
 
     def _operation_equivalence_key(self, op: Operation) -> Hashable:
         return (
             op.name,
-            self._key_of(op),
+            self._object_key_of_operation(op),
             equality_key((op.result if op.name == "read" else op.argument,)),
         )
 
@@ -84,7 +84,7 @@ class InterleavingSearch:
         """Return the moves to try next, the best one last."""
         moves = []
         for op in (ops[-1] for ops in self.left.values() if ops):
-            key = self._key_of(op)
+            key = self._object_key_of_operation(op)
             old = self.state[key]
             new = self.shared.step(old, op)
             if new is None:
@@ -100,8 +100,8 @@ class InterleavingSearch:
     def _apply_or_undo_operation(self, move: Move, direction: int) -> None:
         """Apply a move if ``direction`` is +1, or undo it if it is -1."""
         op, old, new = move
-        key = self._key_of(op)
-        self.mark ^= self.bits[op.called] ^ self._state_hash(key)
+        key = self._object_key_of_operation(op)
+        self.mark ^= self.bits[op.called] ^ self._hash_value_if_read_later(key)
         if direction > 0:
             self.left[op.client].pop()
         else:
@@ -109,8 +109,8 @@ class InterleavingSearch:
         self.state[key] = new if direction > 0 else old
         self.to_come[self._operation_equivalence_key(op)] -= direction
         self.open -= direction * (not op.pending)
-        self.mark ^= self._state_hash(key)
+        self.mark ^= self._hash_value_if_read_later(key)
 
-    def _state_hash(self, key: Hashable) -> int:
+    def _hash_value_if_read_later(self, key: Hashable) -> int:
         state = self.state[key]
         return self.bits[key, equality_key(state)] if self._is_value_read_later(key, state) else 0

@@ -79,7 +79,9 @@ def _translate_operations(
     built = [x for x in unwritten if isinstance(x, str | tuple) and x]
     for name, some in updates.items():
         names[name] = (
-            "append" if any(_is_suffix_of_a_result(op.argument, built) for op in some) else "write"
+            "append"
+            if any(_is_argument_suffix_of_a_result(op.argument, built) for op in some)
+            else "write"
         )
     if "append" not in names.values():
         register = replace(REGISTER, initial=(unwritten[0] if unwritten else None,))
@@ -104,7 +106,9 @@ def _translate_operations(
     return translated, replace(REGISTER, initial=("",))
 
 
-def _is_suffix_of_a_result(argument: Value, results: Sequence[str | tuple[Value, ...]]) -> bool:
+def _is_argument_suffix_of_a_result(
+    argument: Value, results: Sequence[str | tuple[Value, ...]]
+) -> bool:
     """Return whether a result ends with this argument, after something else."""
     return any(
         x[-1] == argument

@@ -18,7 +18,7 @@ from ....spec.consistency.eventual import disagreements, final_reads
 from ....spec.consistency.history import Access, invented
 from ....spec.consistency.sessions import missed_writes
 from ....spec.lang.errors import UsageError
-from .client_views import ConsistencyOrderingRules, find_contradiction
+from .client_views import ConsistencyOrderingRules, find_client_without_valid_order
 from .linearize import Budget, BudgetExhausted, Linearizable, linearize
 from .objects import SharedObject
 from .operation import History, Operation
@@ -137,9 +137,9 @@ class _ConsistencyChecker:
             return self.refute_by_unambiguous_reads(RULES["causal"]) or self.check_sequential(
                 self.budget
             )
-        return self.refute_by_unambiguous_reads(
+        return self.refute_by_unambiguous_reads(RULES[model]) or self.try_all_reads_from_relations(
             RULES[model]
-        ) or self.try_all_read_write_assignments(RULES[model])
+        )
 
     def budget_for_stronger_model_check(self) -> Budget:
         """Return a small budget for trying a stronger model, which may decide at once."""
@@ -190,7 +190,7 @@ class _ConsistencyChecker:
             for r, writes in self.candidate_writes_per_read().items()
             if len(writes) == 1
         }
-        found = find_contradiction(self.accesses, sure, rules, self.budget.spend)
+        found = find_client_without_valid_order(self.accesses, sure, rules, self.budget.spend)
         if found is None:
             return None
         part = sorted(found.accesses, key=lambda a: a.called)
@@ -201,13 +201,13 @@ class _ConsistencyChecker:
                     rest = part[:at] + part[at + size :]
                     there = {None, *rest}
                     sources = {r: sure[r] for r in rest if r in sure and sure[r] in there}
-                    if smaller := find_contradiction(rest, sources, rules, spend):
+                    if smaller := find_client_without_valid_order(rest, sources, rules, spend):
                         part, found = rest, smaller
         return self.make_violation_verdict(
             f"no order of these explains what client {format_value(found.client)} reads", part
         )
 
-    def try_all_read_write_assignments(self, rules: ConsistencyOrderingRules) -> ConsistencyVerdict:
+    def try_all_reads_from_relations(self, rules: ConsistencyOrderingRules) -> ConsistencyVerdict:
         """Try every assignment of writes to reads, once the unambiguous reads show no violation."""
         holds = ConsistencyVerdict(True, "each client has an order that explains its reads")
         candidates = self.candidate_writes_per_read()
@@ -218,7 +218,9 @@ class _ConsistencyChecker:
                 return holds
         for choice in product(*candidates.values()):
             sources = dict(zip(candidates, choice, strict=True))
-            if not find_contradiction(self.accesses, sources, rules, self.budget.spend):
+            if not find_client_without_valid_order(
+                self.accesses, sources, rules, self.budget.spend
+            ):
                 return holds
         return ConsistencyVerdict(
             False, "whichever of equal writes the reads saw, some client has no order"

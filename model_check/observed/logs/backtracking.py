@@ -17,8 +17,8 @@ from typing import Any
 
 from ....spec.lang.execute import Snapshot
 from ....spec.lang.values import Map, Sort
-from ...answers.value_formatting import render, render_key
-from .json_values import logged_json_matches_value, strings_in
+from ...answers.value_formatting import render, render_map_key
+from .json_values import logged_json_matches_value, strings_in_json
 from .line_matching import ActionPath, LogLineMatcher, Reached
 from .read import LogLine
 
@@ -64,14 +64,14 @@ class _BacktrackingSearch:
         self.steps = 0
         self.gap_reached = False
         self.targets: dict[int, list[tuple[str, Any, Any]]] = {}
-        named = {x for line in lines for x in strings_in([line.arguments, line.state])}
+        named = {x for line in lines for x in strings_in_json([line.arguments, line.state])}
         large = [sort for sort, size in search.model.sizes.items() if size > LARGE_SORT]
         self.rare = {x for sort in large for x in sort if render(x) not in named}
 
     def run(self, budget: int) -> BacktrackingResult:
         for state in list(self.search.execution.initial()):
             if self.search.satisfies_invariants(None, state):
-                self.add_node(0, 0, state, ())
+                self.enqueue_state_and_logged_successors(0, 0, state, ())
         limit = None
         for turn in itertools.count(1):
             if not self.queues or len(self.lines) in self.seen:
@@ -86,7 +86,9 @@ class _BacktrackingSearch:
         explained = max(self.seen)
         return BacktrackingResult(explained, list(self.seen[explained].items()), limit)
 
-    def add_node(self, explained: int, gap: int, state: Snapshot, way: ActionPath) -> None:
+    def enqueue_state_and_logged_successors(
+        self, explained: int, gap: int, state: Snapshot, way: ActionPath
+    ) -> None:
         """Queue a state, and every state that the next lines lead to without an unlogged step."""
         work = [(explained, gap, state, way)]
         while work:
@@ -120,7 +122,7 @@ class _BacktrackingSearch:
             if gap == self.max_gap:
                 self.gap_reached = True
                 break
-            self.add_node(explained, gap + 1, new, (name, True, way))
+            self.enqueue_state_and_logged_successors(explained, gap + 1, new, (name, True, way))
         if not queue:
             del self.queues[explained]
 
@@ -142,7 +144,7 @@ class _BacktrackingSearch:
         if explained not in self.targets:
             self.targets[explained] = self.next_logged_values(explained, there)
         return sum(
-            _value_distance(
+            _distance_to_logged_value(
                 said, getattr(there, name) if key is None else getattr(there, name)[key]
             )
             for name, key, said in self.targets[explained]
@@ -158,12 +160,12 @@ class _BacktrackingSearch:
                     found.setdefault((name, None), said)
                     continue
                 for key in value._entries:
-                    if render_key(key) in said:
-                        found.setdefault((name, key), said[render_key(key)])
+                    if render_map_key(key) in said:
+                        found.setdefault((name, key), said[render_map_key(key)])
         return [(name, key, said) for (name, key), said in found.items()]
 
 
-def _value_distance(said: Any, value: Any) -> int:
+def _distance_to_logged_value(said: Any, value: Any) -> int:
     """Return 0 for a match; else the difference of two numbers or lengths, and at least 1."""
     if logged_json_matches_value(said, value):
         return 0

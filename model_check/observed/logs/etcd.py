@@ -22,7 +22,7 @@ import msgspec
 from msgspec import Struct
 
 from ....spec.lang.errors import UsageError
-from ...answers.phrases import count
+from ...answers.phrases import pluralise
 from ...text_files import refuse_oversized_trace_files
 from ..json_objects import JsonObjectReader
 from .etcd_events import BOOTSTRAP, Event, MalformedEvent, Msg, parse_event
@@ -55,11 +55,11 @@ class _LocatedEvent(Struct):
     time: Any
     restarted: bool = False
 
-    def usage_error(self, what: str) -> UsageError:
+    def make_error_at_location(self, what: str) -> UsageError:
         return UsageError(f"{self.place}: {what}")
 
 
-def _extract_event(raw: dict[str, Any]) -> Any:
+def _unwrap_logger_envelope(raw: dict[str, Any]) -> Any:
     """Return the event of a line, with or without the logger's envelope; None for other lines."""
     return raw.get("event") if raw.get("tag") == "trace" else raw if "nid" in raw else None
 
@@ -68,7 +68,7 @@ def is_etcd_trace(path: Path) -> bool:
     """Return whether a file has an event of etcd before any line of our own format."""
     refuse_oversized_trace_files([path])
     for _, raw in JsonObjectReader(path, dict[str, Any]):
-        if _extract_event(raw) is not None:
+        if _unwrap_logger_envelope(raw) is not None:
             return True
         if not raw.keys().isdisjoint((*HEADER_KEYS, *LINE_KEYS)):
             break
@@ -86,20 +86,22 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     for path in paths:
         reader = JsonObjectReader(path, dict[str, Any])
         for number, raw in reader:
-            if (event := _extract_event(raw)) is not None:
+            if (event := _unwrap_logger_envelope(raw)) is not None:
                 records.append(_parse_located_event(event, f"{path}:{number}", raw.get("ts")))
         cut += [f"{path}:{reader.cut}"] * (reader.cut is not None)
     if len(paths) > 1:
         for record in records:
             if not isinstance(record.time, int | float):
-                raise record.usage_error("to merge several files, each event needs a number `ts`")
+                raise record.make_error_at_location(
+                    "to merge several files, each event needs a number `ts`"
+                )
         records.sort(key=lambda record: record.time)
     startups, rest = _separate_startup_events(records)
     durable = _delay_events_until_persisted(rest)
     converter = _EventToLogConverter(records, startups)
-    lines = [*converter.bootstrap_lines(), *converter.convert(durable)]
+    lines = [*converter.bootstrap_log_lines(), *converter.events_to_log_lines(durable)]
     notes = [
-        f"converted from {count(len(records), 'event')} of etcd's Raft library; "
+        f"converted from {pluralise(len(records), 'event')} of etcd's Raft library; "
         f"{len(rest) - len(durable)} were lost in crashes and are not checked"
     ]
     if any(name != f"s{number}" for number, name in converter.servers.items()):
@@ -113,14 +115,16 @@ def _parse_located_event(raw: Any, place: str, time: Any) -> _LocatedEvent:
     except (msgspec.ValidationError, MalformedEvent) as error:
         raise UsageError(f"{place}: not an event of etcd's Raft library: {error}") from None
     e, m = record.event, record.event.msg
-    if e.conf[1] or (e.name == "ChangeConf" and len(e.cc.changes) != 1):
-        raise record.usage_error(f"joint consensus is not supported: {SPECIFICATION} lacks it")
-    if e.name == "ChangeConf" and e.cc.changes[0].action not in CHANGES:
-        raise record.usage_error(f"a membership change is one of {', '.join(CHANGES)}")
+    if e.conf[1] or (e.name == "ChangeConf" and len(e.conf_change.changes) != 1):
+        raise record.make_error_at_location(
+            f"joint consensus is not supported: {SPECIFICATION} lacks it"
+        )
+    if e.name == "ChangeConf" and e.conf_change.changes[0].action not in CHANGES:
+        raise record.make_error_at_location(f"a membership change is one of {', '.join(CHANGES)}")
     terms = (e.state.term, *((m.term, m.log_term) if m else ()))
     indices = (e.log, e.state.commit, *((m.index, m.entries, m.commit) if m else ()))
     if min(*terms, *indices) < 0 or max(terms) > MAX_TERM or max(indices) > MAX_INDEX:
-        raise record.usage_error(
+        raise record.make_error_at_location(
             f"only terms from 0 to {MAX_TERM:,} and indices from 0 to {MAX_INDEX:,} are supported"
         )
     return record
@@ -136,7 +140,7 @@ def _separate_startup_events(
     for record in records:
         e = record.event
         if e.nid not in startups and e.name != "InitState":
-            raise record.usage_error(
+            raise record.make_error_at_location(
                 f"the trace of server {e.nid} must begin with InitState; record it from the start"
             )
         restarts = e.name == "InitState" and e.nid in startups
@@ -163,7 +167,9 @@ def _delay_events_until_persisted(records: Sequence[_LocatedEvent]) -> list[_Loc
             if e.name == "Ready":
                 ordered += pending.pop(e.nid)
         elif e.name not in BOOTSTRAP:
-            raise record.usage_error("after InitState, BecomeFollower must report the stored state")
+            raise record.make_error_at_location(
+                "after InitState, BecomeFollower must report the stored state"
+            )
         elif e.name == "BecomeFollower" or (e.name == "InitState" and e.conf[0]):
             loading.remove(e.nid)
             record.restarted = True
@@ -174,7 +180,7 @@ def _delay_events_until_persisted(records: Sequence[_LocatedEvent]) -> list[_Loc
 
 
 def _voters_after_event(e: Event) -> list[str]:
-    return e.cc.newconf if e.name == "ApplyConfChange" else e.conf[0]
+    return e.conf_change.newconf if e.name == "ApplyConfChange" else e.conf[0]
 
 
 class _EventToLogConverter:
@@ -188,8 +194,8 @@ class _EventToLogConverter:
             number
             for e in events
             for number in (
-                *(e.nid, e.state.vote, *e.conf[0], *e.cc.newconf),
-                *(change.nid for change in e.cc.changes),
+                *(e.nid, e.state.vote, *e.conf[0], *e.conf_change.newconf),
+                *(change.nid for change in e.conf_change.changes),
                 *((e.msg.sender, e.msg.to) if e.msg else ()),
             )
         }
@@ -224,7 +230,7 @@ class _EventToLogConverter:
             e = startup[-1].event
             same = e.log == last.log and {*_voters_after_event(e)} == {*_voters_after_event(last)}
             if e.state.vote != "0" or e.state.commit != e.log or not (same or e.log == 0):
-                raise startup[-1].usage_error(
+                raise startup[-1].make_error_at_location(
                     f"server {e.nid} starts with a state from before the trace; "
                     "record a new cluster from its start"
                 )
@@ -246,7 +252,7 @@ class _EventToLogConverter:
         constants["max_log"] = self.longest_log
         return LogHeader(SPECIFICATION, sizes, constants, unseen=[], place=self.first_place)
 
-    def bootstrap_lines(self) -> Iterator[LogLine]:
+    def bootstrap_log_lines(self) -> Iterator[LogLine]:
         for v in self.bootstrap_values:
             arguments = {"t": f"t{self.bootstrap_term}", "v": v}
             yield LogLine("extend_bootstrap_log", arguments, place=self.first_place)
@@ -257,7 +263,7 @@ class _EventToLogConverter:
             arguments = {"s": s, "t": f"t{e.state.term}"}
             yield LogLine("step_down", arguments, self.logged_state_of_event(e), place=record.place)
 
-    def convert(self, records: Sequence[_LocatedEvent]) -> Iterator[LogLine]:
+    def events_to_log_lines(self, records: Sequence[_LocatedEvent]) -> Iterator[LogLine]:
         for record in records:
             e = record.event
             if e.name in ("InitState", "ApplyConfChange") and e.role == "StateFollower":
@@ -308,7 +314,9 @@ class _EventToLogConverter:
         elif e.name == "Replicate":  # reported before the append, as ChangeConf is
             yield "client_request", {**s, "v": COMMAND}, self.logged_state_of_event(e, "log")
         elif e.name == "ChangeConf":
-            v = self.membership_entry_value(CHANGES[e.cc.changes[0].action], e.cc.changes[0].nid)
+            v = self.membership_entry_value(
+                CHANGES[e.conf_change.changes[0].action], e.conf_change.changes[0].nid
+            )
             yield "client_request", {**s, "v": v}, self.logged_state_of_event(e, "log")
         elif e.name == "ApplyConfChange" and e.role == "StateLeader":
             yield "apply_change", s, state
@@ -376,7 +384,7 @@ class _EventToLogConverter:
             yield from self.spec_steps_for_handled_request(e, m, ends)
         else:
             commit = max(e.state.commit, m.commit)  # a message may tell less than is committed
-            self.commit_when_sent.setdefault(_message_key(m), commit)
+            self.commit_when_sent.setdefault(_message_as_tuple(m), commit)
             for part in self.split_into_single_entry_messages(m, commit):
                 sent = {"network": {"has": [part]}}
                 if m.type == "MsgHeartbeat":
@@ -407,12 +415,12 @@ class _EventToLogConverter:
         elif unchanged and m.index == e.state.commit:
             yield "acknowledge_commit", ends, state
         else:
-            commit = self.commit_when_sent.get(_message_key(request), request.commit)
+            commit = self.commit_when_sent.get(_message_as_tuple(request), request.commit)
             first = min(before.state.commit, request.entries - 1) * (request.type == "MsgSnap")
             *parts, last = self.split_into_single_entry_messages(request, commit, first)
             yield from (("handle_append_entries", {"m": part}, {}) for part in parts)
             yield "handle_append_entries", {"m": last}, state
 
 
-def _message_key(m: Msg) -> tuple[Any, ...]:
+def _message_as_tuple(m: Msg) -> tuple[Any, ...]:
     return msgspec.structs.astuple(m)

@@ -86,7 +86,7 @@ class Event(Struct):
     prop: EventProperties | None = None
 
     @property
-    def cc(self) -> ConfChange:
+    def conf_change(self) -> ConfChange:
         return (self.prop and self.prop.cc) or ConfChange()
 
 
@@ -97,7 +97,13 @@ def parse_event(raw: Any, roles: Sequence[str]) -> Event:
         raise MalformedEvent(f"there is no event {e.name!r}")
     if e.role not in roles:
         raise MalformedEvent(f"there is no role {e.role!r}")
-    servers = (e.nid, *e.conf[0], *e.conf[1], *e.cc.newconf, *(x.nid for x in e.cc.changes))
+    servers = (
+        e.nid,
+        *e.conf[0],
+        *e.conf[1],
+        *e.conf_change.newconf,
+        *(x.nid for x in e.conf_change.changes),
+    )
     for n in (*servers, e.state.vote):
         if not n.isdecimal():
             raise MalformedEvent(f"a server is a decimal number in quotes, not {n!r}")

@@ -107,7 +107,7 @@ def _fields_with_known_value(
     return ((name, x) for name, x in found.items() if x)
 
 
-def elements_of_collection(value: Any) -> MultisetOverlay | None:
+def overlay_backing_collection(value: Any) -> MultisetOverlay | None:
     """Return the elements of a set, a bag or a network; None for a network with queues."""
     found: Any = None
     match value:
@@ -129,7 +129,7 @@ def contains_matching_element(held: MultisetOverlay, choice: LoggedValuePattern)
     return any(map(choice.matches, choice.possibly_matching_elements(held)))
 
 
-def _elements_of_frozen_collection(
+def _overlay_of_frozen_collection(
     frozen: MultisetOverlay | tuple[MultisetOverlay, object],
 ) -> MultisetOverlay:
     """Return the elements of a set, a bag or a network as a snapshot stores it."""
@@ -188,7 +188,7 @@ class _LazyField:
 class IncrementalExecution(Execution):
     """Executes a model with states that share structure, so a step costs only the fields it reads.
 
-    After each line, pass all remaining states to :meth:`discard_all_other_states`.
+    After each line, pass all remaining states to :meth:`compact_to_live_states`.
     Earlier states are invalid from then on.
     """
 
@@ -266,7 +266,7 @@ class IncrementalExecution(Execution):
                 )
             elif isinstance(value, Network):
                 part: Network[Any] = Network()
-                part._bag, part._queues = _elements_of_frozen_collection(new).own, value._queues
+                part._bag, part._queues = _overlay_of_frozen_collection(new).own, value._queues
                 yield name, part
             else:
                 yield (
@@ -292,14 +292,14 @@ class IncrementalExecution(Execution):
         object.__setattr__(state, "_snapshot", snapshot)
         return state
 
-    def discard_all_other_states(self, states: Iterable[Snapshot]) -> Sequence[Snapshot]:
+    def compact_to_live_states(self, states: Iterable[Snapshot]) -> Sequence[Snapshot]:
         """Declare these the only possible states, and return them. All others become invalid."""
         found = [CheaplyHashedSnapshot(state) for state in states]  # with hashes of their own
         for name in self._shared:
             place = self._place[name]
-            if found and _elements_of_frozen_collection(found[0][place]).own:
+            if found and _overlay_of_frozen_collection(found[0][place]).own:
                 merge_common_changes_into_base(
-                    [_elements_of_frozen_collection(state[place]) for state in found]
+                    [_overlay_of_frozen_collection(state[place]) for state in found]
                 )
         return found
 
@@ -395,7 +395,7 @@ class IncrementalExecution(Execution):
             domain = self._evaluate_domain(method, name, chosen, state, None)
         except Disabled:
             return []
-        held = elements_of_collection(domain)
+        held = overlay_backing_collection(domain)
         if held is None:
             return None
         found = list(choice.possibly_matching_elements(held))

@@ -26,16 +26,22 @@ from typing import Any, Union, get_args, get_origin
 from ....spec.lang.network import Network
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe, elements
-from ...answers.value_formatting import is_record, record_fields, render, render_key, sort_values
+from ...answers.value_formatting import (
+    is_record,
+    record_fields,
+    render,
+    render_map_key,
+    sort_values,
+)
 
 __all__ = [
     "decode_if_unambiguous",
     "describe_mismatches",
     "encode_value",
+    "index_sort_elements_by_name",
     "is_pair_set_logged_as_dict",
     "logged_json_matches_value",
-    "sort_elements_by_name",
-    "strings_in",
+    "strings_in_json",
     "type_origin_and_args",
 ]
 
@@ -43,7 +49,7 @@ __all__ = [
 _names: dict[Any, tuple[Universe | None, dict[str, Any]]] = {}
 
 
-def sort_elements_by_name(*sorts: type[Any]) -> dict[str, Any]:
+def index_sort_elements_by_name(*sorts: type[Any]) -> dict[str, Any]:
     """Return the elements of a sort by name; for several sorts, the keys of a map over them.
 
     The result is cached for the current universe, since every line of a log names elements.
@@ -52,7 +58,7 @@ def sort_elements_by_name(*sorts: type[Any]) -> dict[str, Any]:
     if known is None or not (known[0] is None or known[0] is current_universe()):
         universe = None if all(issubclass(sort, Enum) for sort in sorts) else current_universe()
         keys = elements(sorts[0]) if len(sorts) == 1 else itertools.product(*map(elements, sorts))
-        known = _names[sorts] = universe, {render_key(key): key for key in keys}
+        known = _names[sorts] = universe, {render_map_key(key): key for key in keys}
     return known[1]
 
 
@@ -84,7 +90,7 @@ def decode_if_unambiguous(said: Any, annotation: Any) -> tuple[Any, ...]:
         case None if annotation in (bool, int, str):
             return (said,) if type(said) is annotation else ()
         case None if isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
-            known = sort_elements_by_name(annotation)
+            known = index_sort_elements_by_name(annotation)
             return (known[said],) if isinstance(said, str) and said in known else ()
         case None if getattr(annotation, "__record__", False) and isinstance(said, dict):
             hints = hints_of(annotation)
@@ -112,7 +118,7 @@ def encode_value(value: Any) -> Any:
         case Sort():
             return render(value)
         case Map():
-            return {render_key(key): encode_value(x) for key, x in value.items()}
+            return {render_map_key(key): encode_value(x) for key, x in value.items()}
         case Set() | frozenset() | Bag() | Network():
             return {"has": sorted((encode_value(x) for x in value), key=repr)}
         case _ if is_record(value):
@@ -125,8 +131,8 @@ def encode_value(value: Any) -> Any:
 
 
 @lru_cache(maxsize=64)
-def _keys_by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
-    return {render_key(key): key for key in keys}
+def _index_map_keys_by_name(keys: tuple[Any, ...]) -> dict[str, Any]:
+    return {render_map_key(key): key for key in keys}
 
 
 def is_pair_set_logged_as_dict(said: Any) -> bool:
@@ -138,14 +144,14 @@ def describe_mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
     """Yield the ways in which the logged ``said`` differs from a value."""
     match value:
         case Map() if isinstance(said, dict):
-            keys = _keys_by_name(tuple(value._entries))
+            keys = _index_map_keys_by_name(tuple(value._entries))
             for key, x in said.items():
                 if key in keys:
                     yield from describe_mismatches(x, value[keys[key]], f"{place}[{key}]")
                 else:
                     yield f"{place} has no {key}"
         case frozenset() if is_pair_set_logged_as_dict(said):
-            entries = {k if isinstance(k, str) else render_key(k): x for k, x in value}
+            entries = {k if isinstance(k, str) else render_map_key(k): x for k, x in value}
             for key, x in said.items():
                 if key in entries:
                     yield from describe_mismatches(x, entries[key], f"{place}[{key}]")
@@ -202,11 +208,11 @@ def logged_json_matches_value(said: Any, value: Any) -> bool:
     return next(describe_mismatches(said, value, ""), None) is None
 
 
-def strings_in(said: Any) -> Iterator[str]:
+def strings_in_json(said: Any) -> Iterator[str]:
     """Yield every string in a JSON value, keys included."""
     if isinstance(said, str):
         yield said
     elif isinstance(said, dict | list):
         for part in said.items() if isinstance(said, dict) else ((x,) for x in said):
             for x in part:
-                yield from strings_in(x)
+                yield from strings_in_json(x)

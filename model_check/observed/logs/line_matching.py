@@ -17,7 +17,7 @@ from .incremental_execution import (
     IncrementalExecution,
     LoggedValuePattern,
     contains_matching_element,
-    elements_of_collection,
+    overlay_backing_collection,
 )
 from .json_values import describe_mismatches
 from .read import LogLine
@@ -66,13 +66,16 @@ class LogLineMatcher:
 
     def check_line_types(self, line: LogLine) -> None:
         """Check a line against the specification's names and types. **Errors** UsageError."""
-        if not self.known.issuperset(line.steps):
-            check_action_names_exist(self.model, line.steps, f"{line.place}: ")
+        if not self.known.issuperset(line.alternative_action_names):
+            check_action_names_exist(self.model, line.alternative_action_names, f"{line.place}: ")
         with self.execution.universe:
             found = [
                 x for name, said in line.state.items() for x in self.field_type_errors(name, said)
             ]
-            steps = [self.argument_type_errors(name, line.arguments) for name in line.steps]
+            steps = [
+                self.argument_type_errors(name, line.arguments)
+                for name in line.alternative_action_names
+            ]
         nearest = min(steps, key=len, default=None)
         found += nearest or []
         if found:
@@ -109,7 +112,11 @@ class LogLineMatcher:
         with execution.universe:
             if name in execution.actions:
                 method = execution.actions[name]
-                said = {} if line is None else self.argument_patterns(method, line.arguments)
+                said = (
+                    {}
+                    if line is None
+                    else self.parse_logged_argument_patterns(method, line.arguments)
+                )
                 if said is not None:
                     thaw = partial(execution.thaw, state)
                     for arguments in execution.matching_arguments(method, thaw, said):
@@ -118,7 +125,7 @@ class LogLineMatcher:
                 for step in list(execution.steps_of(name, state)):
                     yield step.arguments
 
-    def argument_patterns(
+    def parse_logged_argument_patterns(
         self, method: Callable[..., Any], arguments: dict[str, Any]
     ) -> dict[str, LoggedValuePattern] | None:
         """Return a line's patterns for an action's parameters; None if it names an unknown one."""
@@ -132,11 +139,11 @@ class LogLineMatcher:
 
     def matching_successors(self, line: LogLine, state: Snapshot) -> Iterator[tuple[str, Snapshot]]:
         """Yield the successors of a state that match a line; the state itself if it has no step."""
-        if not line.steps:
+        if not line.alternative_action_names:
             if not self.state_mismatches(line, state):
                 yield "", state
             return
-        for name in line.steps:
+        for name in line.alternative_action_names:
             if name not in self.execution.actions:
                 for step in self.execution.steps_of(name, state):
                     if not self.argument_mismatches(line, name, step.arguments):
@@ -168,7 +175,7 @@ class LogLineMatcher:
             found: list[str] = []
             for name, said in line.state.items():
                 value = getattr(there, name)
-                held = elements_of_collection(value)
+                held = overlay_backing_collection(value)
                 if held is None or not isinstance(said, dict):
                     found += describe_mismatches(said, value, name)
                     continue

@@ -57,7 +57,7 @@ class LogLine(msgspec.Struct, rename={"arguments": "with"}):
     place: str = ""
 
     @property
-    def steps(self) -> tuple[str, ...]:
+    def alternative_action_names(self) -> tuple[str, ...]:
         if self.step is None:
             return ()
         return (self.step,) if isinstance(self.step, str) else tuple(self.step)
@@ -110,14 +110,14 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
 
 
 def _parse_header(raw: dict[str, Any], place: str) -> LogHeader:
-    _check_keys(raw, HEADER_KEYS, "the header line", place)
+    _reject_unknown_keys(raw, HEADER_KEYS, "the header line", place)
     head: LogHeader = _convert_to_struct(LogHeader, raw, place)
     head.place = place
     return head
 
 
 def _parse_line(raw: dict[str, Any], place: str) -> LogLine:
-    _check_keys(raw, LINE_KEYS, "a line", place)
+    _reject_unknown_keys(raw, LINE_KEYS, "a line", place)
     stepless = raw.get("step") in (None, [])
     if stepless and "state" not in raw and ("step" not in raw or "with" not in raw):
         raise UsageError(f"{place}: this line has neither a step nor a state")
@@ -128,7 +128,7 @@ def _parse_line(raw: dict[str, Any], place: str) -> LogLine:
     return line
 
 
-def _check_keys(raw: dict[str, Any], known: Sequence[str], of: str, place: str) -> None:
+def _reject_unknown_keys(raw: dict[str, Any], known: Sequence[str], of: str, place: str) -> None:
     for key in raw:
         if key not in known:
             raise UsageError(f"{place}: {of} has no key `{key}`; {did_you_mean_hint(key, known)}")

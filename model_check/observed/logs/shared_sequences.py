@@ -40,7 +40,7 @@ class _SequenceBuffer:
     folded: dict[object, list[tuple[Any, ...]]] = field(default_factory=dict)
     hashes: dict[int, int] = field(default_factory=dict)
 
-    def fork(self, length: int) -> _SequenceBuffer:
+    def copy_prefix(self, length: int) -> _SequenceBuffer:
         return _SequenceBuffer(
             self.items[:length], {f: x[: length + 1] for f, x in self.folded.items()}
         )
@@ -57,7 +57,7 @@ class SharedSequence(tuple[Any, ...]):  # a tuple can have no slots of its own
     length: int
 
     @classmethod
-    def prefix_of(cls, stock: _SequenceBuffer, length: int) -> SharedSequence:
+    def from_buffer_prefix(cls, stock: _SequenceBuffer, length: int) -> SharedSequence:
         row = cls()
         row.stock, row.length = stock, length
         return row
@@ -75,16 +75,16 @@ class SharedSequence(tuple[Any, ...]):  # a tuple can have no slots of its own
             return self.stock.items[at % self.length]
         places = range(self.length)[at]
         if places.start == 0 and places.step == 1:
-            return SharedSequence.prefix_of(self.stock, len(places))
+            return SharedSequence.from_buffer_prefix(self.stock, len(places))
         return tuple(map(self.stock.items.__getitem__, places))
 
     def __add__(self, more: tuple[Any, ...]) -> SharedSequence:
         stock, new = self.stock, list(more)
         there = stock.items[self.length : self.length + len(new)]
         if there != new[: len(there)]:
-            stock, there = stock.fork(self.length), []
+            stock, there = stock.copy_prefix(self.length), []
         stock.items += new[len(there) :]
-        return SharedSequence.prefix_of(stock, self.length + len(new))
+        return SharedSequence.from_buffer_prefix(stock, self.length + len(new))
 
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, tuple) or len(other) != self.length:
@@ -106,15 +106,15 @@ class SharedSequence(tuple[Any, ...]):  # a tuple can have no slots of its own
         return (*before, *self)
 
 
-def _delegate_to_tuple(name: str) -> Callable[..., Any]:
+def _make_method_delegating_to_tuple(name: str) -> Callable[..., Any]:
     method = getattr(tuple, name)
     return lambda *given: method(*(tuple(x) if isinstance(x, SharedSequence) else x for x in given))
 
 
 for _name in ("contains", "repr", "lt", "le", "gt", "ge", "mul", "rmul"):
-    setattr(SharedSequence, f"__{_name}__", _delegate_to_tuple(f"__{_name}__"))
+    setattr(SharedSequence, f"__{_name}__", _make_method_delegating_to_tuple(f"__{_name}__"))
 for _name in ("count", "index"):
-    setattr(SharedSequence, _name, _delegate_to_tuple(_name))
+    setattr(SharedSequence, _name, _make_method_delegating_to_tuple(_name))
 
 
 def to_shared_sequence_if_long(new: Any, old: Any) -> Any:
@@ -123,7 +123,7 @@ def to_shared_sequence_if_long(new: Any, old: Any) -> Any:
         return new
     if isinstance(old, SharedSequence) and old == new[: len(old)]:
         return old + new[len(old) :]
-    return SharedSequence.prefix_of(_SequenceBuffer(list(new)), len(new))
+    return SharedSequence.from_buffer_prefix(_SequenceBuffer(list(new)), len(new))
 
 
 def appended_elements(old: tuple[Any, ...], new: tuple[Any, ...]) -> tuple[Any, ...]:

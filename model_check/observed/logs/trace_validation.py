@@ -121,7 +121,7 @@ def validate_trace(
     for line in log:
         search.check_line_types(line)
     has_gaps = bool(search.unseen and search.hidden)
-    logged = {name for line in log for name in line.steps}
+    logged = {name for line in log for name in line.alternative_action_names}
     is_complete = (
         unseen is not None
         and not logged.issubset(unseen)
@@ -169,7 +169,7 @@ def _run_forward_pass(
         if not found:
             suspects = tried or [state for state, _ in initial]
             return _build_rejected_result(search, line, number, suspects), False
-        settled = search.execution.discard_all_other_states([state for state, _ in found])
+        settled = search.execution.compact_to_live_states([state for state, _ in found])
         states = [(state, way) for state, (_, way) in zip(settled, found, strict=True)]
     return _build_accepted_result(lines, states), False
 
@@ -267,11 +267,11 @@ def _describe_nearest_miss(
     """Describe the step that comes closest to matching the line."""
     best: tuple[int, list[str]] = (99, ["no step leads to what this line says"])
     for state in states[:200]:
-        if not line.steps:
+        if not line.alternative_action_names:
             wrong = search.state_mismatches(line, state)
             best = min(best, (len(wrong), wrong), key=lambda x: x[0])
             continue
-        for name in line.steps:
+        for name in line.alternative_action_names:
             for arguments in islice(search.candidate_arguments(name, state), MOST_STATES):
                 unlike = search.argument_mismatches(line, name, arguments)
                 call = render_call(name, arguments)
@@ -281,7 +281,7 @@ def _describe_nearest_miss(
                     rank = _explain_step_failure(search, line, state, name, arguments, call)
                 best = min(best, rank, key=lambda x: x[0])
     if best[0] >= 60:  # no candidate was the logged step itself, so a guard may have refused it
-        for state, name in product(states[:1], line.steps):
+        for state, name in product(states[:1], line.alternative_action_names):
             for arguments in islice(search.candidate_arguments(name, state, line), 1):
                 if not search.argument_mismatches(line, name, arguments):
                     call = render_call(name, arguments)

@@ -18,7 +18,11 @@ from ....spec.lang.source import hints_of
 from ....spec.lang.stored_types import is_named_tuple
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...answers.spelling_suggestions import did_you_mean_hint
-from .json_values import is_pair_set_logged_as_dict, sort_elements_by_name, type_origin_and_args
+from .json_values import (
+    index_sort_elements_by_name,
+    is_pair_set_logged_as_dict,
+    type_origin_and_args,
+)
 
 __all__ = ["action_argument_errors", "value_type_errors"]
 
@@ -43,24 +47,24 @@ def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
     universe."""
     origin, parts = type_origin_and_args(annotation)
     if origin in (Union, UnionType):
-        yield from _union_errors(said, parts, place)
+        yield from _union_type_errors(said, parts, place)
     elif origin is Map:
-        yield from _map_errors(said, parts, place)
+        yield from _map_type_errors(said, parts, place)
     elif origin is frozenset and is_pair_set_logged_as_dict(said) and _is_pair_type(parts[0]):
-        yield from _dict_errors(said, get_args(parts[0]), place)
+        yield from _dict_type_errors(said, get_args(parts[0]), place)
     elif origin in (Set, frozenset) and isinstance(said, list):
-        yield from _set_errors({"has": said}, parts[0], place)
+        yield from _set_type_errors({"has": said}, parts[0], place)
     elif is_named_tuple(annotation) and isinstance(said, list):
-        yield from _sequence_errors(said, list(hints_of(annotation).values()), place)
+        yield from _sequence_type_errors(said, list(hints_of(annotation).values()), place)
     elif annotation is str:
         if not isinstance(said, str):
             yield f"{place} is a string, not {_describe_json(said)}"
     elif origin in (Set, Bag, Network, frozenset):
-        yield from _set_errors(said, parts[0], place)
+        yield from _set_type_errors(said, parts[0], place)
     elif origin is tuple:
-        yield from _sequence_errors(said, parts, place)
+        yield from _sequence_type_errors(said, parts, place)
     elif _is_record_type(annotation):
-        yield from _record_errors(said, [annotation], place)
+        yield from _record_type_errors(said, [annotation], place)
     elif annotation is bool:
         if not isinstance(said, bool):
             yield f"{place} is true or false, not {_describe_json(said)}"
@@ -68,29 +72,29 @@ def value_type_errors(said: Any, annotation: Any, place: str) -> Iterator[str]:
         if not isinstance(said, int) or isinstance(said, bool):
             yield f"{place} is a whole number, not {_describe_json(said)}"
     elif isinstance(annotation, type) and issubclass(annotation, Sort | Enum):
-        known = sort_elements_by_name(annotation)
+        known = index_sort_elements_by_name(annotation)
         if not isinstance(said, str) or said not in known:
-            few = _list_briefly(list(known))
+            few = _format_names_or_range(list(known))
             yield f"{place} is a {annotation.__name__}, not {_describe_json(said)}; there are {few}"
 
 
-def _union_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
+def _union_type_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
     """Yield the errors for a union type, which may include None."""
     some = [kind for kind in kinds if kind is not NoneType]
     if said is None and len(some) < len(kinds):
         return
     records = [kind for kind in some if _is_record_type(kind)]
     if isinstance(said, dict) and records:
-        yield from _record_errors(said, records, place)
+        yield from _record_type_errors(said, records, place)
         return
     found = [list(value_type_errors(said, kind, place)) for kind in some]
     yield from min(found, key=len)
 
 
-def _map_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
+def _map_type_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
     key, value = parts
     keys = get_args(key) if get_origin(key) is tuple else (key,)
-    known = sort_elements_by_name(*keys)
+    known = index_sort_elements_by_name(*keys)
     if not isinstance(said, dict):
         yield f'{place} is a map, {{"{next(iter(known))}": ...}}, not {_describe_json(said)}'
         return
@@ -98,7 +102,7 @@ def _map_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
         if k in known:
             yield from value_type_errors(x, value, f"{place}[{k}]")
         else:
-            yield f"{place} has no key {k}; there are {_list_briefly(list(known))}"
+            yield f"{place} has no key {k}; there are {_format_names_or_range(list(known))}"
 
 
 def _is_pair_type(annotation: Any) -> bool:
@@ -106,7 +110,7 @@ def _is_pair_type(annotation: Any) -> bool:
     return get_origin(annotation) is tuple and len(parts) == 2 and parts[1] is not Ellipsis
 
 
-def _dict_errors(said: dict[str, Any], parts: Sequence[Any], place: str) -> Iterator[str]:
+def _dict_type_errors(said: dict[str, Any], parts: Sequence[Any], place: str) -> Iterator[str]:
     key, value = parts
     for k, x in said.items():
         if key is int and not k.removeprefix("-").isdecimal():
@@ -116,7 +120,7 @@ def _dict_errors(said: dict[str, Any], parts: Sequence[Any], place: str) -> Iter
         yield from value_type_errors(x, value, f"{place}[{k}]")
 
 
-def _set_errors(said: Any, kind: Any, place: str) -> Iterator[str]:
+def _set_type_errors(said: Any, kind: Any, place: str) -> Iterator[str]:
     if not isinstance(said, dict):
         yield f'{place} is a set, {{"has": [...], "lacks": [...]}}, not {_describe_json(said)}'
         return
@@ -133,7 +137,7 @@ def _set_errors(said: Any, kind: Any, place: str) -> Iterator[str]:
 _SET_KEYS = ("has", "lacks")
 
 
-def _sequence_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
+def _sequence_type_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[str]:
     if isinstance(said, dict) and [*said] == ["length"]:
         yield from value_type_errors(said["length"], int, f"the length of {place}")
         return
@@ -148,7 +152,7 @@ def _sequence_errors(said: Any, parts: Sequence[Any], place: str) -> Iterator[st
         yield from value_type_errors(x, kind, f"{place}[{i}]")
 
 
-def _record_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
+def _record_type_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
     """Yield the errors for a value that must be one of these records; ``is`` selects which."""
     names = [kind.__name__ for kind in kinds]
     if not isinstance(said, dict):
@@ -176,7 +180,7 @@ def _is_record_type(annotation: Any) -> bool:
     return isinstance(annotation, type) and bool(getattr(annotation, "__record__", False))
 
 
-def _list_briefly(known: Sequence[str]) -> str:
+def _format_names_or_range(known: Sequence[str]) -> str:
     return ", ".join(known) if len(known) <= MAX_LISTED_ELEMENTS else f"{known[0]} to {known[-1]}"
 
 

@@ -140,7 +140,7 @@ class FormulaValidator:
 
     def _hypothesis_formula(self, name: str) -> Term:
         question = Query(name, {name: self.lowering.encode_pre_state_invariant(name)}, (), t.FALSE)
-        return dict(self.lowering.named_assertions(question)).get(f"lemma.{name}", t.TRUE)
+        return dict(self.lowering.query_to_named_assertions(question)).get(f"lemma.{name}", t.TRUE)
 
     def _require_agreement(self, p: n.Property, expected: Outcome, found: bool, where: str) -> None:
         if isinstance(expected, SpecError):
@@ -288,7 +288,9 @@ class FormulaValidator:
         if key not in self._goals:
             questions = [] if is_trivially_preserved(cell) else self.lowering.queries(cell, ())
             self._goals[key] = {
-                t.conjunction(q.facts): dict(self.lowering.named_assertions(q)).get("goal", t.TRUE)
+                t.conjunction(q.facts): dict(self.lowering.query_to_named_assertions(q)).get(
+                    "goal", t.TRUE
+                )
                 for q in questions
             }
         facts = t.conjunction((*case.facts, case.guard, *self.lowering.assumptions))

@@ -100,7 +100,7 @@ class StateEncoding:
             for subset, x in ((i, x) for i, members in enumerate(sets) for x in members):
                 terms = v.as_term(literal(sort.of, x)), v.as_term(literal(sort, subset))
                 yield signature.encode_quorum_membership(sort, *terms), s.BOOL, True
-        for majorities in self._lowering.conditions.majorities:
+        for majorities in self._lowering.conditions.majority_encodings:
             yield from self._majority_symbols(majorities)
         for name, declared in codec.spec.constants:
             try:

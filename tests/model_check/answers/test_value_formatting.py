@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.answers.value_formatting import (
     render,
     render_call,
-    render_key,
+    render_map_key,
     sort_key,
     sort_values,
 )
@@ -91,8 +91,8 @@ def test_networks() -> None:
 
 def test_calls_and_keys() -> None:
     assert render_call("promise", [n1, Vote(n1, n2, t0)]) == "promise(n1, Vote(n1, n2, t0))"
-    assert render_key((n1, 2)) == "n1, 2"
-    assert render_key(n1) == "n1"
+    assert render_map_key((n1, 2)) == "n1, 2"
+    assert render_map_key(n1) == "n1"
 
 
 def test_every_value_has_its_place_in_the_order() -> None:

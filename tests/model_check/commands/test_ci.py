@@ -535,6 +535,6 @@ def test_a_restriction_that_another_file_declares_is_part_of_the_key() -> None:
     class Restricted(TwoPhase): ...
 
     model = Model(name="m", protocol=Restricted, sizes={ResourceManager: 2})
-    before = VerdictCacheKeys().key_for(model)
+    before = VerdictCacheKeys().compute_key(model)
     restrict(Restricted, conditions=["nobody fails"])
-    assert VerdictCacheKeys().key_for(model) != before
+    assert VerdictCacheKeys().compute_key(model) != before

@@ -32,11 +32,11 @@ def test_all_states_of_a_small_model() -> None:
 
 def test_a_place_says_what_is_possible_and_what_is_broken() -> None:
     explorer = explorer_of("examples.seat/two-offices")
-    place = explorer.describe_state(explorer.first[0])
+    place = explorer.expand_state_for_page(explorer.first[0])
     assert [choice["call"] for choice in place["choices"]] == ["sell(o1)", "sell(o2)"]
     assert place["broken"] == []
-    sold = explorer.describe_state(place["choices"][0]["to"])
-    both = explorer.describe_state(sold["choices"][0]["to"])
+    sold = explorer.expand_state_for_page(place["choices"][0]["to"])
+    both = explorer.expand_state_for_page(sold["choices"][0]["to"])
     assert both["broken"] == ["sold_once is false: The seat is sold once."]
 
 

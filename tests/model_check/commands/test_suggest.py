@@ -96,8 +96,8 @@ def test_a_lemma_of_two_phase_commit_is_found(leave_out: LeaveOut) -> None:
     assert made.failing
     assert made.inference is not None
     assert made.inference.source.lemmas
-    assert not made.left
-    assert not made.open
+    assert not made.still_failing_obligations
+    assert not made.unproved_obligations
     conditions = generate_obligations(made.inference.source.proof)
     prover = Prover(conditions, SETTINGS, {}, OnDemand(conditions, cache=False))
     assert all(r.status.holds for r in prover.prove(conditions.obligations).values())
@@ -124,8 +124,8 @@ def test_each_lemma_is_found(
     assert made.failing
     assert made.inference is not None
     assert made.inference.source.lemmas
-    assert not made.left
-    assert not made.open
+    assert not made.still_failing_obligations
+    assert not made.unproved_obligations
 
 
 def test_a_proof_that_lacks_nothing(capsys: pytest.CaptureFixture[str]) -> None:

@@ -71,7 +71,9 @@ def test_they_are_kept_by_content(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
 
 def test_lemmas_support_claims() -> None:
     conditions = two_ballots()
-    graph = LemmaGraph.from_lemmas("paxos", conditions, cores(conditions, cache=False))
+    graph = LemmaGraph.from_lemmas_used_by_obligations(
+        "paxos", conditions, cores(conditions, cache=False)
+    )
     assert graph.edges["promises_kept", "promises_truthful"] == ("accept",)
     lemmas = set(conditions.invariants_by_name) - set(conditions.goals)
     assert {lemma for lemma, _ in graph.edges} >= lemmas

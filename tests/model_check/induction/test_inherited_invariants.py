@@ -356,5 +356,5 @@ def test_the_cache_key_of_a_proof_covers_the_proofs_that_it_inherits() -> None:
     heirs = [child(lemmas(false=x)) for x in (False, True)]
     for proofs in (heirs, [*map(child, heirs)]):
         assert all(map(is_cacheable, proofs))
-        assert len(set(map(VerdictCacheKeys().key_for, proofs))) == 2
+        assert len(set(map(VerdictCacheKeys().compute_key, proofs))) == 2
     assert not is_cacheable(child(heir(Mirrors)))  # the witness is not in the IR

@@ -42,11 +42,11 @@ def supports(draw: st.DrawFn) -> LemmaGraph:
 
 @given(supports())
 def test_a_claim_stands_after_what_it_rests_on(s: LemmaGraph) -> None:
-    layer = {x: i for i, names in enumerate(s.layers()) for x in names}
+    layer = {x: i for i, names in enumerate(s.assign_drawing_layers()) for x in names}
     assert sorted(layer) == sorted(s.claims)
     for lemma, claim in s.edges:
         assert (layer[lemma] < layer[claim]) or not s.is_forward_edge(lemma, claim)
-    assert all(names for names in s.layers())
+    assert all(names for names in s.assign_drawing_layers())
 
 
 @given(supports())
@@ -91,13 +91,13 @@ def test_what_a_proof_rests_on_as_text() -> None:
     (found,) = find_proofs("commit.two_phase")
     proved = prove(found.proof, ProverSettings(resources=1_000_000), cache=False)
     lemmas = {name: r.lemmas for name, r in proved.results.items()}
-    s = LemmaGraph.from_lemmas(found.identity, proved.conditions, lemmas)
+    s = LemmaGraph.from_lemmas_used_by_obligations(found.identity, proved.conditions, lemmas)
     shown = render_text(s)
     assert shown[0] == "commit.two_phase/any-size"
     assert "  agreement (claimed)" in shown
     assert "    from heard_have_agreed for decide_commit" in shown
     assert all(s.is_forward_edge(*arrow) for arrow in s.edges)
-    assert "agreement" in s.layers()[-1]
+    assert "agreement" in s.assign_drawing_layers()[-1]
 
 
 def test_what_follows_in_any_state_is_said_once() -> None:
@@ -105,7 +105,7 @@ def test_what_follows_in_any_state_is_said_once() -> None:
     conditions = generate_obligations(found.proof)
     claim, lemma = "agreement", "one_decision"
     lemmas = {f"{row}/{claim}": [lemma, f"{lemma}'"] for row in ("init", "any state", "hear")}
-    s = LemmaGraph.from_lemmas("p", conditions, lemmas)
+    s = LemmaGraph.from_lemmas_used_by_obligations("p", conditions, lemmas)
     assert s.edges == {(lemma, claim): ("any state",)}
     assert "    from one_decision in any state" in render_text(s)
 

@@ -41,4 +41,4 @@ def test_what_the_first_round_leaves_open_may_still_follow_from_others(monkeypat
         is results["init/agreement"].status
         is ProofStatus.IMPLIED
     )
-    assert all(prover.is_non_circular(c, results[c.name].lemmas) for c in cells)
+    assert all(prover.is_lemma_use_non_circular(c, results[c.name].lemmas) for c in cells)

@@ -223,7 +223,7 @@ def test_a_guard_after_a_loop_is_refused(tmp_path: Path) -> None:
 # ------------------------------------------------------------------------ translation validation
 def test_validation_notices_a_wrong_order(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     true = enabledness.TRUE
-    monkeypatch.setattr(ranking, "_compare_rank_component", lambda *_: (true, true))
+    monkeypatch.setattr(ranking, "_component_comparison_formulas", lambda *_: (true, true))
     with pytest.raises(Disagreement, match="the rank falls is False in plain Python"):
         prove_quickly(load_proof(tmp_path, UNDO_AT_THE_END))
 

@@ -142,7 +142,7 @@ FAULTS = {
         Invites,
         lambda: rewritten(
             FiniteInstance,
-            "_property_after_step",
+            "_post_state_property_literal",
             "cell.goal, step.after",
             "cell.goal, step.after if cell.part is ObligationKind.INITIATION else self.before",
         ),

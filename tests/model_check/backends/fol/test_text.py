@@ -33,7 +33,7 @@ def texts(lowering: QueryEncoder, names: list[str]) -> dict[str, list[str]]:
     cells = {cell.name: cell for cell in lowering.conditions.obligations}
     return {
         x: [
-            lowering.signature.to_smtlib(lowering.named_assertions(q))
+            lowering.signature.to_smtlib(lowering.query_to_named_assertions(q))
             for q in lowering.queries(cells[x])
         ]
         for x in names
@@ -100,7 +100,7 @@ def test_an_answer_that_is_remembered_is_the_one_that_z3_gives() -> None:
     (cell,) = asked.select_obligations(["promise/promises_truthful"])
     seen = set()
     for lemmas in (None, ()):
-        problem = lowering.named_assertions(lowering.queries(cell, lemmas)[-1])
+        problem = lowering.query_to_named_assertions(lowering.queries(cell, lemmas)[-1])
         text = lowering.signature.to_smtlib(problem)
         for most in (100, 50, 400_000, 300_000, 100):
             kept = solver.solve_with_z3(lowering.signature, problem, resources=most)

@@ -74,7 +74,7 @@ def test_the_walks_reach_exactly_the_states_that_the_interpreter_does() -> None:
     states = ReachableStates(system.initial(), system.successors)
     reachable = {system.cells.cells_to_fields(visit.state) for visit in states}  # type: ignore[arg-type]  # a tuple
     positions = (i for i in range(samples.size) if samples.present >> i & 1)
-    distinct = {frozenset(samples.state_at(i)) for i in positions}
+    distinct = {frozenset(samples.true_inputs_of_state(i)) for i in positions}
 
     def decode(inputs: frozenset[int]) -> object:
         return tuple(

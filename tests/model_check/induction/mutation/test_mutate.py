@@ -29,7 +29,7 @@ from ballotproof.model_check.induction.mutation.operators import (
     mutate_expression,
 )
 from ballotproof.model_check.induction.mutation.reductions import (
-    keep_last_message_only,
+    make_networks_keep_last_message,
     replay_in_full_system,
     without_ghosts,
 )
@@ -555,7 +555,7 @@ def test_steps_without_ghosts_or_old_messages_are_steps_of_the_protocol() -> Non
     search = MutantSearch(c.proof, SearchLimits())
     assert search.ghost_field_names == {"vote_in"}
     spec = without_ghosts(c, search.ghost_field_names)
-    narrow = keep_last_message_only(spec)
+    narrow = make_networks_keep_last_message(spec)
     assert narrow is not None
     model = replace(c.proof.instances[0], protocol=c.proof.of, network=c.proof.network)
     system, few = Interpreter(spec, model), Interpreter(narrow, model)
@@ -580,7 +580,12 @@ def test_where_the_native_engine_stops_for_nothing_nothing_is_found(
         "ballotproof.model_check.native.search.breadth_first_search.explore_natively", stops
     )
     c = conditions(POLL)
-    assert MutantSearch(c.proof, SearchLimits()).search_natively(c, c.proof.instances) is None
+    assert (
+        MutantSearch(c.proof, SearchLimits()).find_violation_with_native_engine(
+            c, c.proof.instances
+        )
+        is None
+    )
 
 
 @pytest.mark.slow

@@ -25,7 +25,7 @@ from ballotproof.model_check.observed.history.objects import (
     MUTEX,
     SET,
     TRANSACTIONS,
-    with_initial_value,
+    copy_object_with_initial_value,
 )
 from ballotproof.model_check.observed.history.operation import History
 
@@ -143,7 +143,7 @@ WORKLOADS: dict[str, tuple[SharedObject, Workload]] = {
     "rw-register": (TRANSACTIONS, use_transactions("w")),
     "user-defined": (LIST, use_list),
     "mixed": (TRANSACTIONS, use_transactions("w", "append")),
-    "initial value": (with_initial_value(TRANSACTIONS, ()), use_transactions("w")),
+    "initial value": (copy_object_with_initial_value(TRANSACTIONS, ()), use_transactions("w")),
     "misleading": (STACK, use_list),
 }
 

@@ -52,7 +52,7 @@ def test_the_steps_are_those_of_plain_python() -> None:
                 break
             number = choice.randrange(len(steps))
             there = steps[number].state
-            (here,) = follower.discard_all_other_states([same[number].state])
+            (here,) = follower.compact_to_live_states([same[number].state])
 
 
 def test_no_line_looks_at_all_messages(monkeypatch: pytest.MonkeyPatch) -> None:
