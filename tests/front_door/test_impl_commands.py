@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import click
 import pytest
 from click.testing import CliRunner, Result
 
@@ -51,7 +52,8 @@ def test_a_server_that_cannot_start_exits_with_1(tmp_path: Path) -> None:
 
 
 def test_the_main_help_lists_each_command_under_one_task() -> None:
-    assert sorted(name for names in SECTIONS.values() for name in names) == sorted(main.commands)
+    declared = main.list_commands(click.Context(main))
+    assert sorted(name for names in SECTIONS.values() for name in names) == declared
     text = run("--help").stdout
     assert "model checker" in text
     assert all(f"\n{title}:\n  {names[0]} " in text for title, names in SECTIONS.items())
