@@ -76,7 +76,7 @@ class Graph:
         for state in self.states:  # grows while it is read
             self.steps.append({})
             for step in system.successors(state):
-                if step.target != state and system.within(step.target):
+                if step.target != state and system.is_within_constraints(step.target):
                     if numbers.setdefault(step.target, len(numbers)) == len(self.states):
                         self.states.append(step.target)
                     label = labels.setdefault((step.action, step.arguments), len(labels))

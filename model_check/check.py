@@ -32,13 +32,13 @@ from .explore.search import (
     StopReason,
 )
 from .explore.system import TemporalOperator
-from .languages.base import ABORTED, LoadedModel, RuntimeErrorReport, discard_checkpoint
+from .languages.base import ABORTED, LoadedModel, RuntimeErrorWithTrace, discard_checkpoint
 from .search_plan import Plan, SearchOrder, validate_plan_and_choose_engine
 from .system_loading import Engine, build_transition_system
 from .tla_model import AnyModel, TlaModel, run_with_large_stack_if_tla
 
 __all__ = [
-    "RuntimeErrorReport",
+    "RuntimeErrorWithTrace",
     "SearchOrder",
     "SimulationSettings",
     "check",
@@ -141,7 +141,7 @@ def sample_random_behaviour(
         try:
             path = generate_walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
         except RuntimeErrorFound as found:
-            raise RuntimeErrorReport(
+            raise RuntimeErrorWithTrace(
                 found.error, None if found.path is None else behaviour_from_path(system, found.path)
             ) from found
         return None if path is None else behaviour_from_path(system, path)
@@ -162,9 +162,9 @@ def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) ->
         return Unknown(loaded.build_evidence_before_search(), stop.why)
     except RuntimeErrorFound as error:
         behaviour = None if error.path is None else behaviour_from_path(loaded.system, error.path)
-        raise RuntimeErrorReport(error.error, behaviour) from error
+        raise RuntimeErrorWithTrace(error.error, behaviour) from error
     if found.expanded and not found.halted and found.stopped not in ABORTED:
-        with_deep_stack(loaded.validate, found)
+        with_deep_stack(loaded.cross_check_search, found)
     return _build_verdict(loaded, found)
 
 

@@ -136,7 +136,9 @@ def _explore_until_covered(
 ) -> tuple[int, bool]:
     """Explore until all ``wanted`` locations are reached, or through ``every`` state. Return the
     number of states examined, and whether nothing more can be reached."""
-    states = ReachableStates(marked.initial(), marked.successors, within=marked.of.within)
+    states = ReachableStates(
+        marked.initial(), marked.successors, within=marked.of.is_within_constraints
+    )
     for number, _ in enumerate(states, 1):
         if not every and marked.is_covered(wanted):
             return number, True

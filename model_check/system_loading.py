@@ -49,9 +49,9 @@ def build_transition_system(model: Model | TlaModel, engine: Engine) -> PythonSy
     the system's methods on a large stack (:mod:`.tla.large_stack`).
     """
     if isinstance(model, TlaModel):
-        from .tla.assumptions import load_system  # noqa: PLC0415  # only on request
+        from .tla.assumptions import build_system_after_assumptions  # noqa: PLC0415  # only on request
 
-        return load_system(model.load())
+        return build_system_after_assumptions(model.load())
     match engine:
         case Engine.AUTO | Engine.INTERPRET | Engine.NATIVE:
             from .backends.interpret import Interpreter  # noqa: PLC0415  # only when asked for

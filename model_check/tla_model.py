@@ -102,9 +102,9 @@ def run_with_large_stack_if_tla(model: AnyModel, work: Callable[[], T]) -> T:
     """Run ``work``; for TLA+, whose operators may recurse very deeply, on a large stack."""
     if not isinstance(model, TlaModel):
         return work()
-    from .tla.large_stack import with_large_stack  # noqa: PLC0415  # only for TLA+
+    from .tla.large_stack import run_on_large_stack  # noqa: PLC0415  # only for TLA+
 
-    return with_large_stack(work)
+    return run_on_large_stack(work)
 
 
 def is_tla_target(target: str) -> bool:

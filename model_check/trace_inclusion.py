@@ -130,7 +130,7 @@ class TraceInclusionChecker(ABC, Generic[S]):
         return frozenset(visit.state for visit in ReachableStates(states, hidden_steps))
 
     def variant_successors_within_constraint(self, state: State) -> Sequence[Transition]:
-        return self.mine.successors(state) if self.mine.within(state) else ()
+        return self.mine.successors(state) if self.mine.is_within_constraints(state) else ()
 
     def check_inclusion_both_ways(
         self, seconds: float | None = None, *, worth: float = WORTH_NODES
@@ -196,7 +196,7 @@ class TraceInclusionChecker(ABC, Generic[S]):
     def successors_by_observation(self, node: SubsetConstructionNode) -> _Next:
         mine: dict[State, list[State]] = {}
         theirs: dict[State, None] = {}
-        inside = [state for state in node.there if self.mine.within(state)]
+        inside = [state for state in node.there if self.mine.is_within_constraints(state)]
         if not inside:  # a constraint forbids nothing
             return mine, theirs, True
         own = []

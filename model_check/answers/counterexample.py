@@ -37,7 +37,7 @@ class PythonNotation:
     def render(self, value: Any) -> str:
         return render(value)
 
-    def call(self, action: str, arguments: Iterable[Any]) -> str:
+    def format_action_call(self, action: str, arguments: Iterable[Any]) -> str:
         return render_call(action, arguments)
 
     def format_whole_state(self, state: State) -> list[str]:
@@ -65,7 +65,7 @@ class Step:
 
     def call(self) -> str:
         """Return the action with its arguments: ``promise(a1, Prepare(b0))``."""
-        return self.notation.call(self.action, self.arguments.values())
+        return self.notation.format_action_call(self.action, self.arguments.values())
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from dataclasses import field
 
 from ... import __version__
 from ...spec.lang.classes import dataclass
-from ..explore.fingerprint import Fingerprint
+from ..explore.fingerprint_statistics import FingerprintStatistics
 from ..explore.property_checks import PropertyKind
 from ..explore.system import GuardStatistics, UnusedCodeWarning
 from .instance_bounds import InstanceBounds
@@ -131,7 +131,7 @@ class Evidence:
     disk_bytes: int = 0
     checkpoint: str | None = None
     stopped_by: str = ""
-    fingerprint: Fingerprint | None = None
+    fingerprint: FingerprintStatistics | None = None
     at_least: bool = False
     outside_at_least: bool = False
     complete: bool = False

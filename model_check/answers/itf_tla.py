@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...spec.lang.errors import UsageError
-from ..tla.evaluate.values import Function, Value, function, sort_values
+from ..tla.evaluate.values import Function, Value, make_canonical_function, sort_values
 from ..tla.notation import force_if_lazy
 from ..tla_model import DiscoveredTlaModel
 from .counterexample import Behaviour, ViolatedProperty
@@ -75,9 +75,9 @@ def decode_value(raw: Any, where: str, model_values: Mapping[str, Value] | None 
             case {"#set": list(items)}:
                 return frozenset(map(decode, items))
             case {"#map": list(pairs)} if all(isinstance(x, list) and len(x) == 2 for x in pairs):
-                return function({decode(key): decode(value) for key, value in pairs})
+                return make_canonical_function({decode(key): decode(value) for key, value in pairs})
             case dict() if not any(key.startswith("#") for key in part):
-                return function({key: decode(value) for key, value in part.items()})
+                return make_canonical_function({key: decode(value) for key, value in part.items()})
             case _:
                 raise UsageError(f"{where}: {json.dumps(part)[:60]} is not a TLA+ value")
 

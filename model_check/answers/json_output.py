@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from ...spec.lang.errors import BallotproofError, InternalError, SpecError
-from ..explore.fingerprint import Fingerprint
+from ..explore.fingerprint_statistics import FingerprintStatistics
 from ..tla_model import DiscoveredTlaModel
 from .counterexample import Counterexample
 from .expectation import Outcome, format_expectation
@@ -247,7 +247,7 @@ def error_to_json(error: BaseException) -> ErrorJson:
             return ErrorJson(code="internal", message=f"{type(error).__name__}: {error}")
 
 
-def fingerprint_to_json(fingerprint: Fingerprint | None) -> FingerprintJson | None:
+def fingerprint_to_json(fingerprint: FingerprintStatistics | None) -> FingerprintJson | None:
     """Convert the fingerprint statistics for the JSON output."""
     if fingerprint is None:
         return None

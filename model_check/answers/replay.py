@@ -16,7 +16,7 @@ from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mistakes import innermost_span
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Disabled
-from ..explore.fairness import fairness_assumptions, fairness_of_lasso
+from ..explore.fairness import fairness_assumptions, fairness_statuses_of_lasso
 from ..explore.predicate_liveness import lasso_violates
 from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ..explore.search import Path
@@ -139,7 +139,9 @@ class _Replayer:
         pairs = zip(behaviour.steps, snapshots[1:], strict=True)
         steps = (Transition(s.action, tuple(s.arguments.values()), t) for s, t in pairs)
         path = Path(snapshots[0], tuple(steps))
-        accounts = fairness_of_lasso(self.system, fairness_assumptions(self.model), path, loop)
+        accounts = fairness_statuses_of_lasso(
+            self.system, fairness_assumptions(self.model), path, loop
+        )
         unfair = [a.demand.text for a in accounts if not a.is_fair]
         broken = [
             ViolatedProperty(PropertyKind.LIVENESS, name)

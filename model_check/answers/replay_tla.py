@@ -91,7 +91,9 @@ class _TraceReplayer:
         return [f"  {x}" for x in self.system.notation.differences(show(expected), show(found))]
 
     def format_call(self, step: Transition) -> str:
-        return self.system.notation.call(step.action, self.system.arguments_by_name(step).values())
+        return self.system.notation.format_action_call(
+            step.action, self.system.arguments_by_name(step).values()
+        )
 
     # ----------------------------------------------------------------------------------- steps
     def append_replayed_state(
@@ -113,7 +115,7 @@ class _TraceReplayer:
         system = self.system
         for name, parts in system.parts.items():
             predicates = map(system.machine.compile_formula_to_function, parts.initial)
-            if any(system.evaluate(p, 1, state.values) is not True for p in predicates):
+            if any(system.run_formula(p, 1, state.values) is not True for p in predicates):
                 yield ViolatedProperty(PropertyKind.REFINEMENT, name)
 
     def check_initial_state(self, recorded: Values) -> None:
@@ -210,7 +212,7 @@ class _LassoFormulaEvaluator:
         values = []
         for source, target in self.steps:
             states = (source.values, target.values) if of_step else (source.values,)
-            values.append(self.system.evaluate(function, source.level, *states) is True)
+            values.append(self.system.run_formula(function, source.level, *states) is True)
         return [value is atom.true for value in values]
 
     def unmet_fairness(self) -> Iterator[str]:
@@ -220,7 +222,7 @@ class _LassoFormulaEvaluator:
             action = self.system.machine.compile_fair_action(condition)
             enabled, taken = [], False
             for source, target in self.steps[self.loop :]:
-                results = self.system.evaluate(action, source.level, source.values)
+                results = self.system.run_formula(action, source.level, source.values)
                 enabled.append(bool(results))
                 taken |= source != target and any(
                     _matches_partial_assignment(x, target.values) for x in results

@@ -265,7 +265,7 @@ class Interpreter:
         return steps
 
     # -------------------------------------------------------------------------- properties
-    def within(self, state: State) -> bool:
+    def is_within_constraints(self, state: State) -> bool:
         return not self._constraints or not self._false_properties(state, self._constraints)
 
     def is_terminal(self, state: State) -> bool:
@@ -341,7 +341,7 @@ class Interpreter:
             )
         return broken
 
-    def view(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
+    def step_property_projection(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
         """Return the projection of a state to what these step invariants and refinements read, or
         None if they read all of it."""
         routines = self._emitted.properties | self._emitted.images
@@ -352,7 +352,7 @@ class Interpreter:
             else None
         )
 
-    def premises(self) -> Sequence[str]:
+    def invariants_with_premise(self) -> Sequence[str]:
         return tuple(self._premises)
 
     def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:

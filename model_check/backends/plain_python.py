@@ -124,7 +124,7 @@ class PlainPythonSystem:
     def _holds(self, name: str, state: State) -> bool:
         return self.execution.holds(name, _as_snapshot(state))
 
-    def within(self, state: State) -> bool:
+    def is_within_constraints(self, state: State) -> bool:
         return all(self._holds(name, state) for name in self._constraints)
 
     def is_terminal(self, state: State) -> bool:
@@ -167,7 +167,7 @@ class PlainPythonSystem:
         names = list(inspect.signature(getattr(self.model.protocol, claim.name)).parameters)[1:]
         return dict(zip(names, claim.arguments, strict=True))
 
-    def premises(self) -> Sequence[str]:
+    def invariants_with_premise(self) -> Sequence[str]:
         return ()
 
     def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:

@@ -30,7 +30,7 @@ from ..answers.variant_comparison import (
 )
 from ..answers.verdict import ExitCode, exit_code_of_verdict
 from ..cache_keys import VerdictCacheKeys, open_verdict_cache
-from ..check import RuntimeErrorReport, check, property_names
+from ..check import RuntimeErrorWithTrace, check, property_names
 from ..compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
@@ -301,7 +301,7 @@ def check_every_property(
     try:
         verdict = check(model, limits=limits, keep_going=True, cache=options.cache)
     except (
-        RuntimeErrorReport
+        RuntimeErrorWithTrace
     ):  # it may follow from a violated property, which is then reported instead
         verdict = check(model, limits=limits, cache=options.cache)
     if exit_code_of_verdict(verdict) is ExitCode.INTERRUPTED:

@@ -17,7 +17,7 @@ from ...spec.lang.model import Model
 from ..answers.ansi_colours import colouriser_for
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
-from ..check import RuntimeErrorReport, check, software_versions
+from ..check import RuntimeErrorWithTrace, check, software_versions
 from ..explore.search import Limits
 from ..frontend.discover import FoundProof
 from ..induction.bounded_json import (
@@ -195,7 +195,7 @@ def _search_reachable_violations(
         verdict = check(
             unbounded, engine=Engine.INTERPRET, limits=Limits(states=STATES_BEYOND_LIMITS)
         )
-    except RuntimeErrorReport as mistake:
+    except RuntimeErrorWithTrace as mistake:
         made.seen = InstanceSearchSummary(0, 0, False, None, {}, mistake)
         return
     if isinstance(verdict, Violated):

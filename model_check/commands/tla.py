@@ -63,14 +63,14 @@ def write_counterexample_files(
         return
     behaviour = first.behaviour
     from ..text_files import write_text  # noqa: PLC0415  # only on request
-    from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # likewise
+    from ..tla.large_stack import run_on_large_stack  # noqa: PLC0415  # likewise
     from ..tla.replay_module import build_replay_module  # noqa: PLC0415  # likewise
 
     if options.itf is not None:
         write_text(Path(options.itf), behaviour_to_itf_text(behaviour, found, first.claim))
     if options.replay_module is not None:
         file = Path(options.replay_module)
-        module, configuration = with_large_stack(
+        module, configuration = run_on_large_stack(
             lambda: build_replay_module(behaviour, found.model.load(), file.stem)
         )
         write_text(file, module)
@@ -80,12 +80,12 @@ def write_counterexample_files(
 def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     """``ballotproof import Foo.tla``."""
     from ..convert.from_tla.module import import_model  # noqa: PLC0415  # likewise
-    from ..tla.large_stack import with_large_stack  # noqa: PLC0415  # loads the front ends
+    from ..tla.large_stack import run_on_large_stack  # noqa: PLC0415  # loads the front ends
     from ..tla.model import load  # noqa: PLC0415  # likewise
 
     configuration = None if config is None else Path(config)
-    source = with_large_stack(lambda: load(Path(file), configuration, constants))
-    made = with_large_stack(lambda: import_model(source))
+    source = run_on_large_stack(lambda: load(Path(file), configuration, constants))
+    made = run_on_large_stack(lambda: import_model(source))
     echo_lines(made.text.rstrip("\n"))
     for warning in (*source.root.library.warnings, *made.warnings):
         click.echo(f"warning: {warning}", err=True)

@@ -38,7 +38,7 @@ from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..tla import model as tla
 from ..tla.errors import TlaError
-from ..tla.large_stack import with_large_stack
+from ..tla.large_stack import run_on_large_stack
 from ..tla.names import DefinedOperator
 from ..tla_model import DiscoveredTlaModel, TlaModel
 
@@ -123,7 +123,7 @@ def _cross_check_translation(
     module: TlaModel, translation: translator.ImportResult, model: Model
 ) -> CrossCheckSummary:
     try:
-        done = with_large_stack(lambda: cross_check_import(translation.correspondence, model))
+        done = run_on_large_stack(lambda: cross_check_import(translation.correspondence, model))
     except ModuleViolationFound as fails:
         names = [x.partition("=")[0].strip() for x in fails.constants]
         kept = [x for x in module.constants if x.partition("=")[0].strip() not in names]
@@ -157,7 +157,7 @@ def _translate_to_python(
             source, with_expectation=False, careful=careful, for_proof=for_proof
         )
 
-    return with_large_stack(translate)
+    return run_on_large_stack(translate)
 
 
 def _load_translated_models(text: str, source: tla.Model) -> list[Model]:

@@ -39,7 +39,10 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
     ]
 
     def is_expanded(state: State) -> bool:
-        return system.within(state) and states.lookup_discovered_state(state).depth != steps
+        return (
+            system.is_within_constraints(state)
+            and states.lookup_discovered_state(state).depth != steps
+        )
 
     def successors(state: State) -> Sequence[Transition]:
         return filter_by_step_constraint(system, state, system.successors(state))
@@ -70,7 +73,7 @@ def export_dot(model: AnyModel, *, steps: int | None = None, most: int = MOST_ST
     for source in states:
         calls: dict[tuple[int, State], list[str]] = {}
         for step in states.expand(source):
-            call = notation.call(step.action, system.arguments_by_name(step).values())
+            call = notation.format_action_call(step.action, system.arguments_by_name(step).values())
             calls.setdefault(
                 (states.lookup_discovered_state(step.target).number, step.target), []
             ).append(call)

@@ -33,9 +33,9 @@ from .system import (
     SystemWithStepConstraint,
     SystemWithStreamedInitialStates,
     Transition,
-    key_function,
+    deduplication_key_function,
 )
-from .visited_states import NO_PARENT, Store
+from .visited_states import NO_PARENT, VisitedStateStore
 
 __all__ = ["Orbit", "breadth_first"]
 
@@ -81,7 +81,7 @@ class BreadthFirstSearch(Search):
     orbit: Orbit | None = None
 
     def explore(self) -> None:
-        self._store = Store()
+        self._store = VisitedStateStore()
         self._outside: set[State] = set()
         self._checked_steps: defaultdict[Hashable, set[Hashable]] = defaultdict(set)
         system = self.system
@@ -90,7 +90,7 @@ class BreadthFirstSearch(Search):
             if isinstance(system, SystemWithFastSuccessors)
             else system.successors
         )
-        self._key = key_function(system)
+        self._key = deduplication_key_function(system)
         self._step_constraint = system if isinstance(system, SystemWithStepConstraint) else None
         self._plain = system.key is None and self._step_constraint is None
         self._taken: defaultdict[tuple[str, ...], int] = defaultdict(int)
@@ -235,7 +235,7 @@ class BreadthFirstSearch(Search):
             self.report_progress()
             if broken := self.claims.check_step(state, target):
                 self.record_violations(broken, partial(self._path_to, number, target))
-            if constraint is None or constraint.allows(state, target):
+            if constraint is None or constraint.allows_step(state, target):
                 self._visit_if_new(target, number, self.claims.check_state, action)
             else:
                 self.result.cut |= target != state
@@ -299,7 +299,7 @@ class BreadthFirstSearch(Search):
         action: str | None = None,
     ) -> None:
         """Check a new state, and store it if it satisfies the constraint."""
-        if self.system.within(state):
+        if self.system.is_within_constraints(state):
             self._enforce_limits()
             broken = check_state(state)
             number = self._store.add(state, parent, key)

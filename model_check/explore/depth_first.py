@@ -22,8 +22,8 @@ from .search import (
     StopReason,
     path_through_states,
 )
-from .system import State, System, SystemWithStepConstraint, Transition, key_function
-from .visited_states import Store
+from .system import State, System, SystemWithStepConstraint, Transition, deduplication_key_function
+from .visited_states import VisitedStateStore
 
 __all__ = ["depth_first"]
 
@@ -53,8 +53,8 @@ NEVER = 2**62
 
 class DepthFirstSearch(Search):
     def explore(self) -> None:
-        self._store = Store()
-        self._key = key_function(self.system)
+        self._store = VisitedStateStore()
+        self._key = deduplication_key_function(self.system)
         self._step_constraint = (
             self.system if isinstance(self.system, SystemWithStepConstraint) else None
         )
@@ -100,10 +100,10 @@ class DepthFirstSearch(Search):
             if step is None:
                 pending.pop()
                 self._trail.pop()
-            elif self._should_descend(step):
+            elif self._visit_target_and_decide_descent(step):
                 pending.append(self._expand(step.target))
 
-    def _should_descend(self, step: Transition) -> bool:
+    def _visit_target_and_decide_descent(self, step: Transition) -> bool:
         """Check the target of a step, and return whether it is new or now has a shorter path."""
         target = step.target
         self._looking_at = target
@@ -112,7 +112,7 @@ class DepthFirstSearch(Search):
             self._record_violations_at_step(step, self.claims.check_state(target))
             return False
         key = self._key(target)
-        number = self._store.number(key)
+        number = self._store.number_of_state(key)
         if number is not None:
             return self.limits.depth is not None and len(self._trail) + 1 < self._shortest[number]
         if key in self._outside:
@@ -123,11 +123,13 @@ class DepthFirstSearch(Search):
         return within
 
     def _satisfies_step_constraint(self, state: State, target: State) -> bool:
-        return self._step_constraint is None or self._step_constraint.allows(state, target)
+        return self._step_constraint is None or self._step_constraint.allows_step(state, target)
 
     def _satisfies_constraints(self, state: State, target: State) -> bool:
         """Whether a step and its target satisfy all constraints."""
-        return self._satisfies_step_constraint(state, target) and self.system.within(target)
+        return self._satisfies_step_constraint(state, target) and self.system.is_within_constraints(
+            target
+        )
 
     def _expand(self, state: State) -> Iterator[Transition]:
         """Push a state on the stack, check its steps, and return those that may be followed."""
@@ -135,7 +137,7 @@ class DepthFirstSearch(Search):
         self._trail.append(state)
         self.result.frontier = len(self._trail)
         self.report_progress()
-        number = self._store.number(self._key(state))
+        number = self._store.number_of_state(self._key(state))
         assert number is not None
         steps = self.system.successors(state)
         if self._shortest[number] == NEVER:
@@ -187,7 +189,7 @@ class DepthFirstSearch(Search):
         self, state: State, check_state: Callable[[State], list[ViolatedProperty]]
     ) -> bool:
         """Check a new state. Store it and return True if it satisfies the constraint."""
-        within = self.system.within(state)
+        within = self.system.is_within_constraints(state)
         states = self.limits.states
         if within and states is not None and len(self._store) >= states:
             raise LimitReached(StopReason.STATES)

@@ -157,11 +157,11 @@ def search_within_budget(
     search.most_states, search.until_cpu_s = most_states, time.thread_time() + most_cpu_s
     try:
         return search.run()
-    except _BudgetExceeded:
+    except _SearchBudgetExceeded:
         return None
 
 
-class _BudgetExceeded(Exception):
+class _SearchBudgetExceeded(Exception):
     pass
 
 
@@ -171,7 +171,7 @@ class _BudgetedSearch(BreadthFirstSearch):
 
     def report_progress(self) -> None:
         if self.result.states > self.most_states or time.thread_time() > self.until_cpu_s:
-            raise _BudgetExceeded
+            raise _SearchBudgetExceeded
         super().report_progress()
 
 

@@ -22,7 +22,7 @@ __all__ = [
     "LassoFairnessStatus",
     "fairness_assumptions",
     "fairness_conditions_taken_by",
-    "fairness_of_lasso",
+    "fairness_statuses_of_lasso",
 ]
 
 Concern = tuple[int, tuple[Any, ...]]
@@ -81,7 +81,7 @@ class LassoFairnessStatus:
         return self.taken is not None or (self.disabled is not None and not self.demand.strong)
 
 
-def fairness_of_lasso(
+def fairness_statuses_of_lasso(
     system: System, demands: Sequence[FairnessAssumption], path: Path, loop: int
 ) -> list[LassoFairnessStatus]:
     """Return how a lasso treats each fairness condition that is enabled somewhere in its cycle.

@@ -15,7 +15,7 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import Any
 
 from .fairness import Concern, FairnessAssumption, fairness_conditions_taken_by
-from .system import State, System, SystemWithFastSuccessors, Transition, key_function
+from .system import State, System, SystemWithFastSuccessors, Transition, deduplication_key_function
 
 __all__ = ["Graph", "build_state_graph"]
 
@@ -60,7 +60,7 @@ class Graph:
     def __len__(self) -> int:
         return len(self.states)
 
-    def steps(self, v: int) -> range:
+    def outgoing_edges(self, v: int) -> range:
         """Return the numbers of the edges out of a state."""
         return range(self.first[v], self.first[v + 1])
 
@@ -165,7 +165,9 @@ class _GraphBuilder:
         graph.strong = frozenset(
             i for i, (number, _) in enumerate(graph.concerns) if self.demands[number].strong
         )
-        initial = map(self.numbers.get, map(key_function(self.system), self.system.initial()))
+        initial = map(
+            self.numbers.get, map(deduplication_key_function(self.system), self.system.initial())
+        )
         graph.initial = list(dict.fromkeys(v for v in initial if v is not None))
         _compute_depths(graph, graph.initial)
         return graph
@@ -180,7 +182,7 @@ def _compute_depths(graph: Graph, initial: Iterable[int]) -> None:
     for v in waiting:
         depth[v] = 0
     for v in waiting:  # grows while it is read
-        for e in graph.steps(v):
+        for e in graph.outgoing_edges(v):
             w = targets[e]
             if depth[w] == NOT_YET:
                 depth[w] = depth[v] + 1

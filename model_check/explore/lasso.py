@@ -74,7 +74,7 @@ class _LassoSearch:
                     level.append(v)
             after = []
             for v in level:
-                for e in graph.steps(v):
+                for e in graph.outgoing_edges(v):
                     w = graph.targets[e]
                     if self.inside[w] and w not in self.before:
                         self.before[w] = v
@@ -138,14 +138,14 @@ class _LassoSearch:
         """Return what the cycle still lacks: conditions to take, or states to pass."""
         graph = self.graph
         states = [start, *cycle]
-        missing = self.violated_fairness(states)
+        missing = self.fairness_violated_by_cycle(states)
         weak = missing - graph.strong
         wanted: set[int] = set()
         if self.goal is not None and not any(self.goal[v] for v in states):
             wanted = {v for v in self.before if self.goal[v]}
         return _PathGoal(missing, wanted, weak)
 
-    def violated_fairness(self, states: Sequence[int]) -> Concerns:
+    def fairness_violated_by_cycle(self, states: Sequence[int]) -> Concerns:
         """Return the fairness conditions that repeating these states for ever would violate."""
         graph = self.graph
         sets = graph.sets
@@ -159,11 +159,11 @@ class _LassoSearch:
 
     def is_fair(self, start: int, cycle: Sequence[int]) -> bool:
         meets = self.goal is None or any(self.goal[v] for v in cycle)
-        return meets and not self.violated_fairness([start, *cycle])
+        return meets and not self.fairness_violated_by_cycle([start, *cycle])
 
     def edge_between(self, v: int, w: int) -> int:
         """Return the number of the edge from one state to another."""
-        return next(e for e in self.graph.steps(v) if self.graph.targets[e] == w)
+        return next(e for e in self.graph.outgoing_edges(v) if self.graph.targets[e] == w)
 
     def shortest_path_to_goal(self, start: int, members: set[int], wanted: _PathGoal) -> list[int]:
         """Return the states after ``start`` on a shortest path to a goal, within a component."""
@@ -172,7 +172,7 @@ class _LassoSearch:
         waiting = [start]
         seen = {start}
         for v in waiting:  # grows while it is read
-            for e in graph.steps(v):
+            for e in graph.outgoing_edges(v):
                 w = graph.targets[e]
                 if w not in members:
                     continue

@@ -71,7 +71,7 @@ class TemporalProperties(Protocol):
         """Return the obligations of the property with this name."""
         ...
 
-    def evaluate(
+    def evaluate_atoms(
         self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
         """Evaluate atoms, given by number, in ``state`` or on the step to ``target``."""
@@ -186,7 +186,7 @@ class _LivenessChecker:
         self._premise_seen = False
         for obligation in self.properties.obligations(name):
             self._premise_seen |= not obligation.may_be_vacuous
-            for states in self.state_sets_to_search(name, obligation, sift):
+            for states in self.candidate_state_sets_for_violation(name, obligation, sift):
                 if states is not self._candidates:  # native code decodes a state at each access
                     self._candidates, self.states, self._graph = states, list(states), None
                 lasso = self.find_violation(obligation)
@@ -198,7 +198,7 @@ class _LivenessChecker:
             self.vacuous.append(name)
         return None
 
-    def state_sets_to_search(
+    def candidate_state_sets_for_violation(
         self, name: str, obligation: LivenessObligation, sift: NativeLivenessCheck | None
     ) -> Iterator[Sequence[State]]:
         """Yield the sets of states to search for a violation, until the caller finds one."""
@@ -229,7 +229,7 @@ class _LivenessChecker:
 
         def evaluate(atom: int, v: int, w: int) -> bool:
             try:
-                return self.properties.evaluate(obligation, (atom,), states[v], states[w])[0]
+                return self.properties.evaluate_atoms(obligation, (atom,), states[v], states[w])[0]
             except SpecError as error:
                 raise RuntimeErrorFound(error, self.path_through(self.graph.path_to(v))) from error
 
@@ -242,7 +242,7 @@ class _LivenessChecker:
 
         **Errors** RuntimeErrorFound, LimitReached.
         """
-        numbers, evaluate = [atom.number for atom in atoms], self.properties.evaluate
+        numbers, evaluate = [atom.number for atom in atoms], self.properties.evaluate_atoms
         values = bytearray()
         for v, state in enumerate(self.states):
             if v % POLL_EVERY_STATES == 0:

@@ -92,7 +92,7 @@ class _ProductBuilder:
             for move, fulfilled in all_moves
             if all(self.atom_holds_on_edge(a, v, v) for a in move.atoms if not a.of_step)
         ]
-        edges = [(graph.targets[e], graph.sets[graph.taken[e]]) for e in graph.steps(v)]
+        edges = [(graph.targets[e], graph.sets[graph.taken[e]]) for e in graph.outgoing_edges(v)]
         pending = {*eventualities, self.must_move}  # what stuttering here does not fulfil
         targets: dict[int, set[int]] = {}
         for w, taken in ((v, frozenset[int]()), *edges):

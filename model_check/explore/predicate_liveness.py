@@ -41,7 +41,7 @@ class PredicateLivenessProperties:
             for each in self._predicates.liveness_instances(name)
         ]
 
-    def evaluate(
+    def evaluate_atoms(
         self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
         assert isinstance(obligation.subject, LivenessInstance)

@@ -79,11 +79,11 @@ class PropertyChecker:
         self.view: Callable[[State], Hashable] | None = None
         """The projection onto the part of a state that the step properties read, if known."""
         if isinstance(system, SystemWithStepProjection):
-            self.view = system.view((*self.step_invariants, *self.refinements))
+            self.view = system.step_property_projection((*self.step_invariants, *self.refinements))
         self.reachable_states: list[State] = []
         """The first state that satisfied each ``@reachable`` property."""
         self._unreached = list(self.reachables)
-        with_premise = self._premises.premises() if self._premises else ()
+        with_premise = self._premises.invariants_with_premise() if self._premises else ()
         self._vacuous = [n for n in with_premise if n in self.invariants]
         self._skip_violated = skip_violated
         self._skipped: set[ViolatedProperty] = set()
@@ -195,7 +195,7 @@ class PropertyChecker:
         for target in targets:
             self.check_step(state, target)
         for each in (state, *targets):
-            system.within(each)
+            system.is_within_constraints(each)
             self.check_state(each)
 
     def check_deadlock(self, state: State, steps: int) -> list[ViolatedProperty]:

@@ -84,7 +84,7 @@ class RandomWalkSearch(Search):
         self._reevaluates = self._step_constraint is not None and self._step_constraint.reevaluates
         initial = self.system.initial()
         if self.all_initial:
-            initial = [state for state in initial if self._start_walk_at(state)]
+            initial = [state for state in initial if self._start_walk_and_check_state(state)]
         self.result.initial = len(initial)
         while initial and self.result.walks < self.walks:
             chance = random.Random(f"{self.seed}/{self.first + self.result.walks}")
@@ -100,7 +100,7 @@ class RandomWalkSearch(Search):
     def current_path(self) -> Path | None:
         return None if self._start is None else Path(self._start, tuple(self._taken))
 
-    def _start_walk_at(self, state: State) -> bool:
+    def _start_walk_and_check_state(self, state: State) -> bool:
         """Check an initial state, and return whether it satisfies the constraint."""
         self._start, self._taken = state, []
         if self._reevaluates or state not in self._seen:
@@ -112,7 +112,7 @@ class RandomWalkSearch(Search):
 
     def _take_walk(self, chance: random.Random, initial: Sequence[State]) -> None:
         state = chance.choice(initial)
-        if not self._start_walk_at(state):
+        if not self._start_walk_and_check_state(state):
             return
         for _ in range(self.length):
             self.report_progress()
@@ -168,7 +168,9 @@ class RandomWalkSearch(Search):
         ):
             self._checked_steps.add((source, target))
             self._report_violations(self.claims.check_step(source, target))
-        if self._step_constraint is not None and not self._step_constraint.allows(source, target):
+        if self._step_constraint is not None and not self._step_constraint.allows_step(
+            source, target
+        ):
             self.result.cut |= target != source
             self._report_violations(self.claims.check_state(target))
             return False
@@ -181,7 +183,7 @@ class RandomWalkSearch(Search):
 
     def _count_state_and_check_constraint(self, state: State) -> bool:
         is_new = state not in self._seen
-        within = self._seen[state] = self.system.within(state)
+        within = self._seen[state] = self.system.is_within_constraints(state)
         if not is_new:
             return within
         if within:

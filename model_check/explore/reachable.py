@@ -21,7 +21,7 @@ def filter_by_step_constraint(
     """Drop the steps that the system's step constraint (ACTION_CONSTRAINT) excludes."""
     if not isinstance(system, SystemWithStepConstraint):
         return steps
-    return [step for step in steps if system.allows(state, step.target)]
+    return [step for step in steps if system.allows_step(state, step.target)]
 
 
 class DiscoveredState(NamedTuple):

@@ -11,7 +11,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
-from .fingerprint import Fingerprint
+from .fingerprint_statistics import FingerprintStatistics
 from .native_probe import NativeCodeProbe
 from .property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from .system import LivenessInstance, State, System, Transition
@@ -195,7 +195,7 @@ class Exploration:
     memory_bytes: int = 0
     disk_bytes: int = 0
     checkpoint: str | None = None
-    fingerprint: Fingerprint | None = None
+    fingerprint: FingerprintStatistics | None = None
     at_least: bool = False
     outside_at_least: bool = False
     again: bool = True
@@ -350,12 +350,12 @@ class Search(ABC):
         return time.monotonic() - self._start_s
 
     @property
-    def clock(self) -> tuple[float, Limits]:
+    def start_time_and_limits(self) -> tuple[float, Limits]:
         """When the search began, and its limits as counted from then."""
         return self._start_s, self.limits
 
-    @clock.setter
-    def clock(self, clock: tuple[float, Limits]) -> None:
+    @start_time_and_limits.setter
+    def start_time_and_limits(self, clock: tuple[float, Limits]) -> None:
         self._start_s, self.limits = clock
 
     def count_steps(self, steps: Sequence[Transition]) -> None:
@@ -382,7 +382,7 @@ class Search(ABC):
         if not self.keep_going:
             raise _StopAtViolation
 
-    def record_finding(self, finding: Finding) -> None:
+    def record_liveness_counterexample(self, finding: Finding) -> None:
         """Record a counterexample that has a cycle, and halt unless ``keep_going``."""
         self.result.findings.append(finding)
         if not self.keep_going:

@@ -75,7 +75,7 @@ class _CounterexampleShortener:
         return time.monotonic() >= self.until_s
 
     def satisfies_step_constraint(self, state: State, target: State) -> bool:
-        return self.step_constraint is None or self.step_constraint.allows(state, target)
+        return self.step_constraint is None or self.step_constraint.allows_step(state, target)
 
     def count_replaceable_steps(self, path: Path) -> int:
         """Return how many steps may be replaced by others that lead to the same state."""
@@ -139,7 +139,7 @@ class _CounterexampleShortener:
         for wanted in steps:
             if self.is_out_of_time():
                 return None
-            found = next(self.matching_steps(state, wanted), None)
+            found = next(self.steps_with_same_action_and_arguments(state, wanted), None)
             if found is None:
                 if self.skips_disabled:
                     continue
@@ -149,14 +149,16 @@ class _CounterexampleShortener:
                 found.target, self.claims.check_state(found.target)
             ):
                 return Path(initial, tuple(taken))
-            if not self.satisfies_step_constraint(state, found.target) or not self.system.within(
-                found.target
-            ):
+            if not self.satisfies_step_constraint(
+                state, found.target
+            ) or not self.system.is_within_constraints(found.target):
                 return None
             state = found.target
         return None
 
-    def matching_steps(self, state: State, wanted: Transition) -> Iterator[Transition]:
+    def steps_with_same_action_and_arguments(
+        self, state: State, wanted: Transition
+    ) -> Iterator[Transition]:
         """Yield the steps out of ``state`` with the same action and arguments."""
         for step in self.system.successors(state):
             if step.action == wanted.action and step.arguments == wanted.arguments:

@@ -112,7 +112,7 @@ def _unmet_strong_fairness(graph: Graph, found: list[int]) -> Concerns | None:
     somewhere: Concerns = frozenset().union(*(sets[i] for i in states))
     if not somewhere:
         return somewhere
-    places = {taken[e] for v in found for e in graph.steps(v) if targets[e] in members}
+    places = {taken[e] for v in found for e in graph.outgoing_edges(v) if targets[e] in members}
     left = somewhere.difference(*(sets[i] for i in places))
     everywhere = left.intersection(*(sets[i] for i in states))
     return None if everywhere else left & graph.strong

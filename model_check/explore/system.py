@@ -38,7 +38,7 @@ __all__ = [
     "TemporalOperator",
     "Transition",
     "UnusedCodeWarning",
-    "key_function",
+    "deduplication_key_function",
 ]
 
 State = Hashable
@@ -118,7 +118,7 @@ class System(Protocol):
         """Return every step out of ``state``, self loops included, one per action and choice."""
         ...
 
-    def within(self, state: State) -> bool:
+    def is_within_constraints(self, state: State) -> bool:
         """Whether the state satisfies every state constraint."""
         ...
 
@@ -141,7 +141,7 @@ class System(Protocol):
         ...
 
 
-def key_function(system: System) -> Callable[[State], Hashable]:
+def deduplication_key_function(system: System) -> Callable[[State], Hashable]:
     """Return ``system.key``, or the identity if the system has no key function."""
     return system.key or (lambda state: state)
 
@@ -192,7 +192,7 @@ class SystemWithRefinements(Protocol):
 class SystemWithPremises(Protocol):
     """A system that can detect vacuous invariants."""
 
-    def premises(self) -> Sequence[str]:
+    def invariants_with_premise(self) -> Sequence[str]:
         """Return the invariants that have a premise: ``all(... if premise)``, ``implies(...)``."""
         ...
 
@@ -240,7 +240,7 @@ class SystemWithStepConstraint(Protocol):
     """Whether constraints and properties depend on more than the state. A search then evaluates
     them for every generated step, as TLC does, and not once for each distinct state."""
 
-    def allows(self, state: State, target: State) -> bool:
+    def allows_step(self, state: State, target: State) -> bool:
         """Whether the step satisfies every step constraint."""
         ...
 
@@ -278,7 +278,7 @@ class SystemWithBatchInvariants(Protocol):
 class SystemWithStepProjection(Protocol):
     """A system that knows which part of a state its step properties read."""
 
-    def view(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
+    def step_property_projection(self, names: Iterable[str]) -> Callable[[State], Hashable] | None:
         """Return the projection onto what the named properties read; None if there is none."""
         ...
 
@@ -291,7 +291,7 @@ class Notation(Protocol):
         """Return the value as a specification would write it."""
         ...
 
-    def call(self, action: str, arguments: Iterable[Any]) -> str:
+    def format_action_call(self, action: str, arguments: Iterable[Any]) -> str:
         """Return an action applied to its arguments."""
         ...
 

@@ -59,7 +59,7 @@ def _find_growing_fields(
                 max(_integer_magnitudes_or_lengths(state[field], number), default=0)
                 for state in shown
             ]
-            if max(sizes) >= LEAST and _keeps_rising(sizes):
+            if max(sizes) >= LEAST and _has_rising_maxima(sizes):
                 found[field] = max(sizes)
                 break
     return ints, lengths
@@ -85,7 +85,7 @@ def _format_growth_warning(
     )
 
 
-def _keeps_rising(sizes: Sequence[int]) -> bool:
+def _has_rising_maxima(sizes: Sequence[int]) -> bool:
     each = len(sizes) // PARTS
     tops = [max(sizes[i * each : (i + 1) * each]) for i in range(PARTS)]
     return all(low < high for low, high in pairwise(tops))

@@ -7,12 +7,12 @@ from collections.abc import Hashable, Iterable
 
 from .system import State
 
-__all__ = ["NO_PARENT", "Store"]
+__all__ = ["NO_PARENT", "VisitedStateStore"]
 
 NO_PARENT = -1
 
 
-class Store:
+class VisitedStateStore:
     """An exact state store: it compares states, and not fingerprints of them.
 
     In a breadth-first search the numbers grow with the depth, so a frontier is a range of them.
@@ -45,7 +45,7 @@ class Store:
         for state in states:
             self.numbers.setdefault(state, number)
 
-    def number(self, state: State) -> int | None:
+    def number_of_state(self, state: State) -> int | None:
         return self.numbers.get(state)
 
     def path_to(self, number: int) -> list[State]:

@@ -31,7 +31,7 @@ from ..backends.codec import State
 from ..backends.interpret import Interpreter
 from ..backends.z3.bounded_model_check import bounded_model_check
 from ..backends.z3.solver import SolverName
-from ..check import RuntimeErrorReport
+from ..check import RuntimeErrorWithTrace
 from ..explore.breadth_first import breadth_first
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFound
@@ -106,7 +106,7 @@ class InstanceSearchSummary:
     complete: bool
     broken: Counterexample | None
     candidates: Mapping[str, int | None]
-    mistake: RuntimeErrorReport | None = None
+    mistake: RuntimeErrorWithTrace | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,7 +170,7 @@ class ReachabilityChecker:
                     way = (
                         None if mistake.path is None else behaviour_from_path(system, mistake.path)
                     )
-                    raise RuntimeErrorReport(mistake.error, way) from mistake
+                    raise RuntimeErrorWithTrace(mistake.error, way) from mistake
         return ReachabilityReport(seen, tuple(made))
 
     def _build_runtime_error_report(
@@ -178,7 +178,9 @@ class ReachabilityChecker:
     ) -> ReachabilityReport:
         """Build the report for a search that a run-time error ended."""
         way = None if mistake.path is None else behaviour_from_path(system, mistake.path)
-        seen = InstanceSearchSummary(0, 0, False, None, {}, RuntimeErrorReport(mistake.error, way))
+        seen = InstanceSearchSummary(
+            0, 0, False, None, {}, RuntimeErrorWithTrace(mistake.error, way)
+        )
         return ReachabilityReport(seen, (Reachability(None, 0),) * states)
 
     def candidate_lemmas_false_in(self, state: State) -> tuple[str, ...]:

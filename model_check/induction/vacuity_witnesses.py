@@ -191,7 +191,7 @@ class _WitnessSearch:
             if (
                 self.is_done
                 or self.check_and_record_invariant_violation(path)
-                or not self.system.within(path.last)
+                or not self.system.is_within_constraints(path.last)
             ):
                 return
             by_action: dict[str, list[Transition]] = {}
@@ -248,6 +248,6 @@ def _paths_to_novel_states(
     is_novel(start.last)
     paths = [start]
     for path in paths:
-        steps = system.successors(path.last) if system.within(path.last) else ()
+        steps = system.successors(path.last) if system.is_within_constraints(path.last) else ()
         yield path, steps
         paths += (path.extended_by(step) for step in steps if is_novel(step.target))

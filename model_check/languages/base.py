@@ -19,7 +19,7 @@ from ..explore.search import Exploration, Finding, Limits, Report, StopReason
 from ..explore.system import State, System
 from ..search_plan import Plan, SearchOrder
 
-__all__ = ["ABORTED", "LoadedModel", "RuntimeErrorReport", "discard_checkpoint"]
+__all__ = ["ABORTED", "LoadedModel", "RuntimeErrorWithTrace", "discard_checkpoint"]
 
 S = TypeVar("S", bound=System)
 
@@ -27,7 +27,7 @@ ABORTED = (StopReason.INTERRUPTED, StopReason.MEMORY, StopReason.DISK, StopReaso
 """After these a run reports at once, because its verdict is unknown and resources are short."""
 
 
-class RuntimeErrorReport(SpecError):
+class RuntimeErrorWithTrace(SpecError):
     """A run-time error of the specification, with the behaviour that leads to it."""
 
     def __init__(self, error: SpecError, behaviour: Behaviour | None) -> None:
@@ -119,7 +119,7 @@ class LoadedModel(ABC, Generic[S]):
 
     # -------------------------------------------------------------------------------- validate
     @abstractmethod
-    def validate(self, found: Exploration) -> None:
+    def cross_check_search(self, found: Exploration) -> None:
         """Compare a sample of the run with the reference semantics (translation validation).
 
         **Errors** InternalError if they disagree.

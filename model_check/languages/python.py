@@ -26,7 +26,7 @@ from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..search_plan import Plan, refuse_fingerprints_for_liveness
 from ..system_loading import Engine, build_transition_system, build_universe_reporting_all_errors
 from .base import ABORTED
-from .python_search import ProtocolSearchStage
+from .python_search import SearchableProtocolModel
 
 if TYPE_CHECKING:
     from ...spec.lang.execute import Snapshot
@@ -48,7 +48,7 @@ LOOK_DEPTH = 20
 LAW_OF_QUORUMS = "Any two quorums have a node in common."
 
 
-class LoadedProtocol(ProtocolSearchStage):
+class LoadedProtocol(SearchableProtocolModel):
     """A model of a :class:`Protocol`. **Errors** SpecError, UsageError, Unsupported."""
 
     def __init__(self, model: Model, plan: Plan) -> None:
@@ -115,7 +115,7 @@ class LoadedProtocol(ProtocolSearchStage):
         self.plan.report(so_far)
 
     # -------------------------------------------------------------------------------- validate
-    def validate(self, found: Exploration) -> None:
+    def cross_check_search(self, found: Exploration) -> None:
         self.cross_check(self.system, self.claims, found)
 
     def cross_check(
@@ -141,7 +141,7 @@ class LoadedProtocol(ProtocolSearchStage):
         from ..coverage import measure_sampled_line_coverage  # noqa: PLC0415  # loads the interpreter
 
         if self._coverage is None:
-            states = _sample_evenly(found.expanded, STATES_FOR_GUARDS)
+            states = _sample_states_evenly(found.expanded, STATES_FOR_GUARDS)
             whole = self.plan.coverage and found.complete and found.states > 0
             try:
                 self._coverage = measure_sampled_line_coverage(
@@ -209,7 +209,7 @@ class LoadedProtocol(ProtocolSearchStage):
                 *warn_of_unused_code(self.model),
                 *unreached_lines,
                 *self.warn_of_blocking_constraints(found),
-                *self._find_coverage_warnings(found),
+                *self._warn_of_unchecked_behaviour(found),
                 *map(self._warn_of_fault_never_taken, dead_faults),
             ),
             cut_off=any(self.warn_of_blocking_constraints(found)),
@@ -231,7 +231,7 @@ class LoadedProtocol(ProtocolSearchStage):
                 message = f"{name} cuts off every step: only initial states were explored"
                 yield UnusedCodeWarning(message, span_of(method), "widen it, or no step is checked")
 
-    def _find_coverage_warnings(self, found: Exploration) -> list[UnusedCodeWarning]:
+    def _warn_of_unchecked_behaviour(self, found: Exploration) -> list[UnusedCodeWarning]:
         """Warn where "holds" covers less than it seems to. This is a part of coverage."""
         if not self.plan.coverage or not found.complete or found.findings or not found.states:
             return []
@@ -287,7 +287,7 @@ def _find_dead_actions(system: PythonSystem, found: Exploration) -> tuple[DeadAc
     if found.stopped in ABORTED:
         return tuple(DeadAction(n, 0, ()) for n, c in found.actions.items() if not c.enabled_in)
     most = STATES_FOR_GUARDS if found.complete else STATES_FOR_GUARDS_IN_HASTE
-    states = _sample_evenly(found.expanded, most)
+    states = _sample_states_evenly(found.expanded, most)
     return tuple(
         DeadAction(name, len(states), tuple(system.guard_statistics_of_action(name, states)))
         for name, count in found.actions.items()
@@ -295,10 +295,10 @@ def _find_dead_actions(system: PythonSystem, found: Exploration) -> tuple[DeadAc
     )
 
 
-def _sample_evenly(states: Sequence[State], most: int) -> Sequence[State]:
+def _sample_states_evenly(states: Sequence[State], most: int) -> Sequence[State]:
     """Return at most ``most`` states, evenly spread over the order in which they were found.
 
-    >>> list(_sample_evenly(range(10), 4))
+    >>> list(_sample_states_evenly(range(10), 4))
     [0, 3, 6, 9]
     """
     return states[:: max(1, -(-len(states) // most))]

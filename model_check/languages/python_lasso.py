@@ -7,7 +7,7 @@ from ...spec.lang.model import Model
 from ..answers.counterexample import ViolatedProperty, behaviour_from_path
 from ..answers.replay import replay
 from ..answers.value_formatting import render, render_call
-from ..explore.fairness import LassoFairnessStatus, fairness_assumptions, fairness_of_lasso
+from ..explore.fairness import LassoFairnessStatus, fairness_assumptions, fairness_statuses_of_lasso
 from ..explore.predicate_liveness import index_of_violating_state
 from ..explore.search import Finding, Path
 from ..explore.system import LivenessInstance, PythonSystem, TemporalOperator
@@ -33,10 +33,12 @@ def explain_lasso(
     if chosen:
         reasons.append("for " + ", ".join(f"{n} = {render(v)}" for n, v in chosen.items()))
     reasons += _describe_violating_state(system, finding.claim, finding.path, finding.loop)
-    accounts = fairness_of_lasso(system, fairness_assumptions(model), finding.path, finding.loop)
+    accounts = fairness_statuses_of_lasso(
+        system, fairness_assumptions(model), finding.path, finding.loop
+    )
     if not all(account.is_fair for account in accounts):
         raise InternalError(f"the behaviour that breaks {finding.name} is not fair")
-    _replay_in_python(model, system, finding)
+    _confirm_lasso_in_plain_python(model, system, finding)
     reasons += [_explain_fairness(model, system, account) for account in accounts[:MOST_REASONS]]
     if len(accounts) > MOST_REASONS:
         reasons.append(f"and fair to {len(accounts) - MOST_REASONS} more")
@@ -72,7 +74,7 @@ def _describe_violating_state(
     return [f"it is false {where}, {again}"]
 
 
-def _replay_in_python(model: Model, system: PythonSystem, finding: Finding) -> None:
+def _confirm_lasso_in_plain_python(model: Model, system: PythonSystem, finding: Finding) -> None:
     """Replay a lasso in plain Python, including its fairness.
     **Errors** InternalError when Python disagrees."""
     assert finding.path is not None

@@ -25,7 +25,7 @@ from .base import LoadedModel
 if TYPE_CHECKING:
     from ..backends.symmetry import SymmetryGroup
 
-__all__ = ["ProtocolSearchStage", "search_natively", "uses_symmetry"]
+__all__ = ["SearchableProtocolModel", "search_natively", "uses_symmetry"]
 
 WORTH_SIFTING = 10_000
 """From this many transitions on, native code checks liveness too, if it did the search."""
@@ -34,7 +34,7 @@ MOST_EXCHANGED = 200
 """With more elements in a sort, AUTO uses no symmetry reduction: sorting them costs too much."""
 
 
-class ProtocolSearchStage(LoadedModel[PythonSystem]):
+class SearchableProtocolModel(LoadedModel[PythonSystem]):
     """The search stage of :class:`.python.LoadedProtocol`."""
 
     model: Model
@@ -48,10 +48,10 @@ class ProtocolSearchStage(LoadedModel[PythonSystem]):
         return _check_liveness(self, found) if self.claims.liveness else found
 
 
-def _search_protocol(loaded: ProtocolSearchStage) -> Exploration:
+def _search_protocol(loaded: SearchableProtocolModel) -> Exploration:
     """Check the safety properties in every reachable state. **Errors** RuntimeErrorFound."""
     model, plan, system = loaded.model, loaded.plan, loaded.system
-    symmetry = symmetry_of(system) if uses_symmetry(model, plan.engine, plan.order) else None
+    symmetry = get_symmetry_group(system) if uses_symmetry(model, plan.engine, plan.order) else None
     if symmetry is not None and (model.symmetry or symmetry.order > 1):
         loaded.permutations = symmetry.order
     if plan.engine is Engine.NATIVE:
@@ -66,14 +66,18 @@ def _search_protocol(loaded: ProtocolSearchStage) -> Exploration:
             symmetry=symmetry,
             resources=plan.resources,
         )
-    if plan.engine is Engine.AUTO and plan.is_breadth_first and not expects_a_lasso(model):
+    if (
+        plan.engine is Engine.AUTO
+        and plan.is_breadth_first
+        and not expects_lasso_of_given_length(model)
+    ):
         return _interpret_until_native_takes_over(loaded, symmetry)
     orbit = None if symmetry is None else symmetry.orbit
     return loaded.search_interpreted(system, loaded.claims, plan.limits, orbit)
 
 
 def _interpret_until_native_takes_over(
-    loaded: ProtocolSearchStage, symmetry: SymmetryGroup | None
+    loaded: SearchableProtocolModel, symmetry: SymmetryGroup | None
 ) -> Exploration:
     """Search with the interpreter until the engine native takes over."""
     expect, expected = loaded.model.expect, None
@@ -100,7 +104,7 @@ def _interpret_until_native_takes_over(
 
 
 def _restart_natively(
-    loaded: ProtocolSearchStage, symmetry: SymmetryGroup | None, limits: Limits
+    loaded: SearchableProtocolModel, symmetry: SymmetryGroup | None, limits: Limits
 ) -> Exploration:
     """Search again in native code. If no exact count is needed, symmetry reduction may be added."""
     model, plan = loaded.model, loaded.plan
@@ -125,7 +129,7 @@ def _restart_natively(
         return search(symmetry, limits, loaded.report)
     from ..explore.adaptive_symmetry import search_with_symmetry_if_large  # noqa: PLC0415  # only after a takeover
 
-    orbits = symmetry_of(loaded.system)
+    orbits = get_symmetry_group(loaded.system)
     found, reduced = search_with_symmetry_if_large(
         partial(search, None),
         partial(search, orbits),
@@ -137,7 +141,7 @@ def _restart_natively(
     return found
 
 
-def _check_liveness(loaded: ProtocolSearchStage, found: Exploration) -> Exploration:
+def _check_liveness(loaded: SearchableProtocolModel, found: Exploration) -> Exploration:
     """Check the liveness properties after a complete search. **Errors** RuntimeErrorFound."""
     from ..explore.fairness import fairness_assumptions  # noqa: PLC0415  # only for liveness
     from ..explore.liveness import check_liveness  # noqa: PLC0415  # likewise
@@ -152,7 +156,7 @@ def _check_liveness(loaded: ProtocolSearchStage, found: Exploration) -> Explorat
     check = partial(check_liveness, properties, names, keep_going=plan.keep_going, report=report)
     find_order_errors = _make_set_order_error_check(loaded)
     is_worth_sifting = found.transitions >= WORTH_SIFTING and find_order_errors is None
-    if found.sifter and is_worth_sifting and not expects_a_lasso(loaded.model):
+    if found.sifter and is_worth_sifting and not expects_lasso_of_given_length(loaded.model):
         checked = replace(found, findings=list(found.findings))
         try:
             check(checked, plan.limits, sift=found.sifter(found, names))
@@ -173,7 +177,7 @@ def _check_liveness(loaded: ProtocolSearchStage, found: Exploration) -> Explorat
 
 
 def _make_set_order_error_check(
-    loaded: ProtocolSearchStage,
+    loaded: SearchableProtocolModel,
 ) -> Callable[[Iterable[State]], None] | None:
     """Return what looks for an error that a liveness property raises in only some orders of a set;
     None if there can be none."""
@@ -200,7 +204,7 @@ def _repeat_search_in_interpreter(
     return again
 
 
-def expects_a_lasso(model: Model) -> bool:
+def expects_lasso_of_given_length(model: Model) -> bool:
     """Whether the model expects a liveness counterexample of a given length.
 
     That is not the least possible length, but the one that the interpreter finds among all states.
@@ -273,7 +277,7 @@ def search_natively(
     )
 
 
-def symmetry_of(system: System) -> SymmetryGroup:
+def get_symmetry_group(system: System) -> SymmetryGroup:
     """Return the symmetry of a model. **Errors** UsageError for an engine without symmetry."""
     from ..backends.interpret import Interpreter  # noqa: PLC0415  # only when it is asked for
 

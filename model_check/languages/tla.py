@@ -35,7 +35,7 @@ from ..tla.assumptions import (
 from ..tla.evaluate.evaluator import Evaluator
 from ..tla.evaluate.registers import REGISTERS, CounterUnavailable
 from ..tla.evaluate.values import Value
-from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, abort_if_slow, limit_time
+from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, aborting_if_slow, limit_time
 from ..tla.ordered_search import TlcOrderSearch
 from ..tla.postconditions import (
     PossibleFormulaWitnessFinder,
@@ -46,7 +46,7 @@ from ..tla.side_effects import find_tlc_helper_call
 from ..tla.system import TlaSystem, as_tla_state
 from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
-from .tla_instance_bounds import bounds_of_module
+from .tla_instance_bounds import describe_constants_and_constraints
 from .tla_print_output import PrintOutput
 from .tla_violations import describe_violated_formula, list_invariants_and_properties
 from .tla_warnings import advise_on_resources, warn_of_blocking_constraints, warn_of_unused_config
@@ -157,7 +157,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.system = self._build_system(
             symmetry=self.plan.walks is None, view=self.plan.walks is None
         )
-        self.claims = self._select_properties(self.system)
+        self.claims = self._make_checker(self.system)
         if self.plan.walks is not None and self.model.possible:
             with self.machine.translating_errors():
                 self._witnesses = PossibleFormulaWitnessFinder(self.system)
@@ -167,8 +167,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if self.plan.engine is Engine.PYTHON:
             self.engine_note = "for a module, --engine python means the evaluator"
         if self.plan.order is SearchOrder.DEPTH_FIRST:
-            self._refuse_depth_first()
-        self._output.print_first_states(self.limits)
+            self._refuse_dfs_if_order_matters()
+        self._output.emit_prints_of_first_states(self.limits)
 
     def _build_system(
         self, *, symmetry: bool, view: bool = True, also_shown: Sequence[int] = ()
@@ -191,10 +191,10 @@ class LoadedModule(LoadedModel[TlaSystem]):
         REGISTERS.clear()
         REGISTERS.update(saved)
 
-    def _select_properties(self, system: TlaSystem) -> PropertyChecker:
+    def _make_checker(self, system: TlaSystem) -> PropertyChecker:
         return PropertyChecker(system, deadlock=self.deadlock, skip_violated=True)
 
-    def _refuse_depth_first(self) -> None:
+    def _refuse_dfs_if_order_matters(self) -> None:
         needs_order = {
             'TLCGet("level")': self.machine.x.asks_level,
             "_POSSIBLE": self.model.possible,
@@ -210,7 +210,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         system, resources = self.system, self.plan.resources
         resumes_second = bool(system.formulas.group) and _resumes_search_without_symmetry(resources)
         first = replace(resources, checkpoint=None, resume=False) if resumes_second else resources
-        with self._output.printing_at_errors():
+        with self._output.emitting_prints_on_runtime_error():
             found = self._run_engine(system, self.claims, first)
         if resumes_second and found.stopped:
             found.checkpoint = str(resources.checkpoint)
@@ -221,9 +221,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self._exited = self._ordered is not None and self._ordered.exited
         if not (system.formulas.group and found.complete):
             return found
-        from ..tla.symmetry import find_asymmetry  # noqa: PLC0415  # only with SYMMETRY
+        from ..tla.symmetry import locate_first_asymmetric_line  # noqa: PLC0415  # only with SYMMETRY
 
-        self.asymmetric_line = find_asymmetry(system.formulas)
+        self.asymmetric_line = locate_first_asymmetric_line(system.formulas)
         if self.asymmetric_line and self.settings.symmetry is not True:
             if not resumes_second and self._confirm_symmetry_by_closure(found):
                 self._checked_images = True
@@ -243,7 +243,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         system = self._build_system(symmetry=True, also_shown=hidden)
         limits = replace(self.limits, states=_state_budget_without_view(found.states))
         resources = replace(self.plan.resources, checkpoint=None, resume=False)
-        again = self._run_engine(system, self._select_properties(system), resources, limits)
+        again = self._run_engine(system, self._make_checker(system), resources, limits)
         again.seconds = found.seconds = found.seconds + again.seconds
         if again.findings:
             discard_checkpoint(self.plan, found)
@@ -255,7 +255,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             self.engine, system = EVALUATOR, self._build_system(symmetry=True)
             discard_checkpoint(self.plan, found)
             self.system = system
-            return self._search_in_tlc_order(system, self._select_properties(system), self.limits)
+            return self._search_in_tlc_order(system, self._make_checker(system), self.limits)
         self._rests_on_view = not again.complete
         return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
 
@@ -272,7 +272,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         again = self._search_in_tlc_order(system, PropertyChecker(system, ()), limits)
         if again.complete and set(again.expanded) == set(found.expanded):
             return found  # native code has checked the very same states
-        again = self._search_in_tlc_order(system, self._select_properties(system), limits)
+        again = self._search_in_tlc_order(system, self._make_checker(system), limits)
         if not again.findings and (again.stopped or again.levels == found.levels):
             return found
         discard_checkpoint(self.plan, found)
@@ -318,7 +318,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         stay those with SYMMETRY, which are TLC's."""
         self._release_states(found)
         system = self._build_system(symmetry=False)
-        again = self._run_engine(system, self._select_properties(system), resources)
+        again = self._run_engine(system, self._make_checker(system), resources)
         self.unreduced = system, again
         result = replace(again if again.findings else found, checkpoint=again.checkpoint)
         result.stopped, result.stopped_by = again.stopped, again.stopped_by
@@ -353,7 +353,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self, system: TlaSystem, claims: PropertyChecker, resources: Resources, limits: Limits
     ) -> Exploration:
         if not (system.reevaluates or self.machine.x.impure):
-            with suppress(BudgetExceeded), abort_if_slow():
+            with suppress(BudgetExceeded), aborting_if_slow():
                 small = search_within_budget(
                     system,
                     claims.fresh_copy(),
@@ -376,7 +376,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _search_natively(
         self, system: TlaSystem, claims: PropertyChecker, resources: Resources, limits: Limits
     ) -> Exploration:
-        self._refuse_side_effects(system)
+        self._refuse_side_effects_natively(system)
         from ..tla.native.entry_points import search_natively  # noqa: PLC0415  # loads the kernel
 
         found = search_natively(
@@ -394,7 +394,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def walk_natively(self) -> Exploration:
         plan = self.plan
         assert plan.walks is not None
-        self._refuse_side_effects(self.system)
+        self._refuse_side_effects_natively(self.system)
         from ..tla.native.entry_points import run_random_walks_natively  # noqa: PLC0415  # loads the kernel
 
         found = run_random_walks_natively(
@@ -420,8 +420,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if found.stopped is StopReason.SAMPLED or (
             found.stopped is StopReason.TIME and found.walks
         ):
-            with self._stop_at_limits(found, self.plan.limits.seconds):  # the walks may use it up
-                found.findings += self._check_initial_predicates()
+            with self._noting_limit_stop(found, self.plan.limits.seconds):  # walks may use it up
+                found.findings += self._check_initial_conjuncts_of_properties()
                 if self._should_check_postconditions(found):
                     REGISTERS.update(started=self._start_s, traces=found.walks)
                     found.findings += check_postconditions_of_walks(self.system, self._witnesses)
@@ -431,39 +431,39 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def _check_liveness_of_walked_states(self, found: Exploration) -> None:
         if not (self.claims.liveness and self.system.can_check_liveness_in_walks):
             return
-        from ..tla.liveness import TlaProperties, find_liveness_violations_in_states  # noqa: PLC0415  # seldom
+        from ..tla.liveness import TlaLivenessProperties, find_liveness_violations_in_states  # noqa: PLC0415  # seldom
 
         with self.machine.translating_errors(), suppress(LimitReached):
-            properties = TlaProperties(self.system, Exploration(), {})
+            properties = TlaLivenessProperties(self.system, Exploration(), {})
             names, states = self.claims.liveness, [*found.expanded, *self._ends_of_walks]
             findings = find_liveness_violations_in_states(properties, states, names, self.limits)
             found.findings += findings if self.plan.keep_going else findings[:1]
             found.long_run = True
 
-    def _refuse_side_effects(self, system: TlaSystem) -> None:
+    def _refuse_side_effects_natively(self, system: TlaSystem) -> None:
         what = self.machine.x.impure
         if system.has_side_effects:
             what = "_POSSIBLE" if self.model.possible else "TLCGet or TLCSet during the search"
         if what:
             raise Unsupported(f"native code cannot take {what}; the engine interpret can")
 
-    def validate(self, found: Exploration) -> None:
+    def cross_check_search(self, found: Exploration) -> None:
         """The evaluator is the reference, and a native search validates itself before it ends."""
 
     # ------------------------------------------------------------------------ after the search
     def check_liveness_after_search(self, found: Exploration) -> Exploration:
-        with self._stop_at_limits(found, self.limits.seconds):
-            found.findings += self._check_initial_predicates()
+        with self._noting_limit_stop(found, self.limits.seconds):
+            found.findings += self._check_initial_conjuncts_of_properties()
             if self.claims.liveness and (self.plan.keep_going or not found.findings):
                 found = self._check_liveness(found)
         is_stopped = found.stopped in (StopReason.TIME, StopReason.MEMORY)
         if not is_stopped and self._should_check_postconditions(found):
-            with self._stop_at_limits(found, self.limits.seconds):
+            with self._noting_limit_stop(found, self.limits.seconds):
                 found.findings += self._check_postconditions(found)
         return found
 
     @contextmanager
-    def _stop_at_limits(self, found: Exploration, seconds: float | None) -> Iterator[None]:
+    def _noting_limit_stop(self, found: Exploration, seconds: float | None) -> Iterator[None]:
         try:
             with limit_time(seconds), self.machine.translating_errors():
                 yield
@@ -476,7 +476,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         uses_counterexample = "CounterExample" in self.model.root.facts.used  # it is always empty
         return not found.findings or (self.plan.keep_going and not uses_counterexample)
 
-    def _check_initial_predicates(self) -> Iterator[Finding]:
+    def _check_initial_conjuncts_of_properties(self) -> Iterator[Finding]:
         """Check the conjuncts of each PROPERTY that constrain only the initial state."""
         system = self.system
         for name, parts in system.parts.items():
@@ -484,7 +484,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
                 holds = self.machine.compile_formula_to_function(formula)
                 states = map(as_tla_state, system.initial())
                 bad = next(
-                    (s for s in states if system.evaluate(holds, 1, s.values) is not True), None
+                    (s for s in states if system.run_formula(holds, 1, s.values) is not True), None
                 )
                 if bad is not None:
                     yield Finding(PropertyKind.REFINEMENT, name, Path(bad))
@@ -494,7 +494,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def _check_liveness(self, found: Exploration) -> Exploration:
         from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness
-        from ..tla.liveness import TlaProperties, queue_properties_hold_in_any_order  # noqa: PLC0415  # likewise
+        from ..tla.liveness import TlaLivenessProperties, queue_properties_hold_in_any_order  # noqa: PLC0415  # likewise
 
         if self._exited:
             return replace(found, stopped=StopReason.CONSTRAINT)
@@ -516,7 +516,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self._restore_registers(self._after_assumptions)  # other counters have no value here
         if graph.stopped is not None:
             return replace(found, stopped=graph.stopped, stopped_by=graph.stopped_by)
-        properties, names = TlaProperties(system, graph, queue_sizes), self.claims.liveness
+        properties, names = TlaLivenessProperties(system, graph, queue_sizes), self.claims.liveness
         cut = found.cut or graph.cut or graph.outside > found.outside
         result = replace(found, expanded=graph.expanded, cut=cut)
         check_liveness(
@@ -532,7 +532,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         merged = system.formulas.view_may_merge_states and not watches_queue
         if system.formulas.view is not None:  # one state may have other steps at another level
             merged |= bool(
-                find_tlc_helper_call(self.machine, ["level"], self.machine.successors()[0])
+                find_tlc_helper_call(
+                    self.machine, ["level"], self.machine.compile_successor_function()[0]
+                )
             )
         if merged and not result.findings and result.long_run:
             result.stopped, result.long_run = StopReason.VIEW, False  # a behaviour may be missing
@@ -595,7 +597,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return finding
 
     def build_violation(self, finding: Finding) -> Violation:
-        self._output.print_last_state(finding.path if finding.loop is None else None)
+        self._output.emit_prints_of_last_state(finding.path if finding.loop is None else None)
         claim = describe_violated_formula(self.model, finding, walks=self.plan.walks is not None)
         behaviour = (
             None
@@ -614,12 +616,12 @@ class LoadedModule(LoadedModel[TlaSystem]):
             reference="the evaluator",
             proviso=" and ".join(provisos),
             postconditions=tuple(claim.name for claim in self.model.postconditions),
-            notes=(*self._describe_symmetry(), *[NOTHING_CACHED] * (not self.plan.cache)),
+            notes=(*self._describe_symmetry_doubts(), *[NOTHING_CACHED] * (not self.plan.cache)),
         )
         return Evidence(
             model=name,
             protocol=name,
-            bounds=bounds_of_module(self.machine, trusts_symmetry=trusted),
+            bounds=describe_constants_and_constraints(self.machine, trusts_symmetry=trusted),
             engine=self.engine,
             engine_note=self.engine_note,
             search=self.search_name,
@@ -631,7 +633,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             remarks=remarks,
         )
 
-    def _describe_symmetry(self) -> Iterator[str]:
+    def _describe_symmetry_doubts(self) -> Iterator[str]:
         if self.asymmetric_line:
             yield f"{self.asymmetric_line} may tell the values of SYMMETRY apart"
         if self._checked_images:

@@ -7,16 +7,18 @@ from ..tla import syntax as s
 from ..tla.errors import TlaError
 from ..tla.evaluate.evaluator import Evaluator
 from ..tla.evaluate.values import show
-from ..tla.evaluate.work_budget import BudgetExceeded, abort_if_slow
+from ..tla.evaluate.work_budget import BudgetExceeded, aborting_if_slow
 from ..tla.names import Constant
 
-__all__ = ["bounds_of_module"]
+__all__ = ["describe_constants_and_constraints"]
 
 LONGEST_CONSTANT = 60
 """The value of a constant is cut to this many characters."""
 
 
-def bounds_of_module(machine: Evaluator, *, trusts_symmetry: bool = False) -> InstanceBounds:
+def describe_constants_and_constraints(
+    machine: Evaluator, *, trusts_symmetry: bool = False
+) -> InstanceBounds:
     """Return the bounds. A constant that is the model value of its own name is left out."""
     model = machine.model
     shown = {c.name: _show_constant(machine, c) for c in model.root.constants.values()}
@@ -34,7 +36,7 @@ def _show_constant(machine: Evaluator, constant: Constant) -> str:
     if constant.arity:
         return "as configured"
     try:
-        with abort_if_slow():
+        with aborting_if_slow():
             text = show(machine.evaluate_constant(s.Apply(constant.name), machine.model.root.scope))
     except BudgetExceeded:
         return "as configured"

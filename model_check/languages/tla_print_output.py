@@ -23,7 +23,7 @@ from ..search_plan import Plan
 from ..system_loading import Engine
 from ..tla.evaluate.evaluator import Evaluator
 from ..tla.evaluate.levels import RANDOM
-from ..tla.evaluate.printing import PrintTrackingLevelAnalysis, format_line
+from ..tla.evaluate.printing import PrintTrackingLevelAnalysis, format_print_output_line
 from ..tla.evaluate.registers import REGISTERS
 from ..tla.evaluate.values import Value
 from ..tla.evaluate.work_budget import BudgetExceeded, limit_work
@@ -51,7 +51,7 @@ class _PrintingSystem(TlaSystem):
     def _print(self, shown: Value, result: Value = True) -> Value:
         if not self._is_muted:
             self.has_printed = True
-            sys.stderr.write(format_line(shown))
+            sys.stderr.write(format_print_output_line(shown))
         return result
 
     def successors(self, state: State) -> Sequence[Transition]:
@@ -81,9 +81,11 @@ class PrintOutput:
         self._is_pending = False  # whether a counterexample may end in a state without output
         self.notes: tuple[str, ...] = ()
 
-    def print_first_states(self, limits: Limits) -> None:
+    def emit_prints_of_first_states(self, limits: Limits) -> None:
         """Search the first states, or all with the engine INTERPRET. **Errors** DeadlineReached."""
-        if not any(self._levels.may_print(*f) for f in _formulas_of_search(self._model)):
+        if not any(
+            self._levels.may_print(*f) for f in _list_init_next_and_checked_formulas(self._model)
+        ):
             return
         if not self._model.root.facts.used.isdisjoint(RANDOM):
             self.notes = ("Print and PrintT are silent in a search that may draw random values",)
@@ -96,13 +98,16 @@ class PrintOutput:
         unlimited = plan.engine is Engine.INTERPRET and plan.is_breadth_first
         if limits.seconds is not None:
             limits = replace(limits, seconds=limits.seconds / 2)  # the rest is for the verdict
-        with _without_effects(), limit_work(sys.maxsize if unlimited else MOST_WORK):
-            system = self._system
+        with (
+            _restoring_registers_ignoring_errors(),
+            limit_work(sys.maxsize if unlimited else MOST_WORK),
+        ):
+            system = self._printing_system
             claims = PropertyChecker(system, deadlock=self._deadlock, skip_violated=True)
-            search = _BoundedSearch(
+            search = _SearchWithDynamicStateLimit(
                 system, claims, limits, keep_going=plan.keep_going, duplicates=True
             )
-            search.most_states = (lambda: sys.maxsize) if unlimited else self._most_states
+            search.most_states = (lambda: sys.maxsize) if unlimited else self._current_state_limit
             try:
                 with suppress(RuntimeErrorFound):
                     search.run()
@@ -117,15 +122,15 @@ class PrintOutput:
                 "violation occurs" + "; --engine interpret prints for all" * (not unlimited),
             )
 
-    def _most_states(self) -> int:
-        return STATES_WITH_OUTPUT if self._system.has_printed else STATES_WITHOUT_OUTPUT
+    def _current_state_limit(self) -> int:
+        return STATES_WITH_OUTPUT if self._printing_system.has_printed else STATES_WITHOUT_OUTPUT
 
-    def print_last_state(self, path: Path | None) -> None:
+    def emit_prints_of_last_state(self, path: Path | None) -> None:
         """Evaluate the properties at the end of a path, and if they hold the next-state action."""
         if path is None or not self._is_pending:
             return
-        with _without_effects(), limit_work(MOST_WORK):
-            system, last = self._system, path.last
+        with _restoring_registers_ignoring_errors(), limit_work(MOST_WORK):
+            system, last = self._printing_system, path.last
             if system.has_side_effects:
                 return  # the registers no longer have the values that they had there
             *_, source, _ = path.initial, path.initial, *(step.target for step in path.steps)
@@ -135,22 +140,22 @@ class PrintOutput:
                 system.successor_tuples(last)
 
     @contextmanager
-    def printing_at_errors(self) -> Iterator[None]:
+    def emitting_prints_on_runtime_error(self) -> Iterator[None]:
         """Print for the state in which a search meets a run-time error."""
         try:
             yield
         except RuntimeErrorFound as error:
-            self.print_last_state(error.path)
+            self.emit_prints_of_last_state(error.path)
             raise
 
     @cached_property
-    def _system(self) -> _PrintingSystem:
+    def _printing_system(self) -> _PrintingSystem:
         machine = Evaluator(replace(self._model, levels=self._levels, possible=[]))
         with machine.translating_errors():
             return _PrintingSystem(machine)
 
 
-class _BoundedSearch(TlcOrderSearch):
+class _SearchWithDynamicStateLimit(TlcOrderSearch):
     """A search whose limit of states can change while it runs."""
 
     most_states: Callable[[], int]
@@ -162,7 +167,7 @@ class _BoundedSearch(TlcOrderSearch):
 
 
 @contextmanager
-def _without_effects() -> Iterator[None]:
+def _restoring_registers_ignoring_errors() -> Iterator[None]:
     """Restore the registers afterwards, and leave errors to the search that gives the verdict."""
     registers = dict(REGISTERS)
     try:
@@ -173,7 +178,7 @@ def _without_effects() -> Iterator[None]:
         REGISTERS.update(registers)
 
 
-def _formulas_of_search(model: Model) -> Iterator[Formula]:
+def _list_init_next_and_checked_formulas(model: Model) -> Iterator[Formula]:
     yield from model.initial
     yield from filter(None, [model.next])
     named = *model.invariants, *model.properties, *model.constraints, *model.action_constraints

@@ -223,8 +223,14 @@ def find_axes_needed_for_coverage(grid: InstanceGrid, seconds: float = COVERAGE_
     until_s, system = time.monotonic() + seconds, build_transition_system(model, Engine.INTERPRET)
     if not isinstance(check(model, limits=Limits(states=COVERAGE_STATES)), Holds):
         return set()  # a line that only a sample misses says nothing about the axes
-    visits = ReachableStates(system.initial(), system.successors, within=system.within)
-    states = [x.state for x in islice(visits, 10 * COVERAGE_STATES) if system.within(x.state)]
+    visits = ReachableStates(
+        system.initial(), system.successors, within=system.is_within_constraints
+    )
+    states = [
+        x.state
+        for x in islice(visits, 10 * COVERAGE_STATES)
+        if system.is_within_constraints(x.state)
+    ]
     words = [
         word.partition("=")[0].removeprefix("--")
         for place in uncovered_locations_in_protocol_file(

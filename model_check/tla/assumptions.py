@@ -13,13 +13,13 @@ from .evaluate.frames import CLOSED
 from .evaluate.printing import enable_print_operators
 from .evaluate.registers import AT_FIRST, REGISTERS
 from .evaluate.values import Function
-from .evaluate.work_budget import BudgetExceeded, abort_if_slow
+from .evaluate.work_budget import BudgetExceeded, aborting_if_slow
 from .model import Model
 from .system import TlaSystem
 
 __all__ = [
+    "build_system_after_assumptions",
     "find_false_assumption",
-    "load_system",
     "missing_next_action_error",
     "require_values_for_all_constants",
     "reset_registers",
@@ -47,7 +47,7 @@ def require_values_for_all_constants(machine: Evaluator) -> None:
         if meaning is constant:
             x.compile_declared_constant(constant, (), use, CLOSED)
         elif not constant.arity:
-            with suppress(BudgetExceeded), abort_if_slow():
+            with suppress(BudgetExceeded), aborting_if_slow():
                 machine.evaluate_constant(use, root.scope)
     x.impure = ""
 
@@ -83,7 +83,7 @@ def _is_assumption_true(
 ) -> bool:
     if confirm is not None:
         registers = dict(REGISTERS)
-        with suppress(BudgetExceeded), abort_if_slow():
+        with suppress(BudgetExceeded), aborting_if_slow():
             return assumption() is True
         REGISTERS.update(registers)
         if confirm(assumption):
@@ -101,7 +101,7 @@ def missing_next_action_error(model: Model) -> TlaError:
     )
 
 
-def load_system(model: Model, *, ordered: bool = False) -> TlaSystem:
+def build_system_after_assumptions(model: Model, *, ordered: bool = False) -> TlaSystem:
     """Return the transition system of a model, for a use other than checking it.
 
     The assumptions are evaluated first, since they may set registers. **Errors** TlaError, also if

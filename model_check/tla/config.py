@@ -130,11 +130,11 @@ class _ConfigParser:
         position = 0
         while m := TOKEN.match(self.text, position):
             token = _Token(m.group(), m.start(), m.end(), m.lastgroup or "")
-            position = self.end_of_comment(token) if token.kind == "comment" else token.end
+            position = self.offset_after_comment(token) if token.kind == "comment" else token.end
             if token.kind not in ("skip", "comment"):
                 yield token
 
-    def end_of_comment(self, opening: _Token) -> int:
+    def offset_after_comment(self, opening: _Token) -> int:
         """Return the offset just after a comment. Comments nest, as they do in a module."""
         if (end := find_end_of_comment(self.text, opening.start)) is not None:
             return end

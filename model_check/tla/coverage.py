@@ -19,10 +19,10 @@ from ...spec.lang.errors import shown_path
 from ..explore.breadth_first import breadth_first
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration, Limits, RuntimeErrorFound
-from .assumptions import load_system
+from .assumptions import build_system_after_assumptions
 from .evaluate.ast_builder import FILENAME
 from .evaluate.evaluator import Evaluator
-from .large_stack import with_large_stack
+from .large_stack import run_on_large_stack
 from .model import Model
 from .ordered_search import TlcOrderSearch
 
@@ -34,10 +34,10 @@ def search_and_format_line_coverage(load: Callable[[], Model], limits: Limits) -
 
     Liveness properties are not evaluated. **Errors** TlaError.
     """
-    machine, found, counts = with_large_stack(lambda: _search_and_count_line_hits(load(), limits))
+    machine, found, counts = run_on_large_stack(lambda: _search_and_count_line_hits(load(), limits))
     heading = f"times that each line was evaluated, from {found.states:,} states"
     lines, file = [heading if found.complete else f"{heading} and not all"], ""
-    for number in sorted(set(_lines_of_generated_code(machine))):
+    for number in sorted(set(_line_numbers_with_generated_code(machine))):
         span = machine.x.code.tla_span_of_generated_line(number)
         text = linecache.getline(span.file, span.line).rstrip()
         if text and span.file.lower().endswith(".tla"):  # the others are names in the configuration
@@ -63,7 +63,7 @@ def _search_and_count_line_hits(
     before, found = sys.gettrace(), Exploration(halted=True)
     sys.settrace(trace)
     try:
-        system = load_system(model, ordered=True)
+        system = build_system_after_assumptions(model, ordered=True)
         with suppress(RuntimeErrorFound):  # beyond the violation at which the check has stopped
             if system.needs_tlc_order:
                 found = TlcOrderSearch(system, PropertyChecker(system), limits).run()
@@ -74,7 +74,7 @@ def _search_and_count_line_hits(
     return system.machine, found, counts
 
 
-def _lines_of_generated_code(machine: Evaluator) -> Iterator[int]:
+def _line_numbers_with_generated_code(machine: Evaluator) -> Iterator[int]:
     """Yield the line numbers of all generated code."""
     for definition in machine.x.sources.values():
         module = compile(ast.Module([definition], []), FILENAME, "exec")

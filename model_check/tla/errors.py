@@ -5,7 +5,7 @@ from __future__ import annotations
 from ...spec.lang.errors import Span, SpecError
 from .syntax import NOWHERE
 
-__all__ = ["EvaluationError", "TlaError", "constant_needed_error", "unsupported_construct"]
+__all__ = ["EvaluationError", "TlaError", "constant_needed_error", "unsupported_construct_error"]
 
 
 class TlaError(SpecError):
@@ -24,7 +24,7 @@ class EvaluationError(TlaError):
         super().__init__(message, advice, at, "TLA300")
 
 
-def unsupported_construct(what: str, advice: str, at: Span | None = None) -> TlaError:
+def unsupported_construct_error(what: str, advice: str, at: Span | None = None) -> TlaError:
     """Build the error for a TLA+ construct that is not supported."""
     return TlaError(f"{what} is not supported", advice, at, "TLA200")
 

@@ -11,10 +11,10 @@ from .evaluate.values import ModelValue
 from .model import Formula, NamedFormula, unfold_application
 from .names import Meaning, Substitution, Variable
 
-__all__ = ["SearchFormulas"]
+__all__ = ["CompiledSearchFormulas"]
 
 
-class SearchFormulas:
+class CompiledSearchFormulas:
     """Each formula is a function of the values of a state, or of two states; None if it is absent.
 
     ``holds`` is the conjunction of the ``invariants``, and ``steps_hold`` that of the
@@ -55,7 +55,7 @@ class SearchFormulas:
         self.exchanges = [] if self.orbits else [make_permuter(exchange) for exchange in self.group]
         self.order_dependent_lines: set[int] = set()
         """The result of :meth:`arbitrary` for what native code has evaluated."""
-        machine.successors()
+        machine.compile_successor_function()
         machine.compile_initial()
 
     @property

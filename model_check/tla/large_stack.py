@@ -10,7 +10,7 @@ from typing import TypeVar
 from ...spec.lang.stack import with_deep_stack
 from .errors import TlaError
 
-__all__ = ["with_large_stack"]
+__all__ = ["run_on_large_stack"]
 
 T = TypeVar("T")
 STACK_BYTES = 512 << 20
@@ -22,7 +22,7 @@ class _LargeStackThread(threading.Thread):
     """Its class tells a nested call that the stack is large already."""
 
 
-def with_large_stack(work: Callable[[], T]) -> T:
+def run_on_large_stack(work: Callable[[], T]) -> T:
     """Call ``work`` on a large stack, and return its result or raise its error.
 
     The first Ctrl-C is raised inside ``work``, so that a search can report what it has found. The
@@ -56,10 +56,10 @@ def with_large_stack(work: Callable[[], T]) -> T:
         thread.start()
         threading.stack_size(size)
         try:
-            _wait_for(finished)
+            _wait_interruptibly(finished)
         except KeyboardInterrupt:
             forward_interrupt(thread)
-            _wait_for(finished)
+            _wait_interruptibly(finished)
     finally:
         sys.setrecursionlimit(limit)
         threading.stack_size(size)
@@ -68,7 +68,7 @@ def with_large_stack(work: Callable[[], T]) -> T:
     return results[0]
 
 
-def _wait_for(event: threading.Event) -> None:
+def _wait_interruptibly(event: threading.Event) -> None:
     while not event.wait(0.2):  # Windows does not interrupt a wait without a timeout
         pass
 

@@ -19,14 +19,14 @@ from ..explore.ltl_tableau import (
     negate_formula,
 )
 from ..explore.search import NO_LIMITS, Exploration, Finding, LimitReached, Limits
-from ..explore.system import State, System, key_function
-from .evaluate.registers import REGISTERS, unsupported_error
+from ..explore.system import State, System, deduplication_key_function
+from .evaluate.registers import REGISTERS, unsupported_tlc_feature_error
 from .evaluate.values import Value, values_equal
 from .side_effects import OBSERVERS, refuse_tlcget_in_liveness
 from .system import TlaState, TlaSystem, as_tla_state
 
 __all__ = [
-    "TlaProperties",
+    "TlaLivenessProperties",
     "find_liveness_violations_in_states",
     "queue_properties_hold_in_any_order",
 ]
@@ -34,7 +34,7 @@ __all__ = [
 POLL_EVERY_STATES = 256
 
 
-class TlaProperties:
+class TlaLivenessProperties:
     """Implements :class:`~..explore.liveness.TemporalProperties`.
 
     ``search`` has explored all states of ``system``. **Errors** TlaError for a formula that cannot
@@ -53,7 +53,9 @@ class TlaProperties:
         self.system: System = system
         self._tla = system
         may_cut = search.cut or not search.states  # without a search, nothing is known
-        self._admits: Callable[[State, State], bool] | None = system.allows if may_cut else None
+        self._admits: Callable[[State, State], bool] | None = (
+            system.allows_step if may_cut else None
+        )
         if system.reevaluates:  # a second evaluation of the constraints could differ
             self._admits = lambda *step: step in search.admitted_steps
         self.fairness, self._assumed = system.fairness
@@ -80,7 +82,7 @@ class TlaProperties:
             )
         return self._atoms[number]
 
-    def evaluate(
+    def evaluate_atoms(
         self, obligation: LivenessObligation, atoms: Sequence[int], state: State, target: State
     ) -> Sequence[bool]:
         system, source = self._tla, as_tla_state(state)
@@ -92,9 +94,11 @@ class TlaProperties:
             for size in self._queue_sizes.get(state, [None]):
                 if size is not None:
                     REGISTERS["queue"] = size
-                seen.add(system.evaluate(atom, source.level, *values) is True)
+                seen.add(system.run_formula(atom, source.level, *values) is True)
             results.append(
-                seen.pop() if len(seen) == 1 else _satisfying_polarity(obligation.violation, number)
+                seen.pop()
+                if len(seen) == 1
+                else _atom_value_favouring_formulas(obligation.violation, number)
             )
         return results
 
@@ -109,7 +113,7 @@ class TlaProperties:
 
         A fair action need not be a disjunct of Next, so it is evaluated by itself.
         """
-        system, key = self._tla, key_function(self._tla)
+        system, key = self._tla, deduplication_key_function(self._tla)
         actions = [system.machine.compile_fair_action(condition) for condition in self.fairness]
         states = [as_tla_state(state) for state in graph.states]
         numbers = {key(state): v for v, state in enumerate(states)}
@@ -119,9 +123,9 @@ class TlaProperties:
             if not v % POLL_EVERY_STATES:
                 poll()
             enabled: set[int] = set()
-            taken = {graph.targets[e]: set[int]() for e in graph.steps(v)}
+            taken = {graph.targets[e]: set[int]() for e in graph.outgoing_edges(v)}
             for i, action in enumerate(actions):
-                for target in system.evaluate(action, state.level, state.values):
+                for target in system.run_formula(action, state.level, state.values):
                     enabled.add(i)
                     if None in target:  # the action leaves some variables open
                         reached = [
@@ -140,7 +144,7 @@ class TlaProperties:
 
 
 def find_liveness_violations_in_states(
-    properties: TlaProperties,
+    properties: TlaLivenessProperties,
     states: Iterable[State],
     names: Sequence[str],
     limits: Limits = NO_LIMITS,
@@ -171,14 +175,14 @@ def queue_properties_hold_in_any_order(
     last = states[len(states) - 1]
     if system.successors(last):
         return False
-    properties = TlaProperties(system, search, {last: (0, 1)})
+    properties = TlaLivenessProperties(system, search, {last: (0, 1)})
 
     def may_be_true(obligation: LivenessObligation, formula: Ltl) -> bool:
         match formula:
             case Atom(number, False, wanted):
                 for i in reversed(range(len(states))):
                     state, REGISTERS["queue"] = states[i], 1
-                    if properties.evaluate(obligation, [number], state, state)[0] == wanted:
+                    if properties.evaluate_atoms(obligation, [number], state, state)[0] == wanted:
                         return True
                 return False
             case Always(inner) | Eventually(inner):
@@ -197,7 +201,7 @@ def queue_properties_hold_in_any_order(
     )
 
 
-def _satisfying_polarity(formulas: Collection[Ltl], number: int) -> bool:
+def _atom_value_favouring_formulas(formulas: Collection[Ltl], number: int) -> bool:
     """Return the value of an atom that helps to satisfy the formulas. **Errors** TlaError."""
     signs, waiting = set[bool](), list(formulas)
     for formula in waiting:  # grows while it is read
@@ -210,7 +214,7 @@ def _satisfying_polarity(formulas: Collection[Ltl], number: int) -> bool:
                 waiting += parts
     if len(signs) > 1:
         what = 'TLCGet("queue") under `<=>` or in the test of a temporal IF'
-        raise unsupported_error(what, "write the formula with `=>`")
+        raise unsupported_tlc_feature_error(what, "write the formula with `=>`")
     return signs == {True}
 
 

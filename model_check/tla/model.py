@@ -20,7 +20,7 @@ from .config import (
     extract_embedded_configuration,
     read_configuration,
 )
-from .errors import TlaError, unsupported_construct
+from .errors import TlaError, unsupported_construct_error
 from .evaluate.expressions import ExpressionCompiler
 from .evaluate.levels import (
     ENABLES,
@@ -225,9 +225,9 @@ class ConstantBinder:
         for given in replacing:
             self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
         for given, e in waiting:
-            self.assign_value(given, self.evaluate_value(e, given))
+            self.assign_value(given, self.evaluate_configured_expression(e, given))
         for given in replacing:
-            self.check_level(given)
+            self.require_constant_level_replacement(given)
         return tuple(unused)
 
     def reject_nat_like_model_value(self, given: ConstantAssignment) -> None:
@@ -253,9 +253,9 @@ class ConstantBinder:
                 "TLA111",
             ) from error
 
-    def evaluate_value(self, e: s.Expr, given: ConstantAssignment) -> Value:
+    def evaluate_configured_expression(self, e: s.Expr, given: ConstantAssignment) -> Value:
         names: dict[str, Meaning] = {}
-        for name in free_names(e):
+        for name in list_nullary_names(e):
             found = self.root.scope.find(name)
             if found is None or (isinstance(found, Constant) and not found.bound):
                 value = ModelValue.get_or_create(name)
@@ -280,7 +280,7 @@ class ConstantBinder:
             advice = f"it has {', '.join(root.library.read)}"
             raise TlaError(what, advice, given.at, "TLA111")
         old = names.get(given.name) or self.look_up_constant(given)
-        origin = replacements.origin(old)
+        origin = replacements.find_definition_origin(old)
         if arity(old) != arity(meaning) and given.replaces:
             raise TlaError(
                 f"{given.name} takes {arity(old)} arguments, and what replaces it {arity(meaning)}",
@@ -302,7 +302,7 @@ class ConstantBinder:
                 "TLA111",
             )
 
-    def check_level(self, given: ConstantAssignment) -> None:
+    def require_constant_level_replacement(self, given: ConstantAssignment) -> None:
         """A constant without arguments must not be replaced by what depends on a state."""
         old = self.root.constants.get(given.name)
         if old is None or old.arity or given.module:
@@ -448,12 +448,12 @@ def value_of_literal(e: s.Expr) -> Value:
     raise AssertionError(e)
 
 
-def free_names(e: s.Expr) -> Iterator[str]:
+def list_nullary_names(e: s.Expr) -> Iterator[str]:
     """Yield the names without arguments, including bound ones, which their binders shadow."""
     if isinstance(e, s.Apply) and not e.args and e.name.isidentifier():
         yield e.name
     for child, _ in children(e):
-        yield from free_names(child)
+        yield from list_nullary_names(child)
 
 
 # ------------------------------------------------------------------------------------ claims
@@ -579,7 +579,7 @@ class ModelBuilder:
                 return
             case s.Apply("[]", (s.SubscriptedAction(action, subscript, False),)):
                 if model.next is not None:
-                    raise unsupported_construct(
+                    raise unsupported_construct_error(
                         "a specification with two `[][Next]_vars`",
                         "write one next-state action as the conjunction of both",
                         e.at,
@@ -623,7 +623,7 @@ class ModelBuilder:
                 )
             case s.Quantified("\\EE" | "\\AA" as kind):
                 advice = "name the formula under the quantifier, with its variables declared"
-                raise unsupported_construct(f"`{kind}` in a SPECIFICATION", advice, e.at)
+                raise unsupported_construct_error(f"`{kind}` in a SPECIFICATION", advice, e.at)
             case s.Apply("/\\", args):
                 inner = [(part, scope) for part in args]
             case s.Quantified("\\A", bounds, body):

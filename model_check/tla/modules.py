@@ -58,7 +58,7 @@ def built_in_operators(name: str) -> dict[str, BuiltInOperator]:
         for other in EXTENDS.get(name, ()):
             found.update(built_in_operators(other))
         for op, function in MODULES[name].items():
-            found[op] = BuiltInOperator(op, function, arity_of(function))
+            found[op] = BuiltInOperator(op, function, count_required_parameters(function))
         known = exports_of_built_in_module(name).symbols
         for op, native in found.items():
             if op not in known or known[op].tentative:
@@ -70,7 +70,7 @@ def built_in_operators(name: str) -> dict[str, BuiltInOperator]:
 _NATIVES: dict[str, dict[str, BuiltInOperator]] = {}
 
 
-def arity_of(function: Any) -> int:
+def count_required_parameters(function: Any) -> int:
     """Count a function's required parameters, avoiding the slow ``inspect.signature`` if
     possible."""
     # An attribute may override the signature.
@@ -88,7 +88,7 @@ def arity_of(function: Any) -> int:
 
 
 EVERYWHERE: dict[str, Meaning] = {
-    name: BuiltInOperator(name, function, arity_of(function))
+    name: BuiltInOperator(name, function, count_required_parameters(function))
     for name, function in OPERATORS.items()
 }
 
@@ -226,7 +226,7 @@ class RootModule:
             if name:
                 made = DefinedOperator(s.Definition(name, (), claim, at=claim.at), scope)
                 scope.names[name] = exported[name] = made
-        self.replacements.record_context(scope.names, context)
+        self.replacements.attach_instance_context(scope.names, context)
         if given is None:
             self.assumptions += [(name, e, scope) for name, e in module.assumptions]
         return scope
@@ -258,13 +258,15 @@ class RootModule:
         if module is None:
             found = dict(built_in_operators(instance.module))
         else:
-            given = _Substitutions(
+            given = _InstanceSubstitutions(
                 scope, {n: Substitution(e, scope) for n, e in instance.substitutions}
             )
             made = self.elaborate(module, given, {}, around, dict(scope.module_scope.context))
             found = {k: v for k, v in made.exported.items() if k not in made.declared}
-        self.replacements.instantiate(found, instance, scope.module_scope, exported=exported)
-        self.replacements.record_context(found, scope.module_scope.context)
+        self.replacements.copy_definitions_for_instance(
+            found, instance, scope.module_scope, exported=exported
+        )
+        self.replacements.attach_instance_context(found, scope.module_scope.context)
         return found
 
     def find_module(
@@ -285,7 +287,7 @@ class RootModule:
         module = self.library.read.get(name) or modules.get(name)
         if module is None or name in OURS_FIRST:
             return built_in_operators(name) if name in MODULES else None
-        return self.elaborate(module, _Substitutions(self.scope, {}), {}, None, {}).names
+        return self.elaborate(module, _InstanceSubstitutions(self.scope, {}), {}, None, {}).names
 
     def apply_replacement(self, meaning: Meaning) -> Meaning:
         """Return the configuration's replacement for a meaning, or the meaning itself.
@@ -302,13 +304,15 @@ class RootModule:
                 "TLA111",
             )
         if id(meaning) not in self.replaced:
-            found = self.replacements.replacement(meaning)
+            found = self.replacements.find_replacement(meaning)
             if found is None:
                 return meaning
-            self.replaced[id(meaning)] = self.rebind_in_instance(*found)
+            self.replaced[id(meaning)] = self.definition_under_instance_substitutions(*found)
         return self.replaced[id(meaning)]
 
-    def rebind_in_instance(self, meaning: Meaning, context: Context) -> Meaning:
+    def definition_under_instance_substitutions(
+        self, meaning: Meaning, context: Context
+    ) -> Meaning:
         """Return a definition of the root module as TLC evaluates it inside an instance.
 
         Where both modules extend the same declarations, the instance's substitutions apply to it.
@@ -355,7 +359,7 @@ def resolve_alias(meaning: Meaning) -> Meaning:
     return at if isinstance(at, Constant | Variable) else meaning
 
 
-class _Substitutions(dict[str, Meaning]):
+class _InstanceSubstitutions(dict[str, Meaning]):
     """The substitutions of an INSTANCE. A missing name stands for itself in the outer scope."""
 
     def __init__(self, scope: Scope, substitutions: Mapping[str, Meaning]) -> None:

@@ -19,7 +19,7 @@ class TlaNotation:
     def render(self, value: Value) -> str:
         return show(value)
 
-    def call(self, action: str, arguments: Iterable[Value]) -> str:
+    def format_action_call(self, action: str, arguments: Iterable[Value]) -> str:
         shown = [show(argument) for argument in arguments]
         return f"{action}({', '.join(shown)})" if shown else action
 
@@ -48,10 +48,10 @@ def describe_changes(place: str, old: Value, new: Value) -> Iterator[str]:
         case frozenset(), frozenset():
             yield from (f"{place}: - {show(x)}" for x in sort_values(old - new))
             yield from (f"{place}: + {show(x)}" for x in sort_values(new - old))
-        case Function(), Function() if set(old) == set(new) and not both_fit_on_a_line(old, new):
+        case Function(), Function() if set(old) == set(new) and not are_short_records(old, new):
             for key in new:
                 yield from describe_changes(f"{place}{format_selector(key)}", old[key], new[key])
-        case tuple(), tuple() if not both_fit_on_a_line(old, new) or len(old) != len(new):
+        case tuple(), tuple() if not are_short_records(old, new) or len(old) != len(new):
             yield from diff_sequences(place, old, new)
         case _:
             yield f"{place}: {show(old)} -> {show(new)}"
@@ -62,7 +62,7 @@ def force_if_lazy(value: Value) -> Value:
     return value.force() if is_finite_set or isinstance(value, LazyFunction) else value
 
 
-def both_fit_on_a_line(old: Value, new: Value) -> bool:
+def are_short_records(old: Value, new: Value) -> bool:
     """Whether two records are short enough to be printed whole."""
     record = isinstance(new, Function) and all(isinstance(k, str) for k in new)
     return record and max(len(show(old)), len(show(new))) <= WHOLE

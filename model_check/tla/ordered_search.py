@@ -23,8 +23,8 @@ from ..explore.search import (
     StopReason,
     path_through_states,
 )
-from ..explore.system import State, Transition, key_function
-from ..explore.visited_states import NO_PARENT, Store
+from ..explore.system import State, Transition, deduplication_key_function
+from ..explore.visited_states import NO_PARENT, VisitedStateStore
 from .evaluate.registers import REGISTERS, count_evaluation_of_possible_formula
 from .evaluate.symmetry import make_permuter
 from .postconditions import compile_possible_formulas
@@ -60,7 +60,7 @@ class TlcOrderSearch(Search):
             self._for_each_step = system.switch_to_tlc_order(duplicates=duplicates)
             self._possible = compile_possible_formulas(machine)
         self._permuters = [make_permuter(each) for each in formulas.group if formulas.view]
-        self._store = Store()
+        self._store = VisitedStateStore()
         self._outside: set[State] = set()
         self._expanding = NO_PARENT
         self._expanded = 0
@@ -94,17 +94,17 @@ class TlcOrderSearch(Search):
             )
 
     def current_path(self) -> Path | None:
-        states = self._states_to_current()
+        states = self._states_on_current_path()
         return path_through_states(self.system, states) if states else None
 
-    def _states_to_current(self) -> list[State]:
+    def _states_on_current_path(self) -> list[State]:
         return [*self._store.path_to(self._expanding), *filter(None, [self._looking_at])]
 
     def _trace_as_records(self) -> object:
-        return self.system.behaviour_as_records(self._states_to_current())
+        return self.system.behaviour_as_records(self._states_on_current_path())
 
     def _path_to_current_state(self) -> Path:
-        return path_through_states(self.system, self._states_to_current())
+        return path_through_states(self.system, self._states_on_current_path())
 
     def _visit_initial(self, state: State) -> None:
         REGISTERS["initial"] += 1
@@ -114,7 +114,7 @@ class TlcOrderSearch(Search):
         is_new = within and self._store_if_new(state)
         REGISTERS["queue"] += is_new
         self.result.initial = len(self._store)
-        self._note_queue_size()
+        self._record_queue_size_for_liveness()
         if is_new or not within:
             self.record_violations(
                 self.claims.check_initial_state(state), self._path_to_current_state
@@ -131,7 +131,7 @@ class TlcOrderSearch(Search):
             self.record_violations(
                 self.claims.check_deadlock(source, 0), self._path_to_current_state
             )
-        self._note_queue_size()
+        self._record_queue_size_for_liveness()
 
     def _visit_step(self, source: TlaState, steps: list[Transition], step: Transition) -> None:
         result, system = self.result, self.system
@@ -139,7 +139,7 @@ class TlcOrderSearch(Search):
         counts = result.actions.setdefault(step.action, ActionCount())
         target = self._looking_at = as_tla_state(step.target)
         self.report_progress()
-        if (admitted := self._count_and_check_constraints(target)) and not system.allows(
+        if (admitted := self._count_and_check_constraints(target)) and not system.allows_step(
             source, target
         ):
             admitted = False
@@ -158,7 +158,7 @@ class TlcOrderSearch(Search):
 
     def _count_and_check_constraints(self, state: TlaState) -> bool:
         REGISTERS["generated"] += 1
-        if within := self.system.within(state):
+        if within := self.system.is_within_constraints(state):
             self._count_possible_formulas(state)
         else:
             self._outside.add(state)
@@ -168,17 +168,17 @@ class TlcOrderSearch(Search):
         for name, formula in self._possible[len(states)]:
             values = [state.values for state in states]
             count_evaluation_of_possible_formula(
-                name, self.system.evaluate(formula, states[0].level, *values)
+                name, self.system.run_formula(formula, states[0].level, *values)
             )
 
     def _deduplication_key(self, state: TlaState) -> Hashable:
         """TLC applies VIEW to the least state of a symmetry orbit."""
         view = self.system.formulas.view
         if view is None or not self._permuters:
-            return key_function(self.system)(state)
+            return deduplication_key_function(self.system)(state)
         images = [state.values, *(permute(state.values) for permute in self._permuters)]
         least = min(images, key=self.system.machine.order.key)
-        return TlaState((self.system.evaluate(view, state.level, least),))
+        return TlaState((self.system.run_formula(view, state.level, least),))
 
     def _store_if_new(self, state: TlaState) -> bool:
         """Store a state unless it is known; return whether it was new. **Errors** LimitReached."""
@@ -188,7 +188,7 @@ class TlcOrderSearch(Search):
             self.limits,
             self._deduplication_key(state),
         )
-        if (known := store.number(key)) is not None:
+        if (known := store.number_of_state(key)) is not None:
             self._targets.append(known)
             return False
         if limits.depth is not None and state.level > limits.depth:
@@ -202,7 +202,7 @@ class TlcOrderSearch(Search):
         REGISTERS["diameter"] = result.depth = state.level
         return True
 
-    def _note_queue_size(self) -> None:
+    def _record_queue_size_for_liveness(self) -> None:
         if self.system.liveness_reads_counters:
             for number in self._targets:
                 state = self._store.states[number]

@@ -11,11 +11,11 @@ from itertools import pairwise
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Exploration, Finding
 from ..explore.system import State
-from .configured_formulas import sany_level_of_definition
+from .configured_formula_levels import sany_level_of_definition
 from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT
 from .evaluate.printing import enable_print_operators
-from .evaluate.registers import POSSIBLE, REGISTERS, unsupported_error
+from .evaluate.registers import POSSIBLE, REGISTERS, unsupported_tlc_feature_error
 from .semantics.symbols import ACTION
 from .side_effects import READERS, WRITERS, find_tlc_helper_call
 from .system import TlaSystem, as_tla_state
@@ -54,7 +54,7 @@ def check_postconditions_of_walks(
     """Return what is false after random walks.
 
     **Errors** TlaError, also for a value that depends on how often TLC evaluates a formula."""
-    _refuse_changed_registers(system)
+    _refuse_reading_registers_changed_by_walks(system)
     names = [*_false_postconditions(system.machine)]
     if witnesses is not None:
         witnesses.inspect_initial_states()
@@ -70,14 +70,14 @@ def _false_postconditions(machine: Evaluator) -> Iterator[str]:
             yield claim.name
 
 
-def _refuse_changed_registers(system: TlaSystem) -> None:
+def _refuse_reading_registers_changed_by_walks(system: TlaSystem) -> None:
     machine, formulas = system.machine, system.formulas
     checks = formulas.holds, formulas.steps_hold, formulas.within, formulas.allowed
     if machine.model.possible or find_tlc_helper_call(machine, WRITERS, *checks):
         for claim in machine.model.postconditions:
             compiled = machine.compile_assumption(claim.formula, claim.scope)
             if find_tlc_helper_call(machine, READERS, compiled):
-                raise unsupported_error(
+                raise unsupported_tlc_feature_error(
                     f"TLCGet of a register in {claim.name}, after walks that change registers,",
                     "its value depends on TLC's order of evaluation, which only `check` follows",
                     claim.at,
@@ -115,9 +115,9 @@ class PossibleFormulaWitnessFinder:
         for ours, theirs in ((READERS, WRITERS), (WRITERS, READERS)):
             found = find_tlc_helper_call(machine, ours, *own)
             if found and find_tlc_helper_call(
-                machine, theirs, machine.successors()[0], *checks, *own
+                machine, theirs, machine.compile_successor_function()[0], *checks, *own
             ):
-                raise unsupported_error(
+                raise unsupported_tlc_feature_error(
                     "a register in _POSSIBLE, with walks that read and change registers,",
                     "its value depends on TLC's order of evaluation, which only `check` follows",
                     machine.x.code.tla_span_of_generated_line(found.lineno),
@@ -129,7 +129,7 @@ class PossibleFormulaWitnessFinder:
 
     def inspect_initial_states(self) -> None:
         for state in self._system.initial():
-            if self._system.within(state):
+            if self._system.is_within_constraints(state):
                 self._mark_witnessed_formulas(state)
 
     def inspect_walk(self, states: Sequence[State]) -> None:
@@ -148,7 +148,9 @@ class PossibleFormulaWitnessFinder:
             return []
         self._expanded.add(state)
         targets = (target for _, _, target in system.successor_tuples(state))
-        return [x for x in targets if system.within(x) and system.allows(state, x)]
+        return [
+            x for x in targets if system.is_within_constraints(x) and system.allows_step(state, x)
+        ]
 
     def _mark_witnessed_formulas(self, *states: State) -> None:
         level, values = (
@@ -156,5 +158,5 @@ class PossibleFormulaWitnessFinder:
             [as_tla_state(state).values for state in states],
         )
         for name, formula in self._formulas[len(states)]:
-            if self._system.evaluate(formula, level, *values) is True:
+            if self._system.run_formula(formula, level, *values) is True:
                 self.missing.pop(name, None)

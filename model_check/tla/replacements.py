@@ -55,7 +55,7 @@ class Replacements:
         self.nodes: dict[Hashable, Meaning] = {}
         self.bodies: dict[Hashable, Meaning] = {}
 
-    def origin(self, meaning: Meaning) -> DefinitionOrigin | None:
+    def find_definition_origin(self, meaning: Meaning) -> DefinitionOrigin | None:
         """Return where a definition comes from, or None for any other kind of meaning."""
         if id(meaning) in self.origins:
             return self.origins[id(meaning)]
@@ -73,20 +73,20 @@ class Replacements:
         self.origins[id(made)] = origin
         return made
 
-    def record_context(self, names: dict[str, Meaning], context: Context) -> None:
+    def attach_instance_context(self, names: dict[str, Meaning], context: Context) -> None:
         """Record the context in which these names are used."""
         for name in self.names:
-            if name in names and (old := self.origin(names[name])):
+            if name in names and (old := self.find_definition_origin(names[name])):
                 origin = DefinitionOrigin(old.node, old.bodies, old.closed, context)
                 names[name] = self.copy_with_origin(names[name], origin)
 
-    def instantiate(
+    def copy_definitions_for_instance(
         self, names: dict[str, Meaning], instance: s.Instance, scope: Scope, *, exported: bool
     ) -> None:
         """Replace these definitions with the copies made by an INSTANCE in ``scope``. An INSTANCE
         is ``exported`` only if it has no name and is not LOCAL."""
         for name in self.names:
-            if name in names and (old := self.origin(names[name])):
+            if name in names and (old := self.find_definition_origin(names[name])):
                 if old.closed and exported:
                     continue
                 node = instance.at, old.node
@@ -94,7 +94,7 @@ class Replacements:
                 origin = DefinitionOrigin(node, bodies, not scope.declared, old.context)
                 names[name] = self.copy_with_origin(names[name], origin)
 
-    def replacement(self, meaning: Meaning) -> tuple[Meaning, Context] | None:
+    def find_replacement(self, meaning: Meaning) -> tuple[Meaning, Context] | None:
         """Return a definition's replacement and the context in which to evaluate it."""
         origin = self.origins.get(id(meaning))
         if origin is None:

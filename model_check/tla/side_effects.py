@@ -17,7 +17,7 @@ from typing import Any
 
 from .errors import TlaError
 from .evaluate.evaluator import Evaluator
-from .evaluate.registers import unsupported_error
+from .evaluate.registers import unsupported_tlc_feature_error
 from .model import NamedFormula
 
 __all__ = [
@@ -79,7 +79,7 @@ def must_reevaluate_on_duplicate_states(
     )
     within = machine.compile_conjunction(model.constraints)
     allowed = machine.compile_conjunction(model.action_constraints, steps=True)
-    successors, starts = machine.successors()[0], machine.compile_initial()
+    successors, starts = machine.compile_successor_function()[0], machine.compile_initial()
     view = (
         machine.compile_formula_to_function((model.view.formula, model.view.scope))
         if model.view
@@ -100,7 +100,7 @@ def must_reevaluate_on_duplicate_states(
         written = find_tlc_helper_call(machine, WRITERS, *checks)
         read = written and find_tlc_helper_call(machine, READERS, *others)
         if found := find_tlc_helper_call(machine, WRITERS, *others) or read:
-            raise unsupported_error(
+            raise unsupported_tlc_feature_error(
                 f"{'TLCGet' if found is read else 'TLCSet'} in an action or a VIEW, of a register "
                 "that is both read and changed during the search,",
                 "its value depends on TLC's order of evaluation, which only `check` follows",
@@ -163,7 +163,7 @@ def refuse_tlcget_in_liveness(machine: Evaluator, *functions: Compiled) -> None:
     refused = {'TLCGet("level")': ["level"], "TLCGet": READERS, "Trace": ["get_trace"]}
     for what, helpers in refused.items():
         if found := find_tlc_helper_call(machine, helpers, *functions):
-            raise unsupported_error(
+            raise unsupported_tlc_feature_error(
                 f"{what} in a liveness property or a fairness condition",
                 "count the steps in a variable, or check the safety properties alone",
                 machine.x.code.tla_span_of_generated_line(found.lineno),

@@ -93,8 +93,8 @@ def _algorithm_differs(text: str, start: re.Match[str], translation: re.Match[st
     if _has_statement_after_endless_loop(source):
         return False  # the translator drops it
     target = list(_tokenize(translation["text"]))
-    copied = _join(_normalise(target)).replace("[ self ] ", "")
-    patterns = Counter(_statement_patterns(source, is_c_syntax=is_c_syntax))
+    copied = _join_tokens(_strip_translator_additions(target)).replace("[ self ] ", "")
+    patterns = Counter(_regexes_for_translated_statements(source, is_c_syntax=is_c_syntax))
     return _word_counts_differ(source, target) or any(
         len(list(islice(re.finditer(f" (?={pattern})", copied), needed))) < needed
         for pattern, needed in patterns.items()
@@ -140,13 +140,15 @@ def _expand_macros(tokens: list[str], *, is_c_syntax: bool) -> list[str]:
 
 def _has_statement_after_endless_loop(tokens: list[str]) -> bool:
     for i, word in enumerate(tokens):
-        if word != "while" or _normalise(tokens[i + 1 : i + 4])[:1] != ["TRUE"]:
+        if word != "while" or _strip_translator_additions(tokens[i + 1 : i + 4])[:1] != ["TRUE"]:
             continue
         # Give `while ... end while` the brackets of the C syntax.
-        rest = _join(tokens[i:]).replace(" end while ", " } ")
+        rest = _join_tokens(tokens[i:]).replace(" end while ", " } ")
         body = re.sub(r"(?<![^ ])while (?:(?! while ).)*? do ", "{ ", rest).split()
         end = _index_of_closing_bracket(body, body.index("{")) if "{" in body else len(body)
-        if re.match(r"(?:; )?(?!end |else |elsif |or )\w+ (?!:[-+]? )", _join(body[end + 1 :])):
+        if re.match(
+            r"(?:; )?(?!end |else |elsif |or )\w+ (?!:[-+]? )", _join_tokens(body[end + 1 :])
+        ):
             return True
     return False
 
@@ -156,27 +158,35 @@ def _word_counts_differ(source: list[str], target: list[str]) -> bool:
     end = max(
         (i for i, pair in enumerate(pairwise(target)) if pair == ("Spec", "==")), default=None
     )
-    algorithm, translation = f" {_join(source)}", f" {_join(target[:end])}"
+    algorithm, translation = f" {_join_tokens(source)}", f" {_join_tokens(target[:end])}"
     repeated = re.findall(r"(\w+) (?:\( self \) )?== ", translation)  # labels and processes
     repeated += [
-        name for names in REASSIGNED.findall(_join(["", *_normalise(source)])) for name in names
+        name
+        for names in REASSIGNED.findall(_join_tokens(["", *_strip_translator_additions(source)]))
+        for name in names
     ]
     for i, word in enumerate(source):
         if word in ("process", "procedure") and source[i - 1] != "end":
-            repeated += _header_at(source, i + 1, with_variables=word == "procedure")
+            repeated += _process_or_procedure_header_tokens(
+                source, i + 1, with_variables=word == "procedure"
+            )
         elif word.strip("+- ") == ":":  # a label may be left out
             repeated.append(source[i - 1])
 
     def count_words(text: str) -> Counter[str]:
         words = re.findall(r'"(?:[^"\\]|\\.)*"|\\[a-zA-Z]+|\w+', GENERATED.sub("", text))
-        return Counter(_normalise([word.strip('"') for word in words if word[0] != "\\"]))
+        return Counter(
+            _strip_translator_additions([word.strip('"') for word in words if word[0] != "\\"])
+        )
 
     written, copied = count_words(algorithm), count_words(translation)
-    uncounted = UNCOUNTED.union(count_words(_join(repeated)))
+    uncounted = UNCOUNTED.union(count_words(_join_tokens(repeated)))
     return any(written[word] != copied[word] for word in {*written, *copied} - uncounted)
 
 
-def _header_at(tokens: list[str], start: int, *, with_variables: bool) -> list[str]:
+def _process_or_procedure_header_tokens(
+    tokens: list[str], start: int, *, with_variables: bool
+) -> list[str]:
     """Return the tokens that follow ``process`` or ``procedure``, at least up to the body."""
     if tokens[start : start + 1] == ["("]:
         return tokens[start : _index_of_closing_bracket(tokens, start)]
@@ -184,32 +194,34 @@ def _header_at(tokens: list[str], start: int, *, with_variables: bool) -> list[s
     return list(takewhile(lambda token: token not in ends, tokens[start:]))
 
 
-def _statement_patterns(source: list[str], *, is_c_syntax: bool) -> Iterator[str]:
+def _regexes_for_translated_statements(source: list[str], *, is_c_syntax: bool) -> Iterator[str]:
     """Yield patterns for the normalised translation of each statement and declaration."""
     for i, word in enumerate(source):
         if source[i - 1] in ("end", ".") or source[i + 1 : i + 2] == ["|->"]:
             continue  # the end of a statement, or a field
         if word in ("variable", "variables"):
-            yield from _declaration_patterns(source, i + 1)
+            yield from _regexes_for_translated_declarations(source, i + 1)
         elif word == ":=":
-            yield from _patterns_around_self(
-                ["=", *_expression_at(source, i + 1)], END_OF_EXPRESSION
+            yield from _regexes_for_tokens_between_selfs(
+                ["=", *_take_expression_tokens(source, i + 1)], END_OF_EXPRESSION
             )
         elif word in KEYWORDS:
-            call = [KEYWORDS[word], *_expression_at(source, i + 1)]
-            yield from _patterns_around_self(call, END_OF_EXPRESSION)
+            call = [KEYWORDS[word], *_take_expression_tokens(source, i + 1)]
+            yield from _regexes_for_tokens_between_selfs(call, END_OF_EXPRESSION)
         elif word in CONDITIONS:
-            test = _expression_at(source, i + 1 + is_c_syntax)
-            if _normalise(test) != ["TRUE"]:  # the translator omits the test of an endless loop
-                yield from _patterns_around_self(["IF", *test, "THEN"], "")
+            test = _take_expression_tokens(source, i + 1 + is_c_syntax)
+            if _strip_translator_additions(test) != [
+                "TRUE"
+            ]:  # the translator omits the test of an endless loop
+                yield from _regexes_for_tokens_between_selfs(["IF", *test, "THEN"], "")
         elif word == "goto" and i + 1 < len(source):
             label = re.escape(source[i + 1].strip('"'))
             yield rf'(?:=|\|->) "{label}(?:_\w*)?" '  # after a call, it is the return address
 
 
-def _declaration_patterns(tokens: list[str], start: int) -> Iterator[str]:
+def _regexes_for_translated_declarations(tokens: list[str], start: int) -> Iterator[str]:
     """Yield a pattern for each initial value. That of a process's variable becomes a function."""
-    while declarations := _expression_at(tokens, start):
+    while declarations := _take_expression_tokens(tokens, start):
         for declared in _split_at_commas(declarations):
             if (
                 not declared
@@ -225,24 +237,28 @@ def _declaration_patterns(tokens: list[str], start: int) -> Iterator[str]:
             )
             end = next(ends, None)
             if declared[1:2] in (["="], ["\\in"]):
-                name, sign, *value = _normalise(declared[:end])
+                name, sign, *value = _strip_translator_additions(declared[:end])
                 value = value[:-1] if value[-1:] == ["["] else value
                 around = r"(?:\[ (?:(?!/\\ \w+ = \[ ).)*?-> )?"
-                yield re.escape(_join([name, sign])) + around + re.escape(_join(value))
+                yield (
+                    re.escape(_join_tokens([name, sign])) + around + re.escape(_join_tokens(value))
+                )
             if end is not None and declared[end] != "self":
                 return
         start += len(declarations) + 1
 
 
-def _patterns_around_self(tokens: list[str], following: str) -> Iterator[str]:
+def _regexes_for_tokens_between_selfs(tokens: list[str], following: str) -> Iterator[str]:
     """Yield a pattern for each run of tokens between uses of ``self``, which may be replaced."""
-    *parts, last = re.split(r"(?<![^ ])(?:\[ self \]|self) ", _join(_normalise(tokens)))
+    *parts, last = re.split(
+        r"(?<![^ ])(?:\[ self \]|self) ", _join_tokens(_strip_translator_additions(tokens))
+    )
     yield from (re.escape(part) for part in parts if part)
     if last:
         yield re.escape(last) + following
 
 
-def _join(tokens: list[str]) -> str:
+def _join_tokens(tokens: list[str]) -> str:
     return "".join(f"{token} " for token in tokens)
 
 
@@ -257,7 +273,7 @@ def _split_at_commas(tokens: list[str]) -> list[list[str]]:
     return parts if tokens else []
 
 
-def _expression_at(tokens: list[str], start: int) -> list[str]:
+def _take_expression_tokens(tokens: list[str], start: int) -> list[str]:
     depth = 0
     for i in range(start, len(tokens)):
         depth += BRACKETS.get(tokens[i], 0)
@@ -266,7 +282,7 @@ def _expression_at(tokens: list[str], start: int) -> list[str]:
     return []
 
 
-def _normalise(tokens: list[str]) -> list[str]:
+def _strip_translator_additions(tokens: list[str]) -> list[str]:
     """Remove what the translator may add: primes, parentheses and the suffixes of names."""
     kept = (token for token in tokens if token not in ("", "'", "(", ")"))
     return [token if token[0] in '"_' else token.split("_")[0] for token in kept]

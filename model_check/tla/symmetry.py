@@ -23,7 +23,7 @@ from .evaluate.operators import HELPERS
 from .evaluate.symmetry import Exchange, OrbitCanonicaliser, make_permuter
 from .evaluate.values import Value, values_equal
 
-__all__ = ["BLIND", "find_asymmetry"]
+__all__ = ["BLIND", "locate_first_asymmetric_line"]
 
 ORDERLY = (
     "Sequences", "FiniteSets", "Bags", "BagsExt", "Bitwise", "Folds", "Functions", "FiniteSetsExt",
@@ -44,8 +44,8 @@ BLIND = (
 Permuter = Callable[[Value], Value]
 
 
-class SymmetricSearchFormulas(Protocol):
-    """The attributes of :class:`.formulas.SearchFormulas` that the analysis reads."""
+class SymmetryAnalysisInput(Protocol):
+    """The attributes of :class:`.formulas.CompiledSearchFormulas` that the analysis reads."""
 
     machine: Evaluator
     group: list[Exchange]
@@ -58,7 +58,7 @@ class SymmetricSearchFormulas(Protocol):
     def lines_depending_on_order(self) -> set[int]: ...
 
 
-def find_asymmetry(search: SymmetricSearchFormulas, *, choices: bool = True) -> str:
+def locate_first_asymmetric_line(search: SymmetryAnalysisInput, *, choices: bool = True) -> str:
     """Return the first line that may distinguish the permuted values; empty if none does. The
     monitored ``choices`` may be left out."""
     whole = (
@@ -73,11 +73,11 @@ def find_asymmetry(search: SymmetricSearchFormulas, *, choices: bool = True) -> 
 
 
 def find_asymmetric_lines(
-    search: SymmetricSearchFormulas, exchanges: list[Permuter], arbitrary: set[int]
+    search: SymmetryAnalysisInput, exchanges: list[Permuter], arbitrary: set[int]
 ) -> Iterator[int]:
     x = search.machine.x
     roots = (
-        search.machine.successors()[0],
+        search.machine.compile_successor_function()[0],
         search.holds,
         search.steps_hold,
         search.within,

@@ -12,7 +12,7 @@ from ..explore.ltl_tableau import Ltl
 from ..explore.search import LimitReached, Path, StopReason
 from ..explore.system import Notation, State, Transition
 from . import syntax as s
-from .configured_formulas import check_configured_levels
+from .configured_formula_levels import check_configured_levels
 from .errors import EvaluationError
 from .evaluate.actions import ActionLabel
 from .evaluate.evaluator import Evaluator, Step
@@ -28,7 +28,7 @@ from .evaluate.values import (
     agree_on_boolean_versus_integer,
 )
 from .evaluate.work_budget import DeadlineReached
-from .formulas import SearchFormulas
+from .formulas import CompiledSearchFormulas
 from .model import Fairness, NamedFormula
 from .notation import TLA_NOTATION
 from .side_effects import find_tlc_helper_call, must_reevaluate_on_duplicate_states
@@ -133,17 +133,19 @@ class TlaSystem:
         self.has_side_effects = must_reevaluate_on_duplicate_states(
             machine, invariants, step_claims, ordered=ordered
         )
-        self.formulas = SearchFormulas(
+        self.formulas = CompiledSearchFormulas(
             machine, invariants, step_claims, symmetry=symmetry, view=view, also_shown=also_shown
         )
         self.reevaluates = self.has_side_effects or (sampling and machine.x.asks_level)
-        self._fast_successors, labels = machine.successors()
+        self._fast_successors, labels = machine.compile_successor_function()
         self.actions = tuple(label.name for label in labels)
         self.invariants = tuple(dict.fromkeys(claim.name for claim in invariants))
         self.step_invariants = tuple(dict.fromkeys(claim.name for claim in step_claims))
         self.liveness = tuple(name for name, parts in self.parts.items() if parts.long_run)
         reduces = self.formulas.view is not None or self.formulas.group
-        self.key: Callable[[State], Hashable] | None = self._compute_key if reduces else None
+        self.key: Callable[[State], Hashable] | None = (
+            self._key_under_view_and_symmetry if reduces else None
+        )
         self._reports_all, self._skips_undefined = reports_all, skips_undefined
         self._stores_states = not sampling and model.view is None
         self._representatives: dict[TlaState, TlaState] = {}
@@ -197,7 +199,7 @@ class TlaSystem:
         ]
         return self.reader.split_fairness([*model.behaviours, *conditions])
 
-    def evaluate(self, function: Callable[..., Any], level: int, *arguments: object) -> Any:
+    def run_formula(self, function: Callable[..., Any], level: int, *arguments: object) -> Any:
         """Call a compiled formula at a level. **Errors** TlaError, LimitReached."""
         REGISTERS["level"], TlcOrder.current = level, self.machine.order
         try:
@@ -209,7 +211,7 @@ class TlaSystem:
                 raise
 
     # ------------------------------------------------------------------------ states and steps
-    def state_of(self, values: Values, level: int = 1) -> TlaState:
+    def make_state(self, values: Values, level: int = 1) -> TlaState:
         return TlaState(values, level)
 
     def for_each_initial(self, visit: Callable[[State], None]) -> None:
@@ -246,7 +248,7 @@ class TlaSystem:
             REGISTERS["level"] = level
 
         try:
-            self.evaluate(function, level, *arguments, add)
+            self.run_formula(function, level, *arguments, add)
         except _ExceptionFromVisitor:
             raise raised[0] from raised[0].__cause__
 
@@ -284,13 +286,15 @@ class TlaSystem:
     def successors(self, state: State) -> Sequence[Transition]:
         source = as_tla_state(state)
         if not self._remembers_steps:
-            return self.evaluate(self._labelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of transitions
+            return self.run_formula(self._steps_with_action_arguments, source.level, source)  # type: ignore[no-any-return]  # a list of transitions
         place = source, source.level
         if place not in self._steps:
-            self._steps[place] = self.evaluate(self._labelled_steps, source.level, source)
+            self._steps[place] = self.run_formula(
+                self._steps_with_action_arguments, source.level, source
+            )
         return self._steps[place]
 
-    def _labelled_steps(self, source: TlaState) -> list[Transition]:
+    def _steps_with_action_arguments(self, source: TlaState) -> list[Transition]:
         self._reject_infinite_sets_in_state(source)
         steps = self.machine.steps_with_arguments(source.values)
         return [_make_transition(self.machine.labels, source, step) for step in steps]
@@ -300,9 +304,9 @@ class TlaSystem:
         if self._remembers_steps:
             return self.successors(state)
         source = as_tla_state(state)
-        return self.evaluate(self._unlabelled_steps, source.level, source)  # type: ignore[no-any-return]  # a list of triples
+        return self.run_formula(self._steps_without_arguments, source.level, source)  # type: ignore[no-any-return]  # a list of triples
 
-    def _unlabelled_steps(self, source: TlaState) -> list[tuple[str, Any, State]]:
+    def _steps_without_arguments(self, source: TlaState) -> list[tuple[str, Any, State]]:
         self._reject_infinite_sets_in_state(source)
         actions, level = self.actions, source.level + 1
         steps = self._fast_successors(source.values)
@@ -334,11 +338,11 @@ class TlaSystem:
         return Path(path[0], tuple(steps))
 
     # ---------------------------------------------------------------------------- constraints
-    def within(self, state: State) -> bool:
+    def is_within_constraints(self, state: State) -> bool:
         within, state = self.formulas.within, as_tla_state(state)
-        return within is None or self.evaluate(within, state.level, state.values) is True
+        return within is None or self.run_formula(within, state.level, state.values) is True
 
-    def allows(self, state: State, target: State) -> bool:
+    def allows_step(self, state: State, target: State) -> bool:
         holds = self.satisfies_action_constraints(state, target)
         return holds or self._is_ignored_self_loop(state, target)
 
@@ -347,21 +351,25 @@ class TlaSystem:
         if allowed is None:
             return True
         values = source.values, as_tla_state(target).values
-        return self.evaluate(allowed, source.level, *values) is True
+        return self.run_formula(allowed, source.level, *values) is True
 
     def _is_ignored_self_loop(self, state: State, target: State) -> bool:
         """A step that changes nothing violates nothing, unless more than the state is observed."""
         return self.formulas.view is None and not self.reevaluates and state == target
 
     # ----------------------------------------------------------------------- VIEW and SYMMETRY
-    def _compute_key(self, state: State) -> Hashable:
+    def _key_under_view_and_symmetry(self, state: State) -> Hashable:
         formulas, level = self.formulas, as_tla_state(state).level
-        if formulas.orbits is None and not self.reevaluates and not self.within(state):
+        if (
+            formulas.orbits is None
+            and not self.reevaluates
+            and not self.is_within_constraints(state)
+        ):
             return None, state  # a state outside the constraints represents no other
         if formulas.view is not None:
-            state = self.evaluate(self._apply_view, level, state)
+            state = self.run_formula(self._apply_view, level, state)
         if formulas.group:
-            state = self.evaluate(self._representative, level, state)
+            state = self.run_formula(self._representative, level, state)
         return state
 
     def _apply_view(self, state: TlaState) -> TlaState:
@@ -415,13 +423,13 @@ class TlaSystem:
     ) -> Sequence[str]:
         """Return the names of the formulas that are false in a state, or on a step."""
         level, values = states[0].level, [state.values for state in states]
-        if conjunction is None or self.evaluate(conjunction, level, *values) is True:
+        if conjunction is None or self.run_formula(conjunction, level, *values) is True:
             return ()
         names: dict[str, None] = {}
         for claim in claims:
             formula = self.machine.compile_conjunction([claim], steps=len(states) > 1)
             try:
-                holds = self.evaluate(formula, level, *values) is True
+                holds = self.run_formula(formula, level, *values) is True
             except SpecError:
                 if not (names and self._skips_undefined):
                     raise

@@ -21,7 +21,7 @@ from ..explore.ltl_tableau import (
     negate_formula,
 )
 from . import syntax as s
-from .errors import EvaluationError, TlaError, unsupported_construct
+from .errors import EvaluationError, TlaError, unsupported_construct_error
 from .evaluate.evaluator import Evaluator
 from .evaluate.levels import NEXT, TEMPORAL
 from .evaluate.sets import LazySet
@@ -62,10 +62,10 @@ class TemporalDecomposer:
 
     def split_property(self, claim: NamedFormula) -> PropertyParts:
         found = PropertyParts()
-        self.add_conjunct(claim.formula, claim.scope, found)
+        self.classify_conjuncts_into_parts(claim.formula, claim.scope, found)
         return found
 
-    def add_conjunct(self, e: s.Expr, scope: Scope, found: PropertyParts) -> None:
+    def classify_conjuncts_into_parts(self, e: s.Expr, scope: Scope, found: PropertyParts) -> None:
         level = self.levels.level_of(e, scope)
         if not level & (NEXT | TEMPORAL):
             found.initial.append((e, scope))
@@ -73,31 +73,31 @@ class TemporalDecomposer:
         match e:
             case s.Apply("/\\", args):
                 for arg in args:
-                    self.add_conjunct(arg, scope, found)
+                    self.classify_conjuncts_into_parts(arg, scope, found)
                 return
             case s.Apply("[]", (inner,)):
-                if self.try_add_always_formula(inner, scope, found):
+                if self.try_add_as_safety_property(inner, scope, found):
                     return
             case s.Quantified("\\A") if level & TEMPORAL:
                 conjuncts = list(self.expand_quantifier(e, scope))
                 if not conjuncts:
                     raise tautology_error("this property ranges over an empty set", e.at)
                 for body, inside in conjuncts:
-                    self.add_conjunct(body, inside, found)
+                    self.classify_conjuncts_into_parts(body, inside, found)
                 return
         opened = self.unfold_definition(e, scope)
         if opened is not None:
-            self.add_conjunct(*opened, found)
+            self.classify_conjuncts_into_parts(*opened, found)
         elif not level & TEMPORAL:
             raise bare_action_error("PROPERTY", e)
         else:
             found.long_run.append(self.to_ltl(e, scope))
 
-    def try_add_always_formula(self, e: s.Expr, scope: Scope, found: PropertyParts) -> bool:
+    def try_add_as_safety_property(self, e: s.Expr, scope: Scope, found: PropertyParts) -> bool:
         """Add ``[]e`` to the parts and return True, unless ``e`` is a temporal formula other than a
         conjunction."""
         if isinstance(e, s.Apply) and e.name == "/\\":
-            rest = [a for a in e.args if not self.try_add_always_formula(a, scope, found)]
+            rest = [a for a in e.args if not self.try_add_as_safety_property(a, scope, found)]
             found.long_run += [Always(self.to_ltl(a, scope)) for a in rest]
             return True
         level = self.levels.level_of(e, scope)
@@ -133,11 +133,11 @@ class TemporalDecomposer:
         scopes = [scope]
         for bound in e.bounds:
             if bound.domain is None or bound.tuple:
-                raise unsupported_construct(
+                raise unsupported_construct_error(
                     "this quantifier over behaviours", "choose each name from a constant set", e.at
                 )
             if self.levels.level_of(bound.domain, scope):
-                raise unsupported_construct(
+                raise unsupported_construct_error(
                     "a quantifier over behaviours whose set changes",
                     "choose from a constant set",
                     bound.at,
@@ -200,12 +200,12 @@ class TemporalDecomposer:
                 pass
         opened = self.unfold_definition(e, scope)
         if opened is None:
-            raise unsupported_construct(
+            raise unsupported_construct_error(
                 "this claim about behaviours", "build it of [], <>, ~>, WF_ and SF_", e.at
             )
         if self.nested_definitions >= MOST_NESTED_DEFINITIONS:
             advice = "write it with `\\A` or `\\E` over a constant set"
-            raise unsupported_construct("a recursive temporal formula", advice, e.at)
+            raise unsupported_construct_error("a recursive temporal formula", advice, e.at)
         self.nested_definitions += 1
         try:
             return self.to_ltl(*opened)
@@ -228,7 +228,7 @@ class TemporalDecomposer:
         self.atoms.append(((checked, scope), of_step))
         return Atom(len(self.atoms) - 1, of_step)
 
-    def constant_value(self, formula: Ltl) -> bool | None:
+    def truth_if_decided_by_constants(self, formula: Ltl) -> bool | None:
         """Return the value of a formula if its constant parts decide it outside [] and <>."""
         match formula:
             case Atom(number, _, true):
@@ -236,7 +236,7 @@ class TemporalDecomposer:
                 return None if known is None else known[0] is true
             case Conjunction(parts) | Disjunction(parts):
                 decisive = isinstance(formula, Disjunction)
-                values = set(map(self.constant_value, parts))
+                values = set(map(self.truth_if_decided_by_constants, parts))
                 return decisive if decisive in values else None if None in values else not decisive
             case _:
                 return None
@@ -248,8 +248,8 @@ class TemporalDecomposer:
         """
         claimed = tuple(part for each in properties for part in each.long_run)
         return bool(claimed) and (
-            self.constant_value(Conjunction(claimed)) is True
-            or self.constant_value(Conjunction(tuple(assumed))) is False
+            self.truth_if_decided_by_constants(Conjunction(claimed)) is True
+            or self.truth_if_decided_by_constants(Conjunction(tuple(assumed))) is False
         )
 
     # -------------------------------------------------------------------------- assumptions

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from ...spec.lang.errors import Span
 from . import syntax as s
 from .comments import comment_above, strip_comment_marks
-from .errors import TlaError, unsupported_construct
+from .errors import TlaError, unsupported_construct_error
 from .operator_grouping import OperatorGrouping
 from .spellings import OPERATORS
 
@@ -278,7 +278,7 @@ class SyntaxTreeBuilder:
         read = READERS.get(node.type)
         if read is not None:
             return read(self, node)
-        raise unsupported_construct(
+        raise unsupported_construct_error(
             f"`{self.source_text(node).splitlines()[0][:40]}` ({node.type.replace('_', ' ')})",
             "write the expression out, or define an operator for it",
             self.span_of(node),
@@ -386,7 +386,7 @@ class SyntaxTreeBuilder:
         return s.Subexpression(whole, tuple(steps), at=self.span_of(node))
 
     def reject_subexpression(self, node: Node) -> s.Expr:
-        raise unsupported_construct(
+        raise unsupported_construct_error(
             f"the subexpression reference {self.source_text(node)}",
             "give that part a definition of its own, and use its name",
             self.span_of(node),

@@ -82,7 +82,7 @@ class _CircuitRandomWalks:
                 true = partial(self.simulation.is_true, i)
                 state = self._compare_successor(layer, true, before.get(i), *move)
                 self._compare_properties(violated, true, before.get(i), state)
-                if self.system.within(state):
+                if self.system.is_within_constraints(state):
                     self.at[i] = state
 
     def _enabled_choices(self, behaviour: int, layer: UnrolledStep) -> list[StepChoice]:

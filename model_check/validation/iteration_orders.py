@@ -34,9 +34,11 @@ def raise_errors_of_other_iteration_orders(
         return
     exact = PropertyChecker(system, _safety_property_names(claims), deadlock=claims.deadlock)
     for state in system.initial():
-        system.within(state)
+        system.is_within_constraints(state)
         exact.check_initial_state(state)
-    raise_set_order_errors_in_states(system, claims, filter(system.within, system.initial()))
+    raise_set_order_errors_in_states(
+        system, claims, filter(system.is_within_constraints, system.initial())
+    )
     if found.probe is not None:
         return
     for state in _states_with_order_errors(

@@ -81,7 +81,9 @@ def _find_native_successor_mismatch(
     system = validator.system
     try:
         steps = [step for state in states for step in system.successor_tuples(state)]
-        inside = {x: system.within(x) for x in dict.fromkeys(step[2] for step in steps)}
+        inside = {
+            x: system.is_within_constraints(x) for x in dict.fromkeys(step[2] for step in steps)
+        }
     except SpecError:
         return None  # the search stopped before it got there, or it would have raised this
     expansion = probe.expand(states)

@@ -78,7 +78,9 @@ def validate_search(
             )
 
     validator.compare_initial()
-    first = filter(system.within, system.initial()) if found.complete else found.expanded
+    first = (
+        filter(system.is_within_constraints, system.initial()) if found.complete else found.expanded
+    )
     whole = dict.fromkeys([*islice(first, 1), *found.expanded[-1:], *found.deepest])
     for state in whole:
         compare(state)

@@ -29,7 +29,7 @@ def compare_permuted_state(
     expected = {(action, permute(target)) for action, _, target in system.successor_tuples(state)}
     found = {(action, target) for action, _, target in system.successor_tuples(image)}
     different = sorted({action for action, _ in expected ^ found})
-    if not system.within(image):
+    if not system.is_within_constraints(image):
         different += [p.name for p in system.spec.properties_of_kind(PropertyKind.CONSTRAINT)]
     for name in different:
         what = f"{name} treats interchangeable elements differently, but the search used symmetry"

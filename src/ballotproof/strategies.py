@@ -45,7 +45,7 @@ def behaviours(
         if model.assume and not true:
             raise UsageError(f"the assumption {law} is false of {model.name}")
     system = build_transition_system(model, Engine.INTERPRET)
-    initial = [state for state in system.initial() if system.within(state)]
+    initial = [state for state in system.initial() if system.is_within_constraints(state)]
     if not initial:
         raise UsageError(f"{model.name} has no initial state")
 
@@ -53,7 +53,7 @@ def behaviours(
     def step_from(draw: st.DrawFn, path: Path) -> Transition | None:
         if len(path.steps) >= min_steps and not draw(st.integers(0, min(max_steps, 100))):
             return None
-        steps = [s for s in system.successors(path.last) if system.within(s.target)]
+        steps = [s for s in system.successors(path.last) if system.is_within_constraints(s.target)]
         # Messages pile up, and soon most steps are repetitions: those get one turn in four.
         if draw(st.integers(0, 3)) < 3:
             steps = [s for s in steps if s.target != path.last] or steps

@@ -34,7 +34,7 @@ def explored(system: Interpreter, limit: int) -> list[State]:
     states = list(system.initial())
     seen = set(states)
     for state in states:  # grows while it is read
-        if not system.within(state):
+        if not system.is_within_constraints(state):
             continue
         for step in system.successors(state):
             if step.target not in seen and len(states) < limit:
@@ -82,7 +82,7 @@ class Pair:
         snapshot = self.fast.decode(state)
         assert self.fast.encode(snapshot) == state
         assert dict(self.fast.show(state)) == dict(self.plain.show(snapshot))
-        for question in ("broken_invariants", "within", "is_terminal"):
+        for question in ("broken_invariants", "is_within_constraints", "is_terminal"):
             mine, theirs = (getattr(x, question)(y) for x, y in self.both(state, snapshot))
             assert mine == theirs, f"{question} of {self.plain.show(snapshot)}"
         names = self.fast.reachables

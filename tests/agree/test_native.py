@@ -136,14 +136,14 @@ def first_mistakes(system: Interpreter, selected: tuple[str, ...] | None) -> set
             codes.add(error.code)
             return ()
 
-    level = set(filter(system.within, system.initial()))
+    level = set(filter(system.is_within_constraints, system.initial()))
     seen = set(level)
     while level and not codes:
         steps = {(s, t.target) for s in level for t in tried(system.successors, s)}
         for source, target in steps:
             tried(claims.check_step, source, target)
             tried(claims.check_state, target)
-        level = {t for _, t in steps if tried(system.within, t)} - seen
+        level = {t for _, t in steps if tried(system.is_within_constraints, t)} - seen
         seen |= level
     return codes
 

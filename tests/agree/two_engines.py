@@ -314,7 +314,9 @@ class _Checked:
             lambda: reached,
         )
         check(
-            "constraint", lambda: engine.within(state), lambda: all(truths["constraint"].values())
+            "constraint",
+            lambda: engine.is_within_constraints(state),
+            lambda: all(truths["constraint"].values()),
         )
         for name in engine.refinements:
             self.image(name, snapshot)

@@ -78,7 +78,7 @@ class Graph:
         steps = self._edges.get(source, ())
         return [Transition(name, (), target) for name, target in steps]
 
-    def within(self, state: State) -> bool:
+    def is_within_constraints(self, state: State) -> bool:
         return state not in self._outside
 
     def is_terminal(self, state: State) -> bool:
@@ -126,7 +126,7 @@ class Graph:
     def broken_refinements(self, state: State, target: State) -> Sequence[str]:
         return [name for name, images in self._bad_images.items() if (state, target) in images]
 
-    def premises(self) -> Sequence[str]:
+    def invariants_with_premise(self) -> Sequence[str]:
         return list(self._said_in)
 
     def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:

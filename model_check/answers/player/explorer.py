@@ -106,7 +106,9 @@ class Explorer:
         seen = 0
         while seen < min(SAMPLE, len(self.states)):
             state = self.states[seen]
-            for step in self.system.successors(state) if self.system.within(state) else ():
+            for step in (
+                self.system.successors(state) if self.system.is_within_constraints(state) else ()
+            ):
                 self.assign_state_number(step.target)
                 nodes, event = self.step_to_chart_event(
                     behaviour_from_path(self.system, Path(state, (step,)))
@@ -140,7 +142,7 @@ class Explorer:
         """Describe the state with this number. **Errors** IndexError if it is not discovered
         yet."""
         state = self.states[number]
-        inside = self.system.within(state)
+        inside = self.system.is_within_constraints(state)
         steps = self.system.successors(state) if inside else ()
         broken = (
             self.claims.check_initial_state(state)
@@ -181,7 +183,7 @@ class Explorer:
     def action_sources(self) -> dict[str, ActionSource]:
         if isinstance(self.model, Model):
             return dict(action_sources(self.protocol, set(self.system.actions)))
-        _, labels = cast("TlaSystem", self.system).machine.successors()
+        _, labels = cast("TlaSystem", self.system).machine.compile_successor_function()
         return {x.name: tla_action_source(x.at) for x in labels if not x.at.file.startswith("<")}
 
     def page_data_with_all_states(self, most: int) -> ExplorerData | None:

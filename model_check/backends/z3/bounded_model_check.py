@@ -144,7 +144,7 @@ def _confirm_violation_by_replay(
     for path in paths:
         met = True
         try:
-            system.within(path.last)
+            system.is_within_constraints(path.last)
             broken = [p for p in claims if _is_violated(p, path, system)]
             for p in false:
                 if p in broken:

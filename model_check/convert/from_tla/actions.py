@@ -11,7 +11,7 @@ from functools import partial
 from itertools import takewhile
 
 from ...tla import syntax as s
-from ...tla.evaluate.enabled_in_instances import depends_on_instantiation
+from ...tla.evaluate.enabled_in_instances import enabled_depends_on_substitutions
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
 from ...tla.names import DefinedOperator, LocalBinding, Scope
 from .base_translator import BaseTranslator
@@ -514,7 +514,7 @@ def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
         raise cannot_import_error("ENABLED in the next state")
     home, as_variable = scope.module_scope, t.machine.steps_of.as_variable
     targets = {n: as_variable(s.Apply(n), home, primed=False) for n in sorted(home.variables)}
-    if home is not t.machine.model.root.scope and depends_on_instantiation(
+    if home is not t.machine.model.root.scope and enabled_depends_on_substitutions(
         t.levels, e, scope, targets
     ):
         raise cannot_import_error(

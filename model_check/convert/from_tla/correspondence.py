@@ -17,7 +17,7 @@ from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.order_dependence import model_values_in
 from ...tla.evaluate.sets import LazySet, Subsets
 from ...tla.evaluate.tlc_order import in_tlc_order
-from ...tla.evaluate.values import Function, Value, apply, domain, function, show
+from ...tla.evaluate.values import Function, Value, apply, domain, make_canonical_function, show
 from ...tla.model import Formula
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
@@ -201,14 +201,16 @@ class ImportedInstance:
             case "tuple":
                 return tuple(map(self._value, x, form.of))
             case "seq":
-                return function({i: self._value(y, form.of) for i, y in enumerate(x, form.low)})
+                return make_canonical_function(
+                    {i: self._value(y, form.of) for i, y in enumerate(x, form.low)}
+                )
             case "bag":
-                return function({self._value(y, form.of): x.count(y) for y in x})
+                return make_canonical_function({self._value(y, form.of): x.count(y) for y in x})
             case "fun":
                 entries = {self._value(k, form.of[0]): self._value(v, form.of[1]) for k, v in x}
                 if len(entries) < len(x):
                     raise UnmappableValueError("a function has two values for one argument")
-                return function(entries)
+                return make_canonical_function(entries)
             case _:
                 return frozenset(self._value(y, form.of) for y in x)
 
@@ -229,4 +231,4 @@ def _nest_map_entries(
     for key in domain(like):
         parts = key if shape[0] > 1 else (key,)
         nested[key] = _nest_map_entries(entries, shape[1:], (*prefix, *parts), apply(like, key))
-    return function(nested)
+    return make_canonical_function(nested)

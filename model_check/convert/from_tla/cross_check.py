@@ -342,7 +342,9 @@ def _initial_states(module: TlaSystem) -> list[TlaState]:
 def _successors_with_action_names(module: TlaSystem, state: TlaState) -> dict[TlaState, str]:
     """Return each successor with its action."""
     steps = module.successor_tuples(state)
-    return {as_tla_state(target): name for name, _, target in steps if module.allows(state, target)}
+    return {
+        as_tla_state(target): name for name, _, target in steps if module.allows_step(state, target)
+    }
 
 
 def _shuffle_reproducibly(states: Sequence[TlaState], chance: random.Random) -> list[TlaState]:
@@ -366,7 +368,7 @@ def _search_module_for_violation(
             path = waiting.pop(-1 if is_deep else 0)
             state, targets = path[-1], list[TlaState]()
             broken = [x for x in module.broken_invariants(state) if x not in omitted]
-            if not broken and module.within(state):
+            if not broken and module.is_within_constraints(state):
                 targets = list(_successors_with_action_names(module, state))
                 broken = [x for y in targets for x in module.broken_step_invariants(state, y)]
             if broken := [name for name in broken if name not in omitted]:

@@ -14,7 +14,7 @@ from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children, count_uses
-from ...tla.evaluate.values import Value, function
+from ...tla.evaluate.values import Value, make_canonical_function
 from ...tla.names import Constant, DefinedOperator, Substitution
 
 __all__ = [
@@ -128,7 +128,9 @@ def recognise_bag_operator(machine: Evaluator, defined: DefinedOperator) -> tupl
         return None
 
     def sample_bag(copies: int, others: int) -> Value:
-        return function({x: n for x, n in (("it", copies), ("other", others)) if n > 0})
+        return make_canonical_function(
+            {x: n for x, n in (("it", copies), ("other", others)) if n > 0}
+        )
 
     for (how, more), place in itertools.product((("add", 1), ("remove", -1)), (0, 1)):
         if all(

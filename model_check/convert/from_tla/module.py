@@ -161,7 +161,7 @@ class _ModuleTranslator:
         """Translate all methods repeatedly, until no type changes."""
         assert self.model.next is not None
         cuts = [(c.formula, c.scope) for c in self.model.action_constraints]
-        initial = self.machine.conjunction(self.model.initial)
+        initial = self.machine.conjoin_formulas(self.model.initial)
         for _ in range(MOST_ROUNDS):
             before = self.types.changes
             self.types.names, self.others = {self: self.name}, {}

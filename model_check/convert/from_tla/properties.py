@@ -257,7 +257,7 @@ class PropertyTranslator:
         if len(later) == 1:
             self.translate_formula(later[0], scope, around)
         elif len(goals) == len(later) and not any(self.is_temporal(*x) for x in goals):
-            none, inside = self.t.machine.conjunction(goals)
+            none, inside = self.t.machine.conjoin_formulas(goals)
             self.add_liveness_property(replace(negate(none), at=e.at), inside, around)
         else:
             self.record_unsupported_formula(e, around)
@@ -336,7 +336,7 @@ class PropertyTranslator:
     # ------------------------------------------------------------------------------ writing
     def translate_premises(self, around: EnclosingQuantifiersAndPremises) -> TypedCode:
         return (
-            self.t.translate_condition(*self.t.machine.conjunction(around.premises))
+            self.t.translate_condition(*self.t.machine.conjoin_formulas(around.premises))
             if around.premises
             else TRUE
         )

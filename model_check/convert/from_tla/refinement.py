@@ -73,7 +73,7 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
             if set(subscript_variables(t, subscript, inside)) == mapping.keys():
                 module, initial = (
                     root.library.read[instance.module],
-                    t.machine.conjunction(parts.initial),
+                    t.machine.conjoin_formulas(parts.initial),
                 )
                 return AbstractSpec(
                     module,

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
-from ...tla.errors import TlaError, unsupported_construct
+from ...tla.errors import TlaError, unsupported_construct_error
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from .identifiers import enum_member_name, to_class_name
 
@@ -91,7 +91,7 @@ class UnreachableCode(Exception):
 
 def cannot_import_error(what: str) -> TlaError:
     advice = "`ballotproof check` can check the module without importing it"
-    return unsupported_construct(f"{what}, for a specification with types,", advice)
+    return unsupported_construct_error(f"{what}, for a specification with types,", advice)
 
 
 def short_error_message(error: TlaError) -> str:

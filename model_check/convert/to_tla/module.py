@@ -287,7 +287,9 @@ class _Exporter:
     def actions_enabled_in_reachable_states(self) -> list[tuple[str, Mapping[str, Any]]]:
         """Every action and arguments enabled in some reachable state. **Errors** Unsupported."""
         system = Interpreter(read(self.model.protocol, self.model), self.model)
-        states = ReachableStates(system.initial(), system.successors, within=system.within)
+        states = ReachableStates(
+            system.initial(), system.successors, within=system.is_within_constraints
+        )
         found = {}
         for visit in states:
             if len(states) > MOST_STATES:

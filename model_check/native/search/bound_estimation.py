@@ -106,7 +106,7 @@ def _widen_by_random_walks(
     seen: dict[State, None] = {}
     leading: dict[str, list[State]] = {}  # for each bound, the path on which it last grew
     extent, steps, idle = bounds.bound_sizes_by_name(), 0, 0
-    starts = [x for x in starts[:SAMPLE] if system.within(x)]
+    starts = [x for x in starts[:SAMPLE] if system.is_within_constraints(x)]
     for number in range(WALKS if starts else 0):
         if number % 3 and leading:
             before = chance.choice(list(leading.values())[-RECENT:])
@@ -121,7 +121,7 @@ def _widen_by_random_walks(
                 seen[target] = None
                 taken[action] += 1
                 widen_for_state(system, bounds, target, met)
-                if system.within(target):
+                if system.is_within_constraints(target):
                     path.append(target)
                     break
         wider = bounds.bound_sizes_by_name()
@@ -137,7 +137,7 @@ def _widen_by_random_walks(
 
 def successor_states(system: Interpreter, state: State) -> list[State]:
     """Return the successors of a state; none outside the constraint. **Errors** SpecError."""
-    if not system.within(state):
+    if not system.is_within_constraints(state):
         return []
     return [t.target for t in system.successors(state)]
 

@@ -162,7 +162,10 @@ def search_with_widening(
                 resources=resources,
                 checked=checked,
             )
-            search.reached, search.clock = reached, clock or search.clock
+            search.reached, search.start_time_and_limits = (
+                reached,
+                clock or search.start_time_and_limits,
+            )
             try:
                 result = search.run()
                 break
@@ -184,7 +187,7 @@ def search_with_widening(
                     system, selected_property_names(claims), deadlock=claims.deadlock
                 )
             finally:
-                reached, clock = search.reached, search.clock
+                reached, clock = search.reached, search.start_time_and_limits
     finally:
         if reached is not None:
             reached.disk.close()

@@ -138,7 +138,7 @@ def verify_loaded_states(
             words = states.representative(
                 source.layout.state_to_words(states.cells_to_field_values(state))
             )
-            initial.setdefault(tuple(words), (words, system.within(state)))
+            initial.setdefault(tuple(words), (words, system.is_within_constraints(state)))
     except OutOfBounds:
         raise _checkpoint_mismatch_error(header, archive) from None
     stored = CheckpointStateVerifier(header, archive, code, source)

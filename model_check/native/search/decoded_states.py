@@ -174,7 +174,9 @@ class StoredStateDecoder(StoredLevels):
             if at == len(wanted) - 1:
                 found = key == wanted[at]
             else:
-                found = self._marks.fingerprint(key) == wanted[at] and self._system.within(state)
+                found = self._marks.fingerprint(key) == wanted[
+                    at
+                ] and self._system.is_within_constraints(state)
             if found:
                 tried.add((at, state))
                 yield self.decode_words(self.source.packing.unpack(key))

@@ -129,5 +129,5 @@ def estimate_intermediate_bounds(
             twin.broken_invariants(state)
             for name in twin.refinements:
                 twin.abstract_state(name, state)
-            for step in twin.successors(state)[:1] if twin.within(state) else ():
+            for step in twin.successors(state)[:1] if twin.is_within_constraints(state) else ():
                 twin.broken_step_invariants(state, step.target)

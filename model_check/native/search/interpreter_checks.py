@@ -91,7 +91,7 @@ class InterpreterChecks:
 
     def _encode_initial_state_in_python(self, state: State) -> tuple[State, bytes, int, bool]:
         self.here = partial(Path, state)
-        inside = self.system.within(state)
+        inside = self.system.is_within_constraints(state)
         words = self.stored.representative(
             self.source.layout.state_to_words(self.stored.cells_to_field_values(state))
         )
@@ -200,7 +200,7 @@ class InterpreterChecks:
         self.claims.evaluate_for_runtime_errors(self.stored.decode_words(words))
         if meta[Meta.TARGET]:
             target = self.stored.decode_words(shard.state_at_stop())
-            self.system.within(target)
+            self.system.is_within_constraints(target)
             self.claims.check_state(target)
             if status is Status.FAILED:
                 # Another state of the orbit, or of another thread, may have satisfied them since.
@@ -235,7 +235,7 @@ class InterpreterChecks:
 
     def _check_step(self, before: list[State], step: Transition) -> None:
         target = step.target
-        self.system.within(target)
+        self.system.is_within_constraints(target)
         broken = self.claims.check_state(target)
         if self.claims.of_steps:
             broken += self.claims.check_step(before[-1], target)

@@ -14,7 +14,7 @@ from abc import abstractmethod
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
-from ...explore.fingerprint import Fingerprint
+from ...explore.fingerprint_statistics import FingerprintStatistics
 from ...explore.interruption import deferred_interrupts
 from ...explore.resources import Resources
 from ...explore.search import LimitReached, Search, StopReason
@@ -223,7 +223,7 @@ class LevelSearch(Search, Generic[S]):
             self.budget.peak, resident_memory_bytes()
         )  # LLVM may have run since
         if resources.fingerprint is not None:
-            result.fingerprint = Fingerprint(
+            result.fingerprint = FingerprintStatistics(
                 bits=None if self.marks is None else self.marks.bits,
                 asked_bits=resources.fingerprint_bits,
                 key_bytes=self.key_bytes,

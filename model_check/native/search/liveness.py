@@ -216,7 +216,7 @@ class _StateGraph:
         return {(None if w < 0 else self.state(w), self.met[label]) for w, label in pairs}
 
     def edges_from_interpreter(self, state: State) -> set[tuple[State | None, frozenset[Concern]]]:
-        within = self.system.within
+        within = self.system.is_within_constraints
         return {
             (
                 t.target if within(t.target) else None,

@@ -217,7 +217,7 @@ class _SwarmRound(SinglePathSearch):
             path = self._path = Path(initial[number])
             broken = self.claims.check_initial_state(path.initial)
             self.record_violations(broken, lambda path=path: path)  # type: ignore[misc]  # a default
-            if self.system.within(path.initial):
+            if self.system.is_within_constraints(path.initial):
                 for k in range(words):
                     self.tree[roots * (words + 3) + k] = self.start[number * words + k]
                 roots += 1

@@ -217,7 +217,7 @@ class SinglePathSearch(Search):
             further = self._path = path.extended_by(step)
             broken = self.claims.check_step(path.last, step.target) if self.claims.of_steps else []
             self.record_violations(broken, lambda: further)
-            self.system.within(step.target)
+            self.system.is_within_constraints(step.target)
             self.record_violations(self.claims.check_state(step.target), lambda: further)
         raise_set_order_errors_in_states(self.system, self.claims, [path.last])
         raise InternalError(
@@ -339,7 +339,7 @@ class NativeWalks(SinglePathSearch):
     def _check_initial_state(self, state: State) -> None:
         """Check a chosen initial state with the interpreter."""
         self._path = Path(state)
-        if self.system.within(state):
+        if self.system.is_within_constraints(state):
             self.result.states += 1
         else:
             self.result.outside += 1
@@ -404,7 +404,7 @@ class NativeWalks(SinglePathSearch):
             if any(self.trail[(at + 1) * size + i] for i in range(size - 1)):
                 state = self._decode_state_at(at)
                 with suppress(SpecError):
-                    return [state] if self.system.within(state) else []
+                    return [state] if self.system.is_within_constraints(state) else []
         return []
 
 

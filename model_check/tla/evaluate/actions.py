@@ -77,7 +77,7 @@ class ActionCompiler:
         frame = Frame(PartialState(len(self.variables), ""))
         place = ActionContext("Init", head=False)
         body = self.compile_action(
-            e, scope, frame, place, Continuation(self.emit_state, small=True)
+            e, scope, frame, place, Continuation(self.emit_state_output, small=True)
         )
         made = self.code.fresh_name("initial")
         self.x.define_function(self.code.function_definition(made, ["add"], body))
@@ -101,7 +101,7 @@ class ActionCompiler:
         now = self.code.fresh_state_name("now")
         frame = Frame(WholeState(now), PartialState(len(self.variables)))
         body = self.compile_action(
-            e, scope, frame, ActionContext("Next"), Continuation(self.emit_state, small=True)
+            e, scope, frame, ActionContext("Next"), Continuation(self.emit_state_output, small=True)
         )
         return self.define_list_returning_function("steps", [now], body), self.mode.labels
 
@@ -114,7 +114,7 @@ class ActionCompiler:
         now, made = self.code.fresh_state_name("now"), self.code.fresh_name("ordered")
         frame = Frame(WholeState(now), PartialState(len(self.variables)))
         body = self.compile_action(
-            e, scope, frame, ActionContext("Next"), Continuation(self.emit_state, small=True)
+            e, scope, frame, ActionContext("Next"), Continuation(self.emit_state_output, small=True)
         )
         self.x.define_function(self.code.function_definition(made, [now, "add"], body))
         return made, self.mode.labels
@@ -134,7 +134,7 @@ class ActionCompiler:
         self.x.define_function(code.function_definition(made, parameters, whole))
         return made
 
-    def emit_state(self, frame: Frame, place: ActionContext) -> list[ast.stmt]:
+    def emit_state_output(self, frame: Frame, place: ActionContext) -> list[ast.stmt]:
         """Generate the code that outputs a state, after all conjuncts have been compiled."""
         code, mode = self.code, self.mode
         if mode.enabled:
@@ -177,7 +177,7 @@ class ActionCompiler:
             if self.mode.duplicates:
                 branches = not self.assigns_all_variables(frame)
             else:
-                branches = bool(self.x.levels.level_of(e, scope) & self.level_of_assignments)
+                branches = bool(self.x.levels.level_of(e, scope) & self.level_flag_for_assignment)
             if branches:
                 return self.compile_action_by_node_type(e, scope, frame, place, then)
             return self.compile_guard(e, scope, frame, place, then)
@@ -198,7 +198,7 @@ class ActionCompiler:
         return not any(self.x.levels.level_of(x, scope) & (NOW | NEXT) for x in given)
 
     @property
-    def level_of_assignments(self) -> int:
+    def level_flag_for_assignment(self) -> int:
         """The level of the formulas that may assign a variable."""
         return NOW if self.mode.initial else NEXT
 
@@ -216,13 +216,13 @@ class ActionCompiler:
 
         if self.x.levels.level_of(
             e, scope
-        ) & self.level_of_assignments and not self.assigns_all_variables(frame):
+        ) & self.level_flag_for_assignment and not self.assigns_all_variables(frame):
             with suppress(TlaError):
                 place = ActionContext("", head=False)
                 self.compile_action(e, scope, frame, place, Continuation(count_assigned, True))
         return max(assigned) > assigned[0]
 
-    def call_action_function(self, called: ast.expr) -> ast.stmt:
+    def emit_action_call(self, called: ast.expr) -> ast.stmt:
         """Call a function that runs part of an action. Under ENABLED the first step ends it."""
         code = self.code
         if self.mode.enabled:
@@ -390,10 +390,12 @@ class ActionCompiler:
             if new not in found:
                 parts = self.state_being_assigned(frame)
                 for i in new:
-                    parts = parts.with_variable(i, code.fresh_name(self.variables[i].name))
-                found[new] = code.fresh_name("then"), self.with_state_being_assigned(frame, parts)
+                    parts = parts.copy_with_variable_assigned(
+                        i, code.fresh_name(self.variables[i].name)
+                    )
+                found[new] = code.fresh_name("then"), self.frame_with_assigned_state(frame, parts)
             called = code.call(found[new][0], *[code.name(codes[i]) for i in new])
-            return [self.call_action_function(called)]
+            return [self.emit_action_call(called)]
 
         body = make(Continuation(call_continuation, small=True))
         place = replace(place, head=False, loops=0)
@@ -401,7 +403,7 @@ class ActionCompiler:
         for new, (name, inside) in found.items():
             parts = self.state_being_assigned(inside)
             after = (
-                self.with_state_being_assigned(inside, replace(parts, branched=True))
+                self.frame_with_assigned_state(inside, replace(parts, branched=True))
                 if len(found) > 1
                 else inside
             )
@@ -415,7 +417,7 @@ class ActionCompiler:
         assert isinstance(parts, PartialState)
         return parts
 
-    def with_state_being_assigned(self, frame: Frame, parts: PartialState) -> Frame:
+    def frame_with_assigned_state(self, frame: Frame, parts: PartialState) -> Frame:
         return Frame(parts) if self.mode.initial else Frame(frame.now, parts)
 
     # -------------------------------------------------------------------------- assignments
@@ -465,7 +467,9 @@ class ActionCompiler:
         if variable is None or variable.index in parts.codes:
             return self.compile_guard(e, scope, frame, place, then)
         name = code.fresh_name(variable.name)
-        inner = self.with_state_being_assigned(frame, parts.with_variable(variable.index, name))
+        inner = self.frame_with_assigned_state(
+            frame, parts.copy_with_variable_assigned(variable.index, name)
+        )
         value = self.x.compile_expression(right, scope, frame)
         place = place.after_action_is_chosen()
         if e.name == "=":
@@ -473,9 +477,11 @@ class ActionCompiler:
         if e.name == "\\subseteq":
             value = code.call("Subsets", value)
         value = code.call("in_tlc_order", code.call("charge_loop_work", value))
-        return self.nest_loops([(code.store(name), value)], place, lambda p: then.make(inner, p))
+        return self.emit_nested_loops(
+            [(code.store_name(name), value)], place, lambda p: then.make(inner, p)
+        )
 
-    def nest_loops(
+    def emit_nested_loops(
         self,
         targets: list[tuple[ast.expr, ast.expr]],
         place: ActionContext,
@@ -492,7 +498,7 @@ class ActionCompiler:
             name = code.fresh_name("inside")
             body = [
                 code.function_definition(name, [], body),
-                self.call_action_function(code.call(name)),
+                self.emit_action_call(code.call(name)),
             ]
         if self.mode.ordered or self.mode.enabled:  # in TLC the first name varies fastest
             targets = targets[::-1]
@@ -623,7 +629,7 @@ class ActionCompiler:
         if place.head:
             chosen = [(n, m.code) for n, m in inside.names.items() if isinstance(m, LocalBinding)]
             place = replace(place, arguments=(*place.arguments, *chosen))
-        return self.nest_loops(
+        return self.emit_nested_loops(
             over, place, lambda p: self.compile_action(e.body, inside, frame, p, then)
         )
 

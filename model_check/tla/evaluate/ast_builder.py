@@ -86,7 +86,7 @@ class AstBuilder:
     def name(self, name: str) -> ast.expr:
         return ast.Name(name, ast.Load(), **self.where)
 
-    def store(self, name: str) -> ast.expr:
+    def store_name(self, name: str) -> ast.expr:
         return ast.Name(name, ast.Store(), **self.where)
 
     def constant(self, value: Any) -> ast.expr:
@@ -142,7 +142,7 @@ class AstBuilder:
 
     # ------------------------------------------------------------------------ statements
     def assign(self, name: str, value: ast.expr) -> ast.stmt:
-        return ast.Assign([self.store(name)], value, **self.where)
+        return ast.Assign([self.store_name(name)], value, **self.where)
 
     def if_statement(
         self, test: ast.expr, then: list[ast.stmt], orelse: list[ast.stmt] | None = None

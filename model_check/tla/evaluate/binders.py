@@ -14,13 +14,13 @@ from .compiler_interface import Compiler
 from .frames import Frame
 from .levels import count_uses
 from .sets import MANY, LazySet
-from .values import function
+from .values import make_canonical_function
 
 __all__ = [
     "BINDERS",
-    "compile_clauses_in_tlc_order",
     "compile_function_domain_and_body",
     "compile_quantifier_bounds",
+    "compile_quantifier_loops_in_tlc_order",
 ]
 
 
@@ -45,12 +45,12 @@ def compile_quantifier_bounds(
             tuples = x.code.call("expect_tuples", over)
             found.append((tuple_unpacking_target(x, list(codes.values())), tuples))
         else:
-            found += [(x.code.store(code), over) for code in codes.values()]
+            found += [(x.code.store_name(code), over) for code in codes.values()]
     return found, scope.child_scope(names)
 
 
 def tuple_unpacking_target(x: Compiler, codes: Sequence[str]) -> ast.expr:
-    return ast.Tuple([x.code.store(c) for c in codes], ast.Store(), **x.code.where)
+    return ast.Tuple([x.code.store_name(c) for c in codes], ast.Store(), **x.code.where)
 
 
 def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
@@ -79,12 +79,12 @@ def compile_comprehension_clauses(
 def compile_quantifier(x: Compiler, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
     if e.kind in ("\\AA", "\\EE"):
         raise x.temporal_formula_error(e)
-    over, inside = compile_clauses_in_tlc_order(x, e, scope, frame)
+    over, inside = compile_quantifier_loops_in_tlc_order(x, e, scope, frame)
     body = x.compile_boolean(e.body, inside, frame)
     return x.code.call("all" if e.kind == "\\A" else "any", x.code.generator(body, over))
 
 
-def compile_clauses_in_tlc_order(
+def compile_quantifier_loops_in_tlc_order(
     x: Compiler, e: s.Quantified, scope: Scope, frame: Frame
 ) -> tuple[list[ast.comprehension], Scope]:
     """Compile the loops of a quantifier in TLC's order, in which the first name varies fastest.
@@ -109,23 +109,21 @@ def compile_choose(
         )
         return x.code.call(x.code.lambda_([name], body), value)
     over = x.compile_expression(e.bound.domain, scope, frame)
-    test = compile_predicate_lambda(
-        x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame
-    )
+    test = compile_body_as_lambda(x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame)
     if x.choices is None:
         return x.code.call("choose", over, test)
     line = x.code.constant(x.code.where["lineno"])
     return x.code.call("chosen", line, over, test, x.code.constant(field))
 
 
-def compile_predicate_lambda(
+def compile_body_as_lambda(
     x: Compiler, bound: s.QuantifierBound, body: s.Expr, scope: Scope, frame: Frame
 ) -> ast.expr:
     """Compile to ``lambda x: body``, where ``x`` may be a tuple pattern."""
     codes = {name: x.code.fresh_name(name) for name in bound.names}
     inside = scope.child_scope({name: LocalBinding(code) for name, code in codes.items()})
     test = x.code.lambda_(list(codes.values()), x.compile_expression(body, inside, frame))
-    return x.code.call("with_tuple_argument", test) if bound.tuple else test
+    return x.code.call("spread_tuple_argument", test) if bound.tuple else test
 
 
 def compile_set_filter(x: Compiler, e: s.SetFilter, scope: Scope, frame: Frame) -> ast.expr:
@@ -134,7 +132,7 @@ def compile_set_filter(x: Compiler, e: s.SetFilter, scope: Scope, frame: Frame) 
     if known is not None and isinstance(known[0], LazySet) and not known[0].finite:
         over = x.compile_expression(e.bound.domain, scope, frame)
         return x.code.call(
-            "Filtered", over, compile_predicate_lambda(x, e.bound, e.body, scope, frame)
+            "Filtered", over, compile_body_as_lambda(x, e.bound, e.body, scope, frame)
         )
     (target,), inside = compile_comprehension_clauses(x, (e.bound,), scope, frame, e)
     target.ifs = [x.compile_boolean(e.body, inside, frame)]
@@ -168,12 +166,12 @@ def compile_function_literal(
     keys = [target_as_load_expression(x, g.target) for g in over]
     key = keys[0] if len(keys) == 1 else code.tuple(keys)
     if known is not None and len(over) == 1 and len(known):
-        shape = function(dict.fromkeys(known, 0))
+        shape = make_canonical_function(dict.fromkeys(known, 0))
         if isinstance(shape, tuple):
             over[0].iter = code.call("range", code.constant(1), code.constant(len(shape) + 1))
             return code.call("tuple", code.comprehension(body, over))
         return code.call("Function", code.dict_comprehension(key, body, over))
-    return code.call("function", code.dict_comprehension(key, body, over))
+    return code.call("make_canonical_function", code.dict_comprehension(key, body, over))
 
 
 def function_domain_if_constant(x: Compiler, e: s.FunctionLiteral, scope: Scope) -> Any:
@@ -198,7 +196,7 @@ def compile_function_domain_and_body(
     if len(e.bounds) == 1 and len(e.bounds[0].names) == 1:
         domain = e.bounds[0].domain
         assert domain is not None
-        return x.compile_expression(domain, scope, frame), compile_predicate_lambda(
+        return x.compile_expression(domain, scope, frame), compile_body_as_lambda(
             x, e.bounds[0], e.body, scope, frame
         )
     _, inside = compile_quantifier_bounds(x, e.bounds, scope, frame, e)
@@ -211,7 +209,8 @@ def compile_function_domain_and_body(
             whole = code.fresh_name("parts")
             body, own = (
                 code.call(
-                    code.call("with_tuple_argument", code.lambda_(own, body)), code.name(whole)
+                    code.call("spread_tuple_argument", code.lambda_(own, body)),
+                    code.name(whole),
                 ),
                 [whole],
             )
@@ -220,7 +219,7 @@ def compile_function_domain_and_body(
     sets = [b.domain for b in e.bounds if b.domain for _ in (b.names[:1] if b.tuple else b.names)]
     parts = [x.compile_expression(of, scope, frame) for of in sets]
     return parts[0] if len(parts) == 1 else code.call("Products", *parts), code.call(
-        "with_tuple_argument", rule
+        "spread_tuple_argument", rule
     )
 
 
@@ -267,22 +266,22 @@ def compile_field_access(x: Compiler, e: s.FieldAccess, scope: Scope, frame: Fra
 def compile_except(x: Compiler, e: s.Except, scope: Scope, frame: Frame) -> ast.expr:
     """Compile ``[f EXCEPT ![a].b = e]``, applying the updates in order."""
     code, found = x.code, x.compile_expression(e.function, scope, frame)
-    takes_any_key = has_key_list(x, e.function, scope)
+    takes_any_key = is_stored_with_key_list_in_tlc(x, e.function, scope)
     for update in e.updates:
         path = [x.compile_expression(p, scope, frame) for p in update.path]
         if not takes_any_key:
-            found = compile_update(x, found, path, update.value, scope, frame)
+            found = compile_except_clause(x, found, path, update.value, scope, frame)
             continue
         f, *keys = names = [code.fresh_name("part") for _ in range(1 + len(path))]
         is_inside = code.call("member", code.name(keys[0]), code.call("domain", code.name(f)))
         named = [code.name(key) for key in keys]
-        updated = compile_update(x, code.name(f), named, update.value, scope, frame)
+        updated = compile_except_clause(x, code.name(f), named, update.value, scope, frame)
         guarded = code.lambda_(names, code.conditional(is_inside, updated, code.name(f)))
         found = code.call(guarded, found, *path)
     return found
 
 
-def compile_update(
+def compile_except_clause(
     x: Compiler, f: ast.expr, path: list[ast.expr], value: s.Expr, scope: Scope, frame: Frame
 ) -> ast.expr:
     """Compile one clause of an EXCEPT. Its value is needed only if the path is in the domain."""
@@ -294,27 +293,29 @@ def compile_update(
             if is_cheap_and_total(new)
             else code.call("evaluate_deferring_error", code.lambda_([], new))
         )
-        return code.call("put", f, path[0], deferred)
+        return code.call("except_at_key", f, path[0], deferred)
     old = code.fresh_name("old")
     inside = scope.child_scope({s.AT: LocalBinding(old)})
     new = code.lambda_([old], x.compile_expression(value, inside, frame))
     return code.call("apply_except_at_path", f, code.tuple(path), new)
 
 
-def has_key_list(x: Compiler, e: s.Expr, scope: Scope, *, unfold: bool = True) -> bool:
+def is_stored_with_key_list_in_tlc(
+    x: Compiler, e: s.Expr, scope: Scope, *, unfold: bool = True
+) -> bool:
     """Whether the form of a function shows that TLC stores it with a list of keys, and not as a
     tuple, a record or on an interval. One definition is unfolded."""
     match e:
         case s.FunctionLiteral():
             return all(isinstance(bound.domain, s.SetLiteral | s.SetMap) for bound in e.bounds)
         case s.Except():
-            return has_key_list(x, e.function, scope, unfold=unfold)
+            return is_stored_with_key_list_in_tlc(x, e.function, scope, unfold=unfold)
         case s.Apply():
             meaning = x.levels.resolve_name(e, scope)[0]
             if unfold and isinstance(meaning, DefinedOperator):
                 body = meaning.definition.body
                 if not (e.args or isinstance(body, s.Instance)):
-                    return has_key_list(x, body, meaning.scope, unfold=False)
+                    return is_stored_with_key_list_in_tlc(x, body, meaning.scope, unfold=False)
             return isinstance(meaning, BuiltInOperator) and meaning.name in (":>", "@@")
         case _:
             return False

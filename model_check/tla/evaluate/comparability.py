@@ -37,9 +37,9 @@ __all__ = [
     "has_kind_of_set_elements",
     "has_mixed_kinds",
     "is_element",
-    "is_image_in",
     "is_subset",
     "kind_of",
+    "maps_all_keys_into_set",
     "require_distinguishable_elements",
     "require_one_kind",
 ]
@@ -128,10 +128,10 @@ def is_subset(a: Any, s: Any) -> bool:
             return are_all_in_their_sets((x, s) for x in a)
         except IncomparableValuesError:
             pass
-    return is_image_in(lambda x: x, a, s)
+    return maps_all_keys_into_set(lambda x: x, a, s)
 
 
-def is_image_in(f: Callable[[Value], Value], keys: Any, s: Any) -> bool:
+def maps_all_keys_into_set(f: Callable[[Value], Value], keys: Any, s: Any) -> bool:
     """Whether ``f`` maps each element of the set ``keys`` into ``s``.
 
     If one test is false and another has no value, the first in TLC's order decides. The keys are
@@ -162,7 +162,7 @@ def require_one_kind(s: Collection[Value]) -> None:
 
 def require_distinguishable_elements(s: frozenset[Value]) -> None:
     """Check that all elements are certainly different. **Errors** IncomparableValuesError."""
-    if len(s) > 1 and _has_two_kinds_at_a_path(_kinds_in_set(s, id(s))):
+    if len(s) > 1 and _has_two_kinds_at_a_path(_kinds_by_path_of_all_elements(s, id(s))):
         charge_work(len(s) ** 2 // 2)
         for a, b in combinations(in_tlc_order(s), 2):
             _raise_if_incomparable(_find_incomparable_parts(a, b))
@@ -237,7 +237,7 @@ def _find_incomparable_element(x: Value, s: frozenset[Value]) -> Clash:
     if kind_of(x) is None:
         return None
     if len(s) > FEW_ELEMENTS:
-        together = _kinds_in_set(s, id(s)).union(_kinds_by_path(x, ()))
+        together = _kinds_by_path_of_all_elements(s, id(s)).union(_kinds_by_path(x, ()))
         if not _has_two_kinds_at_a_path(together):
             return None
     if not any(_find_incomparable_parts(x, y) for y in s):
@@ -246,7 +246,7 @@ def _find_incomparable_element(x: Value, s: frozenset[Value]) -> Clash:
 
 
 @lru_cache(1 << 8)
-def _kinds_in_set(s: frozenset[Value], _: int) -> Summary:
+def _kinds_by_path_of_all_elements(s: frozenset[Value], _: int) -> Summary:
     """The id of the set is a part of the key, since Python takes {0, 1} for BOOLEAN."""
     return frozenset(found for x in s for found in _kinds_by_path(x, ()))
 

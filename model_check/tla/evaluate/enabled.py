@@ -94,7 +94,7 @@ class EnabledCompiler:
             body.append(code.assign(now.code, whole))
         inner = Frame(now, PartialState(len(self.actions.variables), ahead=None))
         try:
-            return self.define_enabledness_test(e, scope, inner, body)
+            return self.compile_step_existence_test(e, scope, inner, body)
         finally:
             self.actions.variables = variables
 
@@ -107,14 +107,14 @@ class EnabledCompiler:
         for variable in self.actions.variables:
             if isinstance(frame.then, PartialState):  # a test assigns nothing
                 name = frame.then.codes.get(variable.index, "unset")
-                target = target.with_variable(variable.index, name)
+                target = target.copy_with_variable_assigned(variable.index, name)
                 continue
             name = self.code.fresh_name(variable.name)
             body.append(self.code.assign(name, frame.then.read(self.code, variable, e.at)))
-            target = target.with_variable(variable.index, name)
-        return self.define_enabledness_test(e, scope, Frame(frame.now, target), body)
+            target = target.copy_with_variable_assigned(variable.index, name)
+        return self.compile_step_existence_test(e, scope, Frame(frame.now, target), body)
 
-    def define_enabledness_test(
+    def compile_step_existence_test(
         self, e: s.Expr, scope: Scope, frame: Frame, body: list[ast.stmt]
     ) -> ast.expr:
         """Define a function that runs ``body`` and tests whether an action has a step; call it."""
@@ -123,7 +123,11 @@ class EnabledCompiler:
         try:
             place = ActionContext("ENABLED", head=False)
             body += self.actions.compile_action(
-                e, scope, frame, place, Continuation(self.actions.emit_state, small=True)
+                e,
+                scope,
+                frame,
+                place,
+                Continuation(self.actions.emit_state_output, small=True),
             )
         finally:
             self.actions.mode = before

@@ -27,7 +27,7 @@ from .levels import NEXT, PRIMED, LevelAnalysis, children
 __all__ = [
     "ambiguous_enabled_error",
     "common_value_of_enabled_readings",
-    "depends_on_instantiation",
+    "enabled_depends_on_substitutions",
 ]
 
 
@@ -74,7 +74,7 @@ def independently_assignable_variables(
     }
 
 
-def depends_on_instantiation(
+def enabled_depends_on_substitutions(
     levels: LevelAnalysis, e: s.Expr, scope: Scope, targets: Mapping[str, Variable | None]
 ) -> bool:
     """Whether ``ENABLED e`` may change its value if the ``targets`` are substituted into ``e``."""

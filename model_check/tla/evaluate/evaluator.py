@@ -15,7 +15,7 @@ from .actions import ActionCompiler, ActionLabel
 from .ast_builder import FILENAME, span_from_traceback
 from .expressions import ExpressionCompiler
 from .frames import CLOSED, Frame, WholeState
-from .order_dependence import OrderDependence
+from .order_dependence import OrderDependenceRecorder
 from .sets import LazySet
 from .symmetry import Exchange, as_permutations
 from .tlc_order import TlcOrder
@@ -35,7 +35,7 @@ class Evaluator:
         self.model = model
         self.order = TlcOrder.current = model.root.order
         self.x = ExpressionCompiler(
-            model.root, OrderDependence() if model.symmetry else None, model.levels
+            model.root, OrderDependenceRecorder() if model.symmetry else None, model.levels
         )
         self.steps_of = ActionCompiler(self.x)
         self.names = tuple(v.name for v in model.root.variables)
@@ -51,7 +51,7 @@ class Evaluator:
         if not self.model.initial:
             raise EvaluationError("nothing says how it starts", "name INIT or SPECIFICATION")
         if self._starts is None:
-            self._starts = self.steps_of.compile_init(*self.conjunction(self.model.initial))
+            self._starts = self.steps_of.compile_init(*self.conjoin_formulas(self.model.initial))
         return self.x.globals[self._starts]  # type: ignore[no-any-return]  # a function of ours
 
     def compile_init_and_next_in_tlc_order(
@@ -61,12 +61,12 @@ class Evaluator:
         state, in TLC's order; and the actions of those steps."""
         assert self.model.next is not None
         compiler, names = self.steps_of, self.x.globals
-        initial = self.conjunction(self.model.initial)
+        initial = self.conjoin_formulas(self.model.initial)
         starts = compiler.compile_init(*initial, ordered=True, duplicates=duplicates)
         steps, labels = compiler.compile_ordered_successors(*self.model.next, duplicates=duplicates)
         return names[starts], names[steps], labels
 
-    def conjunction(self, parts: Sequence[Formula]) -> Formula:
+    def conjoin_formulas(self, parts: Sequence[Formula]) -> Formula:
         """Combine formulas from several scopes into one conjunction."""
         if len(parts) == 1:
             return parts[0]
@@ -76,7 +76,9 @@ class Evaluator:
         )
         return whole, self.model.root.scope.child_scope(names)
 
-    def successors(self) -> tuple[Callable[[State], list[tuple[int, State]]], list[ActionLabel]]:
+    def compile_successor_function(
+        self,
+    ) -> tuple[Callable[[State], list[tuple[int, State]]], list[ActionLabel]]:
         """Return a function that lists a state's steps by action index, and the actions."""
         assert self.model.next is not None
         if self._successors is None:
@@ -85,7 +87,7 @@ class Evaluator:
         return self.x.globals[name], labels
 
     def compile_successors_with_action_markers(self) -> Callable[[State], list[tuple[int, State]]]:
-        """Like the function of :meth:`successors`; its code shows where each action begins."""
+        """Like :meth:`compile_successor_function`; the code shows where each action begins."""
         assert self.model.next is not None
         name, _ = self.steps_of.compile_successors(*self.model.next, delimited=True)
         return self.x.globals[name]  # type: ignore[no-any-return]  # a function of ours
@@ -103,7 +105,7 @@ class Evaluator:
     # -------------------------------------------------------------------------- expressions
     def compile_predicate(self, formulas: Sequence[Formula], *, steps: bool = False) -> Any:
         """Compile a conjunction to a function of a state, or of a state and the next."""
-        e, scope = self.conjunction(formulas)
+        e, scope = self.conjoin_formulas(formulas)
         return self.compile_formula_to_function((s.Apply("/\\", (e,), at=e.at), scope), steps=steps)
 
     def compile_formula_to_function(self, formula: Formula, *, steps: bool = False) -> Any:

@@ -13,7 +13,7 @@ from difflib import get_close_matches
 from typing import Any
 
 from .. import syntax as s
-from ..errors import EvaluationError, TlaError, constant_needed_error, unsupported_construct
+from ..errors import EvaluationError, TlaError, constant_needed_error, unsupported_construct_error
 from ..modules import RootModule
 from ..names import (
     BuiltInOperator,
@@ -51,12 +51,12 @@ from .memoisation import (
     memoise_by_state,
 )
 from .operators import ANY, BUILT_IN, HELPERS
-from .order_dependence import IN_ORDER, OrderDependence
-from .static_arguments import StaticArguments
+from .order_dependence import IN_ORDER, OrderDependenceRecorder
+from .static_arguments import StaticArgumentSpecialiser
 from .tlc_operators import compile_tlc_operator, wrap_lazy_built_in_arguments
 from .tlc_order import in_tlc_order
 from .values import DeferredArgumentError, Value
-from .work_budget import BudgetExceeded, abort_if_slow
+from .work_budget import BudgetExceeded, aborting_if_slow
 
 __all__ = ["ExpressionCompiler"]
 
@@ -65,8 +65,8 @@ Given = tuple[s.Expr, Scope]
 
 PLAIN = (int, str, bool)
 TESTS = frozenset({
-    "all", "any", "eager_or", "eager_exists", "between", "equivalent", "equal", "member", "subset",
-    "expect_boolean", "unchanged", "member_of_literal",
+    "all", "any", "eager_or", "eager_exists", "is_in_integer_range", "equivalent", "equal",
+    "member", "subset", "expect_boolean", "unchanged", "member_of_literal",
 })  # fmt: skip
 COMMUTING = ("+", "*", "\\cup", "\\cap", "/\\", "\\/")
 
@@ -78,12 +78,12 @@ class ExpressionCompiler:
     def __init__(
         self,
         root: RootModule,
-        choices: OrderDependence | None = None,
+        choices: OrderDependenceRecorder | None = None,
         levels: LevelAnalysis | None = None,
     ) -> None:
         self.root, self.choices = root, choices
         self.levels = levels or LevelAnalysis(root)
-        self.static = StaticArguments(self.levels)
+        self.static = StaticArgumentSpecialiser(self.levels)
         self.code = AstBuilder()
         self.globals: dict[str, Any] = dict(HELPERS)
         self.globals["unset"] = DeferredArgumentError(
@@ -158,7 +158,7 @@ class ExpressionCompiler:
         return BINDERS[type(e)](self, e, scope, frame)
 
     def temporal_formula_error(self, e: s.Expr) -> TlaError:
-        return unsupported_construct(
+        return unsupported_construct_error(
             "a temporal formula inside a state expression",
             "name it as a PROPERTY of its own",
             e.at,
@@ -174,22 +174,22 @@ class ExpressionCompiler:
             self.constants[key] = None  # while it is being computed
             try:
                 code = self.compile_by_node_type(e, scope, CLOSED)
-                self.constants[key] = self.define_constant(code, "k")
+                self.constants[key] = self.store_evaluated_or_lazy_constant(code, "k")
             except TlaError as error:
                 if not isinstance(error, EvaluationError):
                     raise
             except (ArithmeticError, LookupError, TypeError, NameError, RecursionError):
                 pass
         found = self.constants[key]
-        return None if found is None else self.compile_constant_use(found)
+        return None if found is None else self.compile_stored_constant_reference(found)
 
-    def define_constant(self, code: ast.expr, name: str) -> str:
+    def store_evaluated_or_lazy_constant(self, code: ast.expr, name: str) -> str:
         """Evaluate a constant and return its global name. If that takes long, return the name of a
         function that evaluates it on first use."""
         if isinstance(code, ast.Name) and code.id in self.globals and code.id not in self.sources:
             return code.id
         try:
-            with abort_if_slow():
+            with aborting_if_slow():
                 return self.store_global(self.eval_python_ast(code), name)
         except BudgetExceeded:
             made = self.code.fresh_name(name)
@@ -199,7 +199,7 @@ class ExpressionCompiler:
             self.globals[made] = lazy_constant(self.globals[made])
             return made
 
-    def compile_constant_use(self, name: str) -> ast.expr:
+    def compile_stored_constant_reference(self, name: str) -> ast.expr:
         if name in self.sources:
             return self.code.call(name)
         value = self.globals[name]
@@ -462,8 +462,10 @@ class ExpressionCompiler:
         if not level and not args:
             return self.compile_constant_definition(defined)
         is_inlined = self.static.needs_inlining(defined, args)
-        if not is_inlined and (by_name := self.static.find_by_name(defined, args)):
-            with self.static.specialise(defined, args, by_name) as (copy, others):
+        if not is_inlined and (
+            by_name := self.static.find_parameters_passed_by_name(defined, args)
+        ):
+            with self.static.specialising_operator(defined, args, by_name) as (copy, others):
                 return self.compile_call(copy, self.levels.definition_level(copy), others, frame)
         lacks_next = level & NEXT and frame.then is None  # then the error is reported at the prime
         if is_inlined or (lacks_next and not (args and self.static.is_recursive(defined))):
@@ -491,17 +493,19 @@ class ExpressionCompiler:
                 reference = self.unfinished.pop(key)
             assert not isinstance(body, s.Instance)
             if self.levels.level_of(body, defined.scope) & DRAWN:
-                with abort_if_slow(False):
+                with aborting_if_slow(False):
                     code, self.impure = (
                         self.code.name(self.store_global(self.eval_python_ast(code), "drawn")),
                         impure,
                     )
-            name = self.values[key] = self.define_constant(code, defined.definition.name)
+            name = self.values[key] = self.store_evaluated_or_lazy_constant(
+                code, defined.definition.name
+            )
             if reference is not None:
                 self.globals[reference] = lambda: self.eval_python_ast(
-                    self.compile_constant_use(name)
+                    self.compile_stored_constant_reference(name)
                 )
-        return self.compile_constant_use(self.values[key])
+        return self.compile_stored_constant_reference(self.values[key])
 
     def compile_nullary_definition_body(self, defined: DefinedOperator, frame: Frame) -> ast.expr:
         """Compile the body of a definition without parameters, possibly a recursive function."""
@@ -514,7 +518,7 @@ class ExpressionCompiler:
         scope = defined.scope.child_scope({definition.name: LocalBinding(itself)})
         assert isinstance(definition.body, s.FunctionLiteral)
         domain, rule = compile_function_domain_and_body(self, definition.body, scope, frame)
-        return code.call("recursive_function", domain, code.lambda_([itself], rule))
+        return code.call("make_recursive_function", domain, code.lambda_([itself], rule))
 
     def compile_call(
         self, defined: DefinedOperator, level: int, args: Sequence[Given], frame: Frame

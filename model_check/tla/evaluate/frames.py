@@ -65,7 +65,7 @@ class PartialState:
             [code.name(self.codes[i]) if i in self.codes else unset for i in range(self.size)]
         )
 
-    def with_variable(self, index: int, name: str) -> PartialState:
+    def copy_with_variable_assigned(self, index: int, name: str) -> PartialState:
         codes = {**self.codes, index: name}
         return PartialState(self.size, self.prime, codes, self.branched, self.ahead)
 

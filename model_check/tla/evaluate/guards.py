@@ -15,7 +15,7 @@ from contextlib import suppress
 from .. import syntax as s
 from ..errors import EvaluationError
 from ..names import CachedExpression, DefinedOperator, Meaning, Scope, Substitution
-from .binders import compile_clauses_in_tlc_order
+from .binders import compile_quantifier_loops_in_tlc_order
 from .expressions import ExpressionCompiler
 from .frames import Frame
 from .levels import DRAWN
@@ -27,10 +27,10 @@ def compile_guard_without_short_circuit(
     x: ExpressionCompiler, e: s.Expr, scope: Scope, frame: Frame
 ) -> ast.expr | None:
     """Compile a formula that assigns no variable; None if it has no choice."""
-    return _GuardCompiler(x, frame).compile(e, scope)
+    return _NonShortCircuitGuardCompiler(x, frame).compile(e, scope)
 
 
-class _GuardCompiler:
+class _NonShortCircuitGuardCompiler:
     def __init__(self, x: ExpressionCompiler, frame: Frame) -> None:
         self.x, self.code, self.frame = x, x.code, frame
         self.unfolding: list[DefinedOperator] = []
@@ -41,7 +41,9 @@ class _GuardCompiler:
             found = self.compile_by_node_type(e, scope)
             if found is not None and not x.levels.level_of(e, scope):
                 with suppress(EvaluationError, ArithmeticError, LookupError, TypeError, NameError):
-                    return x.compile_constant_use(x.define_constant(found, "k"))
+                    return x.compile_stored_constant_reference(
+                        x.store_evaluated_or_lazy_constant(found, "k")
+                    )
             return found
         finally:
             self.code.where = before
@@ -100,7 +102,7 @@ class _GuardCompiler:
         return found
 
     def compile_quantifier(self, e: s.Quantified, scope: Scope) -> ast.expr | None:
-        over, inside = compile_clauses_in_tlc_order(self.x, e, scope, self.frame)
+        over, inside = compile_quantifier_loops_in_tlc_order(self.x, e, scope, self.frame)
         body = self.compile(e.body, inside)
         if e.kind == "\\A":
             return body and self.code.call("all", self.code.generator(body, over))

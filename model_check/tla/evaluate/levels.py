@@ -106,20 +106,24 @@ class LevelAnalysis:
                 inner = self.level_of(action, scope) | self.level_of(subscript, scope)
                 return inner | primed_level(self.level_of(subscript, scope))
             case s.Lambda(names, body):
-                level = self.level_of(body, self.operator_scope(e, scope, dict.fromkeys(names, 0)))
-                return self.level_of(body, self.binder_scope(e, scope)) | level & (PRIMED | SHIFTS)
+                level = self.level_of(
+                    body, self.scope_inside_operator(e, scope, dict.fromkeys(names, 0))
+                )
+                return self.level_of(body, self.scope_inside_binder(e, scope)) | level & (
+                    PRIMED | SHIFTS
+                )
             case s.Fairness():
                 return TEMPORAL | NOW
             case s.Quantified("\\AA" | "\\EE"):
                 return TEMPORAL
             case _:
                 pass
-        inside, level = self.binder_scope(e, scope), 0
+        inside, level = self.scope_inside_binder(e, scope), 0
         for child, is_inside in children(e):
             level |= self.level_of(child, inside if is_inside else scope)
         return level
 
-    def binder_scope(self, e: s.Expr, scope: Scope) -> Scope:
+    def scope_inside_binder(self, e: s.Expr, scope: Scope) -> Scope:
         """Return the scope inside a binder. Every call returns the same object."""
         names = bound_names(e)
         if not names:
@@ -259,18 +263,20 @@ class LevelAnalysis:
         arities = {p.name: p.arity for p in definition.parameters}
         if definition.function:
             arities[definition.name] = -1
-        scope = self.operator_scope(definition, defined.scope, arities)
+        scope = self.scope_inside_operator(definition, defined.scope, arities)
         level = self.level_of(definition.body, scope)
         if level & (PARAMETER | PRIMED):
             outer = 0
             if defined.scope.module is None or defined.scope.context:
-                rigid = self.operator_scope(definition, defined.scope, dict.fromkeys(arities, -1))
+                rigid = self.scope_inside_operator(
+                    definition, defined.scope, dict.fromkeys(arities, -1)
+                )
                 outer = self.level_of(definition.body, rigid) & (PARAMETER | PRIMED)
             level = level & ~PARAMETER | (PARAMETER if outer else 0)
         # As in TLC, a constant of a module is drawn once.
         return 0 if level == DRAWN and not arities and scope.module is not None else level
 
-    def operator_scope(self, owner: s.Node, scope: Scope, arities: dict[str, int]) -> Scope:
+    def scope_inside_operator(self, owner: s.Node, scope: Scope, arities: dict[str, int]) -> Scope:
         """Return the scope inside an operator. Every call returns the same object; otherwise its
         definitions would be new in each round of the fixpoint iteration."""
         if not arities:

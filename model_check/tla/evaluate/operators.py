@@ -36,7 +36,7 @@ from .values import (
     apply,
     contains,
     domain,
-    function,
+    make_canonical_function,
     show,
     values_equal,
 )
@@ -46,20 +46,20 @@ __all__ = ["ANY", "BUILT_IN", "HELPERS"]
 
 
 # ------------------------------------------------------------------------ run-time helpers
-def put(f: Value, key: Value, value: Value) -> Value:
+def except_at_key(f: Value, key: Value, value: Value) -> Value:
     """Compute ``[f EXCEPT ![key] = value]``. As in TLA+, a key outside the domain changes
     nothing, and then the value may be a DeferredArgumentError."""
     if value.__class__ is DeferredArgumentError and contains(domain(f), key):
         raise value.error
     if f.__class__ is Function:
         if not contains(f, key):
-            return ignore_update_outside_domain(f, key)
+            return ignore_or_reject_key_outside_domain(f, key)
         made = Function(f)
         made[key] = value
         return made
     if f.__class__ is tuple:
         if key.__class__ is not int:
-            return ignore_update_outside_domain(f, key)
+            return ignore_or_reject_key_outside_domain(f, key)
         if not 0 < key <= len(f):
             return f
         return (*f[: key - 1], value, *f[key:])
@@ -68,20 +68,20 @@ def put(f: Value, key: Value, value: Value) -> Value:
             if not is_element(key, f.domain):
                 return f
             return LazyFunction(f.domain, lambda x: value if values_equal(x, key) else f.apply(x))
-        return put(f.force(), key, value)
+        return except_at_key(f.force(), key, value)
     raise EvaluationError(
         f"{show(f)} is not a function, so it cannot be changed at {show(key)}",
         "use EXCEPT on functions and records",
     )
 
 
-def ignore_update_outside_domain(f: Value, key: Value) -> Value:
+def ignore_or_reject_key_outside_domain(f: Value, key: Value) -> Value:
     """Return a function for whose domain a key was not found. **Errors** IncomparableValuesError
     for a key of another kind, as in TLC; EvaluationError for any such key of a tuple or a record.
 
     TLC stores a function as a tuple, a record, on an interval or with a list of keys, and only the
     last takes a key of any kind. Equal values are not told apart here, so this is an error if the
-    function may be stored in another way (see :func:`.binders.has_key_list`).
+    function may be stored in another way (see :func:`.binders.is_stored_with_key_list_in_tlc`).
     """
     keys = domain(f)
     is_element(key, keys)
@@ -101,12 +101,12 @@ def apply_except_at_path(f: Value, path: tuple[Value, ...], new: Callable[[Value
     """Compute an EXCEPT with a path of keys, where ``new`` maps the old value to the new one."""
     key, *rest = path
     if not contains(domain(f), key):
-        return ignore_update_outside_domain(f, key)
+        return ignore_or_reject_key_outside_domain(f, key)
     old = apply(f, key)
-    return put(f, key, apply_except_at_path(old, tuple(rest), new) if rest else new(old))
+    return except_at_key(f, key, apply_except_at_path(old, tuple(rest), new) if rest else new(old))
 
 
-def recursive_function(
+def make_recursive_function(
     over: Any, make: Callable[[Value], Callable[[Value], Value]]
 ) -> LazyFunction:
     """Create a recursive function: ``make`` receives the function and returns its rule."""
@@ -115,7 +115,7 @@ def recursive_function(
     return made
 
 
-def with_tuple_argument(f: Callable[..., Value]) -> Callable[[Value], Value]:
+def spread_tuple_argument(f: Callable[..., Value]) -> Callable[[Value], Value]:
     return lambda parts: f(*expect_sequence(parts))
 
 
@@ -167,14 +167,14 @@ def raise_no_matching_case_arm() -> Value:
     raise EvaluationError("no arm of the CASE is true", "add `[] OTHER -> ...`")
 
 
-def union(s: Any) -> Any:
+def union_of_all(s: Any) -> Any:
     """Compute ``UNION s``."""
     if all(not isinstance(x, LazySet) or x.finite for x in strict.expect_set(s)):
         return strict.set_of([x for part in s for x in strict.charge_loop_work(part)])
     return reduce(or_, in_tlc_order(s))
 
 
-def between(low: int, x: Value, high: int) -> bool:
+def is_in_integer_range(low: int, x: Value, high: int) -> bool:
     if isinstance(x, DeferredArgumentError):
         raise x.error
     if x.__class__ is int:
@@ -231,21 +231,21 @@ HELPERS: dict[str, Any] = {
     "equivalent": equivalent,
     "choose": choose,
     "domain": domain,
-    "function": function,
+    "make_canonical_function": make_canonical_function,
     "evaluate_for_display": evaluate_for_display,
     "in_tlc_order": in_tlc_order,
     "interval": interval,
     "raise_no_matching_case_arm": raise_no_matching_case_arm,
     "power": power,
-    "put": put,
+    "except_at_key": except_at_key,
     "range": range,
-    "recursive_function": recursive_function,
+    "make_recursive_function": make_recursive_function,
     "remainder": remainder,
-    "with_tuple_argument": with_tuple_argument,
+    "spread_tuple_argument": spread_tuple_argument,
     "tuple": tuple,
-    "union": union,
+    "union_of_all": union_of_all,
     "require_choose_predicate_holds": require_choose_predicate_holds,
-    "between": between,
+    "is_in_integer_range": is_in_integer_range,
     "expect_tuples": expect_tuples,
     "charge_constant_loop": charge_constant_loop,
     "raise_unassigned_read": raise_unassigned_read,
@@ -303,7 +303,7 @@ def compile_membership(x: Compiler, e: s.Apply, scope: Scope, frame: Frame) -> a
     ):
         low, high = (x.compile_number(a, scope, frame) for a in over.args)
         value = x.compile_expression(item, scope, frame)
-        return code.call("between", low, value, high)
+        return code.call("is_in_integer_range", low, value, high)
     if isinstance(over, s.SetLiteral) and not x.fold_constant(over, scope):
         operands = (x.compile_expression(a, scope, frame) for a in (item, *over.items))
         return code.call("member_of_literal", *operands)
@@ -398,7 +398,7 @@ BUILT_IN: dict[tuple[str, int], Make] = {
     ("\\subseteq", 2): make_helper_call_compiler("subset"),
     ("\\cup", 2): make_helper_call_compiler("cup"),
     ("\\cap", 2): make_helper_call_compiler("cap"),
-    ("\\", 2): make_helper_call_compiler("without"),
+    ("\\", 2): make_helper_call_compiler("set_difference"),
     ("+", 2): make_arithmetic_compiler(ast.Add),
     ("-", 2): make_arithmetic_compiler(ast.Sub),
     ("*", 2): make_arithmetic_compiler(ast.Mult),
@@ -407,7 +407,7 @@ BUILT_IN: dict[tuple[str, int], Make] = {
     ("^", 2): make_helper_call_compiler("power"),
     ("-.", 1): compile_unary_minus,
     ("..", 2): make_helper_call_compiler("interval"),
-    ("UNION", 1): make_helper_call_compiler("union"),
+    ("UNION", 1): make_helper_call_compiler("union_of_all"),
     ("DOMAIN", 1): make_helper_call_compiler("domain"),
     ("SUBSET", 1): make_helper_call_compiler("Subsets"),
     ("\\X", ANY): make_helper_call_compiler("Products"),

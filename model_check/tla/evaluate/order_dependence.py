@@ -10,7 +10,7 @@ from .standard_modules import choose
 from .strict import set_of
 from .values import DeferredArgumentError, Function, LazyFunction, ModelValue, Value, apply
 
-__all__ = ["IN_ORDER", "OrderDependence"]
+__all__ = ["IN_ORDER", "OrderDependenceRecorder"]
 
 IN_ORDER = {
     "SetToSeq": 0, "SetToSortSeq": 0, "ReduceSet": 1, "FoldSet": 2, "FoldFunction": 2, "FoldSeq": 2,
@@ -19,7 +19,7 @@ IN_ORDER = {
 """Operators that traverse a set or a domain in order, with the position of that argument."""
 
 
-class OrderDependence:
+class OrderDependenceRecorder:
     """Records order-dependent choices. ``among`` maps each source line to the model values in the
     elements between which the order decided."""
 

@@ -20,7 +20,7 @@ from .registers import CounterUnavailable
 from .string_conversion import evaluate_for_display, to_string
 from .values import Value, show
 
-__all__ = ["PrintTrackingLevelAnalysis", "enable_print_operators", "format_line"]
+__all__ = ["PrintTrackingLevelAnalysis", "enable_print_operators", "format_print_output_line"]
 
 PRINTS = 512
 """The level flag of an expression that may print."""
@@ -65,7 +65,7 @@ def enable_print_operators(x: ExpressionCompiler, e: s.Expr, scope: Scope) -> It
     lines: list[str] = []
 
     def record(shown: Value, result: Value = True) -> Value:
-        lines.append(format_line(shown))
+        lines.append(format_print_output_line(shown))
         return result
 
     silent = x.levels, x.functions
@@ -81,7 +81,7 @@ def enable_print_operators(x: ExpressionCompiler, e: s.Expr, scope: Scope) -> It
         sys.stderr.writelines(lines)
 
 
-def format_line(value: Value) -> str:
+def format_print_output_line(value: Value) -> str:
     text = None
     with suppress(EvaluationError):
         text = evaluate_for_display(lambda: to_string(value))

@@ -44,20 +44,20 @@ class ActionCompilerInterface(Protocol):
     variables: list[Variable]
 
     @property
-    def level_of_assignments(self) -> int: ...
+    def level_flag_for_assignment(self) -> int: ...
     def compile_action(
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]: ...
     def compile_guard(
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]: ...
-    def emit_state(self, frame: Frame, place: ActionContext) -> list[ast.stmt]: ...
+    def emit_state_output(self, frame: Frame, place: ActionContext) -> list[ast.stmt]: ...
     def as_variable(self, e: s.Expr, scope: Scope, *, primed: bool) -> Variable | None: ...
     def may_assign_variable(self, e: s.Expr, scope: Scope, frame: Frame) -> bool: ...
-    def call_action_function(self, called: ast.expr) -> ast.stmt: ...
+    def emit_action_call(self, called: ast.expr) -> ast.stmt: ...
     def assigns_all_variables(self, frame: Frame) -> bool: ...
     def state_being_assigned(self, frame: Frame) -> PartialState: ...
-    def with_state_being_assigned(self, frame: Frame, parts: PartialState) -> Frame: ...
+    def frame_with_assigned_state(self, frame: Frame, parts: PartialState) -> Frame: ...
 
 
 @dataclass(slots=True)
@@ -95,18 +95,20 @@ class RecursiveActionCompiler:
         by_name: dict[str, Substitution] = {}
         level = self.x.levels.definition_level(defined)
         static = self.x.static
-        expressions = static.find_by_name(defined, [(arg, scope) for arg in e.args])
+        expressions = static.find_parameters_passed_by_name(
+            defined, [(arg, scope) for arg in e.args]
+        )
         for parameter, arg in zip(defined.definition.parameters, e.args, strict=True):
             is_expression = parameter.arity or parameter.name in expressions
             if (
                 is_expression
                 or (value := self.compile_argument_by_value(arg, scope, frame)) is None
             ):
-                by_name[parameter.name] = static.resolve_argument(arg, scope)
+                by_name[parameter.name] = static.follow_forwarded_argument(arg, scope)
             else:
                 values.append(value)
-        may_assign = level & actions.level_of_assignments or any(
-            self.x.levels.level_of_resolved_name(arg) & actions.level_of_assignments
+        may_assign = level & actions.level_flag_for_assignment or any(
+            self.x.levels.level_of_resolved_name(arg) & actions.level_flag_for_assignment
             for arg in by_name.values()
         )
         if actions.assigns_all_variables(frame) or not (may_assign or actions.mode.duplicates):
@@ -123,21 +125,23 @@ class RecursiveActionCompiler:
         for assigned in list(function.exits):
             after = replace(target, branched=target.branched or len(function.exits) > 1)
             for i in assigned:
-                after = after.with_variable(i, code.fresh_name(actions.variables[i].name))
+                after = after.copy_with_variable_assigned(
+                    i, code.fresh_name(actions.variables[i].name)
+                )
             name = code.fresh_name("then")
-            body = then.make(actions.with_state_being_assigned(frame, after), place)
+            body = then.make(actions.frame_with_assigned_state(frame, after), place)
             statements.append(
                 code.function_definition(name, [after.codes[i] for i in assigned], body)
             )
             values.append(code.name(name))
-        return [*statements, actions.call_action_function(code.call(function.name, *values))]
+        return [*statements, actions.emit_action_call(code.call(function.name, *values))]
 
     def inline_function_application(
         self, e: s.FunctionApplication, scope: Scope, frame: Frame
     ) -> tuple[s.Expr, Scope] | None:
         r"""Rewrite ``F[a]``, where F is ``[i \in S |-> A]``, to the action A. If F is recursive,
         that is the body of a recursive operator."""
-        function, around, defined = self.unfold_function(e.function, scope)
+        function, around, defined = self.resolve_function_definition(e.function, scope)
         if not isinstance(function, s.FunctionLiteral) or any(b.tuple for b in function.bounds):
             return None
         pairs = [(n, b.domain) for b in function.bounds for n in b.names if b.domain]
@@ -159,24 +163,26 @@ class RecursiveActionCompiler:
             self.operators[defined] = DefinedOperator(definition, around)
         return s.Apply(name, e.args, at=e.at), scope.child_scope({name: self.operators[defined]})
 
-    def unfold_function(
+    def resolve_function_definition(
         self, e: s.Expr, scope: Scope
     ) -> tuple[s.Expr, Scope, DefinedOperator | None]:
         """Return the expression that a function stands for, its scope, and its definition if that
         is recursive."""
         if isinstance(e, s.Let):
-            return self.unfold_function(e.body, self.x.levels.let_scope(e.definitions, scope))
+            return self.resolve_function_definition(
+                e.body, self.x.levels.let_scope(e.definitions, scope)
+            )
         if not isinstance(e, s.Apply):
             return e, scope, None
         match meaning := self.x.levels.resolve_name(e, scope)[0]:
             case Substitution(body, inside) | CachedExpression(_, body, inside) if not e.args:
-                return self.unfold_function(body, inside)
+                return self.resolve_function_definition(body, inside)
             case DefinedOperator(definition, inside) if not isinstance(definition.body, s.Instance):
                 if self.x.static.is_recursive(meaning):
                     return (e, scope, None) if e.args else (definition.body, inside, meaning)
                 pairs = zip(definition.parameters, e.args, strict=False)
                 given = {p.name: Substitution(arg, scope) for p, arg in pairs}
-                return self.unfold_function(definition.body, inside.child_scope(given))
+                return self.resolve_function_definition(definition.body, inside.child_scope(given))
             case _:
                 return e, scope, None
 
@@ -227,7 +233,7 @@ class RecursiveActionCompiler:
                 function.exits.append(assigned)
             exit_name = f"{function.name}_exit{function.exits.index(assigned)}"
             values = [code.name(codes[i]) for i in assigned]
-            return [actions.call_action_function(code.call(exit_name, *values))]
+            return [actions.emit_action_call(code.call(exit_name, *values))]
 
         self.open[key] = function
         place, then = ActionContext(definition.name, head=False), Continuation(leave, small=True)

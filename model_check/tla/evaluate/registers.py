@@ -14,7 +14,7 @@ from collections.abc import Callable
 
 from ....spec.lang.errors import Span
 from ..errors import EvaluationError, TlaError
-from .values import Function, LazyFunction, Value, function, show
+from .values import Function, LazyFunction, Value, make_canonical_function, show
 
 __all__ = [
     "AT_FIRST",
@@ -29,7 +29,7 @@ __all__ = [
     "is_user_register",
     "register_or_default",
     "set_register",
-    "unsupported_error",
+    "unsupported_tlc_feature_error",
 ]
 
 AT_FIRST: dict[Value, Value] = {
@@ -65,7 +65,7 @@ def _is_simulation() -> bool:
     return bool(REGISTERS["config"]["mode"] == "simulate")
 
 
-def unsupported_error(what: str, advice: str, at: Span | None = None) -> TlaError:
+def unsupported_tlc_feature_error(what: str, advice: str, at: Span | None = None) -> TlaError:
     return TlaError(f"{what} is not supported", advice, at, "TLA202")
 
 
@@ -83,7 +83,7 @@ def get_register(key: Value) -> Value:
     match key:
         case "level":
             what = 'TLCGet("level") with a computed argument'
-            raise unsupported_error(what, 'write TLCGet("level")')
+            raise unsupported_tlc_feature_error(what, 'write TLCGet("level")')
         case "config":
             return REGISTERS[key]
         case "stats":
@@ -91,14 +91,14 @@ def get_register(key: Value) -> Value:
         case "all" | "all:named":  # each register has one value for each worker
             kind = int if key == "all" else str
             own = (k for k in REGISTERS if is_user_register(k) and type(k) is kind)
-            return function({k: (REGISTERS[k],) for k in own})
+            return make_canonical_function({k: (REGISTERS[k],) for k in own})
         case str() if key in COUNTERS:
             return get_counter(key)
         case str() if key.startswith("-D"):
             return "true" if key == COMPOSITION else key
         case _:
             advice = "remove it, or check this model with TLC"
-            raise unsupported_error(f"TLCGet({show(key)})", advice)
+            raise unsupported_tlc_feature_error(f"TLCGet({show(key)})", advice)
 
 
 def get_counter(name: str) -> Value:
@@ -124,7 +124,7 @@ def set_register(key: Value, value: Value) -> bool:
         REGISTERS[key] |= value is True
     elif key != COMPOSITION and not (key in ("exit", "pause") and value is False):
         advice = "remove it; --time, --depth and --max-states end a search early"
-        raise unsupported_error(f"TLCSet({show(key)}, ...) here", advice)
+        raise unsupported_tlc_feature_error(f"TLCSet({show(key)}, ...) here", advice)
     return True
 
 

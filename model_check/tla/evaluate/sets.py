@@ -20,8 +20,8 @@ from .comparability import (
     has_kind_of_set_elements,
     has_mixed_kinds,
     is_element,
-    is_image_in,
     is_subset,
+    maps_all_keys_into_set,
     require_one_kind,
 )
 from .tlc_order import in_tlc_order
@@ -33,7 +33,7 @@ from .values import (
     apply,
     contains,
     domain,
-    function,
+    make_canonical_function,
     show,
     type_error,
 )
@@ -90,7 +90,7 @@ class LazySet:
             return self._all
         except AttributeError:
             if not self.finite:
-                _require_sets(self)
+                _require_constituents_are_sets(self)
                 raise EvaluationError(
                     f"the elements of {self!r} cannot be listed: it is infinite",
                     "choose from a finite set, or replace the set in the configuration, as in "
@@ -191,16 +191,16 @@ class NonSetOperand(LazySet):
         return show(self.value)
 
 
-def _wrap_if_not_set(s: Value) -> Any:
+def _wrap_non_set_to_defer_error(s: Value) -> Any:
     return s if isinstance(s, (frozenset, LazySet)) else NonSetOperand(s)
 
 
-def _require_sets(s: Any) -> None:
+def _require_constituents_are_sets(s: Any) -> None:
     """Check that a set is built from sets. **Errors** EvaluationError."""
     if isinstance(s, NonSetOperand):
         raise type_error(s.value, "set")
     for component in _constituent_sets(s).values():
-        _require_sets(component)
+        _require_constituents_are_sets(component)
 
 
 def _is_enumerable(s: Any) -> bool:
@@ -252,7 +252,7 @@ def _is_certainly_infinite(s: Any) -> bool:
     """Whether a set is certainly infinite."""
     if _is_enumerable(s):
         return False
-    _require_sets(s)
+    _require_constituents_are_sets(s)
     if isinstance(s, Filtered):
         return s.removed is not None and _is_certainly_infinite(s.of)
     if isinstance(s, Union):
@@ -412,7 +412,7 @@ class Subsets(GeneratedSet):
     __slots__ = ("finite", "of")
 
     def __init__(self, of: Any) -> None:
-        self.of = _wrap_if_not_set(of)
+        self.of = _wrap_non_set_to_defer_error(of)
         self.finite = _is_enumerable(self.of)
 
     def __contains__(self, x: object) -> bool:
@@ -445,8 +445,8 @@ class Functions(GeneratedSet):
     __slots__ = ("domain", "finite", "range")
 
     def __init__(self, domain: Any, range_: Any) -> None:
-        self.domain = _wrap_if_not_set(domain)
-        self.range = _wrap_if_not_set(range_)
+        self.domain = _wrap_non_set_to_defer_error(domain)
+        self.range = _wrap_non_set_to_defer_error(range_)
         if (
             isinstance(domain, frozenset)
             and not domain
@@ -458,12 +458,12 @@ class Functions(GeneratedSet):
     def __contains__(self, x: Value) -> bool:
         if not has_kind_of_set_elements(x, dict, self) or not equal(keys := domain(x), self.domain):
             return False
-        return is_image_in(partial(apply, x), keys, self.range)
+        return maps_all_keys_into_set(partial(apply, x), keys, self.range)
 
     def generate(self) -> Iterator[Value]:
         keys, values = tuple(in_tlc_order(self.domain)), in_tlc_order(self.range)
         for chosen in itertools.product(values, repeat=len(keys)):
-            yield function(dict(zip(keys, chosen, strict=True)))
+            yield make_canonical_function(dict(zip(keys, chosen, strict=True)))
 
     def __len__(self) -> int:
         return _size_power_or_overflow(len(self.range), len(self.domain))
@@ -478,7 +478,7 @@ class Records(GeneratedSet):
     __slots__ = ("fields", "finite")
 
     def __init__(self, fields: Mapping[str, Any]) -> None:
-        self.fields = {name: _wrap_if_not_set(of) for name, of in fields.items()}
+        self.fields = {name: _wrap_non_set_to_defer_error(of) for name, of in fields.items()}
         self.finite = all(map(_is_enumerable, self.fields.values()))
 
     def __contains__(self, x: Value) -> bool:
@@ -508,7 +508,7 @@ class Products(GeneratedSet):
     __slots__ = ("finite", "parts")
 
     def __init__(self, *parts: Any) -> None:
-        self.parts = tuple(map(_wrap_if_not_set, parts))
+        self.parts = tuple(map(_wrap_non_set_to_defer_error, parts))
         self.finite = all(map(_is_enumerable, self.parts))
 
     def __contains__(self, x: Value) -> bool:
@@ -533,7 +533,7 @@ class Sequences(LazySet):
     finite = False
 
     def __init__(self, of: Any) -> None:
-        self.of = _wrap_if_not_set(of)
+        self.of = _wrap_non_set_to_defer_error(of)
 
     def __contains__(self, x: Value) -> bool:
         if isinstance(x, LazyFunction):

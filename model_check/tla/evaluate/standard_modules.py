@@ -22,7 +22,7 @@ from .registers import (
     get_trace,
     register_or_default,
     set_register,
-    unsupported_error,
+    unsupported_tlc_feature_error,
 )
 from .sets import (
     BOOLEAN,
@@ -48,7 +48,7 @@ from .values import (
     Value,
     apply,
     domain,
-    function,
+    make_canonical_function,
     show,
     sort_values,
 )
@@ -64,7 +64,7 @@ def evaluation_error(
     return EvaluationError(message, advice)
 
 
-def ordered_elements(s: Value) -> Iterable[Value]:
+def set_elements_in_tlc_order(s: Value) -> Iterable[Value]:
     """Return the elements of a set in TLC's order. A loop needs that if it can end early, or if it
     builds a function, whose fields are shown in the order of their insertion."""
     return in_tlc_order(expect_set(s))
@@ -150,7 +150,7 @@ def merge_functions(f: Value, g: Value) -> Value:
     entries = dict(function_entries(g))
     entries.update(function_entries(f))
     cup(domain(f), domain(g))  # raises if the domains confuse TRUE with 1
-    return function(entries)
+    return make_canonical_function(entries)
 
 
 def function_entries(f: Value) -> Iterable[tuple[Value, Value]]:
@@ -182,20 +182,21 @@ def tlc_assert_error_operator(_: Value, x: Value) -> bool:
 
 
 def reject_tlcfp_operator(_: Value) -> int:
-    raise unsupported_error("TLCFP, a fingerprint of TLC's,", "use the value itself")
+    raise unsupported_tlc_feature_error("TLCFP, a fingerprint of TLC's,", "use the value itself")
 
 
 def tlc_pick_successor_operator(automatic: Value) -> bool:
     if not expect_boolean(automatic):
         what = "PickSuccessor with a question to the user"
-        raise unsupported_error(what, "choose the steps with `ballotproof explore`")
+        raise unsupported_tlc_feature_error(what, "choose the steps with `ballotproof explore`")
     return True
 
 
 def permutations(s: Any) -> frozenset[Value]:
     items = sort_values(expect_set(s))
     return frozenset(
-        function(dict(zip(items, image, strict=True))) for image in itertools.permutations(items)
+        make_canonical_function(dict(zip(items, image, strict=True)))
+        for image in itertools.permutations(items)
     )
 
 
@@ -207,7 +208,9 @@ def random_element(s: Any) -> Value:
         case Subsets():
             return frozenset(x for x in sort_values(s.of) if random.getrandbits(1))
         case Functions():
-            return function({x: random_element(s.range) for x in sort_values(s.domain)})
+            return make_canonical_function(
+                {x: random_element(s.range) for x in sort_values(s.domain)}
+            )
         case Records():
             return Function({name: random_element(of) for name, of in s.fields.items()})
         case Products():
@@ -242,7 +245,7 @@ TLC: dict[str, Operator] = {
     "Print": lambda _, value: value,
     "PrintT": lambda _: True,
     "Assert": tlc_assert,
-    ":>": lambda k, v: function({k: v}),
+    ":>": lambda k, v: make_canonical_function({k: v}),
     "@@": merge_functions,
     "Permutations": permutations,
     "SortSeq": sort_seq,
@@ -258,7 +261,7 @@ TLC: dict[str, Operator] = {
 
 # -------------------------------------------------------------------------------------- Bags
 def make_bag(counts: dict[Value, int]) -> Value:
-    return function({x: n for x, n in counts.items() if n > 0})
+    return make_canonical_function({x: n for x, n in counts.items() if n > 0})
 
 
 def is_bag(b: Value) -> bool:
@@ -280,7 +283,7 @@ def bag_sum(a: Value, b: Value) -> Value:
     cup(domain(a), domain(b))  # raises if the domains confuse TRUE with 1
     for x, n in bag_entries(b):
         counts[x] = counts.get(x, 0) + n
-    return function(counts)
+    return make_canonical_function(counts)
 
 
 def bag_difference(a: Value, b: Value) -> Value:
@@ -305,7 +308,7 @@ def sub_bags(b: Value) -> Any:
 
 
 def bag_union(s: Any) -> Value:
-    return reduce(bag_sum, ordered_elements(s), ())
+    return reduce(bag_sum, set_elements_in_tlc_order(s), ())
 
 
 def bag_map(op: Operator, b: Value) -> Value:
@@ -313,13 +316,13 @@ def bag_map(op: Operator, b: Value) -> Value:
     counts = dict.fromkeys(in_tlc_order(set_of([y for y, _ in images])), 0)
     for y, n in images:
         counts[y] += n
-    return function(counts)
+    return make_canonical_function(counts)
 
 
 BAGS: dict[str, Operator] = {
     "IsABag": is_bag,
     "BagToSet": domain,
-    "SetToBag": lambda s: function(dict.fromkeys(ordered_elements(s), 1)),
+    "SetToBag": lambda s: make_canonical_function(dict.fromkeys(set_elements_in_tlc_order(s), 1)),
     "BagIn": lambda x, b: count_copies_in_bag(b, x) > 0,
     "EmptyBag": lambda: (),
     "CopiesIn": lambda x, b: count_copies_in_bag(b, x),
@@ -367,7 +370,7 @@ MODULES: dict[str, dict[str, Operator]] = {
         "TLCCache": lambda x, _: x,
         "Trace": get_trace,
         "CounterExample": lambda: Function(action=frozenset(), state=frozenset()),
-        "ToTrace": lambda graph: function(dict(expect_set(apply(graph, "state")))),
+        "ToTrace": lambda graph: make_canonical_function(dict(expect_set(apply(graph, "state")))),
         "TLCGetOrDefault": register_or_default,
         "TLCGetAndSet": get_and_set_register,
         "TLCDefer": lambda _: True,

@@ -15,11 +15,11 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 from .. import syntax as s
-from ..errors import TlaError, unsupported_construct
+from ..errors import TlaError, unsupported_construct_error
 from ..names import BuiltInOperator, DefinedOperator, Scope, Substitution
 from .levels import ENABLES, NEXT, NOW, PRIMED, SHIFTS, LevelAnalysis, children, count_uses
 
-__all__ = ["MOST_NESTED", "StaticArguments", "changing_argument_error"]
+__all__ = ["MOST_NESTED", "StaticArgumentSpecialiser", "changing_argument_error"]
 
 Given = tuple[s.Expr, Scope]
 
@@ -31,7 +31,7 @@ CHANGE_THE_STATE = ("'", "UNCHANGED", "ENABLED", "\\cdot")
 
 
 def changing_argument_error(definition: s.Definition) -> TlaError:
-    return unsupported_construct(
+    return unsupported_construct_error(
         f"a recursion that builds a new action or state expression at each call, "
         f"as {definition.name},",
         "pass it on unchanged, or pass only values, bound by `\\E v \\in {e}`",
@@ -39,7 +39,7 @@ def changing_argument_error(definition: s.Definition) -> TlaError:
     )
 
 
-class StaticArguments:
+class StaticArgumentSpecialiser:
     """Decides which arguments are passed by name, and keeps the specialised operators."""
 
     def __init__(self, levels: LevelAnalysis) -> None:
@@ -69,7 +69,9 @@ class StaticArguments:
         changes = level & PRIMED or any(self.levels.level_of(*arg) & (NOW | NEXT) for arg in args)
         return bool(changes) and not self.is_recursive(defined)
 
-    def find_by_name(self, defined: DefinedOperator, args: Sequence[Given]) -> set[str]:
+    def find_parameters_passed_by_name(
+        self, defined: DefinedOperator, args: Sequence[Given]
+    ) -> set[str]:
         """Return the parameters that may get a value which their argument lacks in this step."""
         level = self.level_of_call(defined, args)
         changing = NEXT | PRIMED if level & ENABLES else 0
@@ -79,11 +81,11 @@ class StaticArguments:
             p.name
             for p, arg in zip(parameters, args, strict=True)
             if self.levels.level_of(*arg) & (changing | (MOVES_ARGUMENTS if p.arity else 0))
-            and self.may_read_elsewhere(defined, p.name, set())
+            and self.may_read_parameter_in_other_state(defined, p.name, set())
         }
         return found and found | {parameter.name for parameter in parameters if parameter.arity}
 
-    def may_read_elsewhere(
+    def may_read_parameter_in_other_state(
         self, defined: DefinedOperator, name: str, visited: set[tuple[DefinedOperator, str]]
     ) -> bool:
         """Whether an operator may evaluate its parameter in another step than that of the call."""
@@ -101,7 +103,10 @@ class StaticArguments:
                     if isinstance(meaning, DefinedOperator):
                         pairs = zip(meaning.definition.parameters, args, strict=False)
                         passed = [p.name for p, arg in pairs if may_mention(arg, name)]
-                        if any(self.may_read_elsewhere(meaning, p, visited) for p in passed):
+                        if any(
+                            self.may_read_parameter_in_other_state(meaning, p, visited)
+                            for p in passed
+                        ):
                             return True
                     elif args and not isinstance(meaning, BuiltInOperator | None):
                         return True  # an operator that is not known here
@@ -115,20 +120,22 @@ class StaticArguments:
                     return True
                 case _:
                     pass
-            inside = levels.binder_scope(e, scope)
+            inside = levels.scope_inside_binder(e, scope)
             return any(visit(x, inside if is_inside else scope) for x, is_inside in children(e))
 
         arities = {p.name: p.arity for p in definition.parameters}
         if arities[name]:
             return True
-        return visit(definition.body, levels.operator_scope(definition, defined.scope, arities))
+        return visit(
+            definition.body, levels.scope_inside_operator(definition, defined.scope, arities)
+        )
 
-    def resolve_argument(self, arg: s.Expr, scope: Scope) -> Substitution:
+    def follow_forwarded_argument(self, arg: s.Expr, scope: Scope) -> Substitution:
         """Follow a parameter that is passed on to the argument that it stands for."""
         if isinstance(arg, s.Apply) and not arg.args:
             meaning = self.levels.resolve_name(arg, scope)[0]
             if isinstance(meaning, Substitution):
-                return self.resolve_argument(meaning.expression, meaning.scope)
+                return self.follow_forwarded_argument(meaning.expression, meaning.scope)
         return Substitution(arg, scope)
 
     def argument_key(self, arg: Substitution) -> Hashable:
@@ -139,7 +146,7 @@ class StaticArguments:
         return id(e), scope
 
     @contextmanager
-    def specialise(
+    def specialising_operator(
         self, defined: DefinedOperator, args: Sequence[Given], by_name: set[str]
     ) -> Iterator[tuple[DefinedOperator, list[Given]]]:
         """Yield the copy of an operator and its remaining arguments, to compile a call of it.
@@ -150,7 +157,9 @@ class StaticArguments:
         if self.depth >= MOST_NESTED:
             raise changing_argument_error(definition)
         pairs = list(zip(definition.parameters, args, strict=True))
-        static = {p.name: self.resolve_argument(*arg) for p, arg in pairs if p.name in by_name}
+        static = {
+            p.name: self.follow_forwarded_argument(*arg) for p, arg in pairs if p.name in by_name
+        }
         key = defined, *[(name, self.argument_key(arg)) for name, arg in static.items()]
         if key not in self.specialised:
             others = tuple(p for p, _ in pairs if p.name not in by_name)

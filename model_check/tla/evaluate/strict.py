@@ -26,10 +26,10 @@ __all__ = [
     "expect_set",
     "member",
     "member_of_literal",
+    "set_difference",
     "set_of",
     "subset",
     "unchanged",
-    "without",
 ]
 
 
@@ -122,7 +122,7 @@ def cap(a: Value, b: Value) -> Any:
     return frozenset([x for x in a if is_element(x, b)])
 
 
-def without(a: Value, b: Value) -> Any:
+def set_difference(a: Value, b: Value) -> Any:
     expect_set(b)
     if isinstance(expect_set(a), LazySet):
         return a - b

@@ -73,12 +73,12 @@ def to_string(value: Value, layout: Layout = ValueSyntaxForm.UNKNOWN) -> str:
             return "<<" + ", ".join(format_part(*item) for item in enumerate(value, 1)) + ">>"
         case Function() if all(isinstance(k, str) and FIELD.fullmatch(k) for k in value):
             if len(value) > 1 and layout is ValueSyntaxForm.UNKNOWN:
-                _reject_uncertain_string_form(value, "may sort its fields or not")
+                _reject_ambiguous_to_string(value, "may sort its fields or not")
             names = layout if isinstance(layout, dict) else in_tlc_order(value)
             return "[" + ", ".join(f"{k} |-> {format_part(k, value[k])}" for k in names) + "]"
         case Function():
             if len(value) > 1 and layout is ValueSyntaxForm.UNKNOWN:
-                _reject_uncertain_string_form(value, "may sort its domain or not")
+                _reject_ambiguous_to_string(value, "may sort its domain or not")
             entries = (
                 f"{format_part(k, k)} :> {format_part(k, value[k])}" for k in in_tlc_order(value)
             )
@@ -87,10 +87,10 @@ def to_string(value: Value, layout: Layout = ValueSyntaxForm.UNKNOWN) -> str:
             return f"{min(value)}..{max(value)}"
         case frozenset():
             if layout is not ValueSyntaxForm.BRACES and _is_interval(value):
-                _reject_uncertain_string_form(value, f"may write {min(value)}..{max(value)}")
+                _reject_ambiguous_to_string(value, f"may write {min(value)}..{max(value)}")
             return "{" + ", ".join(format_part(x, x) for x in in_tlc_order(value)) + "}"
         case _ if hasattr(value, "finite") and repr(value) not in ("Nat", "Int", "STRING"):
-            _reject_uncertain_string_form(value, "may list its elements or not")
+            _reject_ambiguous_to_string(value, "may list its elements or not")
         case _:
             pass
     return show(value).translate(ESCAPES)
@@ -100,7 +100,7 @@ def _is_interval(s: frozenset[Value]) -> bool:
     return set(map(type, s)) == {int} and max(s) - min(s) == len(s) - 1
 
 
-def _reject_uncertain_string_form(value: Value, choice: str) -> None:
+def _reject_ambiguous_to_string(value: Value, choice: str) -> None:
     if not IS_DISPLAYED.get():
         raise EvaluationError(
             f"the text of ToString({show(value)}) is not certain: TLC {choice}",

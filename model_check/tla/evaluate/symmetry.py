@@ -8,7 +8,16 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ..errors import EvaluationError
 from .sets import LazySet
-from .values import Function, LazyFunction, ModelValue, Value, contains, function, show, sort_values
+from .values import (
+    Function,
+    LazyFunction,
+    ModelValue,
+    Value,
+    contains,
+    make_canonical_function,
+    show,
+    sort_values,
+)
 
 __all__ = ["Exchange", "OrbitCanonicaliser", "as_permutations", "generate_group", "make_permuter"]
 
@@ -73,7 +82,7 @@ def make_permuter(exchange: Exchange) -> Callable[[Value], Value]:
         if isinstance(value, LazyFunction | LazySet):
             return permute(value.force())
         if isinstance(value, Function):
-            return function({permute(k): permute(v) for k, v in value.items()})
+            return make_canonical_function({permute(k): permute(v) for k, v in value.items()})
         return frozenset([permute(x) for x in value])
 
     return permute

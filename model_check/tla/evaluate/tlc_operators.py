@@ -14,7 +14,7 @@ from ..errors import TlaError
 from ..names import Constant, Scope, Variable
 from .compiler_interface import Compiler
 from .frames import Frame, PartialState, WholeState
-from .registers import COUNTERS, REGISTERS, is_user_register, unsupported_error
+from .registers import COUNTERS, REGISTERS, is_user_register, unsupported_tlc_feature_error
 from .string_conversion import Layout, ValueSyntaxForm, to_string
 
 __all__ = ["compile_tlc_operator", "wrap_lazy_built_in_arguments"]
@@ -68,7 +68,7 @@ def compile_tlc_operator(
         case "Trace", _:
             if frame.now is None or frame.now.ahead != 0:
                 advice = "use it without a prime, in an invariant, a constraint or an action"
-                raise unsupported_error("Trace in this place", advice, e.at)
+                raise unsupported_tlc_feature_error("Trace in this place", advice, e.at)
             helper, x.asks_level = "get_trace", True
         case "TLCDefer", _:
             return code.constant(True)  # TLC evaluates the argument only when it prints a trace
@@ -123,7 +123,7 @@ def compile_tlcget_level(x: Compiler, e: s.Expr, frame: Frame) -> ast.expr:
         return code.constant(0)
     if state.ahead is None:
         what = 'TLCGet("level") of the next state of ENABLED or inside \\cdot'
-        raise unsupported_error(what, "count the steps in a variable", e.at)
+        raise unsupported_tlc_feature_error(what, "count the steps in a variable", e.at)
     x.asks_level = True
     now = code.call("level")
     return code.binary(now, ast.Add(), code.constant(state.ahead)) if state.ahead else now

@@ -33,7 +33,7 @@ __all__ = [
     "apply",
     "contains",
     "domain",
-    "function",
+    "make_canonical_function",
     "show",
     "sort_values",
     "type_error",
@@ -119,7 +119,9 @@ class LazyFunction:
 
     def force(self) -> Value:
         if self._whole is None:
-            self._whole = function({x: self.apply(x) for x in sort_values(self.domain)})
+            self._whole = make_canonical_function(
+                {x: self.apply(x) for x in sort_values(self.domain)}
+            )
         return self._whole
 
     def __eq__(self, other: object) -> bool:
@@ -195,10 +197,10 @@ def contains(s: Any, x: Value) -> bool:
     return not isinstance(s, (frozenset, dict, set)) or _TypeStrictKey(x) in s
 
 
-def function(entries: dict[Value, Value]) -> Value:
+def make_canonical_function(entries: dict[Value, Value]) -> Value:
     """Build a function in its canonical form: a tuple if the domain is 1..n.
 
-    >>> function({1: "a", 2: "b"})
+    >>> make_canonical_function({1: "a", 2: "b"})
     ('a', 'b')
     """
     size = len(entries)

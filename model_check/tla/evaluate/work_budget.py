@@ -15,7 +15,7 @@ from contextvars import ContextVar
 __all__ = [
     "BudgetExceeded",
     "DeadlineReached",
-    "abort_if_slow",
+    "aborting_if_slow",
     "charge_work",
     "check_budget_before_long_work",
     "check_deadline",
@@ -43,7 +43,7 @@ class DeadlineReached(BaseException):
 
 
 @contextmanager
-def abort_if_slow(on: bool = True) -> Iterator[None]:
+def aborting_if_slow(on: bool = True) -> Iterator[None]:
     """Evaluate speculatively: give up as soon as the work becomes expensive."""
     before, left = HASTE.set(on), LEFT.set(BRIEF)
     try:
@@ -59,7 +59,7 @@ def limit_work(units: int) -> Iterator[Callable[[], float]]:
     function that returns the number of units used."""
     before = RATION.set(units)
     try:
-        with abort_if_slow(False):
+        with aborting_if_slow(False):
             yield lambda: units - RATION.get()
     finally:
         RATION.reset(before)

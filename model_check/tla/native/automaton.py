@@ -10,7 +10,7 @@ from ...explore.infinitely_often import TRUE, split_off_infinitely_often
 from ...explore.ltl_tableau import Atom, Conjunction, Disjunction, Ltl, automaton_transitions
 from .heap import NotCompilable
 
-__all__ = ["BITS", "Automaton"]
+__all__ = ["BITS", "EncodedTableauAutomaton"]
 
 BITS = 63
 """The most fair actions, atoms, and other conditions on a cycle; each has a bit of a word."""
@@ -18,7 +18,7 @@ MOST_MOVES = 20_000
 TOO_LARGE = "a property with too many parts"
 
 
-class Automaton:
+class EncodedTableauAutomaton:
     """The tableau of some formulas, and their recurrences. **Errors** NotCompilable.
 
     ``atoms`` has the bit of each atom, ``first_moves`` the first transition of each state, and

@@ -13,15 +13,15 @@ __all__ = ["COMMUNITY", "Operator"]
 Operator = Callable[..., Term]
 
 
-def length(t: TermFactory, q: Term) -> Term:
+def sequence_length_term(t: TermFactory, q: Term) -> Term:
     return t("size", q, data=(at.TUPLE,))
 
 
-def plus(t: TermFactory, x: Term, more: int) -> Term:
+def add_constant_term(t: TermFactory, x: Term, more: int) -> Term:
     return t("plus", x, t.constant(more))
 
 
-def fold(t: TermFactory, op: Operator, base: Term, over: Term) -> Term:
+def tuple_fold_term(t: TermFactory, op: Operator, base: Term, over: Term) -> Term:
     """``op(xn, ... op(x1, base))`` of a tuple, as a procedure of that, a place and the result."""
     first = t.depth
     q, i, so_far = map(t.slot, range(first, first + 3))
@@ -31,13 +31,13 @@ def fold(t: TermFactory, op: Operator, base: Term, over: Term) -> Term:
     finally:
         t.depth = first
     procedure = RecursiveOperator(first, more.slots & ((1 << first) - 1), t.bad)
-    rest = t("call", q, plus(t, i, 1), more, data=(procedure,))
-    procedure.body = t("if", t("less", length(t, q), i), so_far, rest)
+    rest = t("call", q, add_constant_term(t, i, 1), more, data=(procedure,))
+    procedure.body = t("if", t("less", sequence_length_term(t, q), i), so_far, rest)
     return t("call", over, t.constant(1), base, data=(procedure,))
 
 
 def fold_set(t: TermFactory, op: Operator, base: Term, s: Term) -> Term:
-    return fold(t, op, base, t("ordered", s))
+    return tuple_fold_term(t, op, base, t("ordered", s))
 
 
 def fold_function(t: TermFactory, op: Operator, base: Term, f: Term, s: Term) -> Term:
@@ -46,30 +46,33 @@ def fold_function(t: TermFactory, op: Operator, base: Term, f: Term, s: Term) ->
     )
 
 
-def sum_values(t: TermFactory, f: Term) -> Term:
+def sum_of_values_term(t: TermFactory, f: Term) -> Term:
     return fold_function(t, lambda a, b: t("plus", a, b), t.constant(0), f, t("domain", f))
 
 
-def last(t: TermFactory, q: Term) -> Term:
-    return t("apply", q, length(t, q))
+def last_element_term(t: TermFactory, q: Term) -> Term:
+    return t("apply", q, sequence_length_term(t, q))
 
 
-def min_or_max(t: TermFactory, s: Term, *, greatest: bool) -> Term:
+def min_or_max_term(t: TermFactory, s: Term, *, greatest: bool) -> Term:
     """If the first and the last element are numbers, all are."""
 
     def choose_end(q: Term) -> Term:
-        ends = t("head", q), last(t, q)
+        ends = t("head", q), last_element_term(t, q)
         return t("if", t("at_most", *ends), ends[greatest], t.bad)
 
     return t.let(t("ordered", s), choose_end)
 
 
 def is_prefix(t: TermFactory, a: Term, b: Term) -> Term:
-    front = t("sub_seq", b, t.constant(1), length(t, a))
-    return t.conjunction(t("at_most", length(t, a), length(t, b)), t("checked_equal", front, a))
+    front = t("sub_seq", b, t.constant(1), sequence_length_term(t, a))
+    return t.conjunction(
+        t("at_most", sequence_length_term(t, a), sequence_length_term(t, b)),
+        t("checked_equal", front, a),
+    )
 
 
-def restrict_operator_to_tuples(name: str, make: Operator) -> Operator:
+def fall_back_to_python_for_strings(name: str, make: Operator) -> Operator:
     """For an operator of SequencesExt that also takes strings, which are left to Python."""
     slow = MODULES["SequencesExt"][name]
     return lambda t, *args: t(
@@ -102,7 +105,7 @@ def make_bag_from_counts(t: TermFactory, over: Term, count: Operator) -> Term:
 
 
 def add_copies_to_bag(t: TermFactory, bag: Term, x: Term, more: int) -> Term:
-    count = plus(t, copies_in_bag(t, x, bag, checked=False), more)
+    count = add_constant_term(t, copies_in_bag(t, x, bag, checked=False), more)
     one = t("function", t("set", x), count, data=(t.depth,))
     return t("merge", one, bag)
 
@@ -128,9 +131,9 @@ def fold_bag(t: TermFactory, op: Operator, base: Term, bag: Term) -> Term:
 BY_NAME: dict[str, dict[str, Operator]] = {
     "Bags": {
         "BagIn": lambda t, x, bag: t("less", t.constant(0), copies_in_bag(t, x, bag)),
-        "CopiesIn": lambda t, x, bag: plus(t, copies_in_bag(t, x, bag), 0),
+        "CopiesIn": lambda t, x, bag: add_constant_term(t, copies_in_bag(t, x, bag), 0),
         "SetToBag": lambda t, s: t.loop("function", s, lambda _: t.constant(1)),
-        "BagCardinality": sum_values,
+        "BagCardinality": sum_of_values_term,
         "\\oplus": lambda t, a, b: t.loop(
             "function",
             t("cup", t("domain", a), t("domain", b)),
@@ -146,28 +149,35 @@ BY_NAME: dict[str, dict[str, Operator]] = {
     "FiniteSetsExt": {
         "FoldSet": fold_set,
         "ReduceSet": lambda t, op, s, base: fold_set(t, op, base, s),
-        "SumSet": lambda t, s: sum_values(t, t("ordered", s)),
+        "SumSet": lambda t, s: sum_of_values_term(t, t("ordered", s)),
         "Quantify": lambda t, s, test: t("size", t.loop("filter", s, test), data=(at.SET,)),
-        "Max": lambda t, s: min_or_max(t, s, greatest=True),
-        "Min": lambda t, s: min_or_max(t, s, greatest=False),
+        "Max": lambda t, s: min_or_max_term(t, s, greatest=True),
+        "Min": lambda t, s: min_or_max_term(t, s, greatest=False),
         "FlattenSet": lambda t, s: t("union", s),
     },
     "Functions": {
         "Restrict": lambda t, f, s: t.loop("function", s, lambda x: t.application(f, x)),
         "FoldFunction": lambda t, op, base, f: fold_function(t, op, base, f, t("domain", f)),
         "FoldFunctionOnSet": fold_function,
-        "SumFunction": sum_values,
+        "SumFunction": sum_of_values_term,
     },
     "Sequences": {"SelectSeq": lambda t, q, test: t.loop("select_seq", q, test)},
     "SequencesExt": {
         "SetToSeq": lambda t, s: t("ordered", s),
-        "Contains": lambda t, q, x: t.let(length(t, q), lambda _: t("in", x, t("range", q))),
-        "Last": last,
-        "Front": restrict_operator_to_tuples(
-            "Front", lambda t, q: t("sub_seq", q, t.constant(1), plus(t, length(t, q), -1))
+        "Contains": lambda t, q, x: t.let(
+            sequence_length_term(t, q), lambda _: t("in", x, t("range", q))
         ),
-        "IsPrefix": restrict_operator_to_tuples("IsPrefix", is_prefix),
-        "FoldLeft": lambda t, op, base, q: fold(t, lambda x, so_far: op(so_far, x), base, q),
+        "Last": last_element_term,
+        "Front": fall_back_to_python_for_strings(
+            "Front",
+            lambda t, q: t(
+                "sub_seq", q, t.constant(1), add_constant_term(t, sequence_length_term(t, q), -1)
+            ),
+        ),
+        "IsPrefix": fall_back_to_python_for_strings("IsPrefix", is_prefix),
+        "FoldLeft": lambda t, op, base, q: tuple_fold_term(
+            t, lambda x, so_far: op(so_far, x), base, q
+        ),
     },
 }
 

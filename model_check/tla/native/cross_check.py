@@ -26,16 +26,16 @@ from ..evaluate.symmetry import make_permuter
 from ..evaluate.values import contains, show, values_equal
 from ..evaluate.work_budget import BudgetExceeded, limit_time, limit_work
 from ..model import NamedFormula
-from ..symmetry import find_asymmetry
+from ..symmetry import locate_first_asymmetric_line
 from ..system import TlaState
-from .cross_check_sample import Sample
+from .cross_check_sample import SampledStateNumbers
 from .evaluator_fallback import EvaluatorFallback, Trail
 from .graph import StateGraph
 from .heap import NotCompilable
 from .kernel import layout
 from .model_kernel import Row
 from .perturbation import perturb_states
-from .probes import PackedProbe, Probe
+from .probes import KernelStepProbe, PackedStepProbe
 
 __all__ = ["CrossCheck", "SearchCrossCheck"]
 
@@ -74,12 +74,14 @@ class CrossCheck:
             for i, (state, trail, compare) in enumerate(comparisons):
                 if i > 1 and self._spent > 2 * self._ration:
                     break
-                with self.guard_evaluator_run(state, 1 if i else FIRST_RATIONS, trail):
+                with self.limiting_evaluator_and_reporting_errors(
+                    state, 1 if i else FIRST_RATIONS, trail
+                ):
                     compare()
                 self._spent *= i > 0  # the first state has paid for the constants
 
     @contextmanager
-    def guard_evaluator_run(
+    def limiting_evaluator_and_reporting_errors(
         self, state: State, rations: int = 1, trail: Trail | None = None
     ) -> Iterator[None]:
         """Run the evaluator where the kernel has met no error. The kernel may skip a part without a
@@ -104,7 +106,7 @@ class CrossCheck:
 
     def _evaluator_can_replay(self, trail: Trail) -> bool:
         """Whether the evaluator takes every step of a path."""
-        successors = self.machine.successors()[0]
+        successors = self.machine.compile_successor_function()[0]
         with suppress(EvaluationError), limit_time(None), self.machine.translating_errors():
             for state, target in pairwise(trail()):
                 REGISTERS["level"] = state.level
@@ -145,7 +147,9 @@ class CrossCheck:
         self.require_formulas_true_in_evaluator(kernel.invariants, values)
         self.require_formulas_true_in_evaluator(self.machine.model.constraints, values)
         numbers = kernel.program.action_numbers
-        steps = [(numbers[label], x) for label, x in self.machine.successors()[0](values)]
+        steps = [
+            (numbers[label], x) for label, x in self.machine.compile_successor_function()[0](values)
+        ]
         native = native_steps()
         if native is not None:
             self._require_same_steps(values, steps, [(a, kernel.decode(x)) for a, x in native])
@@ -187,7 +191,9 @@ class CrossCheck:
             for step in ours:
                 if not contains(known, step) and not any(values_equal(step, x) for x in theirs):
                     name = self.kernel.actions[step[0]]
-                    at = next(x.at for x in self.machine.successors()[1] if x.name == name)
+                    at = next(
+                        x.at for x in self.machine.compile_successor_function()[1] if x.name == name
+                    )
                     what = f"only {who} has a step of {name} to {self.format_state(step[1])}"
                     at_source = self.span_of_next_action if at.file.startswith("<") else at
                     raise self.disagreement_error(what, state, at_source)
@@ -238,7 +244,7 @@ class CrossCheck:
             nodes = [kernel.program.compile_boolean_operand(own)]
             nodes += [kernel.words[register]] * all(value is not None for _, value in values)
             rows = kernel.encode(states[0]), kernel.encode(states[-1])
-            if any(kernel.is_true(node, *rows) for node in nodes):
+            if any(kernel.formula_holds_on_step(node, *rows) for node in nodes):
                 to = f" of the step to {self.format_state(states[1])}" if steps else ""
                 what = (
                     f"only the evaluator finds {claim.name} false{to}, which need not be reachable"
@@ -269,7 +275,7 @@ class CrossCheck:
         """Compare what the kernel has noted for a formula in some nodes of the liveness graph."""
         with suppress(BudgetExceeded):
             for number, state in nodes:
-                with self.guard_evaluator_run(state):
+                with self.limiting_evaluator_and_reporting_errors(state):
                     if not agrees(number, state):
                         raise self.disagreement_error(
                             f"they give {what} different values", state, at
@@ -310,7 +316,11 @@ class SearchCrossCheck(CrossCheck):
     checks_every_target = True
 
     def __init__(
-        self, fallback: EvaluatorFallback, transitions: int, probe: Probe, graph: StateGraph | None
+        self,
+        fallback: EvaluatorFallback,
+        transitions: int,
+        probe: KernelStepProbe,
+        graph: StateGraph | None,
     ) -> None:
         super().__init__(fallback, transitions)
         self.probe, self.stored, self.graph = probe, probe.stored, graph
@@ -318,7 +328,7 @@ class SearchCrossCheck(CrossCheck):
         self._exchanges = [make_permuter(exchange) for exchange in self.formulas.group]
         self._lookups: list[_ExpectedState] = []
 
-    def run(self, sample: Sample, initial: int | None) -> None:
+    def run(self, sample: SampledStateNumbers, initial: int | None) -> None:
         """``initial`` is the number of initial states, if all of them are stored."""
         stored = self.stored
         self.compare_within_budget(
@@ -335,18 +345,18 @@ class SearchCrossCheck(CrossCheck):
                 *outside,
                 *self.probe.sample_rows_outside_constraints(len(sample.inside) // 4 + 1),
             ):
-                with self.guard_evaluator_run(state := self.kernel.decode(row)):
+                with self.limiting_evaluator_and_reporting_errors(state := self.kernel.decode(row)):
                     self._compare_state_outside_constraints(state)
         if initial is not None:
-            with suppress(BudgetExceeded), self.guard_evaluator_run((), 0):
+            with suppress(BudgetExceeded), self.limiting_evaluator_and_reporting_errors((), 0):
                 self._compare_initial_states(len(sample.inside), initial)
-        self._look_up_expected_states()
+        self._require_queued_states_in_store()
         self.compare_on_perturbed_states([stored.state(number).values for number in self.checked])
 
     def _compare_stored_state(self, number: int, *, expanded: bool) -> None:
         state = self.stored.state(number)
         steps = self.compare_state(state, partial(self.probe.steps, number), expanded=expanded)
-        if expanded and isinstance(self.probe, PackedProbe):
+        if expanded and isinstance(self.probe, PackedStepProbe):
             self._compare_packed_successors(self.probe, state.values, steps)
         elif expanded:
             for row in self.compare_steps(state, steps):
@@ -364,7 +374,7 @@ class SearchCrossCheck(CrossCheck):
             )
 
     def _compare_packed_successors(
-        self, probe: PackedProbe, state: State, steps: NativeSteps
+        self, probe: PackedStepProbe, state: State, steps: NativeSteps
     ) -> None:
         if not (steps and probe.has_steps):
             return
@@ -410,11 +420,14 @@ class SearchCrossCheck(CrossCheck):
                 _ExpectedState(stored, TlaState(self.kernel.decode(row), level), source)
             )
 
-    def _look_up_expected_states(self) -> None:
+    def _require_queued_states_in_store(self) -> None:
         """Look the expected states up together, which reads the disk only once."""
         numbers = self.stored.shard.find_state_numbers([lookup.row for lookup in self._lookups])
         for lookup, number in zip(self._lookups, numbers, strict=True):
-            with suppress(BudgetExceeded), self.guard_evaluator_run(lookup.state.values):
+            with (
+                suppress(BudgetExceeded),
+                self.limiting_evaluator_and_reporting_errors(lookup.state.values),
+            ):
                 if number < 0 or self.stored.is_outside_constraint(number):
                     self._report_missing_state(lookup)
                 else:
@@ -425,7 +438,11 @@ class SearchCrossCheck(CrossCheck):
 
     def _report_missing_state(self, lookup: _ExpectedState) -> None:
         model = self.machine.model
-        if self.formulas.group and model.constraints and find_asymmetry(self.formulas):
+        if (
+            self.formulas.group
+            and model.constraints
+            and locate_first_asymmetric_line(self.formulas)
+        ):
             return  # the constraints may exclude the state that stands for this one
         claims = (*model.action_constraints, *model.constraints)
         origin = model.initial[0][0].at if lookup.source is None else self.span_of_next_action

@@ -11,7 +11,7 @@ from ...explore.search import Exploration
 from .model_kernel import ModelKernel
 from .stored_states import StoredStates
 
-__all__ = ["Sample", "choose_sample", "sample_size"]
+__all__ = ["SampledStateNumbers", "choose_sample", "sample_size"]
 
 FEWEST, MOST = 6, 48
 BUDGET = 1_200_000
@@ -24,7 +24,7 @@ MOST_DRAWS = 20
 """This many times the size of the sample are drawn, since some lie outside the constraints."""
 
 
-class Sample(NamedTuple):
+class SampledStateNumbers(NamedTuple):
     """Numbers of stored states. Those before ``expanded_end`` have all their successors stored."""
 
     inside: list[int]
@@ -34,7 +34,7 @@ class Sample(NamedTuple):
 
 def choose_sample(
     stored: StoredStates, found: Exploration, witnesses: Mapping[int, int], expanded_end: int
-) -> Sample:
+) -> SampledStateNumbers:
     """Return the most telling states first: an initial one, a deepest one, one that enables each
     action, then in turn ancestors of that deepest one, initial, deepest and random ones. How many
     they are depends only on the model and on the counts of the search."""
@@ -46,7 +46,7 @@ def choose_sample(
     anywhere = stored.sample_states(range(stored.count), spare * size, random)
     outside = [*islice(filter(stored.is_outside_constraint, anywhere), size // 4 + 1)]
     if last is None:
-        return Sample([], outside, expanded_end)
+        return SampledStateNumbers([], outside, expanded_end)
 
     def is_usable(number: int | None) -> bool:
         return (
@@ -66,7 +66,7 @@ def choose_sample(
     first = islice(filter(is_usable, stored.level_range(1)), 1)
     candidates = chain(first, [last], witnesses.values(), chain.from_iterable(mixed))
     inside = dict.fromkeys(n for n in candidates if n is not None and is_usable(n))
-    return Sample([*islice(inside, size)], outside, expanded_end)
+    return SampledStateNumbers([*islice(inside, size)], outside, expanded_end)
 
 
 def sample_size(kernel: ModelKernel, states: int, steps_per_state: int) -> int:

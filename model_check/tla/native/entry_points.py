@@ -96,7 +96,7 @@ def search_natively(
         result.sifter = lambda *_: _create_liveness_check(search)
     elif liveness:
         result.expanded = ()  # which lets the memory of this search go
-        result.sifter = lambda *_: _check_liveness_in_second_search(system, resources)
+        result.sifter = lambda *_: _create_liveness_check_with_new_search(system, resources)
     return result
 
 
@@ -151,7 +151,7 @@ def _create_liveness_check(search: PackingSearch) -> NativeLivenessCheck:
     return NativeLiveness(search)
 
 
-def _check_liveness_in_second_search(
+def _create_liveness_check_with_new_search(
     system: TlaSystem, resources: Resources
 ) -> NativeLivenessCheck:
     """A search that was resumed or used the disk has no graph, so search again in memory."""

@@ -21,7 +21,7 @@ __all__ = [
     "EvaluatorFallback",
     "Trail",
     "engine_disagreement_error",
-    "extend_trail",
+    "extend_lazy_path",
     "replay_path_in_evaluator",
 ]
 
@@ -29,7 +29,7 @@ Trail = Callable[[], list[TlaState]]
 """Returns the states of a path from an initial state. That can be slow, so it is done on demand."""
 
 
-def extend_trail(trail: Trail, state: TlaState) -> Trail:
+def extend_lazy_path(trail: Trail, state: TlaState) -> Trail:
     return lambda: [*trail(), state]
 
 
@@ -89,7 +89,7 @@ class EvaluatorFallback:
 
     def is_within(self, state: TlaState, trail: Trail) -> bool:
         self.calls, self.trail = self.calls + 1, trail
-        return self.system.within(state)
+        return self.system.is_within_constraints(state)
 
     def check_state(self, state: TlaState, trail: Trail) -> bool:
         """Check the invariants of a state, and return whether it violates one."""
@@ -123,7 +123,7 @@ class EvaluatorFallback:
             is_stored = target != state or kernel.words[at.STUTTERS]
             if self.check_step(state, target, trail) and is_stored:
                 allowed.append((kernel.actions.index(name), kernel.encode(target.values)))
-        if not kernel.append_steps(allowed, position):
+        if not kernel.append_steps_to_batch(allowed, position):
             self.raise_view_key_error([row for _, row in allowed], state.level + 1, trail)
         names = [name for name, _ in steps]
         for name in set(names):
@@ -134,10 +134,10 @@ class EvaluatorFallback:
 
     def check_step(self, state: TlaState, target: TlaState, trail: Trail) -> bool:
         """Check one step, and return whether the search takes it."""
-        self.trail = extended = extend_trail(trail, target)
+        self.trail = extended = extend_lazy_path(trail, target)
         if broken := self.claims.check_step(state, target):
             self._report(self.claims.check_state(target) + broken, extended)
-        if self.system.allows(state, target):
+        if self.system.allows_step(state, target):
             return True
         self.kernel.words[at.CUT] |= target != state
         self.check_state(target, extended)
@@ -148,6 +148,6 @@ class EvaluatorFallback:
         assert self.system.key is not None
         for row in rows:
             state = TlaState(self.kernel.decode(row), level)
-            self.trail = extend_trail(trail, state)
+            self.trail = extend_lazy_path(trail, state)
             self.system.key(state)
         raise NotCompilable("this VIEW")

@@ -8,7 +8,7 @@ from itertools import takewhile
 
 from .terms import Term, TermFactory
 
-__all__ = ["except_term", "split_except"]
+__all__ = ["except_term", "split_except_into_function_and_clauses"]
 
 Clause = tuple[list[ast.expr], ast.expr]
 """The path of a clause, and the function from the old value to the new one."""
@@ -16,14 +16,16 @@ Update = tuple[list[Term], Callable[[Term], Term]]
 """A clause that has been translated."""
 
 
-def split_except(args: list[ast.expr], *, fused: bool) -> tuple[ast.expr, list[Clause]]:
+def split_except_into_function_and_clauses(
+    args: list[ast.expr], *, fused: bool
+) -> tuple[ast.expr, list[Clause]]:
     """Return the function and the clause of a call of ``apply_except_at_path``. If ``fused``, the
     calls that it is applied to add their clauses."""
     of, path, new = args
     assert isinstance(path, ast.Tuple)
     match of:
         case ast.Call(ast.Name("apply_except_at_path"), inner) if fused:
-            function, earlier = split_except(inner, fused=True)
+            function, earlier = split_except_into_function_and_clauses(inner, fused=True)
             return function, [*earlier, (path.elts, new)]
         case _:
             return of, [(path.elts, new)]

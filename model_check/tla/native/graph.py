@@ -33,7 +33,7 @@ class StateGraph:
         if self._words[at.FULL] and self.kernel.runner.error is None:
             raise MemoryError
 
-    def complete(self) -> None:
+    def finalise_edges(self) -> None:
         """Finish the graph of a complete search."""
         self._add_edges_of_records(0, 0, self.shard.count)
         if self.shard.within_constraint_count < self.shard.count:

@@ -37,17 +37,17 @@ class TermGrouper:
         self.assumed: dict[StatePart, set[int]] = {}
         self.allowance = 0
 
-    def set_sample(self, sample: Sequence[int]) -> None:
+    def set_sample_of_packed_states(self, sample: Sequence[int]) -> None:
         self.sample, self.varieties = sample, {}
 
     def fraction_of_distinct_reads(self, leaves: int) -> float:
         if leaves not in self.varieties:
-            mask = self.parts.mask(leaves)
+            mask = self.parts.state_bits_of_leaves(leaves)
             self.varieties[leaves] = len({x & mask for x in self.sample}) / len(self.sample)
         return self.varieties[leaves]
 
     def count_bits_of_leaves(self, leaves: int) -> int:
-        return self.parts.mask(leaves).bit_count()
+        return self.parts.state_bits_of_leaves(leaves).bit_count()
 
     def split_into_groups(self, term: Term, *, acts: bool) -> dict[Term, int]:
         """Return the groups of a term, each with the leaves that it reads.
@@ -62,7 +62,10 @@ class TermGrouper:
         joined: list[list[int]] = []
         for leaves in sorted(alike, key=self.fraction_of_distinct_reads, reverse=True):
             recent = range(len(joined))[-MOST_HOSTS:]
-            hosts = [(self.merge_cost(reduce(or_, joined[i]), leaves, acts), i) for i in recent]
+            hosts = [
+                (self.cache_growth_if_merged(reduce(or_, joined[i]), leaves, acts), i)
+                for i in recent
+            ]
             harm, best = min(hosts, default=(1, 0))
             if harm < 1:
                 joined[best].append(leaves)
@@ -71,7 +74,7 @@ class TermGrouper:
         found = [self.join_terms([x for one in some for x in alike[one]], acts) for some in joined]
         return {group: self.reads(group) for group in found if acts or group is not self.t.true}
 
-    def merge_cost(self, host: int, guest: int, acts: bool) -> float:
+    def cache_growth_if_merged(self, host: int, guest: int, acts: bool) -> float:
         """Return how much a group's table grows if it reads more leaves; 1 if that is too much."""
         if not acts and self.count_bits_of_leaves(host | guest) <= FEW_BITS:
             return 0.99 * bool(guest & ~host)
@@ -139,7 +142,7 @@ class TermGrouper:
         part = self.reads.part_at_path(over)
         if not part or part.children or part.path in self.growing:
             return [loop]
-        if not (numbers := self.set_elements_seen_in_leaf(part)):
+        if not (numbers := self.collect_elements_of_leaf_sets(part)):
             return [loop]
         elements = [t.constant(self.parts.heap.decode(x)) for x in sorted(numbers)]
         usual = t.false if acts else t.true
@@ -156,9 +159,9 @@ class TermGrouper:
         ]
         return [*found, t("if", t("subset", over, t("set", *elements)), usual, t.bad)]
 
-    def set_elements_seen_in_leaf(self, leaf: StatePart) -> set[int] | None:
+    def collect_elements_of_leaf_sets(self, leaf: StatePart) -> set[int] | None:
         heap, found = self.parts.heap, set[int]()
-        for v in self.parts.seen_values(leaf):
+        for v in self.parts.values_seen_in_leaf(leaf):
             if v & 1 or heap.halves[v] != at.SET:
                 return None
             found.update(heap.items(v))
@@ -170,5 +173,5 @@ class TermGrouper:
         return {
             part.path
             for part, known in self.assumed.items()
-            if self.set_elements_seen_in_leaf(part) != known
+            if self.collect_elements_of_leaf_sets(part) != known
         }

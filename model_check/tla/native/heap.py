@@ -71,21 +71,21 @@ class Heap:
         self.held[memory.address] = memory
         return memory.address
 
-    def allocate_cache(self, words: int) -> int:
+    def allocate_huge_page_aligned(self, words: int) -> int:
         """Allocate words for random access, aligned to a huge page."""
         memory = self.held.pop(self.allocate(words + 2 * HUGE_PAGE // 8, sparse=False))
         address = memory.address + -memory.address % HUGE_PAGE
         self.held[address] = memory
         return address
 
-    def allocate_table(self, words: int) -> int:
+    def allocate_prefaulted(self, words: int) -> int:
         """Allocate words for random access that will all be used.
 
         Each page is written first, because a page that is read first is faulted in twice.
         """
         if 8 * words < HUGE_PAGE // (8 if self.room >= AMPLE else 1):
             return self.allocate(words)
-        address = self.allocate_cache(words)
+        address = self.allocate_huge_page_aligned(words)
         for word in range(0, words, HUGE_PAGE // 8):
             sto(address, word, 0)
         return address
@@ -123,7 +123,7 @@ class Heap:
         if kind is bool:
             return at.TRUE if value else at.FALSE
         if kind is str or kind is ModelValue:
-            return self.atoms.get(value) or self.encode_atom(value)
+            return self.atoms.get(value) or self.encode_string_or_model_value(value)
         if id(value) in self.numbers:
             return self.numbers[id(value)]
         if kind is tuple:
@@ -151,7 +151,7 @@ class Heap:
                 others.append(x)
         return found.union(map(self.encode, sort_values(others) if len(others) > 1 else others))
 
-    def encode_atom(self, value: str | ModelValue) -> int:
+    def encode_string_or_model_value(self, value: str | ModelValue) -> int:
         if isinstance(value, str):
             found = self.intern(at.STRING, [2 * ord(letter) + 1 for letter in value])
         else:
@@ -197,7 +197,7 @@ class Heap:
             self.numbers[id(found)] = number
         return found
 
-    def record_true_one_collision(self, value: Value, number: int) -> Value:
+    def note_if_true_and_one_collided(self, value: Value, number: int) -> Value:
         """Record if a set or function has lost an element, because Python equates TRUE and 1."""
         self.conflated |= len(value) < self.size(number)
         return value
@@ -212,12 +212,12 @@ class Heap:
             case at.MODEL:
                 return self.models[number]
             case at.SET:
-                return self.record_true_one_collision(frozenset(items), number)
+                return self.note_if_true_and_one_collided(frozenset(items), number)
             case at.TUPLE:
                 return tuple(items)
             case domain if domain > at.FUNCTION:
                 keys = map(self.decode, self.items(domain))
-                return self.record_true_one_collision(
+                return self.note_if_true_and_one_collided(
                     Function(zip(keys, items, strict=True)), number
                 )
             case _:

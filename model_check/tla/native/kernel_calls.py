@@ -55,7 +55,7 @@ class KernelRunner:
         if any(words[at.FULL] for words in self.threads):
             raise MemoryError
 
-    def stop_polling(self) -> Callable[[], None]:
+    def disable_limits_and_clear_error(self) -> Callable[[], None]:
         """Make the kernel callable again after a limit has stopped it, and stop checking limits.
 
         Return the ``look`` that is replaced.
@@ -94,13 +94,13 @@ class KernelRunner:
         heap = self.heap
         match what:
             case at.ALLOCATE:
-                return heap.allocate_table(of) if of <= heap.largest_table else 0
+                return heap.allocate_prefaulted(of) if of <= heap.largest_table else 0
             case at.RELEASE:
                 heap.release(of)
             case at.COMPUTE:
                 with self.evaluator:
                     self.computed += 1
-                    return self.program.call_python(ld32(of, 0), of + 4)
+                    return self.program.serve_python_call_from_kernel(ld32(of, 0), of + 4)
             case at.RANK:
                 with self.evaluator:
                     word = heap.decode(of)

@@ -43,8 +43,8 @@ CALLED = {
     "view_merged_distinct_states": 6, "view_merged_distinguishable_states": 6,
     "permute_rows": 4, "build_graph_of_walks": 6,
     "generate_steps": 3, "generate_initial_states": 2,
-    "begin_batch": 1, "expand_batch": 5, "count_steps_of_rows": 5, "append_buffered_steps": 3,
-    "check_invariants_of_rows": 5,
+    "clear_batch_records": 1, "expand_batch": 5, "count_steps_of_rows": 5,
+    "append_buffered_steps": 3, "check_invariants_of_rows": 5,
     "expand_stored_level": 5, "check_invariants_of_stored_rows": 5, "add_batch_edges": 5,
     "add_edges": 5, "drop_edges_outside_constraints": 2, "mark_fair_action": 6,
     "mark_state_atom": 5,
@@ -55,8 +55,8 @@ CALLED = {
 }  # fmt: skip
 """The functions that Python calls or refers to, with their numbers of arguments."""
 CALLED_PACKED = {
-    "pack_rows": 5, "unpack_states_into_step_buffer": 5, "unpack_row": 3, "parent_of": 2,
-    "value_of_code": 3,
+    "pack_rows": 5, "unpack_states_into_step_buffer": 5, "unpack_row": 3,
+    "find_parent_of_packed_state": 2, "value_of_code": 3,
     "insert_state_range_into_seen_table": 3, "clear_action_stamps": 1, "prefault_pages": 2,
     "rehash_thread_share_of_table": 2,
     "expand_level_task": 2, "record_step_as_xor_delta": 6, "compute_steps_without_storing": 3,

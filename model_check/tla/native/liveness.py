@@ -26,7 +26,7 @@ from ...native.search.batch_shard import WORTH_OPTIMISING
 from ...native.search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..evaluate.evaluator import State
 from ..evaluate.values import Value, values_equal
-from .automaton import BITS, Automaton
+from .automaton import BITS, EncodedTableauAutomaton
 from .heap import NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld, ld32
@@ -35,7 +35,7 @@ from .python_to_terms import ANYTHING
 from .search import TlaSearch
 from .stored_states import LazyStates
 
-__all__ = ["NativeLiveness", "ProductSearch"]
+__all__ = ["FairCycleProductSearch", "NativeLiveness"]
 
 NODE_BYTES = 64
 """The memory of a node of the product, without its edges."""
@@ -46,7 +46,7 @@ FEW_STATES = 1000
 """Among this many states, the evaluator looks for a short counterexample without help."""
 
 
-class ProductSearch(ABC):
+class FairCycleProductSearch(ABC):
     """Looks for fair cycles in the graph that the kernel holds. A subclass says what its nodes are.
 
     **Errors** NotCompilable.
@@ -101,7 +101,7 @@ class ProductSearch(ABC):
         self._finder = finder
         return finder
 
-    def _reallocate_register_buffer(self, register: int, words: int) -> None:
+    def _replace_kernel_buffer(self, register: int, words: int) -> None:
         self.heap.release(self.words[register])
         self.words[register] = self.heap.allocate(words + 2)
 
@@ -110,8 +110,8 @@ class ProductSearch(ABC):
         kernel = self.kernel
         if kernel.formulas.view or kernel.machine.x.asks_level:
             return False
-        self._reallocate_register_buffer(at.ENABLED, self.words[at.LINKED])
-        self._reallocate_register_buffer(at.TAKEN, self.words[at.EDGES_USED])
+        self._replace_kernel_buffer(at.ENABLED, self.words[at.LINKED])
+        self._replace_kernel_buffer(at.TAKEN, self.words[at.EDGES_USED])
         anything, bit = self.heap.encode(ANYTHING), 1
         self._strong = 0
         for i, fair in enumerate(self.system.fairness[0]):
@@ -131,7 +131,7 @@ class ProductSearch(ABC):
     def _mark_atoms(self, atoms: dict[int, int]) -> None:
         """Note on which edges each atom is true. **Errors** NotCompilable."""
         kernel = self.kernel
-        self._reallocate_register_buffer(at.TRUTHS, self.words[at.EDGES_USED])
+        self._replace_kernel_buffer(at.TRUTHS, self.words[at.EDGES_USED])
         for number, bit in atoms.items():
             formula, of_step = self.system.reader.atoms[number]
             holds = self._compile_atom(number)
@@ -146,7 +146,7 @@ class ProductSearch(ABC):
     ) -> set[int]:
         """Return the nodes of an accepted fair behaviour, if there is one. The ``initial`` nodes
         come first, and it stays near them. **Errors** NotCompilable."""
-        automaton = Automaton(formulas)
+        automaton = EncodedTableauAutomaton(formulas)
         first_moves = automaton.first_moves
         shift = (len(first_moves) - 2).bit_length()
         nodes = self.words[at.LINKED] << shift
@@ -191,7 +191,7 @@ class ProductSearch(ABC):
         }
 
     # ----------------------------------------------------------------- translation validation
-    def _edge_targets_with_flag(
+    def _edge_targets_and_their_flags(
         self, v: int, register: int, bit: int
     ) -> Iterator[tuple[State, bool]]:
         """Yield the target of each edge of a state, and whether the edge has a bit in a list."""
@@ -209,7 +209,9 @@ class ProductSearch(ABC):
             steps = action(state)  # None stands for any value
             return bool(steps) == bool(ld(self.words[at.ENABLED], v) & bit) and all(
                 taken == any(all(map(matches_unless_unassigned, step, target)) for step in steps)
-                for target, taken in islice(self._edge_targets_with_flag(v, at.TAKEN, bit), 1, None)
+                for target, taken in islice(
+                    self._edge_targets_and_their_flags(v, at.TAKEN, bit), 1, None
+                )
             )
 
         self._cross_check_marks("a fair action", span, agrees, len(self.system.fairness[0]))
@@ -220,7 +222,7 @@ class ProductSearch(ABC):
         """**Errors** InternalError if the evaluator gives a part of a formula another value."""
 
         def agrees(v: int, state: State) -> bool:
-            edges = self._edge_targets_with_flag(v, at.TRUTHS, bit)
+            edges = self._edge_targets_and_their_flags(v, at.TRUTHS, bit)
             if of_step:
                 return all(true == (holds(state, target) is True) for target, true in edges)
             return {true for _, true in edges} <= {holds(state) is True}
@@ -229,7 +231,7 @@ class ProductSearch(ABC):
         self._cross_check_marks(what, span, agrees, len(self.system.reader.atoms))
 
 
-class NativeLiveness(ProductSearch):
+class NativeLiveness(FairCycleProductSearch):
     """A :data:`...explore.search.NativeLivenessCheck` for a complete search that has kept its
     graph."""
 
@@ -246,7 +248,7 @@ class NativeLiveness(ProductSearch):
         self.kernel.runner.look = poll
         with suppress(NotCompilable):
             if self._has_fairness is None:
-                self.graph.complete()
+                self.graph.finalise_edges()
                 self._has_fairness = self._mark_fair_actions()
             if self._has_fairness:
                 nodes = self._find_fair_behaviour(formulas, len(self.stored.level_range(1)), poll)

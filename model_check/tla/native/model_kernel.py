@@ -13,9 +13,9 @@ from ...native.program.batch_store import SuccessorGeneratorCallbacks
 from ...native.search.batch_shard import Batch
 from ..evaluate.evaluator import State
 from ..evaluate.registers import REGISTERS
-from ..evaluate.values import function as function_of
+from ..evaluate.values import make_canonical_function as function_of
 from ..model import NamedFormula
-from ..symmetry import find_asymmetry
+from ..symmetry import locate_first_asymmetric_line
 from ..system import TlaSystem
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -83,7 +83,7 @@ class ModelKernel:
 
     @property
     def next_action_term(self) -> Term:
-        return self.term_of_formula(self.machine.successors()[0], labelled=True)
+        return self.term_of_formula(self.machine.compile_successor_function()[0], labelled=True)
 
     def choose_row_layout(self, *, reduced: bool) -> None:
         """Choose the layout of rows. They have a key if ``reduced``, by VIEW or SYMMETRY."""
@@ -141,12 +141,12 @@ class ModelKernel:
 
     def unroll_loops_if_search_is_long(self) -> None:
         """Unroll further loops once the search has done enough work to pay for that."""
-        if self.runner.total_work_units > LONG_WORK and self.specialiser.raise_unrolling_limit():
+        if self.runner.total_work_units > LONG_WORK and self.specialiser.increase_unrolling_limit():
             self._terms.clear()
             with suppress(NotCompilable):  # the terms so far will do
                 self._compile_terms_to_nodes()
 
-    def compile_state_keys(self, first: Row) -> None:
+    def compile_view_and_symmetry_key(self, first: Row) -> None:
         """Lay out the term for keys. The first initial state decides the order of their parts."""
         if not self._key_parts:
             return
@@ -172,7 +172,7 @@ class ModelKernel:
         words[at.SUMMARIES] = allocate(steps // 2 + at.SLACK)
         if self.formulas.group:
             cache_bytes = shared[at.VECTORS] * shared[at.VECTOR_BYTES]
-            words[at.IMAGE_HASHES] = self.heap.allocate_cache(cache_bytes // 8)
+            words[at.IMAGE_HASHES] = self.heap.allocate_huge_page_aligned(cache_bytes // 8)
         words[at.PARENTS] = self.program.reserve_words(at.LANES * self.width // 2 + at.SLACK)
         words[at.POSITIONS] = self.program.reserve_words(at.LANES // 2 + at.SLACK)
         for register in (at.TALLY, at.TOTALS):
@@ -204,7 +204,7 @@ class ModelKernel:
 
     @cached_property
     def _looks_asymmetric(self) -> bool:
-        return bool(find_asymmetry(self.formulas))
+        return bool(locate_first_asymmetric_line(self.formulas))
 
     # -------------------------------------------------------------------- the batch interface
     def choose_thread_count(self, states: int) -> int:
@@ -264,7 +264,7 @@ class ModelKernel:
     def encode(self, values: State) -> Row:
         return tuple(map(self.heap.encode, values))
 
-    def decode_stored_row(self, stored: bytes) -> Row:
+    def row_from_stored_bytes(self, stored: bytes) -> Row:
         """Return the state in a row of the store."""
         first = self.words[at.STATE_OFFSET]
         return tuple(array("i", stored[first : first + 4 * self.width]))
@@ -276,7 +276,7 @@ class ModelKernel:
             return None
         return [*map(self._buffered_step, range(self.words[at.STEPS_USED]))]
 
-    def is_true(self, node: int, row: Row, target: Row) -> bool:
+    def formula_holds_on_step(self, node: int, row: Row, target: Row) -> bool:
         """Whether the kernel finds a formula true of a state, or of the step to a target."""
         memmove(self.words[at.PARENTS], array("i", row + target).tobytes(), 8 * self.width)
         return self.runner.call("evaluate_on_step", node) == at.TRUE
@@ -307,7 +307,7 @@ class ModelKernel:
         memmove(self.words[at.STEPS], data.tobytes(), 4 * len(data))
         self.words[at.STEPS_USED] = len(steps)
 
-    def append_steps(self, steps: Sequence[tuple[int, Row]], parent: int) -> bool:
+    def append_steps_to_batch(self, steps: Sequence[tuple[int, Row]], parent: int) -> bool:
         """Append steps to the first thread's batch, and return whether each target has a key."""
         self._write_steps_to_buffer(steps, parent)
         if self.words[at.RECORDS_USED] + len(steps) > self.words[at.RECORDS_ROOM]:
@@ -317,13 +317,13 @@ class ModelKernel:
     def encode_row_for_store(self, row: Row) -> bytes | None:
         """Return a state as the store would have it; None if its key cannot be computed."""
         self.words[at.RECORDS_USED] = 0
-        has_key = self.append_steps([(0, row)], 0)
+        has_key = self.append_steps_to_batch([(0, row)], 0)
         self.words[at.RECORDS_USED] = 0
         return string_at(self.words[at.RECORDS], 8 * self.row_words) if has_key else None
 
     def buffered_steps_as_batch(self, first: int, count: int) -> Batch | None:
         """Return some buffered steps as a batch; None if the key of one cannot be computed."""
-        self.runner.call("begin_batch")
+        self.runner.call("clear_batch_records")
         return (
             self.successor_batch_of_thread()
             if self.runner.call("append_buffered_steps", first, count)
@@ -346,7 +346,7 @@ class ModelKernel:
         if self.runner.call("generate_steps", self.words[at.INIT], 1):
             return True
         states: list[State] = []
-        self.system.evaluate(self.machine.compile_initial(), 1, states.append)
+        self.system.run_formula(self.machine.compile_initial(), 1, states.append)
         self._write_steps_to_buffer([(0, self.encode(values)) for values in states], 0)
         return False
 
@@ -355,7 +355,7 @@ class ModelKernel:
         words, threads = self.words, self.runner.threads
         self.pool.start()
         words[at.BATCH] = DIVIDED_LOOP
-        self.pool.run_kernel("generate_initial_states", len(threads))
+        self.pool.run_kernel_function_on_threads("generate_initial_states", len(threads))
         if any(own[at.DOUBT] for own in threads):
             return False
         if sum(own[at.STEPS_USED] for own in threads) > words[at.STEPS_ROOM]:

@@ -9,15 +9,21 @@ from ..evaluate import operators, sets, standard_modules, strict, values
 from ..evaluate.built_in_modules import MODULES
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Value
-from ..evaluate.work_budget import BudgetExceeded, abort_if_slow
+from ..evaluate.work_budget import BudgetExceeded, aborting_if_slow
 from .community_terms import COMMUNITY
 from .kernel import layout as at
 from .terms import Term, TermFactory
 
-__all__ = ["expand_lazy_constant", "record", "set_of", "build_call", "tuple_of"]
+__all__ = [
+    "call_term",
+    "lazy_set_constant_as_term",
+    "pack_into_tuple",
+    "record_term",
+    "set_of",
+]
 
 
-def tuple_of(*items: Value) -> Value:
+def pack_into_tuple(*items: Value) -> Value:
     return items
 
 
@@ -25,10 +31,10 @@ def set_of(*items: Value) -> Value:
     return strict.set_of(items)
 
 
-def build_call(t: TermFactory, function: Callable[..., Value], *args: Term) -> Term:
+def call_term(t: TermFactory, function: Callable[..., Value], *args: Term) -> Term:
     if all(arg.is_constant for arg in args):
         try:
-            with abort_if_slow():
+            with aborting_if_slow():
                 return t.constant(function(*[arg.value for arg in args]))
         except BudgetExceeded:
             pass
@@ -43,28 +49,30 @@ def build_call(t: TermFactory, function: Callable[..., Value], *args: Term) -> T
     return t.let_all(args, lambda *named: t.python_call(function, *named))
 
 
-def record(t: TermFactory, fields: Mapping[str, Term]) -> Term:
+def record_term(t: TermFactory, fields: Mapping[str, Term]) -> Term:
     return t("record", *fields.values(), data=tuple(fields))
 
 
-def has_kind(t: TermFactory, x: Term, *kinds: int) -> Term:
+def kind_test_term(t: TermFactory, x: Term, *kinds: int) -> Term:
     return t("has_kind", x, data=(sum(1 << kind for kind in kinds),))
 
 
-def equal(t: TermFactory, a: Term, b: Term) -> Term:
+def equality_term(t: TermFactory, a: Term, b: Term) -> Term:
     """Build ``a = b``, which is undefined for values that clash."""
     if a.op == b.op == "tuple" and len(a.args) == len(b.args):
-        return t("strict_and", *[equal(t, x, y) for x, y in zip(a.args, b.args, strict=True)])
+        return t(
+            "strict_and", *[equality_term(t, x, y) for x, y in zip(a.args, b.args, strict=True)]
+        )
     if any(isinstance(x.value, values.ModelValue) and x.value.type is None for x in (a, b)):
         return t("equal", a, b)
     return t("checked_equal", a, b)
 
 
-def function_set(t: TermFactory, domain: Term, to: Term) -> Term:
+def function_set_term(t: TermFactory, domain: Term, to: Term) -> Term:
     return t("product", t("function", domain, to, data=(t.depth,)))
 
 
-def expand_lazy_constant(t: TermFactory, s: Term) -> Term:
+def lazy_set_constant_as_term(t: TermFactory, s: Term) -> Term:
     """Return a constant lazy set as the term that constructs it."""
     k = t.constant
     match s.value:
@@ -73,9 +81,9 @@ def expand_lazy_constant(t: TermFactory, s: Term) -> Term:
         case sets.Sequences(of=of):
             return t("sequences", k(of))
         case sets.Functions(domain=domain, range=to):
-            return function_set(t, k(domain), k(to))
+            return function_set_term(t, k(domain), k(to))
         case sets.Records(fields=fields):
-            return t("product", record(t, {name: k(of) for name, of in fields.items()}))
+            return t("product", record_term(t, {name: k(of) for name, of in fields.items()}))
         case sets.Products(parts=parts):
             return t("product", t("tuple", *map(k, parts)))
         case sets.Union(left=left, right=right):
@@ -84,7 +92,7 @@ def expand_lazy_constant(t: TermFactory, s: Term) -> Term:
             return s
 
 
-def contains(t: TermFactory, s: Term, x: Term) -> Term:
+def membership_term(t: TermFactory, s: Term, x: Term) -> Term:
     r"""Build ``x \\in s`` without enumerating a lazy set."""
     if s.op == "interval":
         return t("between", s.args[0], x, s.args[1])
@@ -96,7 +104,9 @@ def contains(t: TermFactory, s: Term, x: Term) -> Term:
         return t("in_domain", s.args[0], x, data=(1,))
     if not s.is_lazy_set:
         return t("in", x, s)
-    return t.let(x, lambda named: symbolic_membership_term(t, expand_lazy_constant(t, s), named))
+    return t.let(
+        x, lambda named: symbolic_membership_term(t, lazy_set_constant_as_term(t, s), named)
+    )
 
 
 def is_integer_range_from(s: Value, low: int) -> bool:
@@ -106,27 +116,29 @@ def is_integer_range_from(s: Value, low: int) -> bool:
 def symbolic_membership_term(t: TermFactory, s: Term, x: Term) -> Term:
     def if_kind(kinds: Sequence[int], then: Term, sample: Value) -> Term:
         """A value of another kind is compared with a sample, which is false or undefined."""
-        return t("if", has_kind(t, x, *kinds), then, t("checked_equal", x, t.constant(sample)))
+        return t(
+            "if", kind_test_term(t, x, *kinds), then, t("checked_equal", x, t.constant(sample))
+        )
 
     match s.op, s.args:
         case "subsets", (of,):
-            return t("if", has_kind(t, x, at.SET), subset(t, x, of), t.bad)
+            return t("if", kind_test_term(t, x, at.SET), subset_test_term(t, x, of), t.bad)
         case "sequences", (of,):
             indices = t("interval", t.constant(1), t("size", t("domain", x), data=(at.SET,)))
             other = if_kind([at.FUNCTION], t("checked_equal", t("domain", x), indices), ())
-            return t("if", has_kind(t, x, at.TUPLE), all_values_in_set(t, x, of), other)
+            return t("if", kind_test_term(t, x, at.TUPLE), all_values_in_set_term(t, x, of), other)
         case "cup", (a, b):
-            return t("either_true", contains(t, a, x), contains(t, b, x))
+            return t("either_true", membership_term(t, a, x), membership_term(t, b, x))
         case "minus", (a, b):
-            return t.conjunction(contains(t, a, x), t.negation(contains(t, b, x)))
+            return t.conjunction(membership_term(t, a, x), t.negation(membership_term(t, b, x)))
         case "product", (of,):
             if of.op == "function":
-                domain, parts = of.args[0], [all_values_in_set(t, x, of.args[1])]
+                domain, parts = of.args[0], [all_values_in_set_term(t, x, of.args[1])]
             else:
                 keys: Sequence[Value] = of.data or range(1, len(of.args) + 1)
                 domain = t.constant(frozenset(keys))
                 pairs = zip(map(t.constant, keys), of.args, strict=True)
-                parts = [contains(t, part, t.application(x, key)) for key, part in pairs]
+                parts = [membership_term(t, part, t.application(x, key)) for key, part in pairs]
             same = if_kind([at.TUPLE, at.FUNCTION], t("checked_equal", t("domain", x), domain), ())
             if (
                 domain.is_constant
@@ -134,7 +146,7 @@ def symbolic_membership_term(t: TermFactory, s: Term, x: Term) -> Term:
                 and is_integer_range_from(domain.value, 1)
             ):
                 size = t("equal", t("size", x, data=(at.TUPLE,)), t.constant(len(domain.value)))
-                same = t("if", has_kind(t, x, at.TUPLE), size, same)
+                same = t("if", kind_test_term(t, x, at.TUPLE), size, same)
             return t.conjunction(same, *parts)
         case _ if isinstance(s.value, sets.Integers):
             low = t.constant(max(s.value.low, -at.LARGEST))
@@ -146,29 +158,31 @@ def symbolic_membership_term(t: TermFactory, s: Term, x: Term) -> Term:
             return t.python_call(operator.contains, s, x)
 
 
-def subset(t: TermFactory, a: Term, b: Term) -> Term:
+def subset_test_term(t: TermFactory, a: Term, b: Term) -> Term:
     if b.is_lazy_set or isinstance(b.value, frozenset):
-        return t.loop("all", a, lambda x: contains(t, b, x))
+        return t.loop("all", a, lambda x: membership_term(t, b, x))
     return t("subset", a, b)
 
 
-def all_values_in_set(t: TermFactory, f: Term, s: Term) -> Term:
-    return t.loop("all_values", f, lambda x: contains(t, s, x))
+def all_values_in_set_term(t: TermFactory, f: Term, s: Term) -> Term:
+    return t.loop("all_values", f, lambda x: membership_term(t, s, x))
 
 
-def count_elements(t: TermFactory, s: Term) -> Term:
+def cardinality_term(t: TermFactory, s: Term) -> Term:
     return t("size", s, data=(at.SET,)) if s.op in ("subsets", "product") else t("cardinality", s)
 
 
-def intersection(t: TermFactory, a: Term, b: Term) -> Term:
+def intersection_term(t: TermFactory, a: Term, b: Term) -> Term:
     if a.is_lazy_set:
         a, b = b, a
-    return t.loop("filter", a, lambda x: contains(t, b, x)) if b.is_lazy_set else t("cap", a, b)
+    return (
+        t.loop("filter", a, lambda x: membership_term(t, b, x)) if b.is_lazy_set else t("cap", a, b)
+    )
 
 
-def difference(t: TermFactory, a: Term, b: Term) -> Term:
+def set_difference_term(t: TermFactory, a: Term, b: Term) -> Term:
     if b.is_lazy_set and not a.is_lazy_set:
-        return t.loop("filter", a, lambda x: t.negation(contains(t, b, x)))
+        return t.loop("filter", a, lambda x: t.negation(membership_term(t, b, x)))
     return t("minus", a, b)
 
 
@@ -176,36 +190,38 @@ DIRECT: dict[object, str] = {
     operator.lt: "less", operator.le: "at_most", operator.add: "plus", operator.mul: "times",
     operator.sub: "subtract",
     operator.floordiv: "quotient", strict.cup: "cup", operators.remainder: "remainder",
-    operators.put: "except", operators.union: "union", values.domain: "domain",
+    operators.except_at_key: "except", operators.union_of_all: "union", values.domain: "domain",
     sets.interval: "interval", sets.Subsets: "subsets", sets.Sequences: "sequences",
     standard_modules.head: "head", standard_modules.tail: "tail", standard_modules.concat: "concat",
     standard_modules.sub_seq: "sub_seq", standard_modules.merge_functions: "merge",
     standard_modules.SEQUENCES["Append"]: "append",
-    MODULES["Functions"]["Range"]: "range", tuple_of: "tuple", set_of: "set",
-    operators.between: "between",
+    MODULES["Functions"]["Range"]: "range", pack_into_tuple: "tuple", set_of: "set",
+    operators.is_in_integer_range: "between",
 }  # fmt: skip
 
 COMPOSED: dict[object, Callable[..., Term]] = {
-    strict.equal: equal,
-    strict.unchanged: equal,
+    strict.equal: equality_term,
+    strict.unchanged: equality_term,
     strict.expect_boolean: lambda t, x: x if x.is_boolean else t("as_boolean", x),
     strict.expect_number: lambda _, x: x,
     operator.gt: lambda t, a, b: t("less", b, a),
     operator.ge: lambda t, a, b: t("at_most", b, a),
     operator.neg: lambda t, a: t("subtract", t.constant(0), a),
     operator.not_: TermFactory.negation,
-    strict.member: lambda t, x, s: contains(t, s, x),
-    strict.member_of_literal: lambda t, x, *items: contains(t, build_call(t, set_of, *items), x),
+    strict.member: lambda t, x, s: membership_term(t, s, x),
+    strict.member_of_literal: lambda t, x, *items: membership_term(
+        t, call_term(t, set_of, *items), x
+    ),
     strict.eager_or: TermFactory.strict_disjunction,
-    strict.cap: intersection,
-    strict.without: difference,
-    strict.subset: subset,
+    strict.cap: intersection_term,
+    strict.set_difference: set_difference_term,
+    strict.subset: subset_test_term,
     operators.equivalent: lambda t, a, b: t("equal", t.negation(a), t.negation(b)),
     values.apply: TermFactory.application,
-    sets.Functions: function_set,
+    sets.Functions: function_set_term,
     sets.Products: lambda t, *parts: t("product", t("tuple", *parts)),
     standard_modules.length: lambda t, q: t("size", q, data=(at.TUPLE,)),
-    standard_modules.cardinality: count_elements,
+    standard_modules.cardinality: cardinality_term,
     standard_modules.tlc_assert: lambda t, test, _: t("if", test, t.true, t.bad),
     standard_modules.TLC[":>"]: lambda t, k, v: t("function", t("set", k), v, data=(t.depth,)),
     standard_modules.TLC["TLCEval"]: lambda _, x: x,

@@ -90,7 +90,7 @@ class PackedStore:
             raise NotCompilable("so little memory")
         drawn = sample_indices(shard.count, min(SAMPLE * shard.count // self.inside, 16 * SAMPLE))
         sample = [
-            kernel.decode_stored_row(shard.key(n))
+            kernel.row_from_stored_bytes(shard.key(n))
             for n in drawn
             if not shard.is_outside_constraint(n)
         ]
@@ -143,7 +143,7 @@ class PackedStore:
             self.runner.call("pack_rows", *rows, end - first, self._numbers.buffer_info()[0])
             if words[at.FAILED] or has_too_many_values_to_pack(words[at.CODED], shard.count):
                 raise NotCompilable("such states")
-        self.grow()
+        self.grow_seen_table()
         self.runner.call("insert_state_range_into_seen_table", -self.outside, 0)
         self.runner.call("insert_state_range_into_seen_table", 0, self.inside)
         words[at.FLIPPING], words[at.COUNTS] = (
@@ -174,7 +174,7 @@ class PackedStore:
             own[at.MIRRORS] = own[at.PATTERNS] + 8 * patterns
             own[at.PACE], own[at.FAILED], own[at.STUCK], own[at.DOUBT] = at.LANES, 0, 0, 0
 
-    def grow(self) -> None:
+    def grow_seen_table(self) -> None:
         """The table doubles where it is. It keeps room for a batch of each thread."""
         words, threads = self.words, self.threads
         while words[at.SEEN_ROOM] < words[at.STATES] + words[at.OUTSIDE]:
@@ -183,13 +183,15 @@ class PackedStore:
             words[at.LINES] *= 2
             entries = 8 * words[at.LINES] // self.width
             words[at.SEEN_ROOM] = min(int(LOAD * entries), entries - (threads + 1) * at.MOST_STEPS)
-            self.kernel.pool.run_kernel("prefault_pages", threads)
+            self.kernel.pool.run_kernel_function_on_threads("prefault_pages", threads)
             if words[at.FLIPPING]:
-                self.kernel.pool.run_kernel("rehash_thread_share_of_table", threads)
+                self.kernel.pool.run_kernel_function_on_threads(
+                    "rehash_thread_share_of_table", threads
+                )
 
     # ------------------------------------------------------------------------------ states
     @property
-    def end(self) -> int:
+    def end_state_number(self) -> int:
         """The number after that of the last state."""
         return self.state_number_at_index(self.words[at.STATES])
 
@@ -201,7 +203,7 @@ class PackedStore:
             return number - self.outside
         return bisect_left(self._numbers, number, hi=self.inside)
 
-    def address_of(self, index: int) -> int:
+    def address_of_state(self, index: int) -> int:
         return self.words[at.PACKED] + 8 * self.width * index
 
     def unpack(self, packed_at: int) -> Row:
@@ -210,12 +212,14 @@ class PackedStore:
         return tuple([ld32(self._row, i) for i in range(self.kernel.width)])
 
     def row(self, number: int) -> Row:
-        return self.unpack(self.address_of(self.index_of_state_number(number)))
+        return self.unpack(self.address_of_state(self.index_of_state_number(number)))
 
     def parent(self, number: int) -> int:
         """Return the parent of a state that was found while packed."""
         return self.state_number_at_index(
-            native_function("parent_of")(self.heap.m, self.index_of_state_number(number))
+            native_function("find_parent_of_packed_state")(
+                self.heap.m, self.index_of_state_number(number)
+            )
         )
 
     def action_counts(self) -> list[int]:
@@ -251,16 +255,18 @@ class PackedStore:
     def regroup_actions_and_properties(self, end: int) -> None:
         kernel, words, program = self.kernel, self.words, self.kernel.program
         states = (
-            string_at(self.address_of(v), 8 * self.width) for v in sample_indices(end, SAMPLE)
+            string_at(self.address_of_state(v), 8 * self.width) for v in sample_indices(end, SAMPLE)
         )
-        self.grouping.set_sample([int.from_bytes(state, "little") for state in states])
+        self.grouping.set_sample_of_packed_states(
+            [int.from_bytes(state, "little") for state in states]
+        )
         roots = {
             at.NEXT_GROUPS: kernel.next_action_term,
             at.HOLDS_GROUPS: kernel.term_of_formula(kernel.holds),
             at.WITHIN_GROUPS: kernel.term_of_formula(kernel.formulas.within),
         }
         for key, group in list(self.groups.items()):
-            needed = self.parts.mask(self.parts.masks[group]).bit_count()
+            needed = self.parts.state_bits_of_leaves(self.parts.masks[group]).bit_count()
             if 0 < ld(group, at.DIRECT_BITS) < needed:
                 self.release_group_cache(self.groups.pop(key))
         idle = set(self.groups)
@@ -272,7 +278,7 @@ class PackedStore:
                 if (term, acts) not in self.groups:
                     room = self.heap.room // 256 // len(terms)
                     self.groups[term, acts] = self.create_group_cache(term, acts, leaves, room)
-                    self.parts.keep_mask_updated(self.groups[term, acts], leaves)
+                    self.parts.register_auto_updated_mask(self.groups[term, acts], leaves)
             words[register] = program.store_words([*(self.groups[term, acts] for term in terms), 0])
         for key in idle:
             self.release_group_cache(self.groups.pop(key))
@@ -287,7 +293,7 @@ class PackedStore:
         )
         made[at.KEPT], made[at.DIRECT_BITS] = program.reserve_thread_local(8 * at.GROUP_HEADER), -1
         most = min(MOST_DIRECT_BITS, room.bit_length() + 5)
-        if (needed := self.parts.mask(leaves).bit_count()) <= most:
+        if (needed := self.parts.state_bits_of_leaves(leaves).bit_count()) <= most:
             bits = made[at.DIRECT_BITS] = min(max(needed + 3, 22), most)
             index, header = (1 << bits >> 6 + acts) + 8, [0] * at.GROUP_HEADER
             lists = header[at.LISTS_ROOM] = acts * min(room + at.FIRST_LIST, MOST_LISTED)
@@ -325,7 +331,7 @@ class PackedStore:
         for own in self.runner.threads:
             own[at.LEFT] = own[at.LEFT_END] = 0
         while True:
-            self.kernel.pool.run_kernel("expand_level_task", threads)
+            self.kernel.pool.run_kernel_function_on_threads("expand_level_task", threads)
             if words[at.HALTED]:
                 return False
             pending = (own[at.LEFT] < own[at.LEFT_END] for own in self.runner.threads)
@@ -333,7 +339,7 @@ class PackedStore:
                 words[at.STAMP] += words[at.ACTIONS]
                 self.expanded = end
                 return True
-            self.grow()
+            self.grow_seen_table()
 
     def level_halt_reason(self) -> LevelHaltReason:
         busy = self.runner.threads[: self._busy]

@@ -18,11 +18,11 @@ from ...native.program.batch_store import CandidateStatus
 from ...native.search import rounds
 from ...native.search.batch_shard import Batch
 from ...native.search.store import Shard
-from .evaluator_fallback import engine_disagreement_error, extend_trail
+from .evaluator_fallback import engine_disagreement_error, extend_lazy_path
 from .heap import NotCompilable
 from .kernel import layout as at
 from .model_kernel import BUFFERED, MOST_NUMBERS
-from .probes import PackedProbe, Probe
+from .probes import KernelStepProbe, PackedStepProbe
 from .search import TlaSearch
 from .set_compression import drop_decompressed_copies
 
@@ -59,8 +59,10 @@ class PackingSearch(TlaSearch):
     def packed(self) -> PackedStore | None:
         return self.stored.packed
 
-    def probe(self) -> Probe:
-        return PackedProbe(self.stored, self.packed) if self.packed else super().probe()
+    def make_step_probe(self) -> KernelStepProbe:
+        return (
+            PackedStepProbe(self.stored, self.packed) if self.packed else super().make_step_probe()
+        )
 
     # ---------------------------------------------------------------------- the level loop
     def _begin_level(self) -> None:
@@ -68,11 +70,11 @@ class PackingSearch(TlaSearch):
             super()._begin_level()
             return
         self._inside = self.kernel.words[at.STATES]
-        self.starts.append([self.packed.end])
+        self.starts.append([self.packed.end_state_number])
         self.result.depth = len(self.result.levels)
 
     def _expand_level(self) -> bool:
-        while self.packed or self._is_worth_packing():
+        while self.packed or self._is_worth_packing_states():
             with suppress(NotCompilable):
                 if self._expand_packed_level(self.packed or self._switch_to_packed_store()):
                     return self.result.states > self._inside
@@ -102,7 +104,7 @@ class PackingSearch(TlaSearch):
             super()._recount_steps_up_to_state(shard, position)
 
     # ------------------------------------------------------------------------------ packing
-    def _is_worth_packing(self) -> bool:
+    def _is_worth_packing_states(self) -> bool:
         kernel, resources, shard = self.kernel, self.resources, self.shard
         if kernel.formulas.view or kernel.words[at.STEP_HOLDS] or kernel.machine.x.asks_level:
             return False
@@ -161,8 +163,8 @@ class PackingSearch(TlaSearch):
             self._report_deadlock_or_step_error(packed.state_number_at_index(index), stuck=True)
         for index, row in halt.suspects:
             number = packed.state_number_at_index(index)
-            state = self.system.state_of(self.kernel.decode(row), self.result.depth + 1)
-            self.fallback.check_state(state, extend_trail(self.trail_to(number), state))
+            state = self.system.make_state(self.kernel.decode(row), self.result.depth + 1)
+            self.fallback.check_state(state, extend_lazy_path(self.lazy_path_to(number), state))
         if halt.at_limit:
             raise LimitReached(limit)
         for index in halt.failed:
@@ -171,10 +173,10 @@ class PackingSearch(TlaSearch):
 
     def _report_deadlock_or_step_error(self, number: int, *, stuck: bool) -> None:
         """Report a deadlock in a state, or raise the error in its steps or their constraint."""
-        fallback, state, trail = self.fallback, self.stored.state(number), self.trail_to(number)
+        fallback, state, trail = self.fallback, self.stored.state(number), self.lazy_path_to(number)
         steps = fallback.list_steps(state, trail, stuck=stuck)
         for _, target in steps if self.kernel.formulas.within else ():
-            fallback.is_within(target, extend_trail(trail, target))
+            fallback.is_within(target, extend_lazy_path(trail, target))
 
     # ---------------------------------------------------------------------------- unpacking
     def _switch_to_shared_store(self) -> bool:
@@ -191,7 +193,9 @@ class PackingSearch(TlaSearch):
         if self.packed:
             packed.roll_back()
             del self.result.levels[self.result.depth :]
-            poll = self.kernel.runner.stop_polling()  # neither store could be validated meanwhile
+            poll = (
+                self.kernel.runner.disable_limits_and_clear_error()
+            )  # neither store could be validated meanwhile
             if self.shard.table is None:
                 self.shard.reserve(self.shard.count)
             self._copy_to_shard(packed)

@@ -27,7 +27,7 @@ def perturb_states(
 ) -> Iterator[tuple[State, State]]:
     """Yield ``count`` times a state and a changed copy. The changes use parts of other states, and
     the constants of the formulas."""
-    perturber = _Perturber(Random(len(states)), _constants_in(formulas))
+    perturber = _Perturber(Random(len(states)), _collect_scalar_constants(formulas))
     random = perturber.random
     for _ in range(count if states and states[0] else 0):
         state = random.choice(states)
@@ -38,7 +38,7 @@ def perturb_states(
         yield state, tuple(changed)
 
 
-def _constants_in(formulas: Iterable[Term]) -> list[Value]:
+def _collect_scalar_constants(formulas: Iterable[Term]) -> list[Value]:
     terms = list(formulas)
     seen = set(terms)
     for term in terms:  # grows while it is read

@@ -13,10 +13,10 @@ from .stored_states import StoredStates
 if TYPE_CHECKING:
     from .packed import PackedStore
 
-__all__ = ["PackedProbe", "Probe"]
+__all__ = ["KernelStepProbe", "PackedStepProbe"]
 
 
-class Probe:
+class KernelStepProbe:
     """For a search whose states are in the shared store."""
 
     def __init__(self, stored: StoredStates) -> None:
@@ -32,7 +32,7 @@ class Probe:
         return []
 
 
-class PackedProbe(Probe):
+class PackedStepProbe(KernelStepProbe):
     """For a search that has ended with its states packed."""
 
     def __init__(self, stored: StoredStates, packed: PackedStore) -> None:
@@ -47,7 +47,7 @@ class PackedProbe(Probe):
         self.has_steps = steps is not None
         if steps is None:
             return None
-        address = self.packed.address_of(index)
+        address = self.packed.address_of_state(index)
         return [
             (action, self._apply_step_xor_delta(address, i, 0))
             for i, (action, _) in enumerate(steps)
@@ -73,4 +73,4 @@ class PackedProbe(Probe):
     def sample_rows_outside_constraints(self, most: int) -> list[Row]:
         count, end = self.words[at.OUTSIDE], self.words[at.PACKED_ROOM]
         indices = range(end - count, end, max(1, count // most))
-        return [self.packed.unpack(self.packed.address_of(i)) for i in indices]
+        return [self.packed.unpack(self.packed.address_of_state(i)) for i in indices]

@@ -17,7 +17,7 @@ from .heap import Heap, NotCompilable
 from .kernel import layout as at
 from .kernel.words import ld32, sto
 from .kernel_loader import function_address, switch_to_optimised_kernel
-from .operators import expand_lazy_constant
+from .operators import lazy_set_constant_as_term
 from .terms import LOOPS, RecursiveOperator, Term, TermFactory, slot_numbers_in_mask
 
 __all__ = ["NodeProgram"]
@@ -75,15 +75,15 @@ class NodeProgram:
         self.has_many_lanes = True  # false for Init, whose loops have to fill the lanes
         heap.words[at.ALL_LANES] = self.store_bytes(array("i", range(at.LANES)).tobytes())
         heap.words[at.LEVELS] = self.reserve_words(2 * at.COLUMN // 8)
-        self.constant_slot(at.BAD)
-        self.constant_slot(at.TRUE)
+        self.intern_constant_slot(at.BAD)
+        self.intern_constant_slot(at.TRUE)
         self.initialise_thread(heap.words, heap.room)
 
     def initialise_thread(self, words: memoryview, room: int) -> None:
         """Allocate a thread's working memory, and a share of ``room`` bytes for its results."""
         heap, width, arena = self.heap, self.width, min(room // 128, 1 << 26)
         words[at.STACK] = heap.allocate(at.STACK_BYTES // 8)
-        words[at.DERIVED] = heap.allocate_cache(2 << at.DERIVED_BITS)
+        words[at.DERIVED] = heap.allocate_huge_page_aligned(2 << at.DERIVED_BITS)
         words[at.POSITION_KINDS] = heap.allocate(1 << at.POSITION_BITS - 1)
         words[at.MISSED_KEYS] = heap.allocate(1 << at.MISSED_KEY_BITS - 1)
         words[at.THREAD_LOCAL] = heap.allocate(at.MOST_OWNED // 8 + arena + at.SLACK)
@@ -138,15 +138,15 @@ class NodeProgram:
     def compile_operand(self, term: Term, around: Keys | None = None) -> int:
         """Compile a term, memoised if that pays. ``around`` are the keys of an enclosing memo."""
         if term.path or term.acts or term.cost < 2 + (term.slots.bit_count() > 1):
-            return self.compile_memoised_operand(term, None)
+            return self.compile_operand_without_memo_table(term, None)
         if term in self.remembered:
             return self.remembered[term]
-        keys = self.memo_keys(term)
+        keys = self.choose_memo_keys(term)
         lookup = 1 + sum(0.5 + key.cost for key in keys)
         if term.cost < 1.3 * lookup or (keys == around and term.uses < 2):
-            return self.compile_memoised_operand(term, around)
+            return self.compile_operand_without_memo_table(term, around)
         operands = [
-            self.compile_memoised_operand(term, keys),
+            self.compile_operand_without_memo_table(term, keys),
             *map(self.compile_operand, keys or [self.t.true]),
         ]
         header = self.reserve_thread_local(
@@ -176,7 +176,7 @@ class NodeProgram:
         parts = [self.compile_boolean_operand(self.t("and", *group)) for group in groups.values()]
         return self.emit_node("junction", parts, at.TRUE)
 
-    def compile_memoised_operand(self, term: Term, around: Keys | None) -> int:
+    def compile_operand_without_memo_table(self, term: Term, around: Keys | None) -> int:
         if term not in self.operands:
             found = self.compile_term(term, around)
             if term.path and term.args and not term.slots >> 2 * self.width:
@@ -193,11 +193,11 @@ class NodeProgram:
             case "slot":
                 return int(at.SLOTS + data[0])
             case "constant":
-                if (listed := expand_lazy_constant(self.t, term)) is not term:
+                if (listed := lazy_set_constant_as_term(self.t, term)) is not term:
                     return self.compile_operand(listed)
-                return self.constant_slot(self.encode_value(term.value))
+                return self.intern_constant_slot(self.encode_and_pin_value(term.value))
             case "bad" | "sequences":
-                return self.constant_slot(at.BAD)
+                return self.intern_constant_slot(at.BAD)
             case "and" | "or":
                 op, data, truths = "junction", (at.TRUE if op == "and" else at.FALSE,), len(args)
             case "otherwise":
@@ -207,13 +207,13 @@ class NodeProgram:
             case "guard_bits":
                 truths = len(args)
             case "checked_equal" if args[1].is_constant and is_scalar_or_empty(args[1].value):
-                number = self.encode_value(args[1].value)
+                number = self.encode_and_pin_value(args[1].value)
                 kind = at.INTEGER if number & 1 else self.heap.halves[number]
                 kinds = 1 << kind | (kind == at.TUPLE) << at.FUNCTION
                 if number != at.BAD:
                     op, args, data = "equal_to_atom", args[:1], (number << 8 | kinds,)
             case "field":
-                args, data = args[:1], (self.encode_value(args[1].value),)
+                args, data = args[:1], (self.encode_and_pin_value(args[1].value),)
             case "cup" if (only := self.singleton_element(args[1])) is not None:
                 op, args = "set_insert", (args[0], only)
             case "cap" | "minus":
@@ -290,7 +290,7 @@ class NodeProgram:
             return False
         if loop.acts and not self.has_many_lanes:
             return False
-        return 0 < len(over) <= MOST_SERIAL and self.encode_value(over) != at.BAD
+        return 0 < len(over) <= MOST_SERIAL and self.encode_and_pin_value(over) != at.BAD
 
     def compile_action_loop(self, term: Term) -> int:
         """Compile ``\\E`` in an action. Its first guards get a loop of their own if they read far
@@ -311,7 +311,7 @@ class NodeProgram:
         loop = t("any", over, rest, data=term.data)
         return self.compile_loop(loop, self.compile_action(rest), at.EACH | SETS, test)
 
-    def encode_value(self, value: Value) -> int:
+    def encode_and_pin_value(self, value: Value) -> int:
         try:
             return self.heap.pin(self.heap.encode(value))
         except MemoryError:
@@ -319,7 +319,7 @@ class NodeProgram:
         except Exception:  # states that need this value go to the evaluator
             return at.BAD
 
-    def constant_slot(self, number: int) -> int:
+    def intern_constant_slot(self, number: int) -> int:
         if number not in self.constants:
             slot = self.constants[number] = at.CONSTANTS + len(self.constants)
             if slot >= at.SLOTS_END:
@@ -333,7 +333,7 @@ class NodeProgram:
             sto(place, 0, self.compile_operand(procedure.body))
         return self.procedures[procedure]
 
-    def call_python(self, which: int, place: int) -> int:
+    def serve_python_call_from_kernel(self, which: int, place: int) -> int:
         """Call a Python function for the kernel, with the arguments at an address."""
         heap, term = self.heap, self.python[which]
         given = (ld32(place, i) for i in range(len(term.args)))
@@ -346,7 +346,7 @@ class NodeProgram:
             return at.BAD
 
     # -------------------------------------------------------------------------------- keys
-    def memo_keys(self, term: Term) -> Keys:
+    def choose_memo_keys(self, term: Term) -> Keys:
         """Return paths whose values determine that of the term."""
         if term.op == "guard_bits" or term in self.of_elements:
             return tuple(map(self.t.slot, slot_numbers_in_mask(term.slots)))

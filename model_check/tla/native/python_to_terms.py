@@ -22,10 +22,10 @@ from ..evaluate.levels import IMPURE
 from ..evaluate.tlc_order import in_tlc_order
 from ..evaluate.values import Function, Value
 from .community_terms import COMMUNITY, Operator
-from .except_clauses import except_term, split_except
+from .except_clauses import except_term, split_except_into_function_and_clauses
 from .heap import NotCompilable
 from .kernel import layout as at
-from .operators import build_call, record, set_of, tuple_of
+from .operators import call_term, pack_into_tuple, record_term, set_of
 from .terms import RecursiveOperator, Term, TermFactory
 
 __all__ = ["ANYTHING", "TermTranslator"]
@@ -38,9 +38,10 @@ FEW_TERMS, MANY_TERMS = 700, 30_000
 ANYTHING = values.ModelValue("anything", -1)
 """The value of a variable that a fair action leaves unconstrained."""
 
-USUAL = frozenset(
-    {"expect_boolean", "expect_number", "member", "cup", "cap", "without", "subset", "interval"}
-)
+USUAL = frozenset({
+    "expect_boolean", "expect_number", "member", "cup", "cap", "set_difference", "subset",
+    "interval",
+})  # fmt: skip
 """Functions that take nothing but plain values."""
 LOOP_WRAPPERS = ("charge_loop_work", "expect_tuples", "in_tlc_order", "charge_constant_loop")
 IMPURE_NAMES: dict[object, str] = {
@@ -69,7 +70,7 @@ Thing = Term | Closure | tuple[Term, ...]
 Names = Mapping[str, Thing]
 
 
-class _NoTerm(Exception):
+class _UntranslatableExpression(Exception):
     """The enclosing expression has no term, and must be evaluated in Python."""
 
 
@@ -94,22 +95,22 @@ class TermTranslator:
         if function is None:
             return self.t.true
         code, self.labelled = self.x.sources[function.__name__], labelled
-        names = dict(zip(parameters(code), (self.now, self.then), strict=False))
+        names = dict(zip(parameter_names(code), (self.now, self.then), strict=False))
         names.pop("add", None)
         self.enough = len(self.t.made) + self.budget
         try:
             return self.translate_block(code.body, names)
-        except _NoTerm:
+        except _UntranslatableExpression:
             raise NotCompilable("an operator in the place of a value") from None
 
-    def raise_unrolling_limit(self) -> bool:
+    def increase_unrolling_limit(self) -> bool:
         """Allow more unrolling from now on, and return whether that would change anything."""
         changes = bool(self.rolled) and self.budget < MANY_TERMS
         self.budget, self.rolled, self.known = MANY_TERMS, set(), {}
         return changes
 
     @contextmanager
-    def with_binding_depth(self, depth: int) -> Iterator[None]:
+    def at_binding_depth(self, depth: int) -> Iterator[None]:
         before, self.t.depth = self.t.depth, depth
         try:
             yield
@@ -153,7 +154,7 @@ class TermTranslator:
                     yield t.bad  # beyond the inlined calls, the evaluator takes over the state
                     return
                 case ast.Expr(value) | ast.Return(ast.expr() as value):
-                    yield self.translate_natively(value, names)
+                    yield self.translate_without_fallback(value, names)
                 case _:
                     assert isinstance(statement, ast.Pass)
 
@@ -192,11 +193,11 @@ class TermTranslator:
     # ------------------------------------------------------------------------- expressions
     def translate_expression(self, e: ast.expr, names: Names) -> Term:
         try:
-            return self.translate_natively(e, names)
-        except _NoTerm:
+            return self.translate_without_fallback(e, names)
+        except _UntranslatableExpression:
             return self.fall_back_to_python(e, names)
 
-    def translate_natively(self, e: ast.expr, names: Names) -> Term:
+    def translate_without_fallback(self, e: ast.expr, names: Names) -> Term:
         t = self.t
         match e:
             case ast.Name(name):
@@ -225,19 +226,19 @@ class TermTranslator:
                     joined, (self.translate_expression(part, names) for part in parts)
                 )
             case ast.Compare(left, [ast.AST() as which], [right]) | ast.BinOp(left, which, right):
-                return self.apply(SIGNS[type(which)], [left, right], names)
+                return self.translate_helper(SIGNS[type(which)], [left, right], names)
             case ast.UnaryOp(prefix, of):
-                return self.apply(SIGNS[type(prefix)], [of], names)
+                return self.translate_helper(SIGNS[type(prefix)], [of], names)
             case ast.Tuple(items):
-                return self.apply(tuple_of, items, names)
+                return self.translate_helper(pack_into_tuple, items, names)
             case _:
                 pass
-        raise _NoTerm
+        raise _UntranslatableExpression
 
-    def apply(self, function: Callable[..., Value], args: Sequence[ast.expr], names: Names) -> Term:
-        return build_call(
-            self.t, function, *[self.translate_expression(arg, names) for arg in args]
-        )
+    def translate_helper(
+        self, function: Callable[..., Value], args: Sequence[ast.expr], names: Names
+    ) -> Term:
+        return call_term(self.t, function, *[self.translate_expression(arg, names) for arg in args])
 
     def translate_state(self, e: ast.expr, names: Names) -> tuple[Term, ...]:
         match e:
@@ -248,18 +249,18 @@ class TermTranslator:
             case ast.BinOp(left, _, right):
                 return self.translate_state(left, names) + self.translate_state(right, names)
             case _:
-                raise _NoTerm
+                raise _UntranslatableExpression
 
     def translate_call(self, function: ast.expr, args: list[ast.expr], names: Names) -> Term:
         if not isinstance(function, ast.Name):
-            return self.call_closure(Closure(function, names, self.t.depth), args, names)
+            return self.inline_closure_call(Closure(function, names, self.t.depth), args, names)
         name = function.id
         if name in names:
-            return self.call_closure(names[name], args, names)
+            return self.inline_closure_call(names[name], args, names)
         if name in self.x.sources:
             return self.inline_definition(self.x.sources[name], args, names)
         if name in USUAL:
-            return self.apply(self.x.globals[name], args, names)
+            return self.translate_helper(self.x.globals[name], args, names)
         if impure := IMPURE_NAMES.get(self.x.globals.get(name)):
             raise NotCompilable(impure)
         found = self.translate_comprehension(name, args, names) or self.translate_intrinsic(
@@ -267,9 +268,9 @@ class TermTranslator:
         )
         if found is not None:
             return found
-        if any(self.make_closure(arg, names) for arg in args):
-            return self.call_higher_order(function, args, names)
-        return self.apply(self.x.globals[name], args, names)
+        if any(self.try_make_closure(arg, names) for arg in args):
+            return self.higher_order_term(function, args, names)
+        return self.translate_helper(self.x.globals[name], args, names)
 
     def translate_intrinsic(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
         t = self.t
@@ -280,17 +281,17 @@ class TermTranslator:
                 return t.slot(2 * self.width + 1)
             case "add", [state]:
                 return self.translate_successor_state(state, names)
-            case "apply", [of, key] if (rule := self.make_closure(of, names)) is not None:
+            case "apply", [of, key] if (rule := self.try_make_closure(of, names)) is not None:
                 return t.let(
                     self.translate_expression(key, names),
                     lambda x: self.apply_recursive_function(rule, x),
                 )
             case "apply_except_at_path", _:
-                of, clauses = split_except(args, fused=self.fuses_clauses)
+                of, clauses = split_except_into_function_and_clauses(args, fused=self.fuses_clauses)
                 updates = [
                     (
                         [self.translate_expression(key, names) for key in path],
-                        partial(self.apply_lambda, new, names=names),
+                        partial(self.inline_lambda, new, names=names),
                     )
                     for path, new in clauses
                 ]
@@ -299,7 +300,7 @@ class TermTranslator:
                 return t.loop(
                     "choose",
                     self.translate_expression(over, names),
-                    lambda x: self.apply_lambda(test, x, names),
+                    lambda x: self.inline_lambda(test, x, names),
                 )
             case "Function" | "Records", [ast.Dict(keys, items)]:
                 pairs = zip(keys, items, strict=True)
@@ -307,16 +308,16 @@ class TermTranslator:
                     ast.literal_eval(k): self.translate_expression(v, names) for k, v in pairs if k
                 }
                 if name == "Records":
-                    return t("product", record(t, fields))
+                    return t("product", record_term(t, fields))
                 if all(field.is_constant for field in fields.values()):
                     return t.constant(Function({k: v.value for k, v in fields.items()}))
-                return record(t, fields)
+                return record_term(t, fields)
             case "chosen", [ast.Constant(line), over, test, ast.Constant(field)]:
                 return self.translate_order_tracking_choose(
                     line,
                     field,
                     self.translate_expression(over, names),
-                    lambda x: self.apply_lambda(test, x, names),
+                    lambda x: self.inline_lambda(test, x, names),
                 )
             case "watched", [ast.Constant(line), over]:
                 return t.let(
@@ -352,7 +353,7 @@ class TermTranslator:
             case "all" | "any" | "eager_exists", [ast.GeneratorExp(body, loops)]:
                 return self.translate_nested_loops(name, loops, body, names)
             case "set_of", [ast.Tuple(items)]:
-                return self.apply(set_of, items, names)
+                return self.translate_helper(set_of, items, names)
             case "set_of", [ast.ListComp(_, [ast.comprehension(ifs=[test])] as loops)]:
                 return self.translate_nested_loops("filter", loops, test, names)
             case "set_of", [ast.ListComp(body, loops)]:
@@ -360,7 +361,7 @@ class TermTranslator:
             case _, [ast.ListComp(body, [_] as loops) | ast.DictComp(_, body, [_] as loops)]:
                 return self.translate_nested_loops("function", loops, body, names)
             case _, [ast.DictComp(_, body, loops)]:
-                over = build_call(
+                over = call_term(
                     self.t, sets.Products, *[self.translate_iterable(g.iter, names) for g in loops]
                 )
                 target = ast.Tuple([g.target for g in loops], ast.Store())
@@ -388,7 +389,7 @@ class TermTranslator:
             case ast.Call(ast.Name(wrapper), [inner]) if wrapper in LOOP_WRAPPERS:
                 return self.translate_iterable(inner, names)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
-                return self.apply(sets.interval, [low, high], names)
+                return self.translate_helper(sets.interval, [low, high], names)
             case ast.Call(ast.Name("range"), [_, ast.Constant(int(end))]):
                 return self.t.constant(sets.interval(1, end - 1))
             case ast.Name(name) if name in self.x.sorted:
@@ -445,7 +446,7 @@ class TermTranslator:
         def bind_remaining(i: int, known: Names) -> Term:
             if i == len(parts):
                 return body(known)
-            item = build_call(t, values.apply, x, t.constant(i + 1))
+            item = call_term(t, values.apply, x, t.constant(i + 1))
             return self.bind_pattern(
                 parts[i], item, known, lambda more: bind_remaining(i + 1, more)
             )
@@ -453,26 +454,27 @@ class TermTranslator:
         fits = t("equal", t("size", x, data=(at.TUPLE,)), t.constant(len(parts)))
         return t("if", fits, bind_remaining(0, names), t.bad)
 
-    def apply_lambda(self, function: ast.expr, x: Term, names: Names) -> Term:
+    def inline_lambda(self, function: ast.expr, x: Term, names: Names) -> Term:
         """Apply a lambda expression of one parameter."""
         match function:
             case ast.Lambda(ast.arguments(args=[only]), body):
                 return self.translate_expression(body, {**names, only.arg: x})
-            case ast.Call(ast.Name("with_tuple_argument"), [ast.Lambda(_, body) as inner]):
-                target = ast.Tuple([self.x.code.store(n) for n in parameters(inner)], ast.Store())
+            case ast.Call(ast.Name("spread_tuple_argument"), [ast.Lambda(_, body) as inner]):
+                stores = [self.x.code.store_name(n) for n in parameter_names(inner)]
+                target = ast.Tuple(stores, ast.Store())
                 return self.bind_pattern(
                     target, x, names, lambda n: self.translate_expression(body, n)
                 )
             case _:
-                raise _NoTerm
+                raise _UntranslatableExpression
 
     # ------------------------------------------------------------------------- definitions
-    def make_closure(self, e: ast.expr, names: Names) -> Closure | None:
+    def try_make_closure(self, e: ast.expr, names: Names) -> Closure | None:
         match e:
             case ast.Name(name) if isinstance(found := names.get(name), Closure):
                 return found
             case ast.Lambda() | ast.Call(
-                ast.Name("Thunk" | "recursive_function" | "with_tuple_argument")
+                ast.Name("Thunk" | "make_recursive_function" | "spread_tuple_argument")
             ):
                 return Closure(e, names, self.t.depth)
             case ast.Call(ast.Name(name), args) if name in self.x.sources:
@@ -480,7 +482,7 @@ class TermTranslator:
                 rule = code.body[0].value if isinstance(code.body[0], ast.Return) else None
                 given = [names[a.id] for a in args if isinstance(a, ast.Name) and a.id in names]
                 if rule is not None and is_recursive_function(rule) and len(given) == len(args):
-                    inside = dict(zip(parameters(code), given, strict=True))
+                    inside = dict(zip(parameter_names(code), given, strict=True))
                     return Closure(rule, inside, self.t.depth)
             case _:
                 pass
@@ -508,27 +510,27 @@ class TermTranslator:
                     self.translate_expression(value, names), bind_remaining, needed=False
                 )
             case _:
-                code = self.make_closure(e, names)
+                code = self.try_make_closure(e, names)
                 return (
                     bind_remaining(code)
                     if code
                     else self.t.let(self.translate_expression(e, names), bind_remaining)
                 )
 
-    def call_closure(self, closure: Thing, args: list[ast.expr], names: Names) -> Term:
+    def inline_closure_call(self, closure: Thing, args: list[ast.expr], names: Names) -> Term:
         if not isinstance(closure, Closure):
-            raise _NoTerm
+            raise _UntranslatableExpression
         match closure.code:
             case ast.Call(ast.Name("Thunk"), [ast.Lambda() as later]):
-                with self.with_binding_depth(self.t.depth if self.open else closure.depth):
+                with self.at_binding_depth(self.t.depth if self.open else closure.depth):
                     return self.translate_body(closure, later, [])
             case ast.Lambda() | ast.FunctionDef() as code if len(code.args.args) == len(args):
-                pairs = list(zip(parameters(code), args, strict=True))
+                pairs = list(zip(parameter_names(code), args, strict=True))
                 return self.bind_arguments(
                     pairs, names, lambda things: self.translate_body(closure, code, things)
                 )
             case _:
-                raise _NoTerm
+                raise _UntranslatableExpression
 
     def translate_body(
         self, closure: Closure | None, code: ast.Lambda | ast.FunctionDef, things: list[Thing]
@@ -536,7 +538,7 @@ class TermTranslator:
         key = (closure or code, self.t.depth, *things, *[p for p, _ in self.open.values()])
         if key not in self.known:
             names = dict(closure.names) if closure else {}
-            names.update(zip(parameters(code), things, strict=True))
+            names.update(zip(parameter_names(code), things, strict=True))
             if isinstance(code, ast.Lambda):
                 self.known[key] = self.translate_expression(code.body, names)
             else:
@@ -547,20 +549,20 @@ class TermTranslator:
         def called_with(things: list[Thing]) -> Term:
             # With the lowest slots that are free, all uses of a definition are one term.
             lowest = max([2 * self.width + 2, *map(first_free_slot, things)])
-            with self.with_binding_depth(self.t.depth if self.open else lowest):
+            with self.at_binding_depth(self.t.depth if self.open else lowest):
                 if code.name in self.x.recursive:
-                    return self.call_recursive(
+                    return self.translate_recursive_call(
                         code, things, lambda xs: self.translate_body(None, code, xs)
                     )
                 return self.translate_body(None, code, things)
 
         if len(args) != len(code.args.args):
-            raise _NoTerm
+            raise _UntranslatableExpression
         return self.bind_arguments(
-            list(zip(parameters(code), args, strict=True)), names, called_with
+            list(zip(parameter_names(code), args, strict=True)), names, called_with
         )
 
-    def call_recursive(
+    def translate_recursive_call(
         self, which: object, things: list[Thing], body: Callable[[list[Thing]], Term]
     ) -> Term:
         """Translate a recursive call. States and operators must be the same in all its calls."""
@@ -570,7 +572,7 @@ class TermTranslator:
         if which in self.open:
             procedure, expected = self.open[which]
             if fixed != expected:
-                raise _NoTerm
+                raise _UntranslatableExpression
             return t("call", *args, data=(procedure,))
         first, around = t.depth, 0
         slots = map(t.slot, range(first, first + len(args)))
@@ -579,7 +581,7 @@ class TermTranslator:
             procedure = RecursiveOperator(first, around, t.bad)
             self.open[which] = procedure, fixed
             try:
-                with self.with_binding_depth(first + len(args)):
+                with self.at_binding_depth(first + len(args)):
                     procedure.body = body(inner)
             finally:
                 del self.open[which]
@@ -593,18 +595,18 @@ class TermTranslator:
             case ast.Call(_, [over, ast.Lambda(ast.arguments(args=[itself]), rule)]):
                 names = {**f.names, itself.arg: f}
             case _:
-                raise _NoTerm
+                raise _UntranslatableExpression
 
         def body(things: list[Thing]) -> Term:
             (key,) = things
             assert isinstance(key, Term)
-            inside = build_call(self.t, strict.member, key, self.translate_expression(over, names))
-            return self.t("if", inside, self.apply_lambda(rule, key, names), self.t.bad)
+            inside = call_term(self.t, strict.member, key, self.translate_expression(over, names))
+            return self.t("if", inside, self.inline_lambda(rule, key, names), self.t.bad)
 
-        return self.call_recursive(f, [x], body)
+        return self.translate_recursive_call(f, [x], body)
 
     # ------------------------------------------------------------------------------ Python
-    def call_higher_order(self, function: ast.Name, args: list[ast.expr], names: Names) -> Term:
+    def higher_order_term(self, function: ast.Name, args: list[ast.expr], names: Names) -> Term:
         """Translate a higher-order built-in operator. Without a term for it, Python is called."""
         code, make = self.x.code, COMMUNITY.get(self.x.globals[function.id])
         pairs = [(f"argument{i}", arg) for i, arg in enumerate(args)]
@@ -624,7 +626,7 @@ class TermTranslator:
 
         def apply_operator(*args: Term) -> Term:
             if len(args) != len(code.args.args):
-                raise _NoTerm
+                raise _UntranslatableExpression
             return self.translate_body(thing, code, list(args))
 
         return apply_operator
@@ -646,7 +648,7 @@ class TermTranslator:
             parts = [self.make_python_value_rebuilder(x, needed) for x in thing]
             return lambda given: tuple([part(given) for part in parts])
         if isinstance(thing.code, ast.FunctionDef):
-            raise _NoTerm
+            raise _UntranslatableExpression
         nodes = list(ast.walk(thing.code))
         used = {
             n.id: thing.names[n.id]
@@ -679,7 +681,7 @@ class TermTranslator:
         return found
 
 
-def parameters(code: ast.Lambda | ast.FunctionDef) -> list[str]:
+def parameter_names(code: ast.Lambda | ast.FunctionDef) -> list[str]:
     return [a.arg for a in code.args.args]
 
 
@@ -687,7 +689,7 @@ def is_recursive_function(e: ast.expr) -> bool:
     return (
         isinstance(e, ast.Call)
         and isinstance(e.func, ast.Name)
-        and e.func.id == "recursive_function"
+        and e.func.id == "make_recursive_function"
     )
 
 

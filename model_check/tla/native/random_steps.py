@@ -17,7 +17,7 @@ def compile_random_step(program: NodeProgram, action: Term) -> int:
     the other steps. **Errors** NotCompilable."""
     nodes: dict[Term, int] = {}
     emit, t = program.emit_node, program.t
-    false, bad = program.constant_slot(at.FALSE), program.constant_slot(at.BAD)
+    false, bad = program.intern_constant_slot(at.FALSE), program.intern_constant_slot(at.BAD)
 
     def compile_once(term: Term) -> int:
         if term not in nodes:

@@ -21,15 +21,15 @@ DECIDED = frozenset[StatePart]()
 Names = Mapping[int, Known]
 
 
-def state_parts_of(known: Known) -> frozenset[StatePart]:
+def possible_state_parts(known: Known) -> frozenset[StatePart]:
     if isinstance(known, StatePart):
         return frozenset([known])
     return DECIDED if isinstance(known, Term) else known
 
 
-def leaf_mask_of(known: Known, *, inner: bool = True) -> int:
+def leaf_bitmask_of_abstract_value(known: Known, *, inner: bool = True) -> int:
     found = 0
-    for part in state_parts_of(known):
+    for part in possible_state_parts(known):
         found |= part.leaves if inner or not part.children else 0
     return found
 
@@ -52,7 +52,7 @@ class ReadSetAnalysis:
 
     def all_leaves_read(self, term: Term, names: Names) -> int:
         read, known = self.analyse(term, names)
-        return read | leaf_mask_of(known)
+        return read | leaf_bitmask_of_abstract_value(known)
 
     def analyse(self, term: Term, names: Names) -> tuple[int, Known]:
         """Return the leaves that are read to compute a term, and its abstract value."""
@@ -81,18 +81,18 @@ class ReadSetAnalysis:
                 return read, DECIDED if isinstance(known, Term) else known
             case "if":
                 (yes, a), (no, b) = self.analyse(args[1], names), self.analyse(args[2], names)
-                either = a if a is b else state_parts_of(a) | state_parts_of(b)
+                either = a if a is b else possible_state_parts(a) | possible_state_parts(b)
                 return self.all_leaves_read(args[0], names) | yes | no, either
             case "domain" | "size" | "has_kind":
                 read, known = self.analyse(args[0], names)
-                return read | leaf_mask_of(known, inner=False), DECIDED
+                return read | leaf_bitmask_of_abstract_value(known, inner=False), DECIDED
             case "step":
                 for variable, new in zip(term.data[1:], args[1:], strict=True):
                     read |= self.analyse_variable_assignment(self.parts.roots[variable], new, names)
                 return read, DECIDED
             case "call":
                 for slot in slot_numbers_in_mask(term.data[0].around):
-                    read |= leaf_mask_of(names.get(slot, DECIDED))
+                    read |= leaf_bitmask_of_abstract_value(names.get(slot, DECIDED))
             case op if op in LOOPS:
                 read, args = (
                     self.all_leaves_read(args[1], {**names, term.data[0]: DECIDED}),
@@ -108,15 +108,23 @@ class ReadSetAnalysis:
         self, function: Term, argument: Term, names: Names
     ) -> tuple[int, Known]:
         (read, f), (more, key) = self.analyse(function, names), self.analyse(argument, names)
-        read |= more | leaf_mask_of(key) | leaf_mask_of(f, inner=False)
+        read |= (
+            more
+            | leaf_bitmask_of_abstract_value(key)
+            | leaf_bitmask_of_abstract_value(f, inner=False)
+        )
         if not isinstance(key, Term):
-            return read, frozenset(x for part in state_parts_of(f) for x in part.children.values())
-        number = self.parts.program.encode_value(key.value)
-        found = [part.children[number] for part in state_parts_of(f) if number in part.children]
+            return read, frozenset(
+                x for part in possible_state_parts(f) for x in part.children.values()
+            )
+        number = self.parts.program.encode_and_pin_value(key.value)
+        found = [
+            part.children[number] for part in possible_state_parts(f) if number in part.children
+        ]
         return read, found[0] if found and isinstance(f, StatePart) else frozenset(found)
 
     def analyse_variable_assignment(self, old: Known, new: Term, names: Names) -> int:
         read, known = self.analyse(new, names)
         if known is old and isinstance(old, StatePart):
             return read
-        return read | leaf_mask_of(old) | leaf_mask_of(known)
+        return read | leaf_bitmask_of_abstract_value(old) | leaf_bitmask_of_abstract_value(known)

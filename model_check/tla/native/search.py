@@ -40,7 +40,7 @@ from .graph import StateGraph
 from .kernel import layout as at
 from .kernel.words import ld
 from .model_kernel import BUFFERED, ModelKernel, Row
-from .probes import Probe
+from .probes import KernelStepProbe
 from .set_compression import SetCompressor
 from .stored_states import LazyStates, StoredStates
 from .view_order import ViewMergeDetector
@@ -168,7 +168,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         total = kernel.words[at.STEPS_USED]
         if total:
             (self._first,) = kernel.buffered_rows(0, 1)
-            kernel.compile_state_keys(self._first)
+            kernel.compile_view_and_symmetry_key(self._first)
         shard.meta[Meta.DEEPER] = self.limits.depth is None or self.limits.depth > 0
         self._set_shard_search_options()
         for first in range(0, total, BUFFERED):
@@ -239,18 +239,18 @@ class TlaSearch(LevelSearch[StoredStates]):
     # -------------------------------------------------------------- what the shard asks for
     def expand_state(self, number: int) -> Batch:
         position = number - self.shard.first
-        self.kernel.runner.call("begin_batch")
+        self.kernel.runner.call("clear_batch_records")
         self.fallback.expand_state_into_batch(
-            self.stored.state(number), position, self.trail_to(number)
+            self.stored.state(number), position, self.lazy_path_to(number)
         )
         return self.kernel.successor_batch_of_thread(position + 1)
 
     def is_within(self, number: int) -> bool:
-        return self.fallback.is_within(self.stored.state(number), self.trail_to(number))
+        return self.fallback.is_within(self.stored.state(number), self.lazy_path_to(number))
 
     def check_state(self, number: int) -> bool:
         self._violating_parent = self.shard.parent(number) if len(self.starts) > 1 else None
-        violated = self.fallback.check_state(self.stored.state(number), self.trail_to(number))
+        violated = self.fallback.check_state(self.stored.state(number), self.lazy_path_to(number))
         self._violating_parent = None
         return violated
 
@@ -267,7 +267,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._never_taken.remove(action)
         self.stored.retain_full_state(number)
 
-    def trail_to(self, number: int) -> Trail:
+    def lazy_path_to(self, number: int) -> Trail:
         return partial(self.stored.path, number)
 
     def _report_violation(self, broken: list[ViolatedProperty], trail: Trail) -> None:
@@ -306,16 +306,16 @@ class TlaSearch(LevelSearch[StoredStates]):
         if header.stride != self.key_bytes or len(header.shards) != 1:
             raise self._tables.checkpoint_mismatch_error("its states have another size")
         self._first = tuple(header.generator["first"])
-        self.kernel.compile_state_keys(self._first)
+        self.kernel.compile_view_and_symmetry_key(self._first)
         self.checkpointer.load(header, self.budget)
         self.shard.rebuild_table()
         self.expanded_end = header.starts[-2][0]
         for action, number in header.generator["witnesses"]:
             self.note_enabling_state(action, number)
-        if not self._loaded_keys_match():
+        if not self._checkpoint_keys_match_recomputed():
             raise self._tables.checkpoint_mismatch_error("its states have other keys")
 
-    def _loaded_keys_match(self) -> bool:
+    def _checkpoint_keys_match_recomputed(self) -> bool:
         """Whether some loaded states get the keys that they were stored with."""
         kernel, stored = self.kernel, self.stored
         for number in range(0, stored.count, stored.count // REKEYED + 1):
@@ -329,7 +329,7 @@ class TlaSearch(LevelSearch[StoredStates]):
     def _on_search_end(self, stop: BaseException | None) -> None:
         """Complete the statistics and, unless the search failed, validate it."""
         result, kernel = self.result, self.kernel
-        kernel.runner.stop_polling()
+        kernel.runner.disable_limits_and_clear_error()
         kernel.pool.close()
         if self._violating_parent is not None and result.findings:
             self._recount_steps_up_to_state(self.shard, self._violating_parent)
@@ -362,12 +362,14 @@ class TlaSearch(LevelSearch[StoredStates]):
         values = [state.values for state in self.stored.path(last)]
         self.result.last_path = partial(self.system.path_through, values)
 
-    def probe(self) -> Probe:
-        return Probe(self.stored)
+    def make_step_probe(self) -> KernelStepProbe:
+        return KernelStepProbe(self.stored)
 
     def _cross_check_with_evaluator(self) -> None:
         result, stored = self.result, self.stored
-        check = SearchCrossCheck(self.fallback, result.transitions, self.probe(), self.graph)
+        check = SearchCrossCheck(
+            self.fallback, result.transitions, self.make_step_probe(), self.graph
+        )
         sample = choose_sample(stored, result, self.witnesses, self.expanded_end)
         check.run(sample, result.initial if len(self.starts) > 1 else None)
         self.cross_check = check
@@ -396,4 +398,4 @@ class TlaSearch(LevelSearch[StoredStates]):
         try:
             return verdict_holds_without_symmetry(check, self.shard, sample, has_memory)
         finally:
-            self.kernel.runner.stop_polling()
+            self.kernel.runner.disable_limits_and_clear_error()

@@ -51,12 +51,14 @@ class StateLayout:
             self.all: list[StatePart] = []
             self.most_values = 0  # of a leaf, in the sample
             with suppress(NotCompilable):
-                self.roots = [self.create_part((i,), some, depth) for i, some in enumerate(columns)]
+                self.roots = [
+                    self.infer_part_tree((i,), some, depth) for i, some in enumerate(columns)
+                ]
                 self.masks = {part.address: part.leaves for part in self.all}
                 return
         raise NotCompilable("this many variables")
 
-    def create_part(self, path: Path, values: set[int], depth: int) -> StatePart:
+    def infer_part_tree(self, path: Path, values: set[int], depth: int) -> StatePart:
         heap, halves = self.heap, self.heap.halves
         forms = {(0, 0) if v & 1 else (halves[v], heap.size(v)) for v in values}
         shape, size = forms.pop()
@@ -68,11 +70,13 @@ class StateLayout:
             if all(key & 1 or halves[key] == at.STRING for key in keys):
                 pairs = zip(keys, items, strict=True)
                 children = {
-                    key: self.create_part((*path, key), some, depth - 1) for key, some in pairs
+                    key: self.infer_part_tree((*path, key), some, depth - 1) for key, some in pairs
                 }
             else:  # SYMMETRY may permute the keys, and must map each leaf to a leaf
                 pooled = set[int]().union(*items)
-                children = {key: self.create_part((*path, 0), pooled, depth - 1) for key in keys}
+                children = {
+                    key: self.infer_part_tree((*path, 0), pooled, depth - 1) for key in keys
+                }
         if not children:
             self.most_values = max(self.most_values, len(values))
         number = len(self.all) + 1
@@ -83,12 +87,12 @@ class StateLayout:
         self.all.append(StatePart(path, children, number, address))
         return self.all[-1]
 
-    def mask(self, leaves: int) -> int:
+    def state_bits_of_leaves(self, leaves: int) -> int:
         return sum(bits for leaf, bits in self.bits.items() if leaves >> leaf & 1)
 
-    def keep_mask_updated(self, address: int, leaves: int) -> None:
+    def register_auto_updated_mask(self, address: int, leaves: int) -> None:
         """Keep the mask of some leaves up to date at an address."""
-        self.masks[address], mask = leaves, self.mask(leaves)
+        self.masks[address], mask = leaves, self.state_bits_of_leaves(leaves)
         for word in range(self.words):
             sto(address, word, mask >> 64 * word)
 
@@ -109,7 +113,7 @@ class StateLayout:
                 sto(address, word, ld(address, word) | 1 << bit)
         return True
 
-    def seen_values(self, leaf: StatePart) -> Iterable[int]:
+    def values_seen_in_leaf(self, leaf: StatePart) -> Iterable[int]:
         """Return the values that a leaf has had."""
         codes = range(ld(leaf.address, at.SIZE))
         return (native_function("value_of_code")(self.heap.m, leaf.address, code) for code in codes)

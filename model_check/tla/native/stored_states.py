@@ -36,7 +36,7 @@ class StoredStates(StoredLevels):
 
     @property
     def count(self) -> int:
-        return self.packed.end if self.packed else self.shard.count
+        return self.packed.end_state_number if self.packed else self.shard.count
 
     def level_of(self, number: int) -> int:
         return bisect_right(self.starts, number, key=itemgetter(0))
@@ -45,27 +45,29 @@ class StoredStates(StoredLevels):
         end = self.starts[level][0] if level < len(self.starts) else self.count
         return range(self.starts[level - 1][0], end)
 
-    def _packed_store_of(self, number: int) -> PackedStore | None:
+    def _packed_store_holding(self, number: int) -> PackedStore | None:
         return self.packed if self.packed and number >= self.packed.first_new else None
 
     def is_outside_constraint(self, number: int) -> bool:
-        return not self._packed_store_of(number) and self.shard.is_outside_constraint(number)
+        return not self._packed_store_holding(number) and self.shard.is_outside_constraint(number)
 
     def has_full_state(self, number: int) -> bool:
         """Whether more than the fingerprint of a state is left."""
         return self.shard.marks is None or number >= self.shard.first or number in self._kept
 
     def row(self, number: int) -> Row:
-        if packed := self._packed_store_of(number):
+        if packed := self._packed_store_holding(number):
             return packed.row(number)
-        return self._kept.get(number) or self.kernel.decode_stored_row(self.shard.full_key(number))
+        return self._kept.get(number) or self.kernel.row_from_stored_bytes(
+            self.shard.full_key(number)
+        )
 
     def state(self, number: int) -> TlaState:
         return TlaState(self.kernel.decode(self.row(number)), self.level_of(number))
 
     def parent(self, number: int) -> int | None:
         """Return the state from which this one was first reached; None for an initial state."""
-        if packed := self._packed_store_of(number):
+        if packed := self._packed_store_holding(number):
             return packed.parent(number)
         level = self.level_of(number)
         return None if level == 1 else self.starts[level - 2][0] + self.shard.parent(number)
@@ -126,7 +128,7 @@ class StoredStates(StoredLevels):
         """Let the evaluator find a path whose states have the fingerprints of these states. Under
         VIEW or SYMMETRY several successors may have one, so the search backtracks."""
         size = self.shard.source.packing.size
-        first = self.kernel.decode_stored_row(self._initial_rows[numbers[0] * size :][:size])
+        first = self.kernel.row_from_stored_bytes(self._initial_rows[numbers[0] * size :][:size])
         path = [TlaState(self.kernel.decode(first))]
         choices = (
             [self._successors_with_fingerprint(path[0], numbers[1])] if len(numbers) > 1 else []
@@ -151,7 +153,7 @@ class StoredStates(StoredLevels):
         kernel, shard, system = self.kernel, self.shard, self.kernel.system
         assert shard.marks is not None
         for _, _, target in system.successor_tuples(state):
-            if not system.allows(state, target):
+            if not system.allows_step(state, target):
                 continue
             row = kernel.encode(as_tla_state(target).values)
             if self.has_full_state(number):

@@ -25,7 +25,7 @@ from ..errors import EvaluationError
 from ..evaluate.evaluator import State
 from ..evaluate.symmetry import make_permuter
 from ..evaluate.values import values_equal
-from ..symmetry import BLIND, find_asymmetry
+from ..symmetry import BLIND, locate_first_asymmetric_line
 from .cross_check import CrossCheck
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -53,7 +53,11 @@ def verdict_holds_without_symmetry(
 
     **Errors** InternalError if the validation of the ``sample``, of expanded states, fails."""
     kernel, formulas = check.kernel, check.formulas
-    if formulas.view or kernel.machine.x.asks_level or find_asymmetry(formulas, choices=False):
+    if (
+        formulas.view
+        or kernel.machine.x.asks_level
+        or locate_first_asymmetric_line(formulas, choices=False)
+    ):
         return False
     lines = formulas.lines_depending_on_order()
     has_choice = _make_choose_detector(lines)
@@ -65,9 +69,13 @@ def verdict_holds_without_symmetry(
             )
             _SymmetryClosure(
                 kernel, shard, kernel.program.compile_boolean_operand(test), has_memory
-            ).complete()
+            ).close_under_symmetry()
             is_exempt = kernel.program.compile_boolean_operand(kernel.specialiser.t.negation(test))
-            exempt = [kernel.decode(row) for row in sample if kernel.is_true(is_exempt, row, row)]
+            exempt = [
+                kernel.decode(row)
+                for row in sample
+                if kernel.formula_holds_on_step(is_exempt, row, row)
+            ]
             check.compare_within_budget(
                 (x, list, partial(_require_successors_commute_with_symmetry, check, x))
                 for x in exempt
@@ -81,7 +89,7 @@ def verdict_holds_without_symmetry(
 
 def _require_successors_commute_with_symmetry(check: CrossCheck, state: State) -> None:
     """Require that the successors of a state's images are the images of its successors."""
-    successors, group = check.machine.successors()[0], check.formulas.group
+    successors, group = check.machine.compile_successor_function()[0], check.formulas.group
     try:
         targets = [target for _, target in successors(state)]
         for permute in map(make_permuter, group[:: 1 + (len(group) - 1) // MOST_IMAGES]):
@@ -111,9 +119,9 @@ class _SymmetryClosure:
         self._row_bytes = 8 * kernel.row_words
         self._waiting: list[bytes] = []  # rows whose images are still to be expanded
 
-    def complete(self) -> None:
+    def close_under_symmetry(self) -> None:
         shard, first = self._shard, 0
-        if self._count_states_with_choose() > MOST_CHOOSING * shard.count:
+        if self._count_states_reaching_choose() > MOST_CHOOSING * shard.count:
             raise _ClosureInconclusive
         while first < shard.resident_count or self._waiting:
             drop_decompressed_copies(self._kernel.heap)
@@ -125,7 +133,7 @@ class _SymmetryClosure:
                 end = shard.count if first < shard.count else shard.resident_count
                 first += self._check_and_expand_states(first, min(end, first + AT_ONCE))
 
-    def _count_states_with_choose(self) -> int:
+    def _count_states_reaching_choose(self) -> int:
         """Return how many states of the search may make a choice."""
         total = self._shard.count
         for keys, _, start, stop in self._shard.read_chunks(0, self._shard.count):

@@ -138,9 +138,14 @@ def slot_numbers_in_mask(bits: int) -> Iterator[int]:
         bits &= bits - 1
 
 
-def has_large_number(value: Value) -> bool:
+def has_integer_too_large_for_kernel(value: Value) -> bool:
     if isinstance(value, tuple | Function):
-        return any(map(has_large_number, value.values() if isinstance(value, Function) else value))
+        return any(
+            map(
+                has_integer_too_large_for_kernel,
+                value.values() if isinstance(value, Function) else value,
+            )
+        )
     return type(value) is int and abs(value) > at.LARGEST
 
 
@@ -223,7 +228,7 @@ class TermFactory:
         if term.op != "apply" or type(term.args[0].value) is not tuple:
             return False
         if (log := term.args[0]) not in self.oversized:
-            self.oversized[log] = has_large_number(log.value)
+            self.oversized[log] = has_integer_too_large_for_kernel(log.value)
         return self.oversized[log]
 
     def application(self, f: Term, key: Term) -> Term:
@@ -241,7 +246,7 @@ class TermFactory:
         return self("field" if key.is_constant and not key.is_lazy_set else "apply", f, key)
 
     # ------------------------------------------------------------------------------- names
-    def with_fresh_slot(self, body: Callable[[Term], Term]) -> Term:
+    def build_body_binding_fresh_slot(self, body: Callable[[Term], Term]) -> Term:
         """Build a body whose parameter is the next free slot."""
         self.depth += 1
         try:
@@ -257,7 +262,12 @@ class TermFactory:
             return body(value)
         if self.is_unencodable_sequence_item(value):
             return body(value)
-        return self("let", value, self.with_fresh_slot(body), data=(self.depth, int(not needed)))
+        return self(
+            "let",
+            value,
+            self.build_body_binding_fresh_slot(body),
+            data=(self.depth, int(not needed)),
+        )
 
     def let_all(self, values: Sequence[Term], body: Callable[..., Term]) -> Term:
         if not values:
@@ -276,7 +286,7 @@ class TermFactory:
         if not over.path and not over.is_lazy_set and over.op != "tuple":
             bag = over.slots if over.op == "domain" else 0
             return self.let(over, lambda named: self.loop(op, named, body, bag))
-        made, slot = self.with_fresh_slot(body), self.depth
+        made, slot = self.build_body_binding_fresh_slot(body), self.depth
         joined = "or" if op == "all" else "and"
 
         def loop_over(elements: Term, inside: Term, filters: list[int]) -> Term:

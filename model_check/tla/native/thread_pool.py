@@ -97,7 +97,7 @@ class ThreadPool:
                 self._words[at.THREADS] = 1
         self._runner.raise_deferred_exception()
 
-    def run_kernel(self, name: str, threads: int) -> None:
+    def run_kernel_function_on_threads(self, name: str, threads: int) -> None:
         """Call a function of the kernel on each thread."""
         task, first = native_function(name), self._runner.heap.m
         self.run(lambda i: task(first + i * at.THREAD, 0), threads)

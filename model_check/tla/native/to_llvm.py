@@ -13,23 +13,23 @@ from .llvm_intrinsics import INSTRUCTIONS
 __all__ = ["generate_assembly"]
 
 NOT_INLINED = (
-    "digest_items", "try_elements_by_random_rank", "list_branches_by_random_rank",
+    "digest_value_uncached", "try_elements_by_random_rank", "list_branches_by_random_rank",
     "check_drawn_steps", "grow_value_table", "intern_queued_drafts", "sort", "radix_sort",
     "sort_items_into_set", "build_interval_set", "set_union", "permute_or_sort_set",
     "compare_values", "apply_permutation", "evaluate_node", "evaluate_into_column",
     "evaluate_operands", "lanes_equal_to", "evaluate_loop_bodies", "collect_loop_results",
-    "run_loop_range", "compute_and_memoise", "enlarge_table", "load_state_variables",
+    "run_loop_on_element_range", "compute_and_memoise", "enlarge_table", "load_state_variables",
     "load_states_to_expand", "append_successor_records", "add_stuttering_edges",
-    "function_shape_for_domain", "acquire", "sort_steps_by_parent", "list_changing_steps",
-    "compute_successor_keys", "lanes_not_equal_to", "code_of_value", "encode",
-    "encode_symmetric_images", "decode", "unpack_lane_variables", "address_of_symmetric_images",
-    "rebuild_cache", "list_missed_lanes", "evaluate_properties", "compute_steps_for_cache_misses",
-    "replay_cached_steps", "insert_keys", "mark_lanes_seen", "list_changing_packed_steps",
-    "evaluate_group_uncached", "check_and_store_new_states", "list_lanes_not_cached_true",
-    "list_uncached_lanes", "intern_step_list", "are_values_incomparable",
-    "is_incomparable_with_elements", "string_rank_in_tlc_order", "nth_key_in_choose_order",
-    "infer_element_type_slot", "parts_match_type_slot", "hash_under_each_permutation",
-    "decompress_set",
+    "function_shape_for_domain", "acquire_lock", "sort_steps_by_parent", "list_changing_steps",
+    "compute_successor_keys", "lanes_not_equal_to", "intern_leaf_code", "encode_into_packed_bits",
+    "encode_symmetric_images", "decode_part_uncached", "unpack_lane_variables",
+    "address_of_symmetric_images", "grow_or_clear_cache", "list_missed_lanes",
+    "evaluate_properties", "compute_steps_for_cache_misses", "replay_cached_steps", "insert_keys",
+    "insert_lane_states_as_seen", "list_changing_packed_steps", "evaluate_group_uncached",
+    "check_and_store_new_states", "list_lanes_not_cached_true", "replay_hits_and_list_misses",
+    "intern_step_list", "are_values_incomparable", "is_incomparable_with_elements",
+    "string_rank_in_tlc_order", "nth_key_in_choose_order", "infer_element_type_slot",
+    "parts_match_type_slot", "hash_under_each_permutation", "decompress_set",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
 
@@ -45,7 +45,7 @@ SEVERAL = re.compile(r" in \(|<=? .* <=? ")
 
 def generate_assembly(source: str, called: tuple[str, ...], *, nodes: bool) -> str:
     source += "".join(
-        operator_node_source(name, parameters, f"def prefetch_{name}(" in source)
+        generate_operator_node_source(name, parameters, f"def prefetch_{name}(" in source)
         for name, parameters in re.findall(r"def apply_(\w+)_operator\((.*)\)", source)
     )
     functions = {found[1]: found[0] for found in FUNCTION.finditer(source)}
@@ -84,7 +84,7 @@ def desugar(text: str) -> Iterator[str]:
             yield margin + ("return 0" if said == "return" else said)
 
 
-def operator_node_source(name: str, parameters: str, prefetches: bool) -> str:
+def generate_operator_node_source(name: str, parameters: str, prefetches: bool) -> str:
     """Return the source of the node that computes an operator in each lane. If it ``prefetches``,
     it first calls ``prefetch_<name>`` with the operands of each."""
     names: list[str] = re.findall(r"(\w+):", parameters)
@@ -103,7 +103,7 @@ def evaluate_{name}_node(m, n, lanes, count, out, free):
         {"lane = ld32(lanes, i)" * prefetches}
         {f"prefetch_{name}(m, {', '.join(meant[x] for x in operands)})" * prefetches}
     {"queue = free + 3 * COLUMN" * drafts}
-    {"waiting = clear_queue(queue)" * drafts}
+    {"waiting = reset_draft_queue(queue)" * drafts}
     for i in range(count):
         lane = ld32(lanes, i)
         v = apply_{name}_operator({", ".join(meant.get(x, x) for x in names)})

@@ -54,7 +54,7 @@ class Type:
     def has_fixed_domain(self) -> bool:
         return None not in self.domains
 
-    def value_at(self, key: Value = None) -> Type:
+    def type_of_value_at_key(self, key: Value = None) -> Type:
         """Return the type of the value at a key; for None, at any key."""
         if type(key) in (int, str):
             return join(self.fields.get(key, NOTHING), self.others)
@@ -110,11 +110,11 @@ def is_comparable(of: Type) -> bool:
     if of in (NOTHING, UNKNOWN):
         return of is NOTHING
     kinds = of.kinds & ~MODEL
-    parts = [of.keys, of.others, *map(of.value_at, of.fields)]
+    parts = [of.keys, of.others, *map(of.type_of_value_at_key, of.fields)]
     return (kinds == MAPPING or kinds.bit_count() < 2) and all(map(is_comparable, parts))
 
 
-def type_of_function(kinds: int, items: Mapping[Value, Type]) -> Type:
+def type_of_function_with_known_domain(kinds: int, items: Mapping[Value, Type]) -> Type:
     """Return the type of a function with a known domain, from the type at each key."""
     keys, domains = join_all(map(type_of_value, items)), frozenset({frozenset(items)})
     if len(items) <= MOST_FIELDS and all(type(key) in (int, str) for key in items):
@@ -132,8 +132,10 @@ def type_of_value(value: Value) -> Type:
     if isinstance(value, frozenset):
         return make_type(SET, join_all(map(type_of_value, value)))
     if isinstance(value, Function):
-        return type_of_function(FUNCTION, {k: type_of_value(v) for k, v in value.items()})
-    return type_of_function(TUPLE, dict(enumerate(map(type_of_value, value), 1)))
+        return type_of_function_with_known_domain(
+            FUNCTION, {k: type_of_value(v) for k, v in value.items()}
+        )
+    return type_of_function_with_known_domain(TUPLE, dict(enumerate(map(type_of_value, value), 1)))
 
 
 class TypeInference:
@@ -151,11 +153,11 @@ class TypeInference:
     def type_of(self, term: Term, slots: Types) -> Type:
         key = (term, *map(slots.get, slot_numbers_in_mask(term.slots)))
         if key not in self._known:
-            infer = self._record_assignments if term.acts else self._infer
+            infer = self._record_assignments if term.acts else self._infer_expression_type
             self._known[key] = infer(term, slots)
         return self._known[key]
 
-    def bind(self, term: Term, slots: Types) -> Types:
+    def slot_types_in_body(self, term: Term, slots: Types) -> Types:
         """Return the types of the slots in the body of a ``let`` or of a loop over a set."""
         return {**slots, term.data[0]: self._type_of_bound_name(term, slots)}
 
@@ -168,14 +170,14 @@ class TypeInference:
             for i, value in zip(term.data[1:], term.args[1:], strict=True):
                 self._assigned[i] = join(self._assigned[i], self.type_of(value, slots))
         elif term.op in ("let", "any"):
-            self.type_of(term.args[1], self.bind(term, slots))
+            self.type_of(term.args[1], self.slot_types_in_body(term, slots))
         else:
             for part in term.args:
                 if part.acts:
                     self.type_of(part, slots)
         return UNKNOWN
 
-    def _infer(self, term: Term, slots: Types) -> Type:
+    def _infer_expression_type(self, term: Term, slots: Types) -> Type:
         def operand(i: int) -> Type:
             return self.type_of(term.args[i], slots)
 
@@ -183,7 +185,7 @@ class TypeInference:
             return [self.type_of(arg, slots) for arg in term.args]
 
         def body() -> Type:
-            return self.type_of(term.args[1], self.bind(term, slots))
+            return self.type_of(term.args[1], self.slot_types_in_body(term, slots))
 
         integer = make_type(INTEGER)
         match term.op:
@@ -200,9 +202,11 @@ class TypeInference:
             case "if":
                 return join(operand(1), operand(2))
             case "tuple":
-                return type_of_function(TUPLE, dict(enumerate(operands(), 1)))
+                return type_of_function_with_known_domain(TUPLE, dict(enumerate(operands(), 1)))
             case "record":
-                return type_of_function(FUNCTION, dict(zip(term.data, operands(), strict=True)))
+                return type_of_function_with_known_domain(
+                    FUNCTION, dict(zip(term.data, operands(), strict=True))
+                )
             case "function":
                 over = term.args[0].value
                 domains = frozenset({over if isinstance(over, frozenset) else None})
@@ -210,16 +214,18 @@ class TypeInference:
                     MAPPING, self._type_of_bound_name(term, slots), (), body(), domains
                 )
             case "apply" | "field":
-                return operand(0).value_at(term.args[1].value)
+                return operand(0).type_of_value_at_key(term.args[1].value)
             case "head":
-                return operand(0).value_at(1)
+                return operand(0).type_of_value_at_key(1)
             case "except":
                 return _type_after_update(operand(0), term.args[1].value, operand(2))
             case "merge":
                 return join_all([*operands(), make_type(MAPPING, domains=ANY_DOMAIN)])
             case "append" | "concat" | "tail" | "sub_seq" | "select_seq":
                 old = join(operand(0), operand(1)) if term.op == "concat" else operand(0)
-                items = join(old.value_at(), operand(1) if term.op == "append" else NOTHING)
+                items = join(
+                    old.type_of_value_at_key(), operand(1) if term.op == "append" else NOTHING
+                )
                 kinds = TUPLE | old.kinds & (STRING | OTHER)
                 return make_type(kinds, integer, (), items, ANY_DOMAIN)
             case "set":
@@ -235,7 +241,7 @@ class TypeInference:
             case "image":
                 return make_type(SET, body())
             case "range":
-                return make_type(SET, operand(0).value_at())
+                return make_type(SET, operand(0).type_of_value_at_key())
             case "union":
                 return make_type(SET, operand(0).keys.keys)
             case "subsets":
@@ -254,7 +260,7 @@ def _type_after_update(old: Type, key: Value, new: Type) -> Type:
     return make_type(old.kinds, old.keys, fields.items(), others, old.domains)
 
 
-def _accepts_keys(function: Type, key: Type) -> bool:
+def _except_accepts_key_type(function: Type, key: Type) -> bool:
     """Whether EXCEPT takes every key of a type. A tuple, even the empty one, takes only integers,
     and a record only strings: for them a model value is an error too."""
     may_be_empty = function.kinds & TUPLE and not all(function.domains)
@@ -290,7 +296,7 @@ def find_unproved_operands(term: Term, types: Sequence[Type]) -> Sequence[Term]:
             is_proved = not not_of_kind(MAPPING if term.op == "merge" else SET)
             return () if is_proved and is_comparable(join_all(types).keys) else term.args
         case "except":
-            is_proved = not not_of_kind(MAPPING, 1) and _accepts_keys(types[0], types[1])
+            is_proved = not not_of_kind(MAPPING, 1) and _except_accepts_key_type(types[0], types[1])
             return () if is_proved else term.args[:2]
         case _:
             return term.args

@@ -50,7 +50,7 @@ class ViewMergeDetector:
     def __init__(self, kernel: ModelKernel, shard: BatchShard) -> None:
         self.kernel, self.shard = kernel, shard
         shown = view_components(kernel.term_of_formula(kernel.formulas.view))
-        actions = kernel.machine.compile_initial(), kernel.machine.successors()[0]
+        actions = kernel.machine.compile_initial(), kernel.machine.compile_successor_function()[0]
         # The terms of a recursive action end after a few calls, so it may read any variable.
         is_opaque = find_tlc_helper_call(kernel.machine, ["enter_recursive_action"], *actions)
         takes_all = is_opaque or all(variable in shown for variable in kernel.specialiser.now)
@@ -59,7 +59,7 @@ class ViewMergeDetector:
         self._hidden = [i for i in relevant if kernel.specialiser.now[i] not in shown]
         others = [i for i in relevant if i not in self._hidden and kernel.formulas.group]
         has_tests = not (kernel.formulas.group or is_opaque)
-        tests = find_predicates_reading_variables(kernel, self._hidden) if has_tests else {}
+        tests = find_tests_of_test_only_variables(kernel, self._hidden) if has_tests else {}
         compared = [i for i in (*self._hidden, *others) if i not in tests]
         program = kernel.program
         self._checks = {
@@ -92,7 +92,7 @@ class ViewMergeDetector:
             self.assume_distinct_states_merged()
 
 
-def find_predicates_reading_variables(
+def find_tests_of_test_only_variables(
     kernel: ModelKernel, variables: Sequence[int]
 ) -> dict[int, list[Term]]:
     """Return the tests of each of these variables that nothing but tests reads."""
@@ -137,7 +137,7 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
 
     def bind(term: Term, bound: Bound, types: Types) -> tuple[Bound, Types]:
         read = variables_read(term.args[0], bound)
-        return {**bound, term.data[0]: read}, inference.bind(term, types)
+        return {**bound, term.data[0]: read}, inference.slot_types_in_body(term, types)
 
     def variables_read(term: Term, bound: Bound) -> int:
         read = (

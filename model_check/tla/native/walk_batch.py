@@ -11,7 +11,7 @@ from typing import NamedTuple
 from ...native.program.batch_store import CandidateStatus
 from ...native.search.batch_shard import Batch
 from ..system import TlaState
-from .evaluator_fallback import EvaluatorFallback, Trail, extend_trail
+from .evaluator_fallback import EvaluatorFallback, Trail, extend_lazy_path
 from .kernel import layout as at
 from .kernel.words import sto
 from .kernel_loader import native_function
@@ -75,7 +75,7 @@ class WalkBatch:
         """Return the states of a walk, up to the one after the given number of steps."""
         return [self.row(walk, i) for i in range(steps + 1)]
 
-    def list_all_states(self) -> tuple[array[int], array[int]]:
+    def concatenate_rows_and_outcomes(self) -> tuple[array[int], array[int]]:
         """Return the rows of all walks step by step, and for each the outcome that led there."""
         rows, outcomes = array("i"), array("i")
         for moment in self._history[: self.steps + 1]:
@@ -88,11 +88,11 @@ class WalkBatch:
         steps = next(i for i in range(self.steps, -1, -1) if self.action_at_step(walk, i) >= 0)
         return self._states_up_to(walk, steps)
 
-    def states_of(self, rows: Sequence[Row]) -> list[TlaState]:
+    def decode_rows_as_states(self, rows: Sequence[Row]) -> list[TlaState]:
         return [TlaState(self.kernel.decode(row), level) for level, row in enumerate(rows, 1)]
 
     def _states_up_to(self, walk: int, steps: int) -> list[TlaState]:
-        return self.states_of(self.rows_up_to(walk, steps))
+        return self.decode_rows_as_states(self.rows_up_to(walk, steps))
 
     @property
     def has_ended(self) -> bool:
@@ -122,7 +122,7 @@ class WalkBatch:
         self.steps += 1
         yield from (kernel.successor_batch_of_thread(thread=thread) for thread in range(threads))
         if min(least) < at.ENDED:
-            kernel.runner.call("begin_batch")
+            kernel.runner.call("clear_batch_records")
             self._advance_with_evaluator(after.outcomes)
             yield kernel.successor_batch_of_thread()
 
@@ -158,7 +158,7 @@ class WalkBatch:
                     walk, kernel.actions.index(name), state, target, trail
                 )
             elif fallback.check_step(state, target, trail):
-                fallback.check_state(target, extend_trail(trail, target))
+                fallback.check_state(target, extend_lazy_path(trail, target))
 
     def _take_step_if_within_constraints(
         self, walk: int, action: int, state: TlaState, target: TlaState, trail: Trail
@@ -169,7 +169,7 @@ class WalkBatch:
         call("count_walk_step", walk, action)
         if not fallback.check_step(state, target, trail):
             return False
-        trail = extend_trail(trail, target)
+        trail = extend_lazy_path(trail, target)
         is_within = fallback.is_within(target, trail)
         row = array("i", self.kernel.encode(target.values))
         padded = row + array("i", bytes(at.SLACK))

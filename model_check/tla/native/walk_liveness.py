@@ -13,11 +13,11 @@ from random import Random
 from ....spec.lang.errors import Span
 from ...explore.search import Exploration, Finding
 from ..evaluate.evaluator import State
-from ..liveness import TlaProperties, find_liveness_violations_in_states
+from ..liveness import TlaLivenessProperties, find_liveness_violations_in_states
 from .cross_check import CrossCheck
 from .heap import NotCompilable
 from .kernel import layout as at
-from .liveness import ProductSearch
+from .liveness import FairCycleProductSearch
 from .walk_batch import WalkBatch
 
 __all__ = ["WalkLiveness"]
@@ -26,13 +26,13 @@ COMPARED_NODES = 4
 """The marks of each formula are validated in this many nodes of the first batch."""
 
 
-class WalkLiveness(ProductSearch):
+class WalkLiveness(FairCycleProductSearch):
     """Checks the walks of a batch whenever they have ended. ``poll`` is called periodically."""
 
     def __init__(self, batch: WalkBatch, poll: Callable[[], None]) -> None:
         super().__init__(batch.kernel)
         self.batch, self._poll = batch, poll
-        self._properties = TlaProperties(self.system, Exploration(), {})
+        self._properties = TlaLivenessProperties(self.system, Exploration(), {})
         self._check: CrossCheck | None = CrossCheck(batch.fallback, 0)
         self._rows = self._outcomes = array("i")
 
@@ -59,10 +59,10 @@ class WalkLiveness(ProductSearch):
         self._check = None
 
     def _build_graph(self) -> None:
-        self._rows, self._outcomes = self.batch.list_all_states()
+        self._rows, self._outcomes = self.batch.concatenate_rows_and_outcomes()
         total = len(self._outcomes)
-        self._reallocate_register_buffer(at.EDGES, 2 * total + at.SLACK)
-        self._reallocate_register_buffer(at.FIRST_EDGE, total)
+        self._replace_kernel_buffer(at.EDGES, 2 * total + at.SLACK)
+        self._replace_kernel_buffer(at.FIRST_EDGE, total)
         back = array("i", [0]) * total
         self._call_kernel_on_rows(
             "build_graph_of_walks", self.batch.size, total, back.buffer_info()[0]

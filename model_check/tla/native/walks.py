@@ -135,10 +135,10 @@ class NativeWalks(Search):
             self._store_initial_states()
             while self._initial and self.result.walks < self.walks.number:
                 if self.kernel.heap.used_bytes > min(MOST_VALUE_BYTES, self._room // 8):
-                    self._replace_kernel()
+                    self._restart_kernel_to_free_values()
                 self._take_batch_of_walks()
         except LimitReached:
-            self._raise_violation()
+            self._report_pending_violation()
             self._cross_check_with_evaluator()
             raise
         finally:
@@ -146,7 +146,7 @@ class NativeWalks(Search):
         self._cross_check_with_evaluator()
         raise LimitReached(StopReason.SAMPLED)
 
-    def _replace_kernel(self) -> None:
+    def _restart_kernel_to_free_values(self) -> None:
         self._count_enabling_states()
         self._cross_check_with_evaluator()
         self.finish()
@@ -181,7 +181,7 @@ class NativeWalks(Search):
         kernel.check(0, rows, len(verdicts), verdicts.buffer_info()[0])
         kernel.runner.raise_deferred_exception()
         for i in [i for i, verdict in enumerate(verdicts) if verdict == CandidateStatus.UNDECIDED]:
-            state = TlaState(kernel.decode(kernel.decode_stored_row(visited.key(first + i))))
+            state = TlaState(kernel.decode(kernel.row_from_stored_bytes(visited.key(first + i))))
             is_within = self.fallback.is_within(state, [state].copy)
             verdicts[i] = CandidateStatus.INSIDE if is_within else CandidateStatus.OUTSIDE
             self.fallback.check_state(state, [state].copy)
@@ -206,7 +206,7 @@ class NativeWalks(Search):
             for walk in first_steps:
                 self._add_step_to_cross_check_sample(walk, batch.steps - 1)
             self._enforce_state_limit()
-        self._raise_violation()
+        self._report_pending_violation()
         self._sample_steps_for_cross_check()
         self._check_liveness()
         self._find_witnesses_of_possible_formulas()
@@ -226,7 +226,7 @@ class NativeWalks(Search):
             return
         for walk, finding in self._liveness.find_violations(names):
             self.result.walks += 0 if self.keep_going else walk
-            self.record_finding(finding)
+            self.record_liveness_counterexample(finding)
 
     def _choose_seed_and_initial_state(self, walk: int) -> tuple[int, bytes]:
         """Return the random word of a walk, and its initial state."""
@@ -271,7 +271,7 @@ class NativeWalks(Search):
         """Complete the statistics of the actions from the visited states. The states whose steps
         are not all computed for that count as the frontier."""
         result, visited, kernel = self.result, self._visited, self.kernel
-        kernel.runner.stop_polling()
+        kernel.runner.disable_limits_and_clear_error()
         end = 0 if kernel.machine.x.asks_level else min(visited.count, MOST_EXPANDED)
         expanded, enabling = kernel.count_enabling_states(
             visited.keys.address, visited.parents.address, end
@@ -295,7 +295,7 @@ class NativeWalks(Search):
             self._violation = self.batch.current, broken, path
             raise WalkAbandoned
 
-    def _raise_violation(self) -> None:
+    def _report_pending_violation(self) -> None:
         if self._violation is not None:
             walk, broken, path = self._violation
             self.result.walks += walk
@@ -322,7 +322,7 @@ class NativeWalks(Search):
         result, kernel = self.result, self.kernel
         if result.findings:
             return
-        kernel.runner.stop_polling()
+        kernel.runner.disable_limits_and_clear_error()
         check, checked = CrossCheck(self.fallback, result.transitions), set[Row]()
 
         def compare(sampled: _SampledStep) -> None:
@@ -337,7 +337,7 @@ class NativeWalks(Search):
         check.compare_within_budget(
             (
                 kernel.decode(each.rows[-1]),
-                partial(self.batch.states_of, each.rows),
+                partial(self.batch.decode_rows_as_states, each.rows),
                 partial(compare, each),
             )
             for each in sample

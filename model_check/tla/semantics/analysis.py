@@ -16,7 +16,7 @@ from typing import TypeVar, assert_never
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from .. import syntax as s
-from ..errors import TlaError, unsupported_construct
+from ..errors import TlaError, unsupported_construct_error
 from .symbols import (
     ACTION,
     BUILT_IN,
@@ -27,9 +27,9 @@ from .symbols import (
     Level,
     Symbol,
     SymbolKind,
-    anonymous_parameter,
     exports_of_built_in_module,
     highest_level,
+    make_anonymous_parameter_symbol,
 )
 from .table import SymbolTable
 
@@ -69,12 +69,12 @@ class AnalysisResult:
 
 def analyse(module: s.Module, find: Finder) -> AnalysisResult:
     """Check a module and all that it extends or instantiates. **Errors** TlaError."""
-    modules = _ModuleCache(find)
-    modules.check(module)
+    modules = _ModuleAnalysisCache(find)
+    modules.analyse_module(module)
     return modules.facts
 
 
-class _ModuleCache:
+class _ModuleAnalysisCache:
     """Analyses each module once, and detects cyclic imports."""
 
     def __init__(self, find: Finder) -> None:
@@ -91,11 +91,11 @@ class _ModuleCache:
         if name not in self.checked:
             module = self.find(name, at)
             self.checked[name] = (
-                exports_of_built_in_module(name) if module is None else self.check(module)
+                exports_of_built_in_module(name) if module is None else self.analyse_module(module)
             )
         return self.checked[name]
 
-    def check(self, module: s.Module) -> Exports:
+    def analyse_module(self, module: s.Module) -> Exports:
         self.open.append(module.name)
         exports = _ModuleAnalyser(self, SymbolTable(module)).check_module()
         self.open.pop()
@@ -105,7 +105,7 @@ class _ModuleCache:
 class _ModuleAnalyser:
     """Analyses the units of one module in source order."""
 
-    def __init__(self, modules: _ModuleCache, table: SymbolTable) -> None:
+    def __init__(self, modules: _ModuleAnalysisCache, table: SymbolTable) -> None:
         self.modules, self.table = modules, table
         self.announced: list[Symbol] = []  # declared RECURSIVE in the innermost LET or the module
         self.arithmetic: set[str] = set()  # the built-in operators that inner modules see
@@ -118,7 +118,7 @@ class _ModuleAnalyser:
         for name, at in zip(module.extends, module.extends_at, strict=True):
             other = self.imported_exports(name, at)
             for symbol in other.symbols.values():
-                table.merge(symbol, at, export=True, any_arity=True)
+                table.add_or_keep_first(symbol, at, export=True, any_arity=True)
             for symbol, limit in other.limits.items():
                 self.tighten_level_limit(symbol, limit)
             table.incomplete = table.exports.incomplete = table.incomplete or other.incomplete
@@ -144,7 +144,9 @@ class _ModuleAnalyser:
         for name in sorted(self.arithmetic):  # the evaluator would look for it in this module
             if (own := table.visible.get(name)) and not own.home:
                 what = f"a definition of {name} after an inner module that has the standard one"
-                raise unsupported_construct(what, "give the inner module its own file", module.at)
+                raise unsupported_construct_error(
+                    what, "give the inner module its own file", module.at
+                )
         return table.exports
 
     def imported_exports(self, name: str, at: Span) -> Exports:
@@ -164,11 +166,13 @@ class _ModuleAnalyser:
         self.arithmetic.update(name for name, x in inner.table.visible.items() if x.is_arithmetic)
 
     def declare(self, declared: s.Parameter, kind: SymbolKind, level: int) -> None:
-        self.table.merge(parameter_symbol(declared, kind, level), declared.at, export=True)
+        self.table.add_or_keep_first(
+            make_substitutable_symbol(declared, kind, level), declared.at, export=True
+        )
 
     def declare_recursive(self, declared: s.Parameter) -> None:
         """Declare an operator ahead of its definition: ``RECURSIVE Op(_)``."""
-        parameters = tuple(anonymous_parameter() for _ in range(declared.arity))
+        parameters = tuple(make_anonymous_parameter_symbol() for _ in range(declared.arity))
         level = Level(CONSTANT, frozenset(parameters))
         symbol = Symbol(
             declared.name, SymbolKind.OPERATOR, declared.at, parameters, level, pending=True
@@ -203,7 +207,7 @@ class _ModuleAnalyser:
         elif len(announced.parameters) != len(definition.parameters):
             raise arity_error(announced, len(definition.parameters), definition.at)
         with table.nested_scope():
-            symbol.parameters = tuple(map(parameter_symbol, definition.parameters))
+            symbol.parameters = tuple(map(make_substitutable_symbol, definition.parameters))
             for x in symbol.parameters:
                 table.define(x)
             if isinstance(body, s.Instance):
@@ -228,7 +232,7 @@ class _ModuleAnalyser:
             x.at for x in symbol.parameters if x.at and x not in symbol.level.symbols
         )
         self.modules.facts.levels[definition.at] = symbol.level.value
-        table.put(symbol, export=export)
+        table.add_unchecked(symbol, export=export)
 
     # --------------------------------------------------------------------------- instances
     def import_instance(self, instance: s.Instance, *, export: bool) -> None:
@@ -240,7 +244,7 @@ class _ModuleAnalyser:
                 substitutions = (*symbol.substitutions, substitution)
                 level = symbol.level.substitute(substitution)
                 copy = replace(symbol, level=level, substitutions=substitutions)
-            self.table.merge(copy, instance.at, export=export)
+            self.table.add_or_keep_first(copy, instance.at, export=export)
         self.table.incomplete |= members.incomplete
         self.table.exports.incomplete |= members.incomplete and export
 
@@ -389,7 +393,7 @@ class _ModuleAnalyser:
         )
         with self.table.nested_scope():
             if itself is not None:
-                self.table.put(itself)
+                self.table.add_unchecked(itself)
             for bound in bounds:
                 for name in bound.names:
                     self.table.define(Symbol(name, SymbolKind.BOUND, bound.at))
@@ -429,7 +433,9 @@ class _ModuleAnalyser:
         for update in e.updates:
             levels.append(self.check_parts_within_level(ACTION, update.path))
             with self.table.nested_scope():
-                self.table.put(Symbol(s.AT, SymbolKind.BOUND, level=highest_level(levels)))
+                self.table.add_unchecked(
+                    Symbol(s.AT, SymbolKind.BOUND, level=highest_level(levels))
+                )
                 levels.append(self.check_parts_within_level(ACTION, (update.value,)))
         return highest_level(levels)
 
@@ -529,7 +535,9 @@ class _ModuleAnalyser:
         if not arity:
             return self.check_expression(e), None
         if isinstance(e, s.Lambda):
-            parameters = tuple(parameter_symbol(s.Parameter(name, at=e.at)) for name in e.names)
+            parameters = tuple(
+                make_substitutable_symbol(s.Parameter(name, at=e.at)) for name in e.names
+            )
             with self.table.nested_scope():
                 for x in parameters:
                     self.table.define(x)
@@ -557,11 +565,11 @@ def source_position(node: s.Node) -> tuple[int, int]:
     return node.at.line, node.at.column
 
 
-def parameter_symbol(
+def make_substitutable_symbol(
     declared: s.Parameter, kind: SymbolKind = SymbolKind.BOUND, level: int = CONSTANT
 ) -> Symbol:
     """Create the symbol for a parameter, constant or variable, which can be substituted."""
-    parameters = tuple(anonymous_parameter() for _ in range(declared.arity))
+    parameters = tuple(make_anonymous_parameter_symbol() for _ in range(declared.arity))
     symbol = Symbol(declared.name, kind, declared.at, parameters)
     symbol.level = Level(level, frozenset([symbol]))
     return symbol

@@ -27,9 +27,9 @@ __all__ = [
     "Level",
     "Symbol",
     "SymbolKind",
-    "anonymous_parameter",
     "exports_of_built_in_module",
     "highest_level",
+    "make_anonymous_parameter_symbol",
 ]  # fmt: skip
 
 CONSTANT, STATE, ACTION, TEMPORAL = range(4)
@@ -131,7 +131,7 @@ class Exports:
         ]
 
 
-def anonymous_parameter(arity: int = 0, limit: int = TEMPORAL) -> Symbol:
+def make_anonymous_parameter_symbol(arity: int = 0, limit: int = TEMPORAL) -> Symbol:
     """Create a parameter without a name."""
     return Symbol("_", SymbolKind.BOUND, parameters=(ANONYMOUS,) * arity, limit=limit)
 
@@ -143,7 +143,7 @@ def make_language_operator_symbol(
     name: str, limits: Iterable[int], level: int | None = None
 ) -> Symbol:
     """Create a symbol for an operator of TLA+ itself. By default it has its arguments' level."""
-    parameters = tuple(anonymous_parameter(0, limit) for limit in limits)
+    parameters = tuple(make_anonymous_parameter_symbol(0, limit) for limit in limits)
     for parameter in parameters:
         parameter.is_leibniz = level is None
     made = Level(CONSTANT, frozenset(parameters)) if level is None else Level(level)
@@ -201,7 +201,7 @@ def exports_of_built_in_module(name: str) -> Exports:
 def make_library_operator_symbol(
     name: str, arities: tuple[int, ...], home: str, *, tentative: bool = True
 ) -> Symbol:
-    parameters = tuple(anonymous_parameter(arity) for arity in arities)
+    parameters = tuple(make_anonymous_parameter_symbol(arity) for arity in arities)
     level = Level(CONSTANT, frozenset(parameters))
     values = Level(CONSTANT, frozenset(x for x in parameters if not x.parameters))
     for operator in parameters:  # it is applied to parts of the other arguments

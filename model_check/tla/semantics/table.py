@@ -39,7 +39,7 @@ class SymbolTable:
             else:
                 self.visible[name] = before
 
-    def put(self, symbol: Symbol, *, export: bool = False) -> None:
+    def add_unchecked(self, symbol: Symbol, *, export: bool = False) -> None:
         self.undo.append((symbol.name, self.visible.get(symbol.name)))
         self.visible[symbol.name] = symbol
         if export:
@@ -50,16 +50,16 @@ class SymbolTable:
         old = self.visible.get(symbol.name)
         if old is not None and not old.tentative:
             raise duplicate_name_error(symbol, old, symbol.at)
-        self.put(symbol, export=export)
+        self.add_unchecked(symbol, export=export)
 
-    def merge(
+    def add_or_keep_first(
         self, symbol: Symbol, at: Span | None, *, export: bool, any_arity: bool = False
     ) -> None:
         """Add a declared or imported name. If it repeats a name of the same kind and arity, the
         first one wins, because SANY only warns about that. **Errors** TlaError."""
         old = self.visible.get(symbol.name)
         if old is None or (old.tentative and not symbol.tentative):
-            self.put(symbol, export=export)
+            self.add_unchecked(symbol, export=export)
             return
         alike = any_arity or len(old.parameters) == len(symbol.parameters)
         if not symbol.tentative and (

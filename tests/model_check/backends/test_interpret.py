@@ -169,12 +169,12 @@ def test_bounds_of_the_model() -> None:
 # ------------------------------------------------------------------------------- diagnosis
 def test_premises() -> None:
     system = interpreter(single_decree.MODELS[0])
-    assert "agreement" in system.premises()
+    assert "agreement" in system.invariants_with_premise()
     (state,) = system.initial()
-    assert system.invariants_with_true_premise(state, system.premises()) == []
+    assert system.invariants_with_true_premise(state, system.invariants_with_premise()) == []
     true: set[str] = set()
     for state in walk(system, 3_000):
-        true.update(system.invariants_with_true_premise(state, system.premises()))
+        true.update(system.invariants_with_true_premise(state, system.invariants_with_premise()))
     assert "validity" in true
 
 

@@ -16,7 +16,7 @@ import pytest
 
 from ballotproof.model_check.explore import liveness
 from ballotproof.model_check.explore.breadth_first import breadth_first
-from ballotproof.model_check.explore.fairness import FairnessAssumption, fairness_of_lasso
+from ballotproof.model_check.explore.fairness import FairnessAssumption, fairness_statuses_of_lasso
 from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import (
     PredicateLivenessProperties,
@@ -274,7 +274,9 @@ def check_behaviour(
     for state, step in zip(states, path.steps, strict=False):
         assert step in graph.successors(state)
     assert states[-1] == states[loop]
-    assert all(account.is_fair for account in fairness_of_lasso(graph, demands, path, loop))
+    assert all(
+        account.is_fair for account in fairness_statuses_of_lasso(graph, demands, path, loop)
+    )
     assert isinstance(finding.claim, LivenessInstance)
     assert lasso_violates(graph, finding.claim, path, loop)
     told = index_of_violating_state(graph, finding.claim, path, loop)

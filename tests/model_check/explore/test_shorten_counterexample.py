@@ -91,7 +91,7 @@ def test_what_is_left_breaks_the_same_claim_in_no_more_steps(
         assert least[short.kind, short.name] <= length(path) <= length(finding.path)
         for source, step in zip(path.states(), path.steps, strict=False):
             assert step in graph.successors(source)
-            assert graph.within(source)
+            assert graph.is_within_constraints(source)
 
 
 def length(path: Path | None) -> int:

@@ -7,7 +7,7 @@ import pytest
 
 from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.backends.fol import terms
-from ballotproof.model_check.check import RuntimeErrorReport, check
+from ballotproof.model_check.check import RuntimeErrorWithTrace, check
 from ballotproof.model_check.commands.prove import format_obligation_matrix
 from ballotproof.model_check.induction.check_on_instance import check_proof_on_instance
 from ballotproof.model_check.induction.message_absence import find_tests_of_message_absence
@@ -184,7 +184,7 @@ class Leases(Protocol):
 @pytest.mark.parametrize("protocol", [Beyond, Before, Leases])
 def test_a_mistake_in_a_claim_has_one_value_before_and_after_a_step(protocol):
     """Else the claim is true as a goal and false as a hypothesis, from which anything follows."""
-    with pytest.raises(RuntimeErrorReport):
+    with pytest.raises(RuntimeErrorWithTrace):
         check(Model(name="m", protocol=protocol))
     assert {r.status for r in proved(protocol).unproved} == {ProofStatus.UNKNOWN}
 

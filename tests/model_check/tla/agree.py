@@ -27,7 +27,7 @@ from ballotproof.model_check.convert.to_tla.names import camel_case
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import FoundModel, find_models, shipped_models
 from ballotproof.model_check.tla.errors import TlaError
-from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 from ballotproof.spec.lang.errors import BallotproofError, Unsupported
 from ballotproof.spec.lang.model import Deadlocks, Holds, Model, Violated
@@ -101,7 +101,7 @@ def way_back(module: Path) -> str:
     """``import`` itself compares the states and verdicts of what it writes with the module's."""
     try:
         with patch.multiple(comparison, COMPARED=500, COUNTED=Limits(states=1)):
-            made = with_large_stack(lambda: import_model(load(module)))
+            made = run_on_large_stack(lambda: import_model(load(module)))
     except TlaError as error:
         return f"not imported: {error.message.partition(', for a spec')[0]}"
     return " ".join(

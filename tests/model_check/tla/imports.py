@@ -27,7 +27,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import TlaError
-from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 from ballotproof.spec.lang.errors import BallotproofError
 
@@ -49,7 +49,7 @@ def one(folder: Path, row: Row, path: Path, seconds: int, searched: bool) -> Non
     note(refused="not done in time", left=[], native="")
     module = load(folder / row.module, folder / row.path)
     try:
-        made = with_large_stack(lambda: import_model(module))
+        made = run_on_large_stack(lambda: import_model(module))
     except TlaError as error:
         note(refused=short_error_message(error))
         return

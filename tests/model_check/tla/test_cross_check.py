@@ -14,7 +14,7 @@ from ballotproof.model_check.answers.verdict import Holds, Unknown
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.tla.native import model_kernel, operators
 from ballotproof.model_check.tla.native.cross_check import SearchCrossCheck
-from ballotproof.model_check.tla.native.probes import PackedProbe
+from ballotproof.model_check.tla.native.probes import PackedStepProbe
 from ballotproof.spec.lang.errors import InternalError
 
 from .test_command import run
@@ -71,7 +71,7 @@ def test_wrong_steps_are_found_with_threads_and_packed_states(mode, tmp_path):
     with mode():
         answer, done = checked(path, "native", threads=2)
         assert (answer.evidence.states, done.result.cross_checked) == (1681, 50)
-        assert isinstance(done.probe(), PackedProbe) == (mode is packing_at_once)
+        assert isinstance(done.make_step_probe(), PackedStepProbe) == (mode is packing_at_once)
         with fault(operator.lt, "at_most"), pytest.raises(InternalError, match="only native code"):
             checked(path, "native", threads=2)
 

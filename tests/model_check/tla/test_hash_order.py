@@ -42,13 +42,13 @@ from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import check
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import EvaluationError
-from ballotproof.model_check.tla.assumptions import load_system
+from ballotproof.model_check.tla.assumptions import build_system_after_assumptions
 from ballotproof.model_check.tla.evaluate.values import show
 from ballotproof.model_check.tla.syntax import Apply
 from ballotproof.model_check.tla_model import TlaModel
 
 module = TlaModel(Path(sys.argv[1]))
-system = load_system(module.load())
+system = build_system_after_assumptions(module.load())
 machine, (state,) = system.machine, system.initial()
 for i in range(int(sys.argv[2])):
     formula = machine.compile_formula_to_function((Apply(f"F{i}"), machine.model.root.scope))

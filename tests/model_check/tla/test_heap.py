@@ -6,7 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.tla.evaluate.values import function
+from ballotproof.model_check.tla.evaluate.values import make_canonical_function
 from ballotproof.model_check.tla.native import heap as heap_module
 from ballotproof.model_check.tla.native.heap import Heap
 from ballotproof.model_check.tla.native.kernel import layout as at
@@ -73,7 +73,8 @@ def test_a_function_borrows_only_equal_values():
     heap = Heap(1 << 26)
     heap.enable_item_sharing()
     owner, other, borrower = (
-        function({(key, i): i // step for i in range(9)}) for key, step in ((1, 2), (2, 3), (3, 2))
+        make_canonical_function({(key, i): i // step for i in range(9)})
+        for key, step in ((1, 2), (2, 3), (3, 2))
     )
     heap.encode(owner)
     number = heap.encode(borrower)
@@ -86,7 +87,7 @@ def test_a_function_borrows_only_equal_values():
     for i, item in enumerate(items):
         heap.drafted[2 + i] = item
     h = values.hash_draft(heap.draft)
-    colliding = (h ^ values.hash_shape(heap.draft)) << 32 | heap.encode(owner)
+    colliding = (h ^ values.hash_draft_shape(heap.draft)) << 32 | heap.encode(owner)
     sto(values.item_sharing_table_entry(heap.m, heap.draft, h), 0, colliding)
     assert heap.decode(heap.encode(other)) == other
 
@@ -99,9 +100,9 @@ def test_functions_are_merged_as_by_the_evaluator(fewest, kernel):
         keys = random.choice([range(1, 5), range(40), [(i,) for i in range(40)]])
         sizes = random.randint(0, len(keys)), random.choice([0, 1, 1, 1, 2, 4])
         a, b = ({k: random.randrange(2) for k in random.sample(keys, n)} for n in sizes)
-        lanes.append((function(a), function(b)))
-        expected.append(function(b | a))
-    undefined = [(3, (1,)), ((1,), frozenset([1])), ((1,), function({"a": 1}))]
+        lanes.append((make_canonical_function(a), make_canonical_function(b)))
+        expected.append(make_canonical_function(b | a))
+    undefined = [(3, (1,)), ((1,), frozenset([1])), ((1,), make_canonical_function({"a": 1}))]
     found = in_lanes(kernel, "merge", lanes + undefined)
     assert found == [*map(kernel.heap.encode, expected), *[at.BAD] * len(undefined)]
 

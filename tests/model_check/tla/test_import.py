@@ -12,7 +12,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
-from ballotproof.model_check.check import RuntimeErrorReport, check
+from ballotproof.model_check.check import RuntimeErrorWithTrace, check
 from ballotproof.model_check.convert.from_tla import comparison, library_definitions
 from ballotproof.model_check.convert.from_tla.line_wrapping import wrap_line
 from ballotproof.model_check.convert.from_tla.module import import_as_text
@@ -22,7 +22,7 @@ from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.discover import find_models
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import TlaError
-from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 
 from .drawn import of_behaviours, of_values
@@ -42,7 +42,7 @@ SMALL = {
 
 @cache
 def imported(path):
-    return with_large_stack(lambda: import_as_text(load(path, None, SMALL[path])))
+    return run_on_large_stack(lambda: import_as_text(load(path, None, SMALL[path])))
 
 
 def test_imports_pass_mypy(tmp_path):
@@ -121,7 +121,7 @@ def made_of(folder, module, configuration="INIT Init NEXT Next"):
     """`import` itself compares counts and verdicts; what it had to leave out is asked here."""
     module = f"EXTENDS Integers, SequencesExt, BagsExt, Bitwise, Graphs\n{module}"
     path = put(folder, module, f"{configuration} CHECK_DEADLOCK FALSE")
-    return with_large_stack(lambda: with_omissions(load(path)))
+    return run_on_large_stack(lambda: with_omissions(load(path)))
 
 
 # What the text must hold: the first values of x, and its steps for an n of the set N.
@@ -271,8 +271,8 @@ def test_a_random_module_is_never_translated_wrongly(draw, seed, tmp_path):
     model = load(put(tmp_path, *draw(seed)))
     try:
         with patch.multiple(comparison, COMPARED=40, COUNTED=Limits(states=1, seconds=0)):
-            said = with_large_stack(lambda: with_omissions(model)).warnings
-    except (TlaError, RuntimeErrorReport) as error:
+            said = run_on_large_stack(lambda: with_omissions(model)).warnings
+    except (TlaError, RuntimeErrorWithTrace) as error:
         said = [str(error)]
     assert not [x for x in said if "whose translation" in x]
 
@@ -353,7 +353,7 @@ def counter(tmp_path, definitions):
         f"Init == x = 1\nNext == x' = 3 - x\n{definitions}\n====\n",
         encoding="utf-8",
     )
-    return with_large_stack(lambda: import_as_text(load(tmp_path / "M.tla", None, ())))
+    return run_on_large_stack(lambda: import_as_text(load(tmp_path / "M.tla", None, ())))
 
 
 def test_a_fold_of_a_bag_takes_the_result_first(tmp_path):

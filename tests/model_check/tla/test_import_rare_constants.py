@@ -13,7 +13,7 @@ import pytest
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
 from ballotproof.model_check.convert.from_tla.module import import_as_text
-from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 
 from .test_command import run
@@ -64,7 +64,7 @@ def optional(value):
 
 
 def imported(path):
-    return with_large_stack(lambda: import_as_text(load(path)))
+    return run_on_large_stack(lambda: import_as_text(load(path)))
 
 
 def prove_without_validation(path, seconds="1"):

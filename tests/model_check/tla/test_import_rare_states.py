@@ -11,7 +11,7 @@ import pytest
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
 from ballotproof.model_check.convert.from_tla.module import import_as_text
-from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 
 from .test_command import run
@@ -159,7 +159,7 @@ def test_index_zero_is_not_the_last_item(tmp_path):
 def test_a_lost_evaluation_error_is_declared(module, condition, tmp_path):
     path = write(tmp_path, *module)
     assert check_far(path) == 65
-    assert condition in with_large_stack(lambda: import_as_text(load(path)))
+    assert condition in run_on_large_stack(lambda: import_as_text(load(path)))
 
 
 @pytest.mark.parametrize("module", [
@@ -169,7 +169,7 @@ def test_a_lost_evaluation_error_is_declared(module, condition, tmp_path):
     (rf"{UNDEFINED} \in {{1, 2}}",),
 ])  # fmt: skip
 def test_an_error_that_the_import_keeps_needs_no_condition(module, tmp_path):
-    assert "restrict(" not in with_large_stack(
+    assert "restrict(" not in run_on_large_stack(
         lambda: import_as_text(load(write(tmp_path, *module)))
     )
 
@@ -179,13 +179,13 @@ def test_a_bound_name_differs_from_the_temporaries_of_a_swap(tmp_path):
 Init == x = 0 /\ y = 1
 Next == \E new_y_1 \in {0, 1} : x' = y /\ y' = IF new_y_1 = 0 THEN x ELSE 0"""
     path = put(tmp_path, text, "INIT Init NEXT Next")
-    assert "new_y_1_: int" in with_large_stack(lambda: import_as_text(load(path)))
+    assert "new_y_1_: int" in run_on_large_stack(lambda: import_as_text(load(path)))
 
 
 def test_choose_takes_strings_in_the_order_of_tlc(tmp_path):
     path = write(tmp_path, r'Far => (CHOOSE v \in {"zz", "aa"} : x >= 0) = "aa"')
     assert check_far(path) == 12
-    assert ".ZZ, Label.AA)" in with_large_stack(lambda: import_as_text(load(path)))
+    assert ".ZZ, Label.AA)" in run_on_large_stack(lambda: import_as_text(load(path)))
 
 
 @pytest.mark.parametrize("module", [
@@ -200,12 +200,12 @@ def test_the_first_element_of_a_sort_is_the_same_everywhere(module, tmp_path):
 def test_the_domain_of_a_bag_has_each_element_once(tmp_path):
     step = """y' = y (+) SetToBag({"m"})"""
     path = write(tmp_path, "Far => Cardinality(BagToSet(y)) = x", "EmptyBag", step)
-    assert "len(self.y)" not in with_large_stack(lambda: import_as_text(load(path)))
+    assert "len(self.y)" not in run_on_large_stack(lambda: import_as_text(load(path)))
 
 
 def test_a_first_index_that_is_computed_from_a_constant_fixes_it(tmp_path):
     claim = r"Far => 3 \in DOMAIN [[a |-> N] EXCEPT !.a = [i \in (@ + 1)..(@ + 1) |-> 0]].a"
-    assert "N is 2" in with_large_stack(lambda: import_as_text(load(write(tmp_path, claim))))
+    assert "N is 2" in run_on_large_stack(lambda: import_as_text(load(write(tmp_path, claim))))
 
 
 MESSAGES = """{[type |-> "a", n |-> 1], [type |-> "b", n |-> 2]}"""
@@ -227,6 +227,6 @@ def test_an_error_that_a_method_would_skip_is_declared(first, step, declared, tm
     path = write(tmp_path, "TRUE", first, step)
     path.write_text(path.read_text("utf-8").replace("Bags", "Bags, TLC"), "utf-8")
     assert check_far(path) == (65 if declared else 0)
-    text = with_large_stack(lambda: import_as_text(load(path)))
+    text = run_on_large_stack(lambda: import_as_text(load(path)))
     restrictions = text.partition("restrict(")[2]
     assert declared in restrictions if declared else not restrictions, text

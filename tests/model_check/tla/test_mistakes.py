@@ -17,7 +17,7 @@ import pytest
 from ballotproof.model_check.convert.from_tla import comparison
 from ballotproof.model_check.convert.from_tla.module import import_as_text
 from ballotproof.model_check.explore.search import Limits
-from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 from ballotproof.spec.lang.errors import BallotproofError
 
@@ -69,7 +69,7 @@ def run(seed: int, folder: Path) -> None:
         if name != "Expressions" and seed % 4 == 0:
             report_of(check_module(path, "native", limits=A_FEW))
             with patch.multiple(comparison, COMPARED=20, COUNTED=A_FEW):
-                with_large_stack(lambda: import_as_text(load(path)))
+                run_on_large_stack(lambda: import_as_text(load(path)))
 
 
 @pytest.mark.parametrize("seed", [*range(SEEDS), *FOUND])

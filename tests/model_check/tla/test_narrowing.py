@@ -6,7 +6,7 @@ import re
 import pytest
 
 from ballotproof.model_check.convert.from_tla.module import import_as_text
-from ballotproof.model_check.tla.large_stack import with_large_stack
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 
 from .test_command import run
@@ -33,7 +33,7 @@ PROOFS = [Proof(name="any size", protocol=It, of=It, instances=MODELS)]
 def imported(folder, step, constants):
     configuration = f"INIT Init NEXT Next INVARIANT Safe CHECK_DEADLOCK FALSE CONSTANT {constants}"
     path = put(folder, LOCK.replace("STEP", step), configuration)
-    return with_large_stack(lambda: import_as_text(load(path)))
+    return run_on_large_stack(lambda: import_as_text(load(path)))
 
 
 @pytest.mark.parametrize(("step", "constants", "covers"), [
@@ -82,7 +82,7 @@ Never == FALSE
 Low == n' < 3"""
     module = put(tmp_path, text, f"INIT Init NEXT Next INVARIANT Small {more}")
     path = tmp_path / f"counter_{more.split()[1]}.py"
-    path.write_text(with_large_stack(lambda: import_as_text(load(module))), encoding="utf-8")
+    path.write_text(run_on_large_stack(lambda: import_as_text(load(module))), encoding="utf-8")
     output = " ".join(run("check", str(path)).output.split())  # wrapped to the terminal's width
     assert re.search(rf"holds for this model, where {re.escape(said)} \d+ states", output)
 
@@ -97,7 +97,7 @@ Next == x' = {{{step}}}
 Inv == {invariant}"""
     module = put(folder, text, "INIT Init NEXT Next INVARIANT Inv CONSTANT N = 2")
     path = folder / f"larger_{name}.py"
-    made = with_large_stack(lambda: import_as_text(load(module)))
+    made = run_on_large_stack(lambda: import_as_text(load(module)))
     path.write_text(made.replace('"N": 2', '"N": 3'), encoding="utf-8")
     return run("check", str(path)).output
 

@@ -12,11 +12,11 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.json_output import violations_of
-from ballotproof.model_check.check import RuntimeErrorReport
+from ballotproof.model_check.check import RuntimeErrorWithTrace
 from ballotproof.model_check.explore.breadth_first import BreadthFirstSearch
 from ballotproof.model_check.explore.liveness import _LivenessChecker
 from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
-from ballotproof.model_check.explore.system import key_function
+from ballotproof.model_check.explore.system import deduplication_key_function
 from ballotproof.model_check.languages.tla import LoadedModule
 from ballotproof.model_check.tla.native import (
     kernel_calls,
@@ -48,13 +48,13 @@ def checked(path, engine, memory=None, threads=None, **settings):
 def credit_first_actions(system, found):
     """For each action, the states that it reaches from the level before and no earlier one does.
     Native code counts these as discovered; the evaluator credits the step that it meets first."""
-    key, names, first = key_function(system), list(found.actions), {}
+    key, names, first = deduplication_key_function(system), list(found.actions), {}
     levels = {key(state): state.level for state in found.expanded}
     for state in found.expanded:
         for name, _, target in (
             system.successor_tuples(state) if state.level < len(found.levels) else ()
         ):
-            if levels.get(key(target)) == state.level + 1 and system.allows(state, target):
+            if levels.get(key(target)) == state.level + 1 and system.allows_step(state, target):
                 first[key(target)] = min(first.get(key(target), len(names)), names.index(name))
     return [list(first.values()).count(i) for i in range(len(names))]
 
@@ -87,7 +87,7 @@ def outcome(path, engine, *, states=True, **settings):
             patch.object(BreadthFirstSearch, "_expand", expand_above_the_last_level),
         ):
             verdict, _ = checked(path, engine, keep_going=True, **settings)
-    except RuntimeErrorReport:
+    except RuntimeErrorWithTrace:
         return None
     evidence = verdict.evidence
     broken = {
@@ -316,9 +316,9 @@ def test_what_holds(engine, claim, tmp_path):
 def test_implications_give_values(engine, tmp_path):
     step = r"(x > 1 => x' = 0) /\ (x {} 1 => x' = x + 1) /\ x' # x"
     assert checked(counter(tmp_path, step.format("<=")), engine)[0].evidence.states == 3
-    with pytest.raises(RuntimeErrorReport, match="x' is used before"):
+    with pytest.raises(RuntimeErrorWithTrace, match="x' is used before"):
         checked(counter(tmp_path, step.format("<")), engine)
-    with pytest.raises(RuntimeErrorReport, match="used before"):
+    with pytest.raises(RuntimeErrorWithTrace, match="used before"):
         checked(counter(tmp_path, r"Zero' /\ x' = 0", "Zero == x = 0"), engine)
 
 
@@ -375,7 +375,7 @@ def test_a_large_constant_is_left_to_machine_code(tmp_path):
     'x + "a"', "CASE x = 0 -> 1", 'Assert(x = 0, "no")', "x.field",
 ])  # fmt: skip
 def test_a_mistake_comes_with_its_line_and_behaviour(engine, wrong, tmp_path):
-    with pytest.raises(RuntimeErrorReport) as raised:
+    with pytest.raises(RuntimeErrorWithTrace) as raised:
         checked(counter(tmp_path, f"x' = IF x < 3 THEN x + 1 ELSE {wrong}"), engine)
     assert raised.value.span.line == 6
     assert [state["x"] for state in raised.value.behaviour.states()] == [0, 1, 2, 3]

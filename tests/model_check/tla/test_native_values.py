@@ -14,7 +14,7 @@ import pytest
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.tla.evaluate.comparability import _find_incomparable_parts
 from ballotproof.model_check.tla.evaluate.symmetry import make_permuter
-from ballotproof.model_check.tla.evaluate.values import ModelValue, function
+from ballotproof.model_check.tla.evaluate.values import ModelValue, make_canonical_function
 from ballotproof.model_check.tla.native.heap import Heap, NotCompilable
 from ballotproof.model_check.tla.native.kernel import comparability, symmetry, values
 from ballotproof.model_check.tla.native.kernel import layout as at
@@ -54,7 +54,7 @@ def draw_type(random, depth):
 
     def draw(wrong):
         if random.random() < wrong:
-            return random.choice([*other, (), (2, 3), function({"a": 2, "b": 3})])
+            return random.choice([*other, (), (2, 3), make_canonical_function({"a": 2, "b": 3})])
         match form:
             case "set":
                 return frozenset(first(wrong) for _ in range(random.randrange(6)))
@@ -63,9 +63,13 @@ def draw_type(random, depth):
             case "tuple":
                 return first(wrong), second(wrong)
             case "record":
-                return function({"a": first(wrong), random.choice("bc"): second(wrong)})
+                return make_canonical_function(
+                    {"a": first(wrong), random.choice("bc"): second(wrong)}
+                )
             case "function":
-                return function({first(wrong): second(wrong) for _ in range(random.randrange(3))})
+                return make_canonical_function(
+                    {first(wrong): second(wrong) for _ in range(random.randrange(3))}
+                )
             case _:
                 return random.choice(own)
 
@@ -74,7 +78,7 @@ def draw_type(random, depth):
 
 def apply(kernel, op, *arguments):
     program = kernel.program
-    slots = [program.constant_slot(kernel.heap.encode(x)) for x in arguments]
+    slots = [program.intern_constant_slot(kernel.heap.encode(x)) for x in arguments]
     return kernel.runner.call("evaluate_constant", program.emit_node(op, slots))
 
 
@@ -125,7 +129,7 @@ def test_runs_of_lanes_with_one_domain_are_applied_like_single_ones(kernel):
         among = random.choice([keys[:12], keys[12:22], range(1, 11)])
         domain = among[: random.randrange(11)]
         for _ in range(random.randint(1, 9)):
-            f = function({key: random.randrange(99) for key in domain})
+            f = make_canonical_function({key: random.randrange(99) for key in domain})
             other = random.choice([f] * 9 + [5, frozenset(domain), "ab"])
             lanes.append((other, random.choice([*domain, *random.sample(keys, 3)])))
 
@@ -265,7 +269,9 @@ Next == n' = n /\ f' = [f EXCEPT ![1].a = {value}, {later}]"""
         assert outcome(put(tmp_path, module, "INIT Init NEXT Next"), "native") is None
 
 
-@pytest.mark.parametrize("collect", [frozenset, lambda keys: function({k: k[::-1] for k in keys})])
+@pytest.mark.parametrize(
+    "collect", [frozenset, lambda keys: make_canonical_function({k: k[::-1] for k in keys})]
+)
 def test_numbers_do_not_depend_on_the_order_of_python(collect):
     """They decide which state of an orbit is expanded, and so the count if a CHOOSE breaks the
     SYMMETRY. Python's order of strings and model values changes from run to run."""

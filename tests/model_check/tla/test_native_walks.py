@@ -6,7 +6,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
-from ballotproof.model_check.check import RuntimeErrorReport, SimulationSettings, check, simulate
+from ballotproof.model_check.check import RuntimeErrorWithTrace, SimulationSettings, check, simulate
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import operators, walk_batch, walk_liveness, walks
@@ -118,7 +118,7 @@ def test_an_error_comes_with_its_walk_and_levels_count_steps(tmp_path):
     module = r"""EXTENDS Naturals, TLC VARIABLE x
 Init == x = 0
 Next == x' = x + 0 \div (TLCGet("level") - 4)"""
-    with pytest.raises(RuntimeErrorReport) as raised:
+    with pytest.raises(RuntimeErrorWithTrace) as raised:
         natively(TlaModel(put(tmp_path, module, "INIT Init NEXT Next")))
     assert raised.value.behaviour.states() == [{"x": 0}] * 4
 
@@ -236,7 +236,7 @@ def test_all_steps_of_the_chosen_action_are_checked(action, claim, engine, tmp_p
 def test_an_error_in_a_step_that_is_not_taken_is_found(tmp_path):
     action = r"IF x = 0 THEN x' \in 1..50 ELSE \E i \in 1..900 : x' = 1 + 0 \div (i + x - 2)"
     model = TlaModel(put(tmp_path, f"{CHOICES}Next == {action}", "INIT Init NEXT Next"))
-    with pytest.raises(RuntimeErrorReport) as raised:
+    with pytest.raises(RuntimeErrorWithTrace) as raised:
         natively(model, SimulationSettings(seed=1, number=500, steps=2))
     assert raised.value.behaviour.states() == [{"x": 0}, {"x": 1}]
 

@@ -13,7 +13,7 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.check import RuntimeErrorReport
+from ballotproof.model_check.check import RuntimeErrorWithTrace
 from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
 from ballotproof.model_check.tla.native import (
     entry_points,
@@ -208,7 +208,7 @@ Risky == Fine /\ Next"""
     with (
         packing_at_once(batch=2),
         without_room_to_unpack(),
-        pytest.raises(RuntimeErrorReport) as error,
+        pytest.raises(RuntimeErrorWithTrace) as error,
     ):
         checked(put(tmp_path, module, f"INIT Init {given}"), "native", threads=2)
     assert [state["x"] for state in error.value.behaviour.states()] == [77, 177, 277]
@@ -255,7 +255,7 @@ def test_the_depth_limit_stops_only_if_there_is_a_deeper_state(depth, why, tmp_p
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x' = x + 100 + 0 \div (x - 277)"
-    with packing_at_once(), pytest.raises(RuntimeErrorReport) as raised:
+    with packing_at_once(), pytest.raises(RuntimeErrorWithTrace) as raised:
         checked(counter(tmp_path, step, start=r"x \in 1..100"), "native", threads=2)
     assert [state["x"] for state in raised.value.behaviour.states()] == [77, 177, 277]
 

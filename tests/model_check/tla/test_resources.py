@@ -18,7 +18,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import violations_of
-from ballotproof.model_check.check import RuntimeErrorReport, check
+from ballotproof.model_check.check import RuntimeErrorWithTrace, check
 from ballotproof.model_check.explore.interruption import forward_interrupt_to_thread
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
@@ -144,7 +144,10 @@ Inv == x # 7 \/ y # 5"""
 @pytest.mark.parametrize("resources", [{"fingerprint": 1}, {}])
 def test_an_error_comes_with_its_behaviour(resources, tmp_path):
     model = model_with(tmp_path, "INVARIANT Risky")
-    with little_memory() if not resources else eager(), pytest.raises(RuntimeErrorReport) as raised:
+    with (
+        little_memory() if not resources else eager(),
+        pytest.raises(RuntimeErrorWithTrace) as raised,
+    ):
         natively(model, **resources)
     assert [state["count"] for state in raised.value.behaviour.states()] == [0, 1, 2, 3]
 

@@ -6,7 +6,7 @@ Method: each fault is in one state of many, so that the sample of the validation
 import pytest
 
 from ballotproof.model_check.answers.verdict import Holds, verdict_json_keyword
-from ballotproof.model_check.check import RuntimeErrorReport, check
+from ballotproof.model_check.check import RuntimeErrorWithTrace, check
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla_model import TlaModel
@@ -33,7 +33,7 @@ def verdict_of(folder, more, engine=Engine.INTERPRET):
 
 @engines
 def test_an_action_constraint_without_a_value_is_an_error(engine, tmp_path):
-    with pytest.raises(RuntimeErrorReport, match="division by zero"):
+    with pytest.raises(RuntimeErrorWithTrace, match="division by zero"):
         verdict_of(tmp_path, "ACTION_CONSTRAINT Divides", engine)
 
 

@@ -9,7 +9,7 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import Holds
-from ballotproof.model_check.check import RuntimeErrorReport, check
+from ballotproof.model_check.check import RuntimeErrorWithTrace, check
 from ballotproof.model_check.languages import tla
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.native import symmetry_closure
@@ -93,7 +93,7 @@ def test_every_kind_of_violation_is_found(guard, more, expected, tmp_path):
 @pytest.mark.parametrize("negation", ["", "~"])
 def test_an_error_is_found(negation, tmp_path):
     guard = rf"(phase = 4 /\ {negation}hit => x[1])"
-    with pytest.raises(RuntimeErrorReport):
+    with pytest.raises(RuntimeErrorWithTrace):
         next(verdicts(tmp_path, guard=guard, more="CONSTRAINT Within"))
 
 

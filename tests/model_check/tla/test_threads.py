@@ -13,7 +13,7 @@ from unittest.mock import patch
 
 import pytest
 
-from ballotproof.model_check.check import RuntimeErrorReport
+from ballotproof.model_check.check import RuntimeErrorWithTrace
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.native.search import batch_shard
 from ballotproof.model_check.tla.native import kernel_loader, model_kernel, packed, thread_pool
@@ -142,7 +142,7 @@ def test_limits(settings, why, tmp_path):
 
 def test_a_mistake_comes_with_its_behaviour(tmp_path):
     step = r"x < 2000 /\ x' = x + 1000 + 0 \div (x - 1777)"
-    with eager(50), pytest.raises(RuntimeErrorReport) as raised:
+    with eager(50), pytest.raises(RuntimeErrorWithTrace) as raised:
         checked(counter(tmp_path, step, start=r"x \in 1..1000"), "native", threads=2)
     assert [state["x"] for state in raised.value.behaviour.states()] == [777, 1777]
 

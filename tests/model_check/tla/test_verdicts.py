@@ -3,7 +3,7 @@
 import pytest
 
 from ballotproof.model_check.answers.verdict import ExitCode, exit_code_of_verdict
-from ballotproof.model_check.check import RuntimeErrorReport
+from ballotproof.model_check.check import RuntimeErrorWithTrace
 from ballotproof.model_check.native.search.memory_budget import resident_memory_bytes
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.spec.lang.errors import Unsupported
@@ -25,7 +25,7 @@ def written(case, folder):
 def code(path, engine="auto"):
     try:
         return exit_code_of_verdict(check_module(path, engine, resident_memory_bytes() + (1 << 28)))
-    except RuntimeErrorReport as error:
+    except RuntimeErrorWithTrace as error:
         if error.behaviour is None:
             raise error.__cause__.error from None
         return ExitCode.SPEC

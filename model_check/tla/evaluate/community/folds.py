@@ -16,11 +16,11 @@ from ..standard_modules import (
     evaluation_error,
     function_entries,
     merge_functions,
-    ordered_elements,
+    set_elements_in_tlc_order,
 )
-from ..strict import cap, cup, expect_boolean, expect_number, expect_set, set_of, without
+from ..strict import cap, cup, expect_boolean, expect_number, expect_set, set_difference, set_of
 from ..tlc_order import in_tlc_order
-from ..values import Value, apply, domain, function, show
+from ..values import Value, apply, domain, make_canonical_function, show
 
 __all__ = [
     "BAGS_EXT",
@@ -42,7 +42,7 @@ def fold(op: Operator, base: Value, values: Iterable[Value]) -> Value:
 
 def fold_set(op: Operator, base: Value, s: Any) -> Value:
     """Fold over a set. The definition leaves the order open; this uses TLC's order."""
-    return fold(op, base, ordered_elements(s))
+    return fold(op, base, set_elements_in_tlc_order(s))
 
 
 def fold_function(op: Operator, base: Value, f: Value) -> Value:
@@ -51,7 +51,7 @@ def fold_function(op: Operator, base: Value, f: Value) -> Value:
 
 def fold_function_on_set(op: Operator, base: Value, f: Value, on: Any) -> Value:
     domain(f)
-    return fold(op, base, (apply(f, k) for k in ordered_elements(on)))
+    return fold(op, base, (apply(f, k) for k in set_elements_in_tlc_order(on)))
 
 
 def map_then_fold(op: Operator, base: Value, f: Operator, pick: Operator, s: Any) -> Value:
@@ -84,20 +84,22 @@ def injections_or_surjections(a: Any, b: Any, *, one: bool, onto: bool) -> froze
 
 
 def restrict(f: Value, s: Any) -> Value:
-    return function({x: apply(f, x) for x in ordered_elements(s)})
+    return make_canonical_function({x: apply(f, x) for x in set_elements_in_tlc_order(s)})
 
 
 def inverse(f: Value, s: Any, t: Any) -> Value:
     """Invert a function. A value outside its range may map to any element of ``s``: we take the
     first."""
     from_value: dict[Value, Value] = {}
-    ordered = list(ordered_elements(s))
+    ordered = list(set_elements_in_tlc_order(s))
     for x in ordered:
         from_value.setdefault(apply(f, x), x)
     for y in cap(function_range(f), t):
         if y not in from_value:
             raise evaluation_error(f"Inverse: no element of {show(s)} is mapped to {show(y)}")
-    return function({y: from_value.get(y, ordered[0]) for y in ordered_elements(t)})
+    return make_canonical_function(
+        {y: from_value.get(y, ordered[0]) for y in set_elements_in_tlc_order(t)}
+    )
 
 
 def invert_injective_function(f: Value) -> Value:
@@ -108,17 +110,19 @@ def invert_injective_function(f: Value) -> Value:
 
 FUNCTIONS: dict[str, Operator] = {
     "Restrict": restrict,
-    "RestrictDomain": lambda f, test: function(
+    "RestrictDomain": lambda f, test: make_canonical_function(
         {x: y for x, y in function_entries(f) if expect_boolean(test(x))}
     ),
-    "RestrictValues": lambda f, test: function(
+    "RestrictValues": lambda f, test: make_canonical_function(
         {x: y for x, y in function_entries(f) if expect_boolean(test(y))}
     ),
     "IsRestriction": lambda a, b: all(
         x in domain(b) and apply(b, x) == apply(a, x) for x in in_tlc_order(domain(a))
     ),
     "Range": function_range,
-    "Pointwise": lambda f, g, op: function({x: op(y, apply(g, x)) for x, y in function_entries(f)}),
+    "Pointwise": lambda f, g, op: make_canonical_function(
+        {x: op(y, apply(g, x)) for x, y in function_entries(f)}
+    ),
     "Inverse": inverse,
     "AntiFunction": invert_injective_function,
     "IsInjective": is_injective,
@@ -172,8 +176,8 @@ FINITE_SETS_EXT: dict[str, Operator] = {
     "MapThenSumSet": lambda op, s: sum(expect_number(op(x)) for x in expect_set(s)),
     "Quantify": lambda s, test: sum(expect_boolean(test(x)) for x in expect_set(s)),
     "kSubset": k_subset,
-    "SymDiff": lambda a, b: without(cup(a, b), cap(a, b)),
-    "FlattenSet": lambda s: frozenset().union(*map(expect_set, ordered_elements(s))),
+    "SymDiff": lambda a, b: set_difference(cup(a, b), cap(a, b)),
+    "FlattenSet": lambda s: frozenset().union(*map(expect_set, set_elements_in_tlc_order(s))),
     "UnionSet": lambda s: frozenset().union(*in_tlc_order(s)),
     "Choices": lambda s: frozenset(
         map(frozenset, itertools.product(*map(expect_set, expect_set(s))))
@@ -215,7 +219,7 @@ def fold_bag(op: Operator, base: Value, b: Value) -> Value:
 
 
 def bag_remove_all(b: Value, x: Value) -> Value:
-    return function({y: n for y, n in function_entries(b) if y != x})
+    return make_canonical_function({y: n for y, n in function_entries(b) if y != x})
 
 
 def bag_remove(b: Value, x: Value) -> Value:
@@ -223,11 +227,17 @@ def bag_remove(b: Value, x: Value) -> Value:
     if not is_element(x, domain(b)):
         return b
     count = expect_number(apply(b, x))
-    return bag_remove_all(b, x) if count == 1 else merge_functions(function({x: count - 1}), b)
+    return (
+        bag_remove_all(b, x)
+        if count == 1
+        else merge_functions(make_canonical_function({x: count - 1}), b)
+    )
 
 
 BAGS_EXT: dict[str, Operator] = {
-    "BagAdd": lambda b, x: merge_functions(function({x: count_copies_in_bag(b, x) + 1}), b),
+    "BagAdd": lambda b, x: merge_functions(
+        make_canonical_function({x: count_copies_in_bag(b, x) + 1}), b
+    ),
     "BagRemove": bag_remove,
     "BagRemoveAll": bag_remove_all,
     "MapThenFoldBag": map_then_fold_bag,

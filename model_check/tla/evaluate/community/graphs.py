@@ -11,9 +11,14 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..sets import Records, Subsets
-from ..standard_modules import Operator, evaluation_error, function_entries, ordered_elements
+from ..standard_modules import (
+    Operator,
+    evaluation_error,
+    function_entries,
+    set_elements_in_tlc_order,
+)
 from ..strict import cap, expect_boolean, expect_set
-from ..values import Function, Value, apply, function, show
+from ..values import Function, Value, apply, make_canonical_function, show
 
 __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
 
@@ -32,7 +37,7 @@ def reachable_from(starts: Iterable[Value], follow: Edges) -> frozenset[Value]:
     return frozenset(found)
 
 
-def edges_of(graph: Value) -> list[tuple[Value, Value]]:
+def list_edges_between_nodes(graph: Value) -> list[tuple[Value, Value]]:
     """List the edges that join two nodes of the graph."""
     nodes = graph["node"]
     return [
@@ -42,13 +47,13 @@ def edges_of(graph: Value) -> list[tuple[Value, Value]]:
     ]
 
 
-def ordered_edges(graph: Value) -> Iterable[Value]:
-    return ordered_elements(graph["edge"])
+def edges_in_tlc_order(graph: Value) -> Iterable[Value]:
+    return set_elements_in_tlc_order(graph["edge"])
 
 
 def directed_adjacency(graph: Value) -> Edges:
     after: dict[Value, list[Value]] = {}
-    for a, b in edges_of(graph):
+    for a, b in list_edges_between_nodes(graph):
         after.setdefault(a, []).append(b)
     return lambda x: after.get(x, ())
 
@@ -78,7 +83,7 @@ def is_bipartite(graph: Value, u: Any, v: Any) -> bool:
     return (
         not cap(u, v)
         and graph["node"] <= u | v
-        and all((a in u and b in v) or (b in u and a in v) for a, b in ordered_edges(graph))
+        and all((a in u and b in v) or (b in u and a in v) for a, b in edges_in_tlc_order(graph))
     )
 
 
@@ -121,7 +126,7 @@ def has_cycle(graph: Value) -> bool:
     return any(n in reachable_from([n], directed_adjacency(graph)) for n in graph["node"])
 
 
-def is_tree(graph: Value, root: Value) -> bool:
+def is_tree_with_root(graph: Value, root: Value) -> bool:
     """Whether a graph is a tree with this root, where edges lead from a node to its parent."""
     if not is_directed_graph(graph) or root not in graph["node"]:
         return False
@@ -143,20 +148,20 @@ GRAPHS: dict[str, Operator] = {
     ),
     "Transpose": transpose,
     "IsUndirectedGraph": lambda g: (
-        is_directed_graph(g) and all((b, a) in g["edge"] for a, b in ordered_edges(g))
+        is_directed_graph(g) and all((b, a) in g["edge"] for a, b in edges_in_tlc_order(g))
     ),
     "SimplePath": lambda g: simple_paths(g, directed_adjacency(g)),
     "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, directed_adjacency(g)),
     "IsStronglyConnected": lambda g: all(
         reachable_from([n], directed_adjacency(g)) | {n} == g["node"] for n in g["node"]
     ),
-    "ConnectionsIn": lambda g: function(
+    "ConnectionsIn": lambda g: make_canonical_function(
         {
             (m, n): m == n or n in reachable_from([m], directed_adjacency(g))
             for m, n in all_pairs(g["node"])
         }
     ),
-    "IsTreeWithRoot": is_tree,
+    "IsTreeWithRoot": is_tree_with_root,
     "GraphUnion": lambda g, h: Function(
         {"edge": g["edge"] | h["edge"], "node": g["node"] | h["node"]}
     ),
@@ -171,8 +176,8 @@ GRAPHS: dict[str, Operator] = {
     "Descendants": descendants,
     "InDegree": lambda g, n: len(predecessors(g, n)),
     "OutDegree": lambda g, n: len(successors(g, n)),
-    "Roots": lambda g: g["node"] - frozenset(b for _, b in edges_of(g)),
-    "Leaves": lambda g: g["node"] - frozenset(a for a, _ in edges_of(g)),
+    "Roots": lambda g: g["node"] - frozenset(b for _, b in list_edges_between_nodes(g)),
+    "Leaves": lambda g: g["node"] - frozenset(a for a, _ in list_edges_between_nodes(g)),
     "EmptyGraph": lambda: Function({"node": frozenset(), "edge": frozenset()}),
     "UndirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
@@ -187,7 +192,7 @@ GRAPHS: dict[str, Operator] = {
 def is_undirected_graph(graph: Value, *, loops: bool = True) -> bool:
     return set(graph) == {"node", "edge"} and all(
         1 + (not loops) <= len(expect_set(e)) <= 2 and e <= graph["node"]
-        for e in ordered_edges(graph)
+        for e in edges_in_tlc_order(graph)
     )
 
 
@@ -210,11 +215,15 @@ UNDIRECTED: dict[str, Operator] = {
 # --------------------------------------------------------------------------------- relations
 def make_function_relation_predicate(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
     """Turn a law into an operator on a relation given as a Boolean function of two arguments."""
-    return lambda r, s: test(lambda x, y: expect_boolean(apply(r, (x, y))), [*ordered_elements(s)])
+    return lambda r, s: test(
+        lambda x, y: expect_boolean(apply(r, (x, y))), [*set_elements_in_tlc_order(s)]
+    )
 
 
 def make_operator_relation_predicate(test: Callable[[Callable[..., bool], Any], bool]) -> Operator:
-    return lambda op, s: test(lambda x, y: expect_boolean(op(x, y)), [*ordered_elements(s)])
+    return lambda op, s: test(
+        lambda x, y: expect_boolean(op(x, y)), [*set_elements_in_tlc_order(s)]
+    )
 
 
 def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
@@ -222,10 +231,10 @@ def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
         return [y for y in s if expect_boolean(apply(r, (x, y)))]
 
     ahead_of = {x: reachable_from([x], related_to) | ({x} if reflexive else set()) for x in s}
-    return function({(x, y): y in ahead_of[x] for x in s for y in s})
+    return make_canonical_function({(x, y): y in ahead_of[x] for x in s for y in s})
 
 
-def ordered_pairs(elements: Iterable[Value]) -> Iterable[tuple[Value, Value]]:
+def all_pairs_in_tlc_order(elements: Iterable[Value]) -> Iterable[tuple[Value, Value]]:
     r"""Return the pairs in the order of ``\A x, y \in S`` in TLC, where x varies fastest."""
     return ((x, y) for y, x in itertools.product(elements, repeat=2))
 
@@ -233,13 +242,13 @@ def ordered_pairs(elements: Iterable[Value]) -> Iterable[tuple[Value, Value]]:
 LAWS: dict[str, Callable[[Callable[..., bool], Any], bool]] = {
     "IsReflexive": lambda r, s: all(r(x, x) for x in s),
     "IsIrreflexive": lambda r, s: not any(r(x, x) for x in s),
-    "IsSymmetric": lambda r, s: all(r(x, y) == r(y, x) for x, y in ordered_pairs(s)),
+    "IsSymmetric": lambda r, s: all(r(x, y) == r(y, x) for x, y in all_pairs_in_tlc_order(s)),
     "IsAntiSymmetric": lambda r, s: all(
-        x == y or not (r(x, y) and r(y, x)) for x, y in ordered_pairs(s)
+        x == y or not (r(x, y) and r(y, x)) for x, y in all_pairs_in_tlc_order(s)
     ),
-    "IsAsymmetric": lambda r, s: not any(r(x, y) and r(y, x) for x, y in ordered_pairs(s)),
+    "IsAsymmetric": lambda r, s: not any(r(x, y) and r(y, x) for x, y in all_pairs_in_tlc_order(s)),
     "IsTransitive": lambda r, s: all(
-        r(x, z) for x, y in ordered_pairs(s) if r(x, y) for z in s if r(y, z)
+        r(x, z) for x, y in all_pairs_in_tlc_order(s) if r(x, y) for z in s if r(y, z)
     ),
 }
 LAWS |= {
@@ -253,10 +262,11 @@ LAWS |= {
 LAWS |= {
     "IsStrictlyTotallyOrdered": lambda r, s: (
         LAWS["IsStrictlyPartiallyOrdered"](r, s)
-        and all(x == y or r(x, y) or r(y, x) for x, y in ordered_pairs(s))
+        and all(x == y or r(x, y) or r(y, x) for x, y in all_pairs_in_tlc_order(s))
     ),
     "IsTotallyOrdered": lambda r, s: (
-        LAWS["IsPartiallyOrdered"](r, s) and all(r(x, y) or r(y, x) for x, y in ordered_pairs(s))
+        LAWS["IsPartiallyOrdered"](r, s)
+        and all(r(x, y) or r(y, x) for x, y in all_pairs_in_tlc_order(s))
     ),
 }
 

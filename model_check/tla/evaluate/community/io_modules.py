@@ -25,7 +25,7 @@ from ..values import Function, ModelValue, Value, show, sort_values
 __all__ = ["CSV", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG"]
 
 
-def unsupported_operator(name: str, takes: int) -> Operator:
+def make_unsupported_operator(name: str, takes: int) -> Operator:
     """Create an operator with ``takes`` arguments that always raises an error."""
 
     def refuse(*_: Value) -> Value:
@@ -40,7 +40,7 @@ def unsupported_operator(name: str, takes: int) -> Operator:
 
 
 # --------------------------------------------------------------------------------------- JSON
-def to_json_string(value: Value) -> str:
+def quote_as_json_string(value: Value) -> str:
     """Format a value as a JSON string. Any value but a string is first shown as TLA+."""
     shown = value if isinstance(value, str) else show(value)
     return json.dumps(shown, ensure_ascii=False)
@@ -58,7 +58,7 @@ def to_json(value: Value) -> str:
         case Function():
             return to_json_object(value)
         case str() | ModelValue():
-            return to_json_string(value)
+            return quote_as_json_string(value)
         case _:
             return to_json(value.force())
 
@@ -72,7 +72,9 @@ def to_json_object(value: Value) -> str:
     if not isinstance(value, Function):
         return to_json(value)
     return (
-        "{" + ",".join(f"{to_json_string(k)}:{to_json(value[k])}" for k in sort_values(value)) + "}"
+        "{"
+        + ",".join(f"{quote_as_json_string(k)}:{to_json(value[k])}" for k in sort_values(value))
+        + "}"
     )
 
 
@@ -144,7 +146,7 @@ JSON: dict[str, Operator] = {
 CSV: dict[str, Operator] = {
     "CSVWrite": lambda _, __, ___: True,
     "CSVWriteRecord": lambda _, __, ___, ____: True,
-    "CSVRead": unsupported_operator("CSVRead", 3),
+    "CSVRead": make_unsupported_operator("CSVRead", 3),
     "CSVRecords": lambda file: len(read_lines(file)) if Path(file).exists() else 0,
 }
 
@@ -164,12 +166,12 @@ IO_UTILS: dict[str, Operator] = {
     "zeroPadN": lambda n, width: str(n).rjust(width, "0"),
     "Serialize": lambda _, __, ___: Function(DONE),
     "IOSerialize": lambda _, __, ___: True,
-    "Deserialize": unsupported_operator("Deserialize", 2),
-    "IODeserialize": unsupported_operator("IODeserialize", 2),
-    "IOExec": unsupported_operator("IOExec", 1),
-    "IOEnvExec": unsupported_operator("IOEnvExec", 2),
-    "IOExecTemplate": unsupported_operator("IOExecTemplate", 2),
-    "IOEnvExecTemplate": unsupported_operator("IOEnvExecTemplate", 3),
+    "Deserialize": make_unsupported_operator("Deserialize", 2),
+    "IODeserialize": make_unsupported_operator("IODeserialize", 2),
+    "IOExec": make_unsupported_operator("IOExec", 1),
+    "IOEnvExec": make_unsupported_operator("IOEnvExec", 2),
+    "IOExecTemplate": make_unsupported_operator("IOExecTemplate", 2),
+    "IOEnvExecTemplate": make_unsupported_operator("IOEnvExecTemplate", 3),
 }
 
 

@@ -17,13 +17,13 @@ from ..standard_modules import (
     expect_sequence_or_string,
     make_bag,
     merge_functions,
-    ordered_elements,
+    set_elements_in_tlc_order,
     sort_seq,
     sub_seq,
 )
 from ..strict import cup, expect_boolean, expect_number, expect_set
 from ..tlc_order import in_tlc_order
-from ..values import Value, apply, contains, domain, function, show, values_equal
+from ..values import Value, apply, contains, domain, make_canonical_function, show, values_equal
 from .folds import fold, fold_function, function_range
 
 __all__ = ["SEQUENCES_EXT"]
@@ -101,7 +101,7 @@ def remove_first_match(q: Value, test: Operator) -> Value:
 
 def replace_at(q: Value, i: int, x: Value) -> Value:
     """Compute ``[q EXCEPT ![i] = x]``, where ``q`` may be any function."""
-    return merge_functions(function({i: x}), q) if contains(domain(q), i) else q
+    return merge_functions(make_canonical_function({i: x}), q) if contains(domain(q), i) else q
 
 
 def interleave(a: Value, b: Value) -> Value:
@@ -114,7 +114,7 @@ def flatten(q: Value) -> Value:
     return reduce(concat, expect_sequence(q)) if expect_sequence_or_string(q) else q
 
 
-def sub_seqs(q: Value) -> frozenset[Value]:
+def contiguous_subsequences(q: Value) -> frozenset[Value]:
     size = len(expect_sequence_or_string(q))
     return frozenset(q[i:j] for i in range(size + 1) for j in range(i, size + 1))
 
@@ -157,9 +157,9 @@ def bounded_sequences(s: Any, n: int) -> Any:
 SEQUENCES_EXT: dict[str, Operator] = {
     "ToSet": function_range,
     "ToBag": lambda q: make_bag({x: q.count(x) for x in expect_sequence(q)}),
-    "SetToSeq": lambda s: tuple(ordered_elements(s)),
+    "SetToSeq": lambda s: tuple(set_elements_in_tlc_order(s)),
     "SetToSeqs": lambda s: frozenset(itertools.permutations(expect_set(s))),
-    "SetToSortSeq": lambda s, less: sort_seq(tuple(ordered_elements(s)), less),
+    "SetToSortSeq": lambda s, less: sort_seq(tuple(set_elements_in_tlc_order(s)), less),
     "SetToAllKPermutations": lambda s: frozenset(
         p for k in range(len(expect_set(s)) + 1) for p in itertools.permutations(s, k)
     ),
@@ -210,7 +210,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "Zip": lambda a, b: tuple(zip(expect_sequence(a), expect_sequence(b), strict=False)),
     "Interleave": interleave,
     "Indexed": lambda q: tuple(enumerate(expect_sequence(q), 1)),
-    "SubSeqs": sub_seqs,
+    "SubSeqs": contiguous_subsequences,
     "AllSubSeqs": lambda q: frozenset(
         tuple(c) for k in range(len(q) + 1) for c in itertools.combinations(expect_sequence(q), k)
     ),

@@ -25,7 +25,7 @@ from .values import copy, fill, item, permute_or_sort_set, size
 from .words import div, ld, ld32, prefetch, st8, sto, sto32
 
 
-def count_batches(count: int) -> int:
+def count_lane_groups(count: int) -> int:
     """Return how many times all lanes are needed for this many items."""
     return div(count + LANES - 1, LANES)
 
@@ -77,7 +77,7 @@ def filter_allowed_steps(m: int, listed: int) -> int:
     lanes = ld(m, at.STACK)
     free = lanes + COLUMN
     kept = 0
-    for part in range(count_batches(listed)):
+    for part in range(count_lane_groups(listed)):
         steps = ld(m, at.ORDER) + 4 * LANES * part
         count = min(listed - LANES * part, LANES)
         for i in range(count):
@@ -112,7 +112,7 @@ def compute_successor_keys(m: int, listed: int) -> int:
     """Give the steps in ORDER their keys, and return whether all have one."""
     every = ld(m, at.ALL_LANES)
     set_tlcget_level(m, 1)
-    for part in range(count_batches(listed) if ld(m, at.KEYS) else 0):
+    for part in range(count_lane_groups(listed) if ld(m, at.KEYS) else 0):
         count = min(listed - LANES * part, LANES)
         sto(m, at.TARGET, ld(m, at.ORDER) + 4 * LANES * part)
         load_state_variables(
@@ -174,7 +174,7 @@ def expand_loaded_states(m: int) -> int:
     return 1
 
 
-def begin_batch(m: int) -> None:
+def clear_batch_records(m: int) -> None:
     """Empty RECORDS and TOTALS."""
     sto(m, at.RECORDS_USED, 0)
     fill(ld(m, at.TOTALS), 0, 6 * ld(m, at.ACTIONS))
@@ -194,7 +194,7 @@ def append_successors_of_rows(m: int, rows: int, parents: int, first: int, end: 
 
 def expand_batch(m: int, rows: int, parents: int, first: int, end: int) -> int:
     """Do the same for a new batch."""
-    begin_batch(m)
+    clear_batch_records(m)
     return append_successors_of_rows(m, rows, parents, first, end)
 
 
@@ -225,7 +225,7 @@ def check_invariants_of_rows(m: int, rows: int, stride: int, total: int, verdict
     within = ld(m, at.STACK)
     free = within + COLUMN
     set_tlcget_level(m, 1)
-    for part in range(count_batches(total)):
+    for part in range(count_lane_groups(total)):
         first = LANES * part
         count = min(total - first, LANES)
         load_state_variables(
@@ -290,7 +290,7 @@ def view_merged_distinguishable_states(
     merged = ld(m, at.STACK)
     ours = merged + COLUMN
     free = ours + COLUMN
-    for part in range(count_batches(count)):
+    for part in range(count_lane_groups(count)):
         listed = 0
         for i in range(LANES * part, min(count, LANES * part + LANES)):
             record = records + ld(m, at.RECORD_BYTES) * i

@@ -21,7 +21,6 @@ from .values import (
     block_item,
     block_item_count,
     block_items_address,
-    clear_queue,
     comparability_class,
     derived_cache_entry,
     element_index,
@@ -31,6 +30,7 @@ from .values import (
     item,
     items,
     next_draft_address,
+    reset_draft_queue,
     shape,
     size,
     sort_items_into_set,
@@ -158,7 +158,7 @@ def evaluate_merge_node(m: int, n: int, lanes: int, count: int, out: int, free: 
     b = evaluate_operand(m, n, 1, lanes, count, free + COLUMN)
     queue = free + 2 * COLUMN
     for has_domains in range(2):
-        waiting = clear_queue(queue)
+        waiting = reset_draft_queue(queue)
         for i in range(count):
             lane = ld32(lanes, i)
             to = next_draft_address(queue, waiting)
@@ -175,7 +175,7 @@ def evaluate_merge_node(m: int, n: int, lanes: int, count: int, out: int, free: 
 def evaluate_construct_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Build the value of shape X whose items are the operands."""
     queue = evaluate_operands(m, n, 0, lanes, count, free)
-    waiting = clear_queue(queue)
+    waiting = reset_draft_queue(queue)
     for i in range(count):
         lane = ld32(lanes, i)
         to = next_draft_address(queue, waiting)

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from . import layout as at
 from .layout import HEAP, ITEMS, NO_COPY, SET
-from .threads import acquire, main_thread_registers, release
+from .threads import acquire_lock, main_thread_registers, release_lock
 from .words import copy8, ld, ld8, ld32, load_acquire, lshr, st8, sto, sto32, store_release, wmul
 
 
@@ -35,7 +35,7 @@ def has_wide_codes(block: int) -> int:
     return ld32(block, 2) & 1
 
 
-def compressed_size(block: int) -> int:
+def compressed_size_in_items(block: int) -> int:
     """Return the number of items that take as much room as the codes of a block."""
     return (count_codes(block) << has_wide_codes(block)) + 5 >> 2
 
@@ -44,7 +44,7 @@ def decompressed_block_size(count: int) -> int:
     return count + 3 & -2
 
 
-def code_of_element(c: int, v: int) -> int:
+def intern_element_code(c: int, v: int) -> int:
     """Return the code of a value, which gets one if it has none; -1 if none is left."""
     table = ld(c, at.ELEMENT_CODES)
     place = lshr(wmul(v, at.MIX), 64 - at.ELEMENT_CODE_BITS)
@@ -72,14 +72,14 @@ def try_compress_draft_set(c: int, draft: int) -> int:
     codes = block + ITEMS + 2
     all_codes = 0
     for i in range(count):
-        code = code_of_element(c, ld32(draft + ITEMS, i))
+        code = intern_element_code(c, ld32(draft + ITEMS, i))
         all_codes |= code
         st8(codes, i, code & 255)
         st8(codes + count, i, code >> 8 & 255)
     st8(block, ITEMS, 2 * count + (all_codes > 255) & 255)
     st8(block, ITEMS + 1, count >> 7)
     sto32(block, 0, SET)
-    sto32(block, 1, compressed_size(block))
+    sto32(block, 1, compressed_size_in_items(block))
     return all_codes >= 0
 
 
@@ -115,10 +115,10 @@ def decompress_set(m: int, v: int) -> int:
     """Return where the copy of a compressed set is, counted like the number of a value."""
     c = main_thread_registers(m)
     if not decompressed_copy_offset(c, v):
-        acquire(m, ld(m, at.INTERN_LOCK))
+        acquire_lock(m, ld(m, at.INTERN_LOCK))
         if not decompressed_copy_offset(c, v):
             write_decompressed_copy(c, v)
-        release(m, ld(m, at.INTERN_LOCK))
+        release_lock(m, ld(m, at.INTERN_LOCK))
     return ld(c, at.COPIES) + decompressed_copy_offset(c, v)
 
 
@@ -170,4 +170,4 @@ def discard_compressed_set(c: int, v: int) -> None:
     """Give the block of a set that is freed, and has no copy, the size field of a plain one."""
     block = block_address(c, v)
     sto(c, at.COPIES_ROOM, ld(c, at.COPIES_ROOM) + decompressed_block_size(count_codes(block)))
-    sto32(block, 1, compressed_size(block))
+    sto32(block, 1, compressed_size_in_items(block))

@@ -11,7 +11,7 @@ from __future__ import annotations
 from . import layout as at
 from .encoding import gather_bits, scratch_address
 from .layout import TAG
-from .threads import acquire, release
+from .threads import acquire_lock, release_lock
 from .values import copy, fill, hash_items, items_equal
 from .words import (
     copy8,
@@ -51,7 +51,7 @@ def select_all_lanes(m: int) -> int:
 
 
 # ------------------------------------------------------------------------------------ claims
-def scan_not_cached_true(m: int, group: int, w: int) -> int:
+def scan_bitmap_for_uncached_lanes(m: int, group: int, w: int) -> int:
     bitmap = ld(group, at.DIRECT)
     states = ld(m, at.SHOWN)
     lanes = scratch_address(m, at.SIFTED)
@@ -69,7 +69,11 @@ def list_lanes_not_cached_true(m: int, group: int) -> int:
     if not is_directly_cached(group):
         return select_all_lanes(m)
     w = ld(m, at.WORDS)
-    return scan_not_cached_true(m, group, 1) if w == 1 else scan_not_cached_true(m, group, w)
+    return (
+        scan_bitmap_for_uncached_lanes(m, group, 1)
+        if w == 1
+        else scan_bitmap_for_uncached_lanes(m, group, w)
+    )
 
 
 def cache_property_as_true(m: int, group: int, lane: int) -> None:
@@ -102,7 +106,7 @@ def replay_cached_steps(m: int, lists: int, lanes: int, enabled: int) -> None:
     sto(m, at.STEPS_USED, used)
 
 
-def scan_uncached_lanes(m: int, group: int, w: int) -> int:
+def replay_hits_for_state_width(m: int, group: int, w: int) -> int:
     blocks = ld(group, at.DIRECT)
     lists = ld(ld(group, at.COMMON), at.LISTS)
     states = ld(m, at.SHOWN)
@@ -136,12 +140,16 @@ def scan_uncached_lanes(m: int, group: int, w: int) -> int:
     return unknown
 
 
-def list_uncached_lanes(m: int, group: int) -> int:
+def replay_hits_and_list_misses(m: int, group: int) -> int:
     """Record the cached steps. List the other lanes as SIFTED, and count them."""
     if not is_directly_cached(group):
         return select_all_lanes(m)
     w = ld(m, at.WORDS)
-    return scan_uncached_lanes(m, group, 1) if w == 1 else scan_uncached_lanes(m, group, w)
+    return (
+        replay_hits_for_state_width(m, group, 1)
+        if w == 1
+        else replay_hits_for_state_width(m, group, w)
+    )
 
 
 def intern_step_list(header: int, source: int, result: int, span: int) -> int:
@@ -177,7 +185,7 @@ def publish_steps_to_cache(m: int, group: int, source: int, new: int) -> None:
         return
     header = ld(group, at.COMMON)
     blocks = ld(group, at.DIRECT)
-    acquire(m, ld(m, at.INTERN_LOCK))
+    acquire_lock(m, ld(m, at.INTERN_LOCK))
     for k in range(new):
         lane = ld32(scratch_address(m, at.UNKNOWN), k)
         result = ld(ld(scratch_address(m, at.RESULTS), lane), 0)
@@ -194,4 +202,4 @@ def publish_steps_to_cache(m: int, group: int, source: int, new: int) -> None:
         if not ld32(ld(header, at.LISTS), entry):
             place = intern_step_list(header, source, result, ld(m, at.SPAN)) >> 32
             store_release_half_word(ld(header, at.LISTS), entry, place << at.TAG_BITS | count)
-    release(m, ld(m, at.INTERN_LOCK))
+    release_lock(m, ld(m, at.INTERN_LOCK))

@@ -12,7 +12,7 @@ from __future__ import annotations
 from . import layout as at
 from .layout import BAD, ITEMS, PRESENT, TAG
 from .steps import invalidate_cached_variable_reads, step_address
-from .threads import acquire, main_thread_registers, release
+from .threads import acquire_lock, main_thread_registers, release_lock
 from .values import (
     call_python_callback,
     fill,
@@ -107,12 +107,12 @@ def value_of_code(m: int, leaf: int, code: int) -> int:
     return ld(find_code_table_entry(ld(m, at.MEANINGS), key, 32), 0) << 32 >> 32
 
 
-def code_of_value(m: int, leaf: int, v: int) -> int:
+def intern_leaf_code(m: int, leaf: int, v: int) -> int:
     """Return the code of a value in a leaf, or -1 if codes or bits have run out."""
     key = ld(leaf, at.NUMBER) << 32 | v & 0xFFFFFFFF
     entry = load_acquire(find_code_table_entry(ld(m, at.CODES), key, at.CODE_BITS), 0)
     if entry >> at.CODE_BITS != key:
-        acquire(m, ld(m, at.INTERN_LOCK))
+        acquire_lock(m, ld(m, at.INTERN_LOCK))
         place = find_code_table_entry(ld(m, at.CODES), key, at.CODE_BITS)
         code = ld(leaf, at.SIZE)
         new = not ld(place, 0) and ld(main_thread_registers(m), at.CODED) < 1 << at.CODE_BITS
@@ -125,17 +125,17 @@ def code_of_value(m: int, leaf: int, v: int) -> int:
             sto(leaf, at.SIZE, code + 1)
             sto(main_thread_registers(m), at.CODED, ld(main_thread_registers(m), at.CODED) + 1)
         entry = ld(place, 0)
-        release(m, ld(m, at.INTERN_LOCK))
+        release_lock(m, ld(m, at.INTERN_LOCK))
     return entry & (1 << at.CODE_BITS) - 1 if entry else -1
 
 
 # ----------------------------------------------------------------------------------- packing
-def encode(m: int, part: int, v: int, to: int) -> None:
+def encode_into_packed_bits(m: int, part: int, v: int, to: int) -> None:
     """Set the bits that encode a value, or set FAILED."""
     if v == BAD:
         sto(m, at.FAILED, 1)
     elif not ld(part, at.SHAPE):
-        code = code_of_value(m, part, v)
+        code = intern_leaf_code(m, part, v)
         if code < 0:
             sto(m, at.FAILED, 1)
         for j in range(ld(m, at.WORDS)):
@@ -146,14 +146,16 @@ def encode(m: int, part: int, v: int, to: int) -> None:
         sto(m, at.FAILED, 1)
     else:
         for i in range(ld(part, at.SIZE)):
-            encode(m, ld(part, at.CHILDREN + i), item(m, v, i), to)
+            encode_into_packed_bits(m, ld(part, at.CHILDREN + i), item(m, v, i), to)
 
 
 def encode_symmetric_images(m: int, variable: int, v: int, to: int, free: int) -> None:
     zero_words(to, ld(m, at.SPAN))
     for k in range(size(m, ld(m, at.PERMUTATIONS))):
         image = permute_or_sort_set(m, v, item(m, ld(m, at.PERMUTATIONS), k), free) if k else v
-        encode(m, ld(ld(m, at.PARTS), variable), image, to + 8 * k * ld(m, at.WORDS))
+        encode_into_packed_bits(
+            m, ld(ld(m, at.PARTS), variable), image, to + 8 * k * ld(m, at.WORDS)
+        )
 
 
 def cached_symmetric_encodings(m: int, variable: int, v: int, free: int) -> int:
@@ -190,23 +192,23 @@ def pack_rows(m: int, rows: int, parents: int, count: int, origins: int) -> None
 
 
 # --------------------------------------------------------------------------------- unpacking
-def decode(m: int, part: int, state: int, to: int) -> int:
+def decode_part_uncached(m: int, part: int, state: int, to: int) -> int:
     w = ld(m, at.WORDS)
     if ld(part, at.SHAPE):
         free = to + ITEMS + 4 * ld(part, at.SIZE)
         for i in range(ld(part, at.SIZE)):
-            sto32(to + ITEMS, i, decode_value(m, ld(part, at.CHILDREN + i), state, free, w))
+            sto32(to + ITEMS, i, decode_part_cached(m, ld(part, at.CHILDREN + i), state, free, w))
         return intern_if_draft(m, write_value_header(to, ld(part, at.SHAPE), ld(part, at.SIZE)), to)
     return value_of_code(m, part, gather_bits(state, part, w))
 
 
-def decode_value(m: int, part: int, state: int, free: int, w: int) -> int:
+def decode_part_cached(m: int, part: int, state: int, free: int, w: int) -> int:
     """Return the value of a part of a packed state, through a cache."""
     first = ld(state, 0) & ld(part, 0) | ld(part, at.NUMBER)
     place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
     entry = scratch_address(m, at.DECODED) + 8 * (w + 1) * place
     if differs_under_mask(entry, first, state, part, w):
-        sto(entry, w, decode(m, part, state, free))
+        sto(entry, w, decode_part_uncached(m, part, state, free))
         masked_copy(entry, first, state, part, w)
     return ld(entry, w)
 
@@ -233,7 +235,9 @@ def unpack_lane_variables(m: int, lanes: int, count: int) -> None:
         column = ld(m, at.SLOTS + j)
         for i in range(count):
             lane = ld32(lanes, i)
-            sto32(column, lane, decode_value(m, part, states + 8 * w * lane, ld(m, at.STACK), w))
+            sto32(
+                column, lane, decode_part_cached(m, part, states + 8 * w * lane, ld(m, at.STACK), w)
+            )
     sto(m, at.VARIABLES, ld(m, at.SLOTS))
     invalidate_cached_variable_reads(m, lanes, count)
 
@@ -253,7 +257,9 @@ def compute_symmetric_images(m: int, w: int, span: int) -> None:
             place = lshr(masked_hash(first, state, part, w), 64 - at.RECENT_BITS)
             entry = mirrors + 8 * (w + span) * place
             if differs_under_mask(entry, first, state, part, w):
-                encode_symmetric_images(m, j, decode(m, part, state, free), entry + 8 * w, free)
+                encode_symmetric_images(
+                    m, j, decode_part_uncached(m, part, state, free), entry + 8 * w, free
+                )
                 masked_copy(entry, first, state, part, w)
             xor_words(images + 8 * span * lane, entry + 8 * w, span)
 
@@ -272,11 +278,13 @@ def address_of_symmetric_images(m: int) -> int:
 def unpack_row(m: int, state: int, row: int) -> None:
     for j in range(ld(m, at.WIDTH)):
         sto32(
-            row, j, decode_value(m, ld(ld(m, at.PARTS), j), state, ld(m, at.STACK), ld(m, at.WORDS))
+            row,
+            j,
+            decode_part_cached(m, ld(ld(m, at.PARTS), j), state, ld(m, at.STACK), ld(m, at.WORDS)),
         )
 
 
-def parent_of(m: int, number: int) -> int:
+def find_parent_of_packed_state(m: int, number: int) -> int:
     """Return the number of a packed state's parent.
 
     A stored state is tagged with the lane of its parent. For each batch, BIRTHS has its first new
@@ -302,7 +310,7 @@ def unpack_states_into_step_buffer(
         unpack_row(m, packed_state_address(m, first + i), row)
         position = 0
         if level_start >= 0:
-            position = parent_of(m, first + i)
+            position = find_parent_of_packed_state(m, first + i)
             if origins:
                 position = ld32(origins, position)
             position -= level_start

@@ -84,7 +84,7 @@ def drop_edges_outside_constraints(m: int, parents: int) -> None:
     sto(m, at.EDGES_USED, used)
 
 
-def set_flag(m: int, register: int, i: int, bit: int) -> None:
+def set_node_or_edge_bit(m: int, register: int, i: int, bit: int) -> None:
     sto(ld(m, register), i, ld(ld(m, register), i) | bit)
 
 
@@ -102,14 +102,14 @@ def mark_fair_action(m: int, rows: int, parents: int, action: int, bit: int, any
         for step in range(ld(m, at.STEPS_USED)):
             state = step_address(m, step)
             v = ld32(ld(m, at.POSITIONS), ld32(state, -2))
-            set_flag(m, at.ENABLED, v, bit)
+            set_node_or_edge_bit(m, at.ENABLED, v, bit)
             for e in range(first_edge(m, v) + 1, first_edge(m, v + 1)):
                 target = states + ld(m, at.ROW_BYTES) * ld32(ld(m, at.EDGES), e)
                 i = 0
                 while i < ld(m, WIDTH) and ld32(state, i) in (ld32(target, i), anything):
                     i += 1
                 if i == ld(m, WIDTH):
-                    set_flag(m, at.TAKEN, e, bit)
+                    set_node_or_edge_bit(m, at.TAKEN, e, bit)
     return steps
 
 
@@ -128,7 +128,7 @@ def mark_state_atom(m: int, rows: int, parents: int, atom: int, bit: int) -> int
                 return 0
             if ld32(found, i) == TRUE:
                 for e in range(first_edge(m, v), first_edge(m, v + 1)):
-                    set_flag(m, at.TRUTHS, e, bit)
+                    set_node_or_edge_bit(m, at.TRUTHS, e, bit)
     return 1
 
 
@@ -154,7 +154,7 @@ def mark_step_atom(m: int, rows: int, _: int, atom: int, bit: int) -> int:
             if ld32(found, i) == BAD:
                 return 0
             if ld32(found, i) == TRUE:
-                set_flag(m, at.TRUTHS, first + i, bit)
+                set_node_or_edge_bit(m, at.TRUTHS, first + i, bit)
         first += count
     return 1
 

@@ -17,9 +17,9 @@ from .direct_cache import (
     intern_step_list,
     is_directly_cached,
     list_lanes_not_cached_true,
-    list_uncached_lanes,
     publish_steps_to_cache,
     replay_cached_steps,
+    replay_hits_and_list_misses,
 )
 from .encoding import (
     cached_symmetric_encodings,
@@ -98,7 +98,7 @@ def find_or_add_cache_entry(group: int, header: int, state: int, w: int) -> int:
         place += 1
 
 
-def rebuild_cache(m: int, group: int, header: int) -> None:
+def grow_or_clear_cache(m: int, group: int, header: int) -> None:
     """Enlarge a full table, or clear it.
 
     A table with few hits is cleared and suspended. One that has its SHARE of memory, or whose
@@ -134,7 +134,7 @@ def rebuild_cache(m: int, group: int, header: int) -> None:
 
 def prepare_cache_unless_suspended(m: int, group: int, header: int) -> int:
     if 3 * ld(header, at.MISSED) >= ld(header, at.MASK) or ld(header, at.LISTED) > ld(m, at.SHARE):
-        rebuild_cache(m, group, header)
+        grow_or_clear_cache(m, group, header)
     if ld(header, at.SUSPENDED_LANES) > 0 or ld(m, at.FULL):
         sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENDED_LANES) - ld(m, at.SHOWN_COUNT))
         return 0
@@ -291,7 +291,7 @@ def generate_group_steps(m: int, groups: int) -> int:
     while ld(groups, 0) and ld(m, at.STEPS_USED) <= at.MOST_STEPS:
         group = ld(groups, 0)
         header = ld(m, at.THREAD_LOCAL) + ld(group, at.KEPT)
-        count = list_uncached_lanes(m, group)
+        count = replay_hits_and_list_misses(m, group)
         if prepare_cache_unless_suspended(m, group, header):
             new = list_missed_lanes(m, group, header, count)
             if not new or compute_steps_for_cache_misses(m, group, header, new):

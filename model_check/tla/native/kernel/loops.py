@@ -16,7 +16,6 @@ from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
 from .threads import thread_index
 from .values import (
-    clear_queue,
     copy,
     enqueue_draft,
     fill,
@@ -26,6 +25,7 @@ from .values import (
     items,
     kind,
     next_draft_address,
+    reset_draft_queue,
     shape,
     size,
     sort_items_into_set,
@@ -122,7 +122,7 @@ def collect_loop_results(
     m: int, what: int, over: int, lanes: int, count: int, found: int, out: int, queue: int
 ) -> None:
     """Build each lane's value from the results for its elements."""
-    waiting = clear_queue(queue)
+    waiting = reset_draft_queue(queue)
     for i in range(count):
         lane = ld32(lanes, i)
         s = ld32(over, lane)
@@ -168,7 +168,7 @@ def filter_elements_by_guard(
     return kept
 
 
-def run_loop_range(
+def run_loop_on_element_range(
     m: int, n: int, over: int, lanes: int, count: int, low: int, high: int, out: int, free: int
 ) -> None:
     """Run the loop for the elements from ``low`` to ``high``, in as many lanes at a time as fit."""
@@ -228,7 +228,7 @@ def evaluate_loop_node(m: int, n: int, lanes: int, count: int, out: int, free: i
     if ld(n, Z) & at.STRICT:
         high = at.LONGEST
     while busy:
-        run_loop_range(m, n, over, left, busy, low, high, out, left + COLUMN)
+        run_loop_on_element_range(m, n, over, left, busy, low, high, out, left + COLUMN)
         before = busy if high < at.LONGEST else 0
         busy = 0
         for i in range(before):

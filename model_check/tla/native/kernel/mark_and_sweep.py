@@ -7,16 +7,21 @@ keeps its size, and has the next block of that size in the place of its shape.
 from __future__ import annotations
 
 from . import layout as at
-from .compressed_sets import block_address, compressed_size, discard_compressed_set, is_compressed
+from .compressed_sets import (
+    block_address,
+    compressed_size_in_items,
+    discard_compressed_set,
+    is_compressed,
+)
 from .values import (
     block_item,
     block_item_count,
     block_items_address,
     block_size_in_words,
     end_of_value_table,
-    function_sharing_items,
     home_table_index,
     move_value_table_entry,
+    owner_of_shared_items,
     shape,
 )
 from .words import ld, ld32, prefetch, sto, sto32
@@ -35,7 +40,7 @@ def set_mark(marks: int, v: int) -> None:
     sto(marks, v >> 7, ld(marks, v >> 7) | 1 << (v >> 1 & 63))
 
 
-def push_unmarked(marks: int, v: int, pending: int, count: int) -> int:
+def mark_and_push_if_unmarked(marks: int, v: int, pending: int, count: int) -> int:
     """Mark a value and append it to a list, unless it has a mark. Return the list's length."""
     if not is_unmarked(marks, v):
         return count
@@ -49,15 +54,15 @@ def mark_values(m: int, marks: int, pending: int, first: int, count: int, stride
     room for the numbers of all values. The elements of compressed sets are marked as ELEMENTS."""
     end = 0
     for i in range(count):
-        end = push_unmarked(marks, ld32(first, i * stride), pending, end)
+        end = mark_and_push_if_unmarked(marks, ld32(first, i * stride), pending, end)
     done = 0
     while done < end:
         prefetch(block_items_address(m, ld32(pending, min(done + 8, end - 1))), -1)
         v = ld32(pending, done)
-        end = push_unmarked(marks, shape(m, v), pending, end)
-        end = push_unmarked(marks, function_sharing_items(m, v), pending, end)
+        end = mark_and_push_if_unmarked(marks, shape(m, v), pending, end)
+        end = mark_and_push_if_unmarked(marks, owner_of_shared_items(m, v), pending, end)
         for i in range(block_item_count(m, v)):
-            end = push_unmarked(marks, block_item(m, v, i), pending, end)
+            end = mark_and_push_if_unmarked(marks, block_item(m, v, i), pending, end)
         done += 1
 
 
@@ -70,7 +75,7 @@ def sweep_heap(m: int, marks: int) -> None:
         prefetch(block_items_address(m, v), 256)
         words = block_size_in_words(block_item_count(m, v))
         if is_compressed(m, v):
-            words = block_size_in_words(compressed_size(block_address(m, v)))
+            words = block_size_in_words(compressed_size_in_items(block_address(m, v)))
             if is_unmarked(marks, v):
                 discard_compressed_set(m, v)
         if shape(m, v) in (at.STRING, at.MODEL):

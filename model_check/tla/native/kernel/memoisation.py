@@ -154,7 +154,7 @@ def compute_and_memoise(m: int, n: int, keys: int, lanes: int, count: int, out: 
     sto(header, at.MISSED, ld(header, at.MISSED) + new)
     sto(header, at.REPEATED, ld(header, at.REPEATED) + estimate_repeated_misses(m, n, hashes, new))
     if 4 * ld(header, at.MISSED) > ld(header, at.MASK):
-        adapt_table_size(m, n, header)
+        enlarge_or_suspend_table(m, n, header)
     for i in range(new):
         entry = ld(header, at.TABLE) + 4 * width * (ld32(hashes, i) >> 8 & ld(header, at.MASK))
         lane = ld32(firsts, i)
@@ -180,7 +180,7 @@ def estimate_repeated_misses(m: int, n: int, hashes: int, count: int) -> int:
     return repeated * at.MISS_SAMPLING
 
 
-def adapt_table_size(m: int, n: int, header: int) -> None:
+def enlarge_or_suspend_table(m: int, n: int, header: int) -> None:
     """Enlarge or suspend the table. The more a miss costs, the larger it may become."""
     each = div(ld(header, at.SPENT), ld(header, at.MISSED))
     saved = each * (ld(header, at.ASKED) - ld(header, at.MISSED))

@@ -20,7 +20,6 @@ from .values import (
     block_item,
     block_item_count,
     block_items_address,
-    clear_queue,
     comparability_class,
     copy,
     element_index,
@@ -36,6 +35,7 @@ from .values import (
     kind,
     next_draft_address,
     permute_or_sort_set,
+    reset_draft_queue,
     shape,
     size,
     sort_items_into_set,
@@ -263,7 +263,7 @@ def apply_product_operator(m: int, a: int, to: int) -> int:
         if count > at.LONGEST:
             return BAD
     queue = to + ITEMS + 4 * count
-    waiting = clear_queue(queue)
+    waiting = reset_draft_queue(queue)
     for chosen in range(count):
         rest = chosen
         part = next_draft_address(queue, waiting)

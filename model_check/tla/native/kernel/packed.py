@@ -7,7 +7,7 @@ searched unpacked.
 from __future__ import annotations
 
 from . import layout as at
-from .batch import count_batches
+from .batch import count_lane_groups
 from .control import add_work_and_poll
 from .encoding import (
     address_of_symmetric_images,
@@ -18,7 +18,13 @@ from .encoding import (
 from .group_cache import evaluate_properties, generate_group_steps
 from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import LANES, TAG, TRUE
-from .seen_table import copy_key, home_cache_line, insert_keys, mark_lanes_seen, write_successor_key
+from .seen_table import (
+    copy_key,
+    home_cache_line,
+    insert_keys,
+    insert_lane_states_as_seen,
+    write_successor_key,
+)
 from .threads import acquire_batch_lock, main_thread_registers, release_batch_lock
 from .values import fill
 from .words import div, ld, ld8, ld32, popcount, st8, sto, sto32
@@ -80,7 +86,7 @@ def find_deadlocked_lane(m: int, count: int) -> int:
     return -1
 
 
-def write_new_states(m: int, new: int) -> None:
+def write_new_states_by_parent(m: int, new: int) -> None:
     """Write the new states, tagged with and ordered by the lanes of their parents.
 
     Siblings that stay together meet the same results and successors while these are still in the
@@ -152,11 +158,11 @@ def check_and_store_new_states(m: int, first: int, states: int, count: int) -> N
     copy_states(packed_state_address(m, low), states, lanes, kept, w)
     for i in range(kept, inside):
         load_packed_states_into_lanes(m, states + 8 * w * ld32(lanes, i), 1)
-        mark_lanes_seen(m)
+        insert_lane_states_as_seen(m)
     if outside:
         copy_states(packed_state_address(m, high), states, lanes + 4 * inside, outside, w)
         load_packed_states_into_lanes(m, packed_state_address(m, high), outside)
-        mark_lanes_seen(m)
+        insert_lane_states_as_seen(m)
 
 
 def must_halt(m: int) -> int:
@@ -180,8 +186,8 @@ def expand_packed_batch(m: int) -> None:
     stuck = find_deadlocked_lane(m, count)
     sto(m, at.STUCK, 0 if stuck < 0 else first + stuck + 1)
     new = 0 if must_halt(m) else insert_keys(m, moving)
-    write_new_states(m, new)
-    for part in range(count_batches(new)):
+    write_new_states_by_parent(m, new)
+    for part in range(count_lane_groups(new)):
         states = scratch_address(m, at.FRESH) + 8 * ld(m, at.WORDS) * LANES * part
         check_and_store_new_states(m, first, states, min(new - LANES * part, LANES))
     if not must_halt(m):
@@ -234,5 +240,5 @@ def insert_state_range_into_seen_table(m: int, first: int, end: int) -> None:
     while first < end:
         states = packed_state_address(m, first + (first < 0) * ld(m, at.PACKED_ROOM))
         load_packed_states_into_lanes(m, states, min(end - first, LANES))
-        mark_lanes_seen(m)
+        insert_lane_states_as_seen(m)
         first += LANES

@@ -33,12 +33,12 @@ def digest_value(m: int, v: int) -> int:
     key = v << 32 | at.DIGEST_KEY
     entry = derived_cache_entry(m, key)
     if ld(entry, 0) != key:
-        sto(entry, 1, digest_items(m, v))
+        sto(entry, 1, digest_value_uncached(m, v))
         sto(entry, 0, key)
     return ld(entry, 1)
 
 
-def digest_items(m: int, v: int) -> int:
+def digest_value_uncached(m: int, v: int) -> int:
     """The order within a set or a function follows the numbers of values, so it is ignored."""
     of = shape(m, v)
     total = min(of, at.FUNCTION)
@@ -59,7 +59,7 @@ def digest_rows(m: int, rows: int, count: int, digests: int) -> None:
         sto(digests, i, h)
 
 
-def random_word(m: int, n: int, lane: int) -> int:
+def random_word_for_lane(m: int, n: int, lane: int) -> int:
     """Return the random word of a lane's walk for this step, and the node with the number Z."""
     walk = ld32(ld(m, SLOTS + 2 * ld(m, WIDTH)), lane)
     return scramble_hash(ld(ld(m, at.STACK) + at.SALTS, walk), ld(n, Z))
@@ -125,7 +125,7 @@ def list_branches_by_random_rank(
     prime = ld(n, Y)
     for i in range(count):
         lane = ld32(lanes, i)
-        h = random_word(m, n, lane)
+        h = random_word_for_lane(m, n, lane)
         stride = 1 + (lshr(h, 32) * (prime - 1) >> 32)
         branch = (h & 0xFFFFFFFF) * prime >> 32
         if low:
@@ -194,7 +194,7 @@ def try_elements_by_random_rank(
         while done < count and total + size(m, ld32(over, ld32(lanes, done))) <= room:
             lane = ld32(lanes, done)
             s = ld32(over, lane)
-            salt = random_word(m, n, lane)
+            salt = random_word_for_lane(m, n, lane)
             for j in range(size(m, s)):
                 priority = lshr(scramble_hash(salt, digest_value(m, item(m, s, j))), 33)
                 rank = priority * size(m, s) >> 31

@@ -161,7 +161,7 @@ def insert_keys(m: int, count: int) -> int:
     return insert_keys_of_width(m, count, 1) if w == 1 else insert_keys_of_width(m, count, w)
 
 
-def mark_lanes_seen(m: int) -> None:
+def insert_lane_states_as_seen(m: int) -> None:
     """Insert the states of all lanes, without counting them for an action."""
     w = ld(m, at.WORDS)
     span = ld(m, at.SPAN)

@@ -10,7 +10,7 @@ from . import layout as at
 from .control import evaluate_node, evaluate_operand, evaluate_operands
 from .layout import BAD, COLUMN, SLOTS, STEP_BYTES, TRUE, WIDTH
 from .threads import main_thread_registers
-from .values import block_items_address, copy, fill, function_sharing_items, prefetch_value
+from .values import block_items_address, copy, fill, owner_of_shared_items, prefetch_value
 from .words import call_node_function_pointer, ld, ld32, sto, sto32
 
 
@@ -52,7 +52,7 @@ def prefetch_variables(m: int, count: int) -> None:
                 prefetch_value(m, ld32(column, i), 14)
             for i in range(count):
                 v = ld32(column, i) * (~ld32(column, i) & 1)
-                prefetch_value(m, function_sharing_items(m, v), 14)
+                prefetch_value(m, owner_of_shared_items(m, v), 14)
                 prefetch_value(m, ld32(block_items_address(m, v), -2), 14)
 
 

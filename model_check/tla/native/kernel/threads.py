@@ -15,7 +15,7 @@ def thread_index(m: int) -> int:
     return div(m - main_thread_registers(m), at.THREAD)
 
 
-def acquire(m: int, lock: int) -> None:
+def acquire_lock(m: int, lock: int) -> None:
     """Take a lock, spinning first: most waits are shorter than sleeping and waking up."""
     if ld(m, at.THREADS) > 1:
         tries = 0
@@ -23,15 +23,15 @@ def acquire(m: int, lock: int) -> None:
             tries += 1
 
 
-def release(m: int, lock: int) -> None:
+def release_lock(m: int, lock: int) -> None:
     if ld(m, at.THREADS) > 1:
         call_function_pointer(ld(m, at.UNLOCK), lock, 0)
 
 
 def acquire_batch_lock(m: int) -> None:
     """Take the lock under which threads number packed states and are given batches."""
-    acquire(m, ld(m, at.TURN))
+    acquire_lock(m, ld(m, at.TURN))
 
 
 def release_batch_lock(m: int) -> None:
-    release(m, ld(m, at.TURN))
+    release_lock(m, ld(m, at.TURN))

@@ -15,7 +15,7 @@ from .compressed_sets import (
     try_compress_draft_set,
 )
 from .layout import BAD, DRAFT, FALSE, FUNCTION, HEAP, ITEMS, SET, TUPLE
-from .threads import acquire, main_thread_registers, release
+from .threads import acquire_lock, main_thread_registers, release_lock
 from .words import (
     call_function_pointer,
     copy8,
@@ -82,7 +82,7 @@ def block_holding_items(m: int, v: int) -> int:
     return ~count if count & 1 else decompress_set(m, v)
 
 
-def function_sharing_items(m: int, v: int) -> int:
+def owner_of_shared_items(m: int, v: int) -> int:
     """Return the function from which ``v`` borrows, or else ``v``."""
     return ~block_item_count(m, v) if (block_item_count(m, v) < 0) & block_item_count(m, v) else v
 
@@ -156,12 +156,12 @@ def hash_items(p: int, count: int) -> int:
     return lshr(wmul(h ^ lshr(h, 29), at.MIX), 33)
 
 
-def hash_shape(draft: int) -> int:
+def hash_draft_shape(draft: int) -> int:
     return lshr(wmul(ld32(draft, 0), at.MIX), 33)
 
 
 def hash_draft(draft: int) -> int:
-    return hash_items(draft + ITEMS, ld32(draft, 1)) ^ hash_shape(draft)
+    return hash_items(draft + ITEMS, ld32(draft, 1)) ^ hash_draft_shape(draft)
 
 
 # ------------------------------------------------------------------------------------ making
@@ -242,7 +242,7 @@ def items_equal_draft(m: int, v: int, draft: int) -> int:
     count = ld32(draft, 1)
     if is_compressed(main_thread_registers(m), v):
         return compressed_set_equals_draft(main_thread_registers(m), v, draft)
-    v = function_sharing_items(m, v)
+    v = owner_of_shared_items(m, v)
     return block_item_count(m, v) == count and items_equal(
         block_items_address(m, v), draft + ITEMS, count
     )
@@ -252,7 +252,7 @@ def equals_draft(m: int, v: int, draft: int) -> int:
     return ld32(block_items_address(m, v), -2) == ld32(draft, 0) and items_equal_draft(m, v, draft)
 
 
-def next_matching_slot(table: int, place: int, h: int) -> int:
+def next_empty_or_matching_slot(table: int, place: int, h: int) -> int:
     """Return the first place from this one on that is empty or has this hash."""
     while True:
         found = match_or_empty_mask8(table + 8 * place, h << 32, 0xFFFFFFFF)
@@ -261,7 +261,7 @@ def next_matching_slot(table: int, place: int, h: int) -> int:
         place += 8
 
 
-def find_value(m: int, draft: int, h: int) -> int:
+def look_up_interned_draft(m: int, draft: int, h: int) -> int:
     """Return the value that equals a draft, or the complement of its free slot in the table."""
     table = ld(main_thread_registers(m), at.VALUES)
     place = home_table_index(h, load_acquire(main_thread_registers(m), at.VALUE_PLACES))
@@ -271,7 +271,7 @@ def find_value(m: int, draft: int, h: int) -> int:
             return ~place
         if entry >> 32 == h and equals_draft(m, entry & 0xFFFFFFFF, draft):
             return entry & 0xFFFFFFFF
-        place = next_matching_slot(table, place + 1, h)
+        place = next_empty_or_matching_slot(table, place + 1, h)
 
 
 def has_mixed_value_kinds(m: int, p: int, count: int) -> int:
@@ -314,14 +314,14 @@ def may_share_items(c: int, draft: int) -> int:
 
 def item_sharing_table_entry(c: int, draft: int, h: int) -> int:
     """Return the address in OWNERS for the items of a draft that has this hash."""
-    return ld(c, at.OWNERS) + 8 * ((h ^ hash_shape(draft)) >> 31 - at.OWNER_BITS)
+    return ld(c, at.OWNERS) + 8 * ((h ^ hash_draft_shape(draft)) >> 31 - at.OWNER_BITS)
 
 
 def store_function_sharing_items(c: int, draft: int, h: int) -> int:
     """Store the draft of a function, without its values if a recent owner has the same. Bags of
     messages differ mostly in their domains."""
     count = ld32(draft, 1)
-    of_items = h ^ hash_shape(draft)
+    of_items = h ^ hash_draft_shape(draft)
     entry = ld(item_sharing_table_entry(c, draft, h), 0)
     if entry >> 32 == of_items and items_equal_draft(c, entry & 0xFFFFFFFF, draft):
         sto32(draft, 1, ~(entry & 0xFFFFFFFF))
@@ -336,7 +336,7 @@ def store_function_sharing_items(c: int, draft: int, h: int) -> int:
 def intern_draft(m: int, draft: int, h: int) -> int:
     """Return the value of a draft with this hash, and add it if it is new. The table has room."""
     c = main_thread_registers(m)
-    found = find_value(m, draft, h)
+    found = look_up_interned_draft(m, draft, h)
     if found > 0:
         return found
     count = ld32(draft, 1)
@@ -369,12 +369,12 @@ def intern_if_draft(m: int, v: int, draft: int) -> int:
         return v
     sto(m, at.WORK, ld(m, at.WORK) + 30)
     h = hash_draft(draft)
-    v = find_value(m, draft, h)
+    v = look_up_interned_draft(m, draft, h)
     if v < 0:
-        acquire(m, ld(m, at.INTERN_LOCK))
+        acquire_lock(m, ld(m, at.INTERN_LOCK))
         grow_value_table(m, 1)
         v = intern_draft(m, draft, h)
-        release(m, ld(m, at.INTERN_LOCK))
+        release_lock(m, ld(m, at.INTERN_LOCK))
     return v
 
 
@@ -405,7 +405,7 @@ def prefetch_intern_candidates(m: int, queue: int, count: int, hashes: int, plac
         draft = queue + ld32(queue, i)
         h = ld32(hashes, ld32(queue + at.COLUMN, i))
         v = (
-            load_acquire(table, next_matching_slot(table, home_table_index(h, places), h))
+            load_acquire(table, next_empty_or_matching_slot(table, home_table_index(h, places), h))
             & 0xFFFFFFFF
         )
         prefetch_value(m, v, ld32(draft, 1))
@@ -416,11 +416,11 @@ def prefetch_intern_candidates(m: int, queue: int, count: int, hashes: int, plac
         draft = queue + ld32(queue, i)
         h = ld32(hashes, ld32(queue + at.COLUMN, i))
         v = (
-            load_acquire(table, next_matching_slot(table, home_table_index(h, places), h))
+            load_acquire(table, next_empty_or_matching_slot(table, home_table_index(h, places), h))
             & 0xFFFFFFFF
         )
         v |= load_acquire(item_sharing_table_entry(c, draft, h), 0) & 0xFFFFFFFF & v - 1 >> 63
-        prefetch_value(m, function_sharing_items(m, v), ld32(draft, 1))
+        prefetch_value(m, owner_of_shared_items(m, v), ld32(draft, 1))
 
 
 def intern_queued_drafts(m: int, queue: int, count: int, out: int) -> None:
@@ -441,7 +441,7 @@ def intern_queued_drafts(m: int, queue: int, count: int, out: int) -> None:
     new = 0
     for i in range(count):
         lane = ld32(lanes, i)
-        v = find_value(m, queue + ld32(queue, i), ld32(out, lane))
+        v = look_up_interned_draft(m, queue + ld32(queue, i), ld32(out, lane))
         if v > 0:
             sto32(out, lane, v)
         else:
@@ -449,13 +449,13 @@ def intern_queued_drafts(m: int, queue: int, count: int, out: int) -> None:
             sto32(lanes, new, lane)
             new += 1
     if new:
-        acquire(m, ld(m, at.INTERN_LOCK))
+        acquire_lock(m, ld(m, at.INTERN_LOCK))
         grow_value_table(m, new)
         for i in range(new):
             lane = ld32(lanes, i)
             sto32(out, lane, intern_draft(m, queue + ld32(queue, i), ld32(out, lane)))
-        release(m, ld(m, at.INTERN_LOCK))
-    clear_queue(queue)
+        release_lock(m, ld(m, at.INTERN_LOCK))
+    reset_draft_queue(queue)
     sto(m, at.WORK, ld(m, at.WORK) + 20 * count)
 
 
@@ -474,7 +474,7 @@ def enqueue_draft(m: int, queue: int, count: int, lane: int, out: int) -> int:
     return 0
 
 
-def clear_queue(queue: int) -> int:
+def reset_draft_queue(queue: int) -> int:
     sto32(queue, 0, 2 * at.COLUMN)
     return 0
 

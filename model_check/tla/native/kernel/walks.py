@@ -8,7 +8,7 @@ TOTALS counts the steps of each action, and has the number of a walk that took o
 from __future__ import annotations
 
 from . import layout as at
-from .batch import begin_batch, count_batches
+from .batch import clear_batch_records, count_lane_groups
 from .control import evaluate_into_column
 from .layout import BAD, COLUMN, FALSE, LANES, STEP_BYTES, TRUE, WIDTH
 from .random_steps import scramble_hash
@@ -77,7 +77,7 @@ def check_untaken_steps(m: int, total: int, free: int) -> None:
     every = ld(m, at.ALL_LANES)
     sources = free
     holds = sources + COLUMN
-    for part in range(count_batches(total)):
+    for part in range(count_lane_groups(total)):
         steps = ld(m, at.ORDER) + COLUMN * part
         count = min(total - LANES * part, LANES)
         for i in range(count):
@@ -159,10 +159,10 @@ def advance_walks(m: int, w: int, first: int, end: int) -> int:
     lanes = ld(m, at.STACK) + at.WALK_STACK
     steps = lanes + COLUMN
     outcomes = ld(w, at.OUTCOMES_AFTER)
-    begin_batch(m)
+    clear_batch_records(m)
     for walk in range(first, end):
         sto32(outcomes, walk, at.ENDED)
-    for part in range(count_batches(end - first)):
+    for part in range(count_lane_groups(end - first)):
         start = first + LANES * part
         stop = min(start + LANES, end)
         load_states_to_expand(m, ld(w, at.ROWS_BEFORE), ld(w, at.OUTCOMES_BEFORE), start, stop)

@@ -318,7 +318,7 @@ def walk(system: Interpreter, seed: int) -> list[Any]:
     states = [chance.choice(list(system.initial()))]
     for _ in range(24):
         steps = [x.target for x in system.successors(states[-1]) if x.target not in states]
-        if not steps or not system.within(states[-1]):
+        if not steps or not system.is_within_constraints(states[-1]):
             break
         states.append(chance.choice(steps))
     return states[:: max(1, len(states) // STATES)]

@@ -64,7 +64,7 @@ def test_a_billion_calls_are_thirty_functions():
 @pytest.mark.parametrize("seed", range(5))
 def test_all_helpers_are_functions_and_all_lists_in_memory(seed, monkeypatch):
     with loaded(from_seed(seed).text) as (model,):
-        premises = Interpreter(read(model.protocol, model), model).premises()
+        premises = Interpreter(read(model.protocol, model), model).invariants_with_premise()
     for module, name in (
         (inline, "LARGE_BODY_NODES"),
         (inline, "SMALL_HELPER_NODES"),
@@ -74,7 +74,7 @@ def test_all_helpers_are_functions_and_all_lists_in_memory(seed, monkeypatch):
     monkeypatch.setattr(helper_calls, "TABLE_WORDS", 8)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)
     with loaded(from_seed(seed).text) as (model,):
-        assert Interpreter(read(model.protocol, model), model).premises() == premises
+        assert Interpreter(read(model.protocol, model), model).invariants_with_premise() == premises
         programs_of(model, states=50)
 
 

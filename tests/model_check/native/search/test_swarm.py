@@ -73,7 +73,9 @@ def test_random_specifications_have_the_states_and_verdicts_of_exhaustive_search
             broken = {finding.name for finding in every.findings if finding.path is not None}
             found = SwarmSearch(system, claims.fresh_copy(), seed, code).run(300, 300)
             assert {finding.name for finding in found.findings} <= broken, f"seed {seed}"
-            reachable = ReachableStates(system.initial(), system.successors, within=system.within)
+            reachable = ReachableStates(
+                system.initial(), system.successors, within=system.is_within_constraints
+            )
             unchecked = SwarmSearch(system, PropertyChecker(system, ()), seed, code).run(300, 300)
             assert set(unchecked.expanded) <= {x.state for x in reachable}, f"seed {seed}"
             compared, violated = compared + 1, violated + bool(found.findings)

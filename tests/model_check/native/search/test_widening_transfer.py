@@ -123,8 +123,8 @@ def test_the_time_before_a_widening_counts(rewritten, monkeypatch):
 
 def test_the_time_limit_holds_when_a_small_search_starts_anew(monkeypatch):
     def took_long(self):
-        start_s, limits = self.clock
-        self.clock = start_s - 1_000, limits
+        start_s, limits = self.start_time_and_limits
+        self.start_time_and_limits = start_s - 1_000, limits
 
     monkeypatch.setattr(breadth_first_search, "estimate_bounds", lambda system, bounds: None)
     monkeypatch.setattr(bound_estimation, "WALKS", 0)

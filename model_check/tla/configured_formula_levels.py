@@ -75,6 +75,6 @@ def _has_prime(reader: TemporalDecomposer, e: s.Expr, scope: Scope, seen: set[in
     elif isinstance(e, s.SubscriptedAction):
         return True
     elif not parts and meaning is None:
-        inside = levels.binder_scope(e, scope)
+        inside = levels.scope_inside_binder(e, scope)
         parts = [(x, inside if is_inside else scope) for x, is_inside in children(e)]
     return any(_has_prime(reader, *part, seen) for part in parts)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from ...spec.lang.classes import dataclass
 
-__all__ = ["Fingerprint"]
+__all__ = ["FingerprintStatistics"]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Fingerprint:
+class FingerprintStatistics:
     """How a search with ``--fingerprint`` distinguished states.
 
     ``bits`` is None if a state is no larger than a fingerprint: then whole states are stored, and
@@ -30,7 +30,8 @@ class Fingerprint:
         the first n + 1 distinct states share a fingerprint. That makes n(n + 1)/2 pairs, each of
         which collides with probability 2^-bits.
 
-        >>> Fingerprint(bits=8, key_bytes=20, seed=0, kept=7).omission_probability == 28 / 256
+        >>> small = FingerprintStatistics(bits=8, key_bytes=20, seed=0, kept=7)
+        >>> small.omission_probability == 28 / 256
         True
         """
         if self.bits is None:
@@ -45,9 +46,10 @@ class Fingerprint:
     def text(self) -> str:
         """Return a sentence for the report.
 
-        >>> Fingerprint(bits=None, key_bytes=14, seed=0, kept=9).text()
+        >>> FingerprintStatistics(bits=None, key_bytes=14, seed=0, kept=9).text()
         'states told apart as a whole: one takes 14 bytes, no more than a fingerprint of 128 bits'
-        >>> print(Fingerprint(bits=128, key_bytes=40, seed=255, kept=8_220_065).text())
+        >>> large = FingerprintStatistics(bits=128, key_bytes=40, seed=255, kept=8_220_065)
+        >>> print(large.text())
         states told apart by 128-bit fingerprints; the probability that any was omitted is below \
 1.0e-25 (--fingerprint-seed 000000000000000000000000000000ff)
         """
