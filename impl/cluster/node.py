@@ -1,12 +1,12 @@
 """One server without its I/O: the replicas of all groups, and the tasks that wait for them.
 
 **The contract of a host** The host puts messages from other servers into ``inbox``, and passes
-requests to the gateway. Soon after either, while the node is ``busy``, and at the time ``due``, it
-runs a turn:
+requests to the gateway. Soon after either, while the node ``has_pending_work``, and at
+``next_timer_ms``, it runs a turn:
 
-1. It calls ``output = node.turn(now)`` and sends ``output.early``.
+1. It calls ``output = node.process_pending_inputs(now)`` and sends ``output.early``.
 2. It stores ``output.records`` atomically, and syncs.
-3. It sends ``output.late``, and calls ``node.stored()``.
+3. It sends ``output.late``, and calls ``node.on_records_synced()``.
 
 So everything that arrives during one sync shares the next one (group commit). ``now`` is in
 milliseconds of a monotonic clock, read after all inputs of this turn have arrived.

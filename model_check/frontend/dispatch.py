@@ -2,13 +2,13 @@
 
 To support a construct, add one function to a file of :mod:`.constructs`::
 
-    @expression(ast.IfExp)
-    def conditional(
-        m: Method, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
+    @register_expression(ast.IfExp)
+    def translate_conditional(
+        m: MethodContext, node: ast.IfExp, scope: Scope, expect: ir.Sort | None
     ) -> n.Expr: ...
 
-``@statement`` does the same for statements, and ``@builtin`` for built-in functions by name. Each
-function takes the method's context, the node, and the scope at that point.
+``@register_statement`` does the same for statements, and ``@register_builtin`` for built-in
+functions by name. Each function takes the method's context, the node, and the scope at that point.
 """
 
 from __future__ import annotations

@@ -44,11 +44,11 @@ class Memory(Protocol):
 class Code(Protocol):
     """A runnable program, and an allocator for its memories. ``half`` memories hold 32-bit words.
 
-    The result of ``grown`` replaces the memory passed to it. ``view`` exposes a byte range of a
+    The result of ``grow`` replaces the memory passed to it. ``view`` exposes a byte range of a
     memory, and must be released before the memory grows. ``release`` declares the bytes from
-    ``first`` to ``end`` unused; those up to ``before`` were released earlier. ``shed`` frees the
-    compiler's memory, and returns whether code was loaded since the last call. ``expect`` forecasts
-    the remaining work, as a multiple of the work done so far.
+    ``first`` to ``end`` unused; those up to ``before`` were released earlier.
+    ``free_compiler_memory`` returns whether code was loaded since the last call. The remaining work
+    is estimated as a multiple of the work done so far.
     """
 
     def function(self, name: str) -> Function: ...

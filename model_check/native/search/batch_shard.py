@@ -148,7 +148,7 @@ class BatchStore(Shard):
 
     # ---------------------------------------------------------------------------- insertion
     def has_room_for(self, records: int) -> bool:
-        """Return whether this many records fit. If not, the shard asks to be :meth:`grown`."""
+        """Return whether this many records fit. If not, the shard asks to grow."""
         self.most_new = max(self.most_new, records)
         return bool(self.resident_count + records <= self.meta[Meta.ROOM])
 

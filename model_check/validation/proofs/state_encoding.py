@@ -31,7 +31,7 @@ class StateEncoding:
     """The symbols of one lowering, interpreted in the instance of ``codec``.
 
     An element is its number, as in the codec. A sealed record is an element too, and stands for
-    itself. **Errors** InconsistentEncoding; Undetermined.
+    itself. **Errors** InconsistentEncoding; FormulaNotEvaluableError.
     """
 
     def __init__(self, lowering: QueryEncoder, codec: Codec) -> None:

@@ -409,5 +409,5 @@ def test_limits_are_remembered(tmp_path: Path) -> None:
 
 def test_discarding_a_checkpoint_that_was_never_written(tmp_path: Path) -> None:
     """A violation in an initial state ends the search before the folder exists."""
-    checkpoint.discard(tmp_path / "absent")
+    checkpoint.delete_checkpoint(tmp_path / "absent")
     assert not (tmp_path / "absent").exists()
