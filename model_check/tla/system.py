@@ -76,6 +76,15 @@ def as_tla_state(state: State) -> TlaState:
     return state
 
 
+def _reject_infinite_set(value: Value, name: str, at: Span) -> None:
+    if (found := find_infinite_set(value)) is not None:
+        raise EvaluationError(
+            f"{name} holds {found!r}, whose elements cannot be listed",
+            "store a finite set, or replace the set in the configuration, as in `Nat <- 0..3`",
+            at,
+        )
+
+
 class _StepArguments(tuple[Value, ...]):
     """The arguments of a step, with the definition of its action."""
 
@@ -317,13 +326,7 @@ class TlaSystem:
         if not (LazySet.infinite_was_hashed and self._stores_states):
             return
         for variable, value in zip(self.machine.model.root.variables, state.values, strict=True):
-            if (found := find_infinite_set(value)) is not None:
-                raise EvaluationError(
-                    f"{variable.name} holds {found!r}, whose elements cannot be listed",
-                    "store a finite set, or replace the set in the configuration, as in "
-                    "`Nat <- 0..3`",
-                    variable.at,
-                )
+            _reject_infinite_set(value, variable.name, variable.at)
 
     def path_through(self, states: Sequence[Values]) -> Path:
         """Return the path through these states, the first of which is initial, with its actions."""
@@ -374,7 +377,10 @@ class TlaSystem:
 
     def _apply_view(self, state: TlaState) -> TlaState:
         assert self.formulas.view is not None
-        return TlaState((self.formulas.view(state.values),))
+        seen = TlaState((self.formulas.view(state.values),))
+        if LazySet.infinite_was_hashed and (view := self.machine.model.view) is not None:
+            _reject_infinite_set(seen.values, f"the VIEW {view.name}", view.at)
+        return seen
 
     def _representative(self, state: TlaState) -> TlaState:
         """Return the same member of a symmetry orbit for all its members."""

@@ -33,7 +33,7 @@ from .binders import compile_quantifier_bounds
 from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
-from .guards import compile_guard_without_short_circuit
+from .guards import NonShortCircuitGuards
 from .levels import NEXT, NOW, PRIMED, bound_names, count_uses, is_strict_in
 from .recursive_actions import RecursiveActionCompiler, rewrite_forall_as_recursion
 from .strict import expect_set
@@ -63,9 +63,10 @@ class ActionCompiler:
         self.variables = expressions.root.variables
         self.mode = CompileMode()
         self.recursions = RecursiveActionCompiler(self)
+        self.guards = NonShortCircuitGuards(self.recursions)
         tests = EnabledCompiler(self)
-        expressions.enabled = tests.compile_enabled
-        expressions.composed = tests.compile_composition_as_predicate
+        expressions.action_operators["ENABLED"] = tests.compile_enabled
+        expressions.action_operators["\\cdot"] = tests.compile_composition_as_predicate
         expressions.globals["unassigned"] = raise_unassigned_variable
 
     # --------------------------------------------------------------------------- functions
@@ -237,7 +238,7 @@ class ActionCompiler:
         if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:
             return self.compile_conjunction(e.args, scope, frame, place, then)
         may_branch = not (self.assigns_all_variables(frame) or self.mode.partial)
-        every = compile_guard_without_short_circuit(self.x, e, scope, frame) if may_branch else None
+        every = self.guards.compile(e, scope, frame) if may_branch else None
         if every is not None and self.mode.enabled:  # it goes on only if the rest has no step
             rest = [*then.make(frame, place), self.code.if_statement(every, [])]
             return [self.code.if_statement(self.x.compile_boolean(e, scope, frame), rest)]

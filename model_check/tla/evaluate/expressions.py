@@ -106,8 +106,8 @@ class ExpressionCompiler:
         self.asks_level = False
         self.print_value: Callable[..., Value] | None = None  # None while Print is silent
         self.impure = ""  # an operator in use whose value its arguments do not determine
-        self.enabled: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
-        self.composed: Callable[[s.Expr, Scope, Frame], ast.expr] | None = None
+        # The operators that the compiler of actions implements, by name.
+        self.action_operators: dict[str, Callable[[s.Expr, Scope, Frame], ast.expr]] = {}
         self.unfinished: dict[int, str | None] = {}  # constants that are being compiled
 
     # ------------------------------------------------------------------------ expressions
@@ -272,12 +272,10 @@ class ExpressionCompiler:
                 now = self.compile_expression(inner, scope, frame)
                 then = self.compile_expression(s.Apply("'", (inner,), at=e.at), scope, frame)
                 return self.code.call("unchanged", now, then)
-            case "ENABLED", (action,):
-                assert self.enabled is not None
-                return self.enabled(action, scope, frame)
+            case "ENABLED" | "every branch", (action,):
+                return self.action_operators[e.name](action, scope, frame)
             case "\\cdot", (_, _):
-                assert self.composed is not None
-                return self.composed(e, scope, frame)
+                return self.action_operators[e.name](e, scope, frame)
             case _:
                 pass
         made = BUILT_IN.get((e.name, len(e.args))) or (

@@ -11,28 +11,43 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from .. import syntax as s
 from ..errors import EvaluationError
-from ..names import CachedExpression, DefinedOperator, Meaning, Scope, Substitution
+from ..names import CachedExpression, DefinedOperator, LocalBinding, Meaning, Scope, Substitution
 from .binders import compile_quantifier_loops_in_tlc_order
-from .expressions import ExpressionCompiler
 from .frames import Frame
-from .levels import DRAWN
+from .levels import DRAWN, bound_names
+from .recursive_actions import RecursiveActionCompiler
 
-__all__ = ["compile_guard_without_short_circuit"]
+__all__ = ["NonShortCircuitGuards"]
+
+MOST_NESTED_USES = 8
+"""A replacement in the configuration can make an operator recursive without a declaration."""
 
 
-def compile_guard_without_short_circuit(
-    x: ExpressionCompiler, e: s.Expr, scope: Scope, frame: Frame
-) -> ast.expr | None:
-    """Compile a formula that assigns no variable; None if it has no choice."""
-    return _NonShortCircuitGuardCompiler(x, frame).compile(e, scope)
+class NonShortCircuitGuards:
+    """Compiles guards. ``copies`` has a copy of each recursive operator with a choice, whose body
+    evaluates every branch."""
+
+    def __init__(self, recursions: RecursiveActionCompiler) -> None:
+        self.recursions, self.x = recursions, recursions.x
+        self.copies: dict[DefinedOperator, DefinedOperator] = {}
+        self.x.action_operators["every branch"] = self.compile_body_of_copy
+
+    def compile(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr | None:
+        """Compile a formula that assigns no variable; None if it has no choice."""
+        return _NonShortCircuitGuardCompiler(self, frame).compile(e, scope)
+
+    def compile_body_of_copy(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+        return self.compile(e, scope, frame) or self.x.compile_boolean(e, scope, frame)
 
 
 class _NonShortCircuitGuardCompiler:
-    def __init__(self, x: ExpressionCompiler, frame: Frame) -> None:
-        self.x, self.code, self.frame = x, x.code, frame
+    def __init__(self, guards: NonShortCircuitGuards, frame: Frame) -> None:
+        self.x, self.code, self.frame = guards.x, guards.x.code, frame
+        self.recursions, self.copies = guards.recursions, guards.copies
         self.unfolding: list[DefinedOperator] = []
 
     def compile(self, e: s.Expr, scope: Scope) -> ast.expr | None:
@@ -79,6 +94,8 @@ class _NonShortCircuitGuardCompiler:
                 return self.compile_case(e, scope)
             case s.Quantified("\\E" | "\\A"):
                 return self.compile_quantifier(e, scope)
+            case s.FunctionApplication():
+                return self.compile_function_application(e, scope)
             case s.Subexpression():
                 return self.compile(*x.levels.resolve_subexpression(e, scope))
             case s.Let():
@@ -109,6 +126,21 @@ class _NonShortCircuitGuardCompiler:
         body = body or self.compile_short_circuiting(e.body, inside)
         return self.code.call("eager_exists", self.code.generator(body, over))
 
+    def compile_function_application(
+        self, e: s.FunctionApplication, scope: Scope
+    ) -> ast.expr | None:
+        """TLC looks into the body of a function, unless that is a constant computed beforehand."""
+        function, around, recursive = self.recursions.resolve_function_definition(
+            e.function, scope, constants=False
+        )
+        if recursive or not isinstance(function, s.FunctionLiteral):
+            return None
+        names = {name: LocalBinding(self.code.fresh_name(name)) for name in bound_names(function)}
+        if self.compile(function.body, around.child_scope(names)) is None:
+            return None
+        applied = self.recursions.inline_function_application(e, scope, self.frame)
+        return applied and self.compile(*applied)
+
     def compile_name(self, meaning: Meaning, e: s.Apply, scope: Scope) -> ast.expr | None:
         given = [Substitution(arg, scope) for arg in e.args]
         if any(self.x.levels.level_of_resolved_name(arg) & DRAWN for arg in given):
@@ -131,9 +163,29 @@ class _NonShortCircuitGuardCompiler:
     def compile_definition(
         self, defined: DefinedOperator, body: s.Expr, given: Sequence[Substitution]
     ) -> ast.expr | None:
-        """Inline a definition. A recursive one is inlined once."""
-        if any(defined is other for other in self.unfolding):
-            return None
+        """Inline a definition. A recursive one is inlined once, and then calls its copy."""
+        is_recursive = bool(given) and self.x.static.is_recursive(defined)
+        if self.unfolding.count(defined) >= (MOST_NESTED_USES if given and not is_recursive else 1):
+            return self.compile_call_of_copy(defined, given) if defined in self.copies else None
+        found = self.inline_definition(defined, body, given)
+        if found is None or not is_recursive or defined in self.copies:
+            return found
+        eager = replace(defined.definition, body=s.Apply("every branch", (body,), at=body.at))
+        self.copies[defined] = DefinedOperator(eager, defined.scope)
+        return self.inline_definition(defined, body, given)
+
+    def compile_call_of_copy(
+        self, defined: DefinedOperator, given: Sequence[Substitution]
+    ) -> ast.expr:
+        at = defined.definition.at
+        names: dict[str, Meaning] = {f"{i}": arg for i, arg in enumerate(given)}
+        call = s.Apply("the copy", tuple(s.Apply(name, at=at) for name in names), at=at)
+        names[call.name] = self.copies[defined]
+        return self.compile_short_circuiting(call, defined.scope.child_scope(names))
+
+    def inline_definition(
+        self, defined: DefinedOperator, body: s.Expr, given: Sequence[Substitution]
+    ) -> ast.expr | None:
         parameters = (p.name for p in defined.definition.parameters)
         names: dict[str, Meaning] = dict(zip(parameters, given, strict=True))
         self.unfolding.append(defined)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Hashable
 from dataclasses import field, replace
+from functools import partial
 from typing import Protocol
 
 from ....spec.lang.classes import dataclass
@@ -164,25 +165,27 @@ class RecursiveActionCompiler:
         return s.Apply(name, e.args, at=e.at), scope.child_scope({name: self.operators[defined]})
 
     def resolve_function_definition(
-        self, e: s.Expr, scope: Scope
+        self, e: s.Expr, scope: Scope, *, constants: bool = True
     ) -> tuple[s.Expr, Scope, DefinedOperator | None]:
         """Return the expression that a function stands for, its scope, and its definition if that
-        is recursive."""
+        is recursive. Without ``constants``, a module's constant definition is not unfolded."""
+        unfold = partial(self.resolve_function_definition, constants=constants)
         if isinstance(e, s.Let):
-            return self.resolve_function_definition(
-                e.body, self.x.levels.let_scope(e.definitions, scope)
-            )
+            return unfold(e.body, self.x.levels.let_scope(e.definitions, scope))
         if not isinstance(e, s.Apply):
             return e, scope, None
         match meaning := self.x.levels.resolve_name(e, scope)[0]:
             case Substitution(body, inside) | CachedExpression(_, body, inside) if not e.args:
-                return self.resolve_function_definition(body, inside)
+                return unfold(body, inside)
             case DefinedOperator(definition, inside) if not isinstance(definition.body, s.Instance):
                 if self.x.static.is_recursive(meaning):
                     return (e, scope, None) if e.args else (definition.body, inside, meaning)
+                if not (constants or e.args) and inside is inside.module_scope:
+                    if not self.x.levels.definition_level(meaning):
+                        return e, scope, None
                 pairs = zip(definition.parameters, e.args, strict=False)
                 given = {p.name: Substitution(arg, scope) for p, arg in pairs}
-                return self.resolve_function_definition(definition.body, inside.child_scope(given))
+                return unfold(definition.body, inside.child_scope(given))
             case _:
                 return e, scope, None
 

@@ -168,6 +168,15 @@ def all_values_in_set_term(t: TermFactory, f: Term, s: Term) -> Term:
     return t.loop("all_values", f, lambda x: membership_term(t, s, x))
 
 
+def assertion_term(t: TermFactory, test: Term, message: Term) -> Term:
+    """TLC evaluates the message even if the test is true."""
+    if not message.is_lazy_set:
+        return t.let(message, lambda _: t("if", test, t.true, t.bad))
+    for part in message.args:
+        test = assertion_term(t, test, part)
+    return t("if", test, t.true, t.bad)
+
+
 def cardinality_term(t: TermFactory, s: Term) -> Term:
     return t("size", s, data=(at.SET,)) if s.op in ("subsets", "product") else t("cardinality", s)
 
@@ -222,7 +231,7 @@ COMPOSED: dict[object, Callable[..., Term]] = {
     sets.Products: lambda t, *parts: t("product", t("tuple", *parts)),
     standard_modules.length: lambda t, q: t("size", q, data=(at.TUPLE,)),
     standard_modules.cardinality: cardinality_term,
-    standard_modules.tlc_assert: lambda t, test, _: t("if", test, t.true, t.bad),
+    standard_modules.tlc_assert: assertion_term,
     standard_modules.TLC[":>"]: lambda t, k, v: t("function", t("set", k), v, data=(t.depth,)),
     standard_modules.TLC["TLCEval"]: lambda _, x: x,
 }

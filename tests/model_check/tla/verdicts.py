@@ -518,6 +518,22 @@ BRANCHES += [
     Case("error", r"Inv == ~ENABLED ((n >= 0 \/ Head(<<>>)) /\ n' = 1 /\ n' = 2)", INV),
     Case("error", r"P == (n > 9) ~> (6 \div (3 - n) > 0)", STAYS),
 ]
+DEEP = "RECURSIVE G(_)\nG(k) == IF k > 0 THEN G(k - 1) ELSE n = 3 \\/ 6 \\div (3 - n) > 0\n"
+BRANCHES += [
+    Case("error", GUARD + r"Either(n > 9, Either(n = 3, 6 \div (3 - n) > 0)) /\ Next", STEPS),
+    Case("error", GUARD + r"[i \in 0..3 |-> i = 3 \/ 6 \div (3 - i) > 0][n] /\ Next", STEPS),
+    Case("error", GUARD + r"(LET F[i \in 0..3] == i >= 0 \/ Head(<<>>) IN F[n]) /\ Next", STEPS),
+    Case("error", DEEP + GUARD + r"G(n + 2) /\ Next", STEPS),
+    accepted(DEEP + GUARD + r"Next /\ G(n + 2)", STEPS),
+    accepted(DEEP + GUARD + r"G(n + 2) = TRUE /\ Next", STEPS),
+    accepted(
+        "F == [i \\in 0..3 |-> i = 3 \\/ 6 \\div (3 - i) > 0]\n" + GUARD + r"F[n] /\ Next", STEPS
+    ),
+]
+BRANCHES += [
+    Case("error", GUARD + rf"n < 1500 /\ n' = n + 1 /\ Assert(TRUE, {message})", STEPS)
+    for message in (r"1 \div (1234 - n)", r"SUBSET {1 \div (1234 - n)}")
+]
 EVALUATION += [*KINDS, *FIRST, *TEXTS, *BRANCHES]
 
 REPLACED = "K(a) == a\nN(a) == n < 9\n"
@@ -556,4 +572,5 @@ FUNCTIONS_AS_ACTIONS = [
 ]
 
 CASES = [*TRIVIAL, *CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
+CASES += [Case("error", "V == <<n, Nat>>", SPEC + "VIEW V")]
 CASES += [*ORDER, *ASSIGNMENTS, *READING, *FUNCTIONS_AS_ACTIONS]
