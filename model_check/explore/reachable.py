@@ -43,7 +43,8 @@ class ReachableStates:
 
     A state is expanded after the loop body has seen it, or earlier if the body calls
     :meth:`expand`, so leaving the loop saves that work. ``len()`` is the number of states
-    discovered so far, visited or not.
+    discovered so far, visited or not. Without ``successors``, the body chooses the steps to follow,
+    and passes them to :meth:`discover_targets`.
 
     States outside ``within`` are visited but not expanded. States with equal ``key`` count as one,
     and so do a state and its ``aliases``, which are computed once for each new state.
@@ -56,7 +57,7 @@ class ReachableStates:
     def __init__(
         self,
         initial: Iterable[State],
-        successors: Callable[[State], Sequence[Transition]],
+        successors: Callable[[State], Sequence[Transition]] = lambda _: (),
         *,
         within: Callable[[State], bool] | None = None,
         key: Callable[[State], Hashable] | None = None,
@@ -82,12 +83,34 @@ class ReachableStates:
             if visit is not self._expanded:
                 self.expand(visit)
 
+    def __contains__(self, state: State) -> bool:
+        return self._key_of(state) in self._numbers
+
+    def newest_first(self) -> Iterator[DiscoveredState]:
+        """Iterate depth-first instead: visit the latest discovery next. Paths are not shortest.
+
+        >>> halves = lambda x: [Transition("split", (), y) for y in (2 * x, 2 * x + 1) if y < 8]
+        >>> [visit.state for visit in ReachableStates([1], halves).newest_first()]
+        [1, 3, 7, 6, 2, 5, 4]
+        """
+        waiting = list(self.visits)
+        while waiting:
+            visit, known = waiting.pop(), len(self.visits)
+            yield visit
+            if visit is not self._expanded:
+                self.expand(visit)
+            waiting += self.visits[known:]
+
     def expand(self, visit: DiscoveredState) -> Sequence[Transition]:
         """Return the steps out of the state being visited, and discover their targets."""
+        is_inside = self._within is None or self._within(visit.state)
+        steps = self._successors(visit.state) if is_inside else ()
+        self.discover_targets(visit, steps)
+        return steps
+
+    def discover_targets(self, visit: DiscoveredState, steps: Iterable[Transition]) -> None:
+        """Expand a state by these steps, instead of those that ``successors`` returns."""
         self._expanded = visit
-        if self._within is not None and not self._within(visit.state):
-            return ()
-        steps = self._successors(visit.state)
         for step in steps:
             if self._key_of(step.target) not in self._numbers:
                 self._add_discovered_state(
@@ -95,7 +118,6 @@ class ReachableStates:
                         step.target, len(self.visits), visit.depth + 1, visit.number, step
                     )
                 )
-        return steps
 
     def lookup_discovered_state(self, state: State) -> DiscoveredState:
         """Look up a discovered state. **Errors** KeyError for any other."""

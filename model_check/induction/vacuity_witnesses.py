@@ -246,8 +246,8 @@ def _paths_to_novel_states(
         return len(seen) > before
 
     is_novel(start.last)
-    paths = [start]
-    for path in paths:
-        steps = system.successors(path.last) if system.is_within_constraints(path.last) else ()
-        yield path, steps
-        paths += (path.extended_by(step) for step in steps if is_novel(step.target))
+    states = ReachableStates([start.last])
+    for visit in states:
+        steps = system.successors(visit.state) if system.is_within_constraints(visit.state) else ()
+        yield Path(start.initial, (*start.steps, *states.path_to(visit).steps)), steps
+        states.discover_targets(visit, (step for step in steps if is_novel(step.target)))

@@ -9,13 +9,14 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import islice
 from typing import TYPE_CHECKING, Any, cast
 
 from ....spec.lang.model import Model
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.values import Sort
 from ...explore.property_checks import PropertyKind, ViolatedProperty
-from ...explore.reachable import filter_by_step_constraint
+from ...explore.reachable import ReachableStates, filter_by_step_constraint
 from ...explore.search import Path
 from ...explore.system import State
 from ...system_loading import load_system_and_properties
@@ -88,28 +89,25 @@ class Explorer:
             for kind in ("invariant", "step_invariant", "refines")
             for name, method in (methods_of(self.protocol, kind) if self.protocol else {}).items()
         }
-        self.states: list[State] = []
-        self.numbers: dict[State, int] = {}
+        initial = self.system.initial()
+        self.states = ReachableStates(initial)
         self.senders: dict[Any, Sort | None] = {}  # of messages that do not say it
-        self.first = [self.assign_state_number(state) for state in self.system.initial()]
+        self.first = [self.number_of(state) for state in initial]
         self.nodes = self.find_nodes_to_draw() if self.protocol else ()
 
-    def assign_state_number(self, state: State) -> int:
-        if state not in self.numbers:
-            self.numbers[state] = len(self.states)
-            self.states.append(state)
-        return self.numbers[state]
+    def number_of(self, state: State) -> int:
+        return self.states.lookup_discovered_state(state).number
 
     def find_nodes_to_draw(self) -> Sequence[Sort | None]:
         """Find the nodes to draw, from the steps of the first states in breadth-first order."""
         found: dict[Sort | None, None] = {}
-        seen = 0
-        while seen < min(SAMPLE, len(self.states)):
-            state = self.states[seen]
-            for step in (
+        for visit in islice(self.states, SAMPLE):
+            state = visit.state
+            steps = (
                 self.system.successors(state) if self.system.is_within_constraints(state) else ()
-            ):
-                self.assign_state_number(step.target)
+            )
+            self.states.discover_targets(visit, steps)
+            for step in steps:
                 nodes, event = self.step_to_chart_event(
                     behaviour_from_path(self.system, Path(state, (step,)))
                 )
@@ -117,7 +115,6 @@ class Explorer:
                 if event is not None and step.action not in FAULTS:
                     ends = [event.node, *(m.source for m in (*event.received, *event.sent))]
                     found |= dict.fromkeys(end for end in ends if end is None)
-            seen += 1
         others = [None] if None in found else []
         return (*others, *sort_values(n for n in found if n is not None))
 
@@ -141,7 +138,8 @@ class Explorer:
     def expand_state_for_page(self, number: int) -> ExploredState:
         """Describe the state with this number. **Errors** IndexError if it is not discovered
         yet."""
-        state = self.states[number]
+        visit = self.states.visits[number]
+        state = visit.state
         inside = self.system.is_within_constraints(state)
         steps = self.system.successors(state) if inside else ()
         broken = (
@@ -151,7 +149,9 @@ class Explorer:
         )
         broken += self.claims.check_deadlock(state, len(steps)) if inside else []
         choices: list[EnabledStep] = []
-        for step in filter_by_step_constraint(self.system, state, steps):
+        allowed = filter_by_step_constraint(self.system, state, steps)
+        self.states.discover_targets(visit, allowed)
+        for step in allowed:
             breaks = [
                 self.format_violated_property(b) for b in self.claims.check_step(state, step.target)
             ]
@@ -163,7 +163,7 @@ class Explorer:
             choices.append(
                 {
                     **build_step_data(taken.call(), taken.action, event, self.nodes),
-                    "to": self.assign_state_number(step.target),
+                    "to": self.number_of(step.target),
                     "broken": breaks,
                 }
             )
@@ -189,9 +189,11 @@ class Explorer:
     def page_data_with_all_states(self, most: int) -> ExplorerData | None:
         """Return every state and step, or None if there are more than ``most`` states."""
         places: dict[int, ExploredState] = {}
-        while len(places) < len(self.states) <= most:
-            places[len(places)] = self.expand_state_for_page(len(places))
-        return None if len(self.states) > most else self.pack_states_for_page(places)
+        for visit in self.states:
+            if len(self.states) > most:
+                return None
+            places[visit.number] = self.expand_state_for_page(visit.number)
+        return self.pack_states_for_page(places)
 
     def pack_states_for_page(self, places: dict[int, ExploredState] | None = None) -> ExplorerData:
         """Pack these states for a page; by default the initial ones, and the page requests the

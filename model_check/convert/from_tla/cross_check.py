@@ -28,6 +28,8 @@ from ....spec import lang
 from ....spec.lang.errors import InternalError, Span, SpecError
 from ...backends.codec import Codec
 from ...backends.codec import State as PythonState
+from ...explore.reachable import ReachableStates
+from ...explore.system import Transition
 from ...frontend.read import read
 from ...ir import nodes as n
 from ...tla.assumptions import find_false_assumption
@@ -363,22 +365,23 @@ def _search_module_for_violation(
     initial = _initial_states(module)
     for is_deep in (False, True, True):
         starts = _shuffle_reproducibly(initial, chance)[:SEARCHED_INITIAL]
-        waiting, seen, work = [[x] for x in starts], set(starts), 0
-        while waiting and work < budget / 3:
-            path = waiting.pop(-1 if is_deep else 0)
-            state, targets = path[-1], list[TlaState]()
+        states, work = ReachableStates(starts), 0
+        for visit in states.newest_first() if is_deep else states:
+            if work >= budget / 3:
+                break
+            state, targets = as_tla_state(visit.state), dict[TlaState, str]()
             broken = [x for x in module.broken_invariants(state) if x not in omitted]
             if not broken and module.is_within_constraints(state):
-                targets = list(_successors_with_action_names(module, state))
+                targets = _successors_with_action_names(module, state)
                 broken = [x for y in targets for x in module.broken_step_invariants(state, y)]
             if broken := [name for name in broken if name not in omitted]:
-                return broken[0], path
-            new = [x for x in targets if x not in seen]
-            waiting += [[*path, x] for x in _shuffle_reproducibly(new, chance)]
-            seen.update(new)
+                return broken[0], [as_tla_state(x) for x in states.path_to(visit).states()]
+            new = _shuffle_reproducibly([x for x in targets if x not in states], chance)
+            states.discover_targets(visit, (Transition(targets[x], (), x) for x in new))
             work += 2 + len(targets)
-        if not waiting and len(starts) == len(initial):
-            break
+        else:
+            if len(starts) == len(initial):  # every reachable state was seen
+                break
     return None
 
 
