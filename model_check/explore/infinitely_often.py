@@ -41,12 +41,12 @@ class InfinitelyOftenCondition(NamedTuple):
 def split_off_infinitely_often(
     formulas: frozenset[Ltl],
 ) -> tuple[frozenset[Ltl], list[InfinitelyOftenCondition]]:
-    """Return the formulas that need an automaton, and the recurrences. Their conjunction is
-    equivalent to that of the given formulas.
+    """Return the formulas that need an automaton, and the conditions that need none. Their
+    conjunction is equivalent to that of the given formulas.
 
     >>> p, q = Atom(0, False), Atom(1, False)
     >>> rest, found = split_off_infinitely_often(frozenset([Always(p), Always(Eventually(q))]))
-    >>> rest == {Always(p)}, found == [Recurrence(q)]
+    >>> rest == {Always(p)}, found == [InfinitelyOftenCondition(q)]
     (True, True)
     """
     found: list[InfinitelyOftenCondition] = []

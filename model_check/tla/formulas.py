@@ -54,7 +54,7 @@ class CompiledSearchFormulas:
         )
         self.exchanges = [] if self.orbits else [make_permuter(exchange) for exchange in self.group]
         self.order_dependent_lines: set[int] = set()
-        """The result of :meth:`arbitrary` for what native code has evaluated."""
+        """The result of :meth:`lines_depending_on_order` for what native code has evaluated."""
         machine.compile_successor_function()
         machine.compile_initial()
 

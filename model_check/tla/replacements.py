@@ -27,13 +27,12 @@ Context = Mapping[int, Meaning]
 
 @dataclass(frozen=True, slots=True)
 class DefinitionOrigin:
-    """The definition ``node`` that a name denotes in one module.¶``bodies`` are the definition
-    bodies that the node wraps, outermost first. The node is ``closed`` if its module declares no
-    constants or variables. ``context`` belongs to the module that uses the name."""
+    """The definition ``node`` that a name denotes in one module.
 
-    """Which ``node`` a name denotes in one module, and the ``bodies`` that the node wraps, the
-    outermost first. It is ``closed`` if its module declares no constants or variables. ``context``
-    is that of the module which uses the name."""
+    ``bodies`` are the definition bodies that the node wraps, outermost first. The node is
+    ``closed`` if its module declares no constants or variables. ``context`` belongs to the module
+    that uses the name.
+    """
 
     node: Hashable
     bodies: tuple[Hashable, ...]

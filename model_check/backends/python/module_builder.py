@@ -52,7 +52,7 @@ def emit_module(
 ) -> GeneratedModule:
     """Generate the Python source of a specification in one universe.
 
-    **In** ``spec`` after :func:`~..passes.inline_effects.inline_effects`. ``premises`` gives the
+    **In** ``spec`` after :func:`~...passes.inline_effects.inline_effects`. ``premises`` gives the
     premise of each invariant that has one, and ``abstract`` the state layout of each refinement's
     abstract protocol. Guard counters are emitted only with ``counting``.
     """

@@ -164,7 +164,7 @@ def record_state_and_action_counts(
     result: Exploration, inside: int, inside_before: int, counts: list[int]
 ) -> None:
     """Record the number of states within the constraint, now and when the level began, and the
-    counts of each action in the layout of :meth:`.Shard.action_counts`."""
+    counts of each action in the layout of :meth:`.store.Shard.action_counts`."""
     result.states = inside
     new = inside - inside_before
     if new and result.depth == len(result.levels):

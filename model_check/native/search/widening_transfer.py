@@ -159,7 +159,7 @@ class KeyWidener:
             return None
 
     def widen_chunks(self, old: Shard, first: int, end: int) -> Iterator[Part]:
-        """Like :meth:`.Shard.read_chunks`, but with the keys re-encoded."""
+        """Like :meth:`.store.Shard.read_chunks`, but with the keys re-encoded."""
         adopt, view = self._to.code.function("store_states_as_keys"), self._to.code.view
         while first < end:
             keys, parents, start, stop = next(old.read_chunks(first, min(end, first + WINDOW)))

@@ -23,7 +23,7 @@ __all__ = ["Compiler"]
 
 
 class Compiler(Protocol):
-    """See :class:`.expressions.ExpressionEncoder`."""
+    """See :class:`.expressions.ExpressionCompiler`."""
 
     code: AstBuilder
     levels: LevelAnalysis

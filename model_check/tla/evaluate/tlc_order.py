@@ -2,7 +2,7 @@
 
 Model values come first. Sets and functions are ordered by size, then functions by their domains,
 and then by their parts. Strings, field names and model values are ordered by the time at which TLC
-first read them (:mod:`..word_order`); those that no module contains follow alphabetically.
+first read them (:mod:`..tlc_intern_order`); those that no module contains follow alphabetically.
 
 **Source** the ``compareTo`` methods of ``tlc2.value.impl``, in tlaplus/tlaplus.
 """

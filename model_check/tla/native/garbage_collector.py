@@ -5,9 +5,9 @@ stays, so marks are never cleared and each collection marks only from the new st
 
 Between rounds, these hold numbers of values. Whatever else does must be added here.
 
-- **Roots:** the keys and variables of stored states; :attr:`.Heap.pinned`, which has the constants
-  of nodes and the images that SYMMETRY has ranked by number; all strings and model values;
-  the ELEMENTS of compressed sets.
+- **Roots:** the keys and variables of stored states; :attr:`.heap.Heap.pinned`, which has the
+  constants of nodes and the images that SYMMETRY has ranked by number; all strings and model
+  values; the ELEMENTS of compressed sets.
 - **Caches, which are swept or cleared:** the table of values, OWNERS, the heap's decoded values,
   the copies of compressed sets, and each thread's memo tables, DERIVED and IMAGE_HASHES.
 - **Never read again:** columns, buffered steps and records, and the tables of an earlier packing.

@@ -1,4 +1,4 @@
-"""The part that runs as native code: Python of 64-bit integers, compiled by :mod:`..library`.
+"""The native part: Python of 64-bit integers, compiled by :mod:`..kernel_loader`.
 
 All files share one namespace there. ``m`` is always the address of a thread's registers.
 

@@ -1,6 +1,6 @@
 """Reference implementations in Python of the kernel's intrinsics. Memory is given by address.
 
-:mod:`..instructions` has the LLVM assembly of those that other generated programs lack.
+:mod:`..llvm_intrinsics` has the LLVM assembly of those that other generated programs lack.
 """
 
 from __future__ import annotations
