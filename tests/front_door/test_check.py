@@ -223,7 +223,7 @@ def test_ctrl_c_stops_the_caller(ask, monkeypatch) -> None:
     def interrupt(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(api._InfiniteStateSpaceWarner, "report", interrupt)
+    monkeypatch.setattr(api._InfiniteStateSpaceWarner, "warn_once_if_growing", interrupt)
     with pytest.raises(KeyboardInterrupt):
         ask(Repaired, {Client: 2})
 
