@@ -43,10 +43,28 @@ def call_term(t: TermFactory, function: Callable[..., Value], *args: Term) -> Te
     if function in DIRECT:
         return t(DIRECT[function], *args)
     if function in COMPOSED:
-        return COMPOSED[function](t, *args)
-    if function in COMMUNITY:
-        return t.let_all(args, lambda *named: COMMUNITY[function](t, *named))
-    return t.let_all(args, lambda *named: t.python_call(function, *named))
+        call = COMPOSED[function](t, *args)
+    elif function in COMMUNITY:
+        call = t.let_all(args, lambda *named: COMMUNITY[function](t, *named))
+    else:
+        return t.let_all(args, lambda *named: t.python_call(function, *named))
+    if not call.is_lazy_set:  # the call may skip an operand of a lazy set, which TLC evaluates
+        for operand in [x for arg in args if arg.is_lazy_set for x in operands_of_lazy_set(arg)]:
+            call = evaluate_before(t, operand, call)
+    return call
+
+
+def operands_of_lazy_set(s: Term) -> list[Term]:
+    """Return the terms from which a set is built, without enumerating it or an interval in it."""
+    if not (s.is_lazy_set or s.op == "interval"):
+        return [s]
+    parts = s.args[0].args if s.op == "product" else s.args
+    return [x for part in parts for x in operands_of_lazy_set(part)]
+
+
+def evaluate_before(t: TermFactory, first: Term, result: Term) -> Term:
+    """Build a term that is ``result``, but undefined if ``first`` is."""
+    return t.let(first, lambda _: result)
 
 
 def record_term(t: TermFactory, fields: Mapping[str, Term]) -> Term:
@@ -170,11 +188,7 @@ def all_values_in_set_term(t: TermFactory, f: Term, s: Term) -> Term:
 
 def assertion_term(t: TermFactory, test: Term, message: Term) -> Term:
     """TLC evaluates the message even if the test is true."""
-    if not message.is_lazy_set:
-        return t.let(message, lambda _: t("if", test, t.true, t.bad))
-    for part in message.args:
-        test = assertion_term(t, test, part)
-    return t("if", test, t.true, t.bad)
+    return evaluate_before(t, message, t("if", test, t.true, t.bad))
 
 
 def cardinality_term(t: TermFactory, s: Term) -> Term:

@@ -534,6 +534,10 @@ BRANCHES += [
     Case("error", GUARD + rf"n < 1500 /\ n' = n + 1 /\ Assert(TRUE, {message})", STEPS)
     for message in (r"1 \div (1234 - n)", r"SUBSET {1 \div (1234 - n)}")
 ]
+SKIPPED_OPERANDS = r"""<<>> \in Seq({E}); <<1, 1>> \notin {2} \X (1..E); 1 \in Nat \cup {E};
+    [b |-> 1] \notin [a : SUBSET {E}]; {} \subseteq SUBSET {E}; <<>> \in [{} -> {E}]"""
+FAR = "Start == Init\nStep == n' = (n + 1) % 1500\nE == 1 \\div (1234 - n)\nInv == "
+BRANCHES += [Case("error", FAR + text, STEPS) for text in SKIPPED_OPERANDS.split(";")]
 EVALUATION += [*KINDS, *FIRST, *TEXTS, *BRANCHES]
 
 REPLACED = "K(a) == a\nN(a) == n < 9\n"
