@@ -47,3 +47,16 @@ def test_keys_and_aliases_merge_states() -> None:
     by_key = ReachableStates([0], ring, key=lambda state: cast("int", state) % 5)
     by_alias = ReachableStates([0], ring, aliases=lambda state: [(cast("int", state) + 5) % 10])
     assert [v.state for v in by_key] == [v.state for v in by_alias] == [0, 1, 3, 2, 4]
+
+
+def test_the_loop_may_choose_the_steps_to_follow() -> None:
+    states = ReachableStates([0])
+    for visit in states:
+        states.discover_targets(visit, (s for s in ring(visit.state) if s.target in (2, 3, 6, 7)))
+    assert states.path_to(states.visits[-1]).states() == [0, 3, 6, 7]
+    assert (7 in states, 2 in states) == (True, False)
+
+
+def test_newest_first_visits_each_state_once() -> None:
+    visited = [visit.state for visit in ReachableStates([0], ring).newest_first()]
+    assert visited == [0, 3, 6, 9, 2, 5, 8, 7, 4, 1]
