@@ -15,6 +15,7 @@ from .kernel import layout as at
 from .terms import Term, TermFactory
 
 __all__ = [
+    "with_lazy_operands",
     "call_term",
     "lazy_set_constant_as_term",
     "pack_into_tuple",
@@ -48,8 +49,14 @@ def call_term(t: TermFactory, function: Callable[..., Value], *args: Term) -> Te
         call = t.let_all(args, lambda *named: COMMUNITY[function](t, *named))
     else:
         return t.let_all(args, lambda *named: t.python_call(function, *named))
-    if not call.is_lazy_set:  # the call may skip an operand of a lazy set, which TLC evaluates
-        for operand in [x for arg in args if arg.is_lazy_set for x in operands_of_lazy_set(arg)]:
+    return with_lazy_operands(t, args, call)
+
+
+def with_lazy_operands(t: TermFactory, args: Sequence[object], call: Term) -> Term:
+    """A call may skip an operand of a lazy set among its arguments, which TLC evaluates."""
+    if not call.is_lazy_set:
+        lazy = [arg for arg in args if isinstance(arg, Term) and arg.is_lazy_set]
+        for operand in [x for arg in lazy for x in operands_of_lazy_set(arg)]:
             call = evaluate_before(t, operand, call)
     return call
 

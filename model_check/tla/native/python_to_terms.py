@@ -1,8 +1,7 @@
 """Translate the Python code that the evaluator generates for a module into terms.
 
-That code has already resolved names, instances, primes and the order of assignments, so both
-engines agree on them. This pass is a partial evaluator: it inlines definitions, unrolls short loops
-over constants, and folds constants. An expression that has no term becomes a call back into Python.
+That code has resolved names, instances, primes and the order of assignments for both engines. This
+partial evaluator inlines, unrolls short loops and folds constants. What has no term calls Python.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ from .community_terms import COMMUNITY, Operator
 from .except_clauses import except_term, split_except_into_function_and_clauses
 from .heap import NotCompilable
 from .kernel import layout as at
-from .operators import call_term, pack_into_tuple, record_term, set_of
+from .operators import call_term, pack_into_tuple, record_term, set_of, with_lazy_operands
 from .terms import RecursiveOperator, Term, TermFactory
 
 __all__ = ["ANYTHING", "TermTranslator"]
@@ -615,7 +614,7 @@ class TermTranslator:
         def call_with_operands(things: list[Thing]) -> Term:
             given = [x if isinstance(x, Term) else self.closure_as_term_operator(x) for x in things]
             if make is not None and all(given):
-                return make(self.t, *given)
+                return with_lazy_operands(self.t, things, make(self.t, *given))
             return self.fall_back_to_python(call, {f"argument{i}": x for i, x in enumerate(things)})
 
         return self.bind_arguments(pairs, names, call_with_operands)

@@ -538,6 +538,8 @@ SKIPPED_OPERANDS = r"""<<>> \in Seq({E}); <<1, 1>> \notin {2} \X (1..E); 1 \in N
     [b |-> 1] \notin [a : SUBSET {E}]; {} \subseteq SUBSET {E}; <<>> \in [{} -> {E}]"""
 FAR = "Start == Init\nStep == n' = (n + 1) % 1500\nE == 1 \\div (1234 - n)\nInv == "
 BRANCHES += [Case("error", FAR + text, STEPS) for text in SKIPPED_OPERANDS.split(";")]
+FOLDED = "FoldSet(LAMBDA a, b : a, SUBSET {E}, {TRUE})"
+BRANCHES += [Case("error", "INSTANCE FiniteSetsExt\n" + FAR + FOLDED, STEPS)]
 EVALUATION += [*KINDS, *FIRST, *TEXTS, *BRANCHES]
 
 REPLACED = "K(a) == a\nN(a) == n < 9\n"
