@@ -142,7 +142,7 @@ player: playground  ## the types of the player and the playground, by TypeScript
 support: $(READY_DEV)  ## which lemma supports which, for the documentation: runs all proofs again (five minutes)
 	$(BIN)/ballotproof prove --all --no-cache --quiet --graph docs/reference/support.json
 
-test: lint  ## all that a change must pass: lint, types, docs, tests and doctests (about eight minutes on two cores)
+test: lint  ## all that a change must pass: lint, types, docs, tests and doctests (about twenty minutes on two cores)
 	$(MAKE) --no-print-directory --jobs 2 mypy docs
 	$(MAKE) --no-print-directory --jobs 2 pytest pyright
 
@@ -152,7 +152,7 @@ pytest: $(READY_DEV)
 test-long: $(READY_DEV)  ## the slow, deterministic tests (a quarter of an hour on two cores)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -m "slow and not nightly"
 
-test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (over an hour)
+test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
 	$(BIN)/pytest --numprocesses 2 --quiet --hypothesis-profile others -m "slow and nightly"
 
 # Something of each package that users install: commands, native code, solvers, TLA+, certificates.

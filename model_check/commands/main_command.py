@@ -6,7 +6,7 @@ import gc
 import io
 import os
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, MutableMapping
 from importlib import import_module
 from typing import Any
 
@@ -103,13 +103,23 @@ class CommandGroup(click.Group):
             message = f"{tlc_option} is an option of TLC; write {TLC_OPTIONS[tlc_option]}"
             raise click.UsageError(message, error.ctx) from None
 
-    def list_commands(self, ctx: click.Context) -> list[str]:
-        import_module(".group", __package__)  # declares all commands
-        return super().list_commands(ctx)
+    @property
+    def commands(self) -> MutableMapping[str, click.Command]:
+        """All commands. Most are declared only now, so that `check` starts sooner."""
+        import_module(".group", __package__)
+        return self._declared
+
+    @commands.setter
+    def commands(self, commands: MutableMapping[str, click.Command]) -> None:  # pyright: ignore[reportIncompatibleVariableOverride]  # an attribute in click
+        self._declared = commands
+
+    def add_command(self, cmd: click.Command, name: str | None = None) -> None:
+        name = name or cmd.name
+        assert name is not None
+        self._declared[name] = cmd
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
-        is_known = cmd_name in self.commands or cmd_name in self.list_commands(ctx)
-        return self.commands[cmd_name] if is_known else None
+        return self._declared.get(cmd_name) or super().get_command(ctx, cmd_name)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """List the commands by task, in columns that line up across the sections."""

@@ -656,8 +656,9 @@ def test_help_comes_at_once_and_imports_nothing_heavy() -> None:
 
 def test_the_program_declares_other_commands_only_when_they_are_needed() -> None:
     code = (
-        "import click; from ballotproof.model_check.cli import main; c = click.Context(main)\n"
-        "print(main.get_command(c, 'check').name, 'prove' in main.commands)\n"
+        "import click, sys; from ballotproof.model_check.cli import main; c = click.Context(main)\n"
+        "print(main.get_command(c, 'check').name)\n"
+        "print('ballotproof.model_check.commands.proof_commands' in sys.modules)\n"
         "print(main.get_command(c, 'prove').name, main.get_command(c, 'nothing'))"
     )
     made = subprocess.run(
