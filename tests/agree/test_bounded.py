@@ -333,6 +333,9 @@ def test_finds_a_shipped_bug_at_its_shortest(found: FoundModel) -> None:
 LAST = 7
 """So many steps are asked about at the end of a bug that is too long to be asked about whole."""
 
+SHORTER_LAST = {"broken.zab_commit_ld_ack_zxid/3-followers-1-epoch-history-2": 6}
+"""Five steps take the solver a second, six take half a minute, and seven over ten minutes."""
+
 
 def quick_end(f: FoundModel) -> bool:
     return "2-servers" in f.identity and not f.model.slow
@@ -360,17 +363,18 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: FoundMod
     (finding,) = explored.findings
     assert finding.path is not None
     assert len(finding.path.steps) == expect.steps
-    after = Path(finding.path.initial, finding.path.steps[:-LAST])
+    last = SHORTER_LAST.get(found.identity, LAST)
+    after = Path(finding.path.initial, finding.path.steps[:-last])
     result = bounded_model_check(
         spec,
         found.model,
         system,
-        LAST,
+        last,
         properties={expect.property},
         using=SolverName.CADICAL,
         after=after,
     )
-    assert result.steps == LAST
+    assert result.steps == last
     assert result.finding is not None
     assert result.finding.name == expect.property
     assert result.finding.path is not None
