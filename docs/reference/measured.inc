@@ -40,7 +40,7 @@ Made by `python -m benchmarks real-trace --repeats 1` on Linux, Intel(R) Xeon(R)
 
 | what | measured |
 | --- | --- |
-| etcd-io+raft: tla/Traceetcdraft | 19 times in CPU time: 2.22 s, TLC 42 s; 1,031 states, for the first 1000 events |
+| etcd-io+raft: tla/Traceetcdraft | 11 times in CPU time: 4.59 s, TLC 51 s; 1,031 states, for the first 1000 events |
 
 Made by `python -m benchmarks real-memory --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
