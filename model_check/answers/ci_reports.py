@@ -77,6 +77,8 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     rule: str = "model"
     """The violated property, or the diagnostic code of the error."""
     seconds: float = 0.0
+    cross_checked: int = 0
+    """The number of states on which the run validated its translation."""
     known: bool = False
     """Whether the result came from the cache."""
     unearned: bool = False
@@ -269,7 +271,7 @@ def format_markdown_summary(entries: Sequence[ReportEntry]) -> str:
     """Write a table of all entries, followed by the report of each failed one."""
     wrong = [e for e in entries if e.code]
     total = f"{len(entries)} model{'s' * (len(entries) != 1)} and proofs checked"
-    lines = [f"## ballotproof: {f'{len(wrong)} not as they should be' if wrong else total}", ""]
+    lines = [f"## ballotproof: {f'{len(wrong)} failed' if wrong else total}", ""]
     lines += ["| | model | result | time |", "| --- | --- | --- | --- |"]
     for e in [*wrong, *(e for e in entries if not e.code)]:
         took = "known" if e.known else f"{e.seconds:.1f} s"

@@ -26,6 +26,7 @@ from ..answers.ci_reports import (
     format_github_annotations,
     format_markdown_summary,
 )
+from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..cache_keys import VerdictCacheKeys, is_cacheable, open_verdict_cache
 from ..explore.resources import count_processors
@@ -109,9 +110,7 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     for entry in wrong:
         click.echo(f"\n{entry.text}")
     said = f"{len(entries)} checked, {len(known)} of them known from before"
-    click.echo(
-        f"\n{said}; {len(wrong) or 'none'} not as {'it' if len(wrong) == 1 else 'they'} should be"
-    )
+    click.echo(f"\n{said}; {len(wrong) or 'none'} failed")
     for why, many in Counter(e.headline for e in entries if e.unearned and not e.code).items():
         click.echo(f"but in {many} of them {why}")
     write_reports(list(make_entry_names_unique(entries)), reports)
@@ -227,7 +226,10 @@ def make_entry_names_unique(entries: Sequence[ReportEntry]) -> Iterator[ReportEn
 def format_entry_status_line(entry: ReportEntry) -> str:
     mark = "FAIL" if entry.code else "open" if entry.unearned else "ok  "
     took = "known" if entry.known else f"{entry.seconds:.1f} s"
-    return f"{mark}  {entry.name}: {entry.headline}, {took}"
+    line = f"{mark}  {entry.name}: {entry.headline}, {took}"
+    if entry.cross_checked:
+        line += f"; {pluralise(entry.cross_checked, 'state')} cross-checked"
+    return line
 
 
 def write_reports(entries: list[ReportEntry], reports: Mapping[str, str | None]) -> None:

@@ -15,6 +15,7 @@ from ..answers.ansi_colours import PLAIN
 from ..answers.ci_reports import ReportEntry, SourceLocation
 from ..answers.counterexample import Step
 from ..answers.json_output import violations_of
+from ..answers.progress import format_duration
 from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import format_full_report
 from ..answers.verdict import ExitCode, headline, holds_vacuously
@@ -81,6 +82,7 @@ def _check_python_model_as_entry(
             format_full_report(result, PLAIN, width=width(), marks=chart_characters_for(sys.stdout))
         ),
         at=at,
+        cross_checked=verdict.evidence.cross_checked,
         unearned=holds_vacuously(verdict),
     )
     if not result.code or not (broken := violations_of(verdict)):
@@ -114,7 +116,14 @@ def _check_tla_module_as_entry(
         result.outcome.verdict,
         "\n".join(format_full_report(result, PLAIN, width=width(), marks=None)),
     )
-    entry = ReportEntry(name=name, code=result.code, headline=headline(verdict), text=text, at=at)
+    entry = ReportEntry(
+        name=name,
+        code=result.code,
+        headline=headline(verdict),
+        text=text,
+        at=at,
+        cross_checked=verdict.evidence.cross_checked,
+    )
     if not (broken := violations_of(verdict)):
         return changed(entry, unearned=holds_vacuously(verdict))
     run = broken[0].counterexample.behaviour
@@ -136,13 +145,15 @@ def _prove_as_report_entry(found: FoundProof, at: SourceLocation, options: Optio
 
     answer = prove(found.proof, ProverSettings(jobs=options.jobs or 1), cache=options.cache)
     said = list(told_of_proof(found, answer, ProveOptions(), PLAIN))
+    took = f", {format_duration(answer.seconds)}"  # the entry has a time of its own
     return ReportEntry(
         name=found.identity,
         code=answer.code,
-        headline=said[0].partition(": ")[2],
+        headline=said[0].partition(": ")[2].replace(took, "", 1),
         text="\n".join(said),
         at=at,
         rule="proof",
+        cross_checked=answer.validated.states,
     )
 
 

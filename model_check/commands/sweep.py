@@ -226,7 +226,7 @@ def format_conclusion(portfolio: Portfolio) -> Iterator[str]:
         states = pluralise(sum(e.cross_checked for e in seen), "state")
         yield f"{states} cross-checked against plain Python."
         if len(swept.verified_points) > 1 and least:
-            yield f"The table has the largest; they begin with {least}."
+            yield f"The table shows the largest instances; the sweep began at {least}."
     elif not portfolio.verified_models():
         yield "No instance was checked to its end."
     else:

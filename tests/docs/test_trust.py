@@ -14,3 +14,11 @@ def test_the_sizes_are_within_a_tenth():
         files = [ROOT / part] if part.endswith(".py") else (ROOT / part).rglob("*.py")
         size = sum(len(file.read_bytes().splitlines()) for file in files)
         assert abs(size - int(lines.replace(",", ""))) <= size / 10, f"{part} has {size:,} lines"
+
+
+def test_the_changelog_opens_with_short_advisories():
+    """A single fault gets a row in the last section, so that the first can be read in a minute."""
+    _, first, *_, last = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8").split("\n## ")
+    assert first.startswith("Soundness advisories\n")
+    assert len(first.split()) <= 300
+    assert last.startswith("Soundness advisories in detail\n")

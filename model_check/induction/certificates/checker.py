@@ -518,9 +518,9 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
 # ------------------------------------------------------------------------------------------ files
 DAMAGE = (Rejected, OSError, LookupError, TypeError, ValueError, AttributeError, RecursionError)
 TRUSTED = """Still trusted:
-  the translation of the Python specification to the formulas that --show prints, including that
+  the translation of the specification to the formulas that --show prints, including that
     ghost fields change nothing and that the modelled network covers the networks in the verdict
-  the axioms named above
+  the axioms, if any are named above
   this checker, and the Python interpreter that runs it"""
 
 

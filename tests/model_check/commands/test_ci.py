@@ -109,6 +109,20 @@ def counter(most: str) -> str:
 
 
 # -------------------------------------------------------------------------------- what is kept
+def test_each_line_says_how_many_states_were_cross_checked(project: Path) -> None:
+    write({"specs/same.py": SPEC.format(rules="ci_rules"), "specs/ci_rules.py": RULES})
+    proved = json.loads(afresh("prove", "specs/same.py", "-j1", "--json")[1])
+    states = proved["proofs"][0]["cross_checked"]
+    for took, known in (("TIME", 0), ("known", 2)):
+        assert re.sub(r"\d+\.\d s", "TIME", ci()[1]).splitlines() == [
+            f"ok    specs/same.py/one: holds, {took}; 3 states cross-checked",
+            "ok    specs/same.py/all: proved for every size; 5 of 5 proof obligations, "
+            f"{took}; {states} states cross-checked",
+            "",
+            f"2 checked, {known} of them known from before; none failed",
+        ]
+
+
 def test_what_has_not_changed_is_known_and_what_has_comes_first(project: Path) -> None:
     write({"specs/same.py": SPEC.format(rules="ci_rules"), "specs/ci_rules.py": RULES})
     code, first = ci()
@@ -190,7 +204,7 @@ def test_a_constant_that_only_on_restart_reads_is_part_of_the_key(project, monke
     monkeypatch.setenv("MOST", "10")
     code, said = ci()
     assert code == 12
-    assert "3 checked, 1 of them known from before; 2 not as" in said
+    assert "3 checked, 1 of them known from before; 2 failed" in said
 
 
 @pytest.mark.parametrize(
