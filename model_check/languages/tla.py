@@ -215,15 +215,13 @@ class LoadedModule(LoadedModel[TlaSystem]):
         if resumes_second and found.stopped:
             found.checkpoint = str(resources.checkpoint)
         self._rests_on_view = system.formulas.view_may_merge_states
-        if self._rests_on_view and self.engine != EVALUATOR and found.complete:
-            found = found if found.findings else self._check_view_order_independence(found)
+        if self._rests_on_view and found.complete and not found.findings:
+            found = self._check_view_order_independence(found)
         self._after_search = dict(REGISTERS)
         self._exited = self._ordered is not None and self._ordered.exited
         if not (system.formulas.group and found.complete):
             return found
-        from ..tla.symmetry import locate_first_asymmetric_line  # noqa: PLC0415  # only with SYMMETRY
-
-        self.asymmetric_line = locate_first_asymmetric_line(system.formulas)
+        self.asymmetric_line = system.formulas.locate_asymmetry()
         if self.asymmetric_line and self.settings.symmetry is not True:
             if not resumes_second and self._confirm_symmetry_by_closure(found):
                 self._checked_images = True
@@ -233,15 +231,19 @@ class LoadedModule(LoadedModel[TlaSystem]):
         return found
 
     def _check_view_order_independence(self, found: Exploration) -> Exploration:
-        """Of the states that a VIEW merges, only the first is explored, and native code has its
-        own order. Make sure that TLC's order finds no violation either."""
-        if not (hidden := self.system.formulas.rival_variables):
+        """Of the states that a VIEW merges, only the first is explored. Native code and depth-first
+        search have their own orders, so make sure that TLC's order finds no violation either."""
+        if self.engine == EVALUATOR:
+            return found if self.plan.is_breadth_first else self._confirm_in_tlc_order(found)
+        formulas, is_sound = self.system.formulas, not self._doubts_symmetry(self.system)
+        if not (hidden := formulas.rival_variables if is_sound else formulas.hidden_variables):
             return found  # all orders agree
         if found.transitions <= REPEATED_STEPS and found.depth <= REPEATED_DEPTH:
             return self._confirm_in_tlc_order(found)
         self._release_states(found)
-        system = self._build_system(symmetry=True, also_shown=hidden)
-        limits = replace(self.limits, states=_state_budget_without_view(found.states))
+        system = self._build_system(symmetry=is_sound, also_shown=hidden)
+        states = found.states * (1 if is_sound else 1 + len(formulas.group))
+        limits = replace(self.limits, states=_state_budget_without_view(states))
         resources = replace(self.plan.resources, checkpoint=None, resume=False)
         again = self._run_engine(system, self._make_checker(system), resources, limits)
         again.seconds = found.seconds = found.seconds + again.seconds
@@ -250,7 +252,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
             self.system = system
             self.engine_note = "the VIEW hides this violation in some orders of the search"
             return again
-        if again.stopped is StopReason.STATES:
+        if again.stopped is StopReason.STATES or self._doubts_symmetry(system):
             self.engine_note = "the result under this VIEW may depend on the order of the search"
             self.engine, system = EVALUATOR, self._build_system(symmetry=True)
             discard_checkpoint(self.plan, found)
@@ -258,6 +260,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
             return self._search_in_tlc_order(system, self._make_checker(system), self.limits)
         self._rests_on_view = not again.complete
         return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
+
+    def _doubts_symmetry(self, system: TlaSystem) -> bool:
+        return self.settings.symmetry is not True and bool(system.formulas.locate_asymmetry())
 
     def _release_states(self, found: Exploration) -> None:
         """Free the memory of a large search before the next, unless liveness checking needs it."""
@@ -271,10 +276,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
         system = self._build_system(symmetry=True)
         again = self._search_in_tlc_order(system, PropertyChecker(system, ()), limits)
         if again.complete and set(again.expanded) == set(found.expanded):
-            return found  # native code has checked the very same states
-        again = self._search_in_tlc_order(system, self._make_checker(system), limits)
-        if not again.findings and (again.stopped or again.levels == found.levels):
-            return found
+            return found  # the very same states have been checked
+        again = self._search_in_tlc_order(system, self._make_checker(system), self.limits)
+        agrees = again.levels == found.levels if found.levels else again.states == found.states
+        if not again.findings and (again.stopped or agrees):
+            return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
         discard_checkpoint(self.plan, found)
         self.system, self.engine = system, EVALUATOR
         self.engine_note = "the result under this VIEW depends on the order of the search"

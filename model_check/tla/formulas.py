@@ -45,8 +45,10 @@ class CompiledSearchFormulas:
         claim = model.view if view else None
         shown = _add_variables_to_view(machine, claim, also_shown) if claim else None
         self.view = machine.compile_formula_to_function(shown) if shown else None
+        self.hidden_variables: Sequence[int] = ()
+        """What matters to a native search although the VIEW hides it: :mod:`.native.view_order`."""
         self.rival_variables: Sequence[int] = ()
-        """What a native search has found that the VIEW hides: :mod:`.native.view_order`."""
+        """The same, once that search has merged states that differ there, up to SYMMETRY."""
         generators = machine.symmetry_generators()  # as in TLC, an error even if it is not used
         self.group = generate_group(generators) if symmetry else []
         self.orbits = (
@@ -74,6 +76,14 @@ class CompiledSearchFormulas:
                     kept.add(meaning)
                 waiting += filter(None, [unfold_application(meaning, e, scope)])
         return len(kept) < len(machine.names)
+
+    def locate_asymmetry(self) -> str:
+        """Return the first line that may distinguish the values of SYMMETRY; empty if none does."""
+        if not self.group:
+            return ""
+        from .symmetry import locate_first_asymmetric_line  # noqa: PLC0415  # only with SYMMETRY
+
+        return locate_first_asymmetric_line(self)
 
     def lines_depending_on_order(self) -> set[int]:
         """Return the lines whose result has depended on the order of symmetric values."""

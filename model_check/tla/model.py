@@ -21,6 +21,7 @@ from .config import (
     read_configuration,
 )
 from .errors import TlaError, unsupported_construct_error
+from .evaluate.community.io_modules import FILES_READ
 from .evaluate.expressions import ExpressionCompiler
 from .evaluate.levels import (
     ENABLES,
@@ -106,6 +107,7 @@ class Model:
 def load(path: Path, configuration: Path | None = None, constants: tuple[str, ...] = ()) -> Model:
     """Read a module and its configuration, which defaults to the .cfg of the same name."""
     ModelValue.restart_numbering()
+    FILES_READ.clear()
     config = load_configuration(path, configuration)
     configured = config != Configuration()
     config.constants = [replace(x, name=canonical_operator_name(x.name)) for x in config.constants]

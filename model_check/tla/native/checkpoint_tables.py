@@ -7,7 +7,10 @@ gives every constant of the model its old number.
 
 from __future__ import annotations
 
+import os
+import re
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import fields
 from pathlib import Path
 from typing import Any
@@ -21,6 +24,7 @@ from ...native.search.checkpoint import (
     damaged_file_error,
     read_value_table,
 )
+from ..evaluate.community.io_modules import FILES_READ, read_and_record
 from ..evaluate.values import ModelValue
 from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
@@ -41,7 +45,8 @@ class CheckpointTables:
 
     def __init__(self, kernel: ModelKernel, claims: PropertyChecker, folder: Path) -> None:
         self._kernel, self._folder = kernel, folder
-        self._model = _hash_model_identity(kernel, claims)
+        identity = _describe_model_identity(kernel, claims)
+        self._model, self._environment = hash_key_parts(identity), _hash_environment(identity)
         self._constants: list[int] = []
 
     def remember_term_constants(self) -> None:
@@ -62,6 +67,8 @@ class CheckpointTables:
             "symmetry": bool(kernel.formulas.group),
             "model_values": [(number, value.name) for number, value in models],
             "constants": self._constants,
+            "files": dict(FILES_READ),
+            "environment": self._environment,
             "first": first,
             "witnesses": sorted(witnesses.items()),
             "cut": bool(heap.words[at.CUT]),
@@ -86,6 +93,7 @@ class CheckpointTables:
             raise self.checkpoint_mismatch_error(
                 "a release of ballotproof with another format wrote it"
             )
+        self._require_unchanged_inputs(header.generator)
         kernel = self._kernel
         kernel.ranks_by_hash = kernel.specialiser.fuses_clauses = header.program == FORMAT
         heap, end = kernel.heap, at.FIRST_VALUE + sum(s.size for s in header.values) // 4
@@ -99,6 +107,20 @@ class CheckpointTables:
             raise damaged_file_error(self._folder)
         heap.words[at.CUT] = header.generator["cut"]
         kernel.formulas.order_dependent_lines.update(header.generator["order_dependent"])
+
+    def _require_unchanged_inputs(self, saved: dict[str, Any]) -> None:
+        """The constants of the terms do not show every input: one may only decide a condition.
+        The checkpoint of an earlier release has no record of them."""
+        if saved.get("environment", self._environment) != self._environment:
+            raise self.checkpoint_mismatch_error(
+                "an environment variable that it names has changed"
+            )
+        for file, contents in saved.get("files", {}).items():
+            if file not in FILES_READ:
+                with suppress(OSError):
+                    read_and_record(file)
+            if FILES_READ.setdefault(file, "") != contents:
+                raise self.checkpoint_mismatch_error(f"{file} has changed")
 
     def _load_model_values(self, saved: Sequence[tuple[int, str]]) -> None:
         """A model value holds its rank among all that this process knows, which CHOOSE follows."""
@@ -123,19 +145,25 @@ class CheckpointTables:
         )
 
 
-def _hash_model_identity(kernel: ModelKernel, claims: PropertyChecker) -> str:
-    """Return a hash of the text of all modules, the configuration, and what is checked."""
+def _describe_model_identity(kernel: ModelKernel, claims: PropertyChecker) -> list[str]:
+    """Return the text of all modules, the configuration, and what is checked."""
     model = kernel.machine.model
     configuration = model.configuration
-    return hash_key_parts(
-        [
-            *(Path(file).read_text("utf-8", "replace") for file in model.root.library.files),
-            repr([_non_empty_fields(constant, "at") for constant in configuration.constants]),
-            repr(_non_empty_fields(configuration, "constants", "places")),
-            repr((claims.invariants, claims.step_invariants, claims.liveness, claims.deadlock)),
-            repr(len(kernel.formulas.group)),
-        ]
-    )
+    return [
+        *(Path(file).read_text("utf-8", "replace") for file in model.root.library.files),
+        repr([_non_empty_fields(constant, "at") for constant in configuration.constants]),
+        repr(_non_empty_fields(configuration, "constants", "places")),
+        repr((claims.invariants, claims.step_invariants, claims.liveness, claims.deadlock)),
+        repr(len(kernel.formulas.group)),
+    ]
+
+
+def _hash_environment(texts: Sequence[str]) -> str:
+    """Hash the environment variables that a model with IOEnv has as a field name or a string. The
+    others may differ, as they do in every new shell."""
+    text = "\n".join(texts)
+    names = re.findall(r'[."]\s*(\w+)', text) if "IOEnv" in text else ()
+    return hash_key_parts(f"{x}={os.environ[x]!a}" for x in sorted(os.environ.keys() & names))
 
 
 def _non_empty_fields(record: Any, *ignored: str) -> list[tuple[str, object]]:

@@ -57,6 +57,7 @@ class ViewMergeDetector:
         cone = (1 << kernel.width) - 1 if takes_all else find_cone_of_influence(kernel)
         relevant = [*slot_numbers_in_mask(cone)]
         self._hidden = [i for i in relevant if kernel.specialiser.now[i] not in shown]
+        kernel.formulas.hidden_variables = self._hidden
         others = [i for i in relevant if i not in self._hidden and kernel.formulas.group]
         has_tests = not (kernel.formulas.group or is_opaque)
         tests = find_tests_of_test_only_variables(kernel, self._hidden) if has_tests else {}
@@ -155,7 +156,9 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
         found, deciding = 0, list[Term]()
         if term.op == "let":
             found = find_error_sources(term.args[0], bound, types, updated)
-            found |= find_error_sources(term.args[1], *bind(term, bound, types), updated)
+            rebound = 1 << term.data[0]  # an inlined definition uses the slots of its caller again
+            kept = frozenset(x for x in updated if not any(part.slots & rebound for part in x))
+            found |= find_error_sources(term.args[1], *bind(term, bound, types), kept)
         elif term.op in STRICT:
             operands = [inference.type_of(part, types) for part in term.args]
             deciding += find_unproved_operands(term, operands)

@@ -210,6 +210,34 @@ Next == x' = x + Step"""
             natively(model, checkpoint=tmp_path / "run", resume=True)
 
 
+@pytest.mark.parametrize(("strict", "why"), [
+    ('IOEnv.STRICT = "1"', "an environment variable"),
+    ('"ADDED" \\in DOMAIN IOEnv', "an environment variable"),
+    ('JsonDeserialize("given.json").strict', "given.json has changed"),
+    ('JsonDeserialize(IF x >= 0 THEN "given.json" ELSE "").strict', "given.json has changed"),
+    ('CSVRecords("added.csv") > 0', "added.csv has changed"),
+])  # fmt: skip
+def test_a_changed_input_is_refused(strict, why, tmp_path, monkeypatch):
+    module = rf"""EXTENDS Naturals, CSV, IOUtils, Json VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 200
+Inv == {strict} => x # 1"""
+    model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"))
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("STRICT", "0")
+    Path("given.json").write_text('{"strict": false}')
+    stopped_early(model, tmp_path / "run")
+    monkeypatch.setenv("UNRELATED", "1")
+    again = natively(model, Limits(states=150), checkpoint=tmp_path / "run", resume=True)
+    assert again.why is StopReason.STATES
+    monkeypatch.setenv("STRICT", "1")
+    monkeypatch.setenv("ADDED", "1")
+    Path("given.json").write_text('{"strict": true}')
+    Path("added.csv").write_text("1\n")
+    with pytest.raises(CheckpointError, match=why):
+        natively(model, checkpoint=tmp_path / "run", resume=True)
+
+
 def test_damaged_values_are_refused(tmp_path):
     model = model_with(tmp_path, "")
     stopped_early(model, tmp_path / "run")

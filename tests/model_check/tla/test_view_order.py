@@ -5,7 +5,12 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.answers.verdict import Holds
+from ballotproof.model_check.check import check
+from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.languages import tla
+from ballotproof.model_check.search_plan import SearchOrder
+from ballotproof.model_check.system_loading import Engine
+from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import SpecError
 
 from .checking import report_of, traces_of
@@ -191,3 +196,59 @@ def test_a_small_search_without_rivals_is_not_repeated(tmp_path):
     with patch.object(tla, "TlcOrderSearch") as repeated:
         verdict, _ = checked(path, "native")
     assert (isinstance(verdict, Holds), repeated.call_count) == (True, 0)
+
+
+def model_with(tmp_path, guard, idle="FALSE", invariant="step < 2"):
+    text = MODULE.replace("GUARD", guard).replace("IDLE", idle).replace("step < 2", invariant)
+    return TlaModel(put(tmp_path, text.replace("<<step, owner>>", "<<step, count>>"), GIVEN))
+
+
+def test_a_depth_first_search_finds_what_tlcs_order_finds(tmp_path):
+    verdict = check(model_with(tmp_path, "hidden = <<1, 0>>"), order=SearchOrder.DEPTH_FIRST)
+    assert traces_of(verdict)["Inv"].states()[-1]["step"] == 2
+
+
+def test_a_depth_first_search_keeps_its_result_if_tlcs_order_agrees(tmp_path):
+    verdict = check(model_with(tmp_path, "FALSE"), order=SearchOrder.DEPTH_FIRST)
+    assert (isinstance(verdict, Holds), verdict.evidence.engine_note) == (True, "")
+
+
+def test_tlcs_order_is_followed_however_many_more_states_it_has(tmp_path):
+    model = model_with(tmp_path, "FALSE", "hidden = <<1, 0>>", invariant="count < 50")
+    with patch.object(tla, "VIEW_ALLOWANCE", 0):
+        assert [*traces_of(check(model, engine=Engine.NATIVE))] == ["Inv"]
+        assert check(model, engine=Engine.NATIVE, limits=Limits(states=30)).why is StopReason.STATES
+
+
+ASYMMETRIC = r"""EXTENDS Naturals, TLC
+CONSTANTS a, b
+VARIABLES step, hidden
+Init == step = 0 /\ hidden = {}
+Next == step = 0 /\ step' = 1 /\ \E i, j \in {a, b} : i # j /\ hidden' = {i}
+Inv == hidden # {b}
+View == step
+All == Permutations({a, b})"""
+
+
+@pytest.mark.parametrize("steps", [0, tla.REPEATED_STEPS])
+def test_states_that_an_unsound_symmetry_merges_are_rivals(steps, tmp_path):
+    given = "INIT Init NEXT Next INVARIANT Inv VIEW View SYMMETRY All CHECK_DEADLOCK FALSE"
+    path = put(tmp_path, ASYMMETRIC, given + " CONSTANTS a = a b = b")
+    with patch.object(tla, "REPEATED_STEPS", steps):
+        assert [*traces_of(checked(path, "native")[0])] == ["Inv"]
+
+
+INLINED = r"""EXTENDS Naturals
+VARIABLES step, hidden, table, log
+Look == LET k == hidden + 1 IN <<table[k], k, k>>
+Init == step = 0 /\ hidden = 0 /\ table = <<0>> /\ log = <<0>>
+Pick == step = 0 /\ \E i, j \in 0..1 : i # j /\ hidden' = i /\ log' = log
+Use == step = 1 /\ log' = [table EXCEPT ![2 - step] = <<@, Look>>] /\ hidden' = hidden
+Next == (Pick \/ Use) /\ step' = step + 1 /\ table' = table
+View == step"""
+
+
+def test_a_definition_inside_an_except_may_apply_the_function_elsewhere(tmp_path):
+    """The name k gets the slot that has the key of the EXCEPT."""
+    with pytest.raises(SpecError, match="TLA300"):
+        checked(put(tmp_path, INLINED, HIDING), "native")

@@ -7,6 +7,7 @@ SVG, GraphViz.
 
 from __future__ import annotations
 
+import hashlib
 import inspect
 import json
 import math
@@ -22,7 +23,10 @@ from ..standard_modules import Operator, function_entries, merge_functions
 from ..tlc_order import in_tlc_order
 from ..values import Function, ModelValue, Value, show, sort_values
 
-__all__ = ["CSV", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG"]
+__all__ = ["CSV", "FILES_READ", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG", "read_and_record"]
+
+FILES_READ: dict[str, str] = {}
+"""A hash of each file as the current model first read it; empty for one that did not exist."""
 
 
 def make_unsupported_operator(name: str, takes: int) -> Operator:
@@ -84,10 +88,18 @@ def to_json_array(value: Value) -> str:
     return to_json(value)
 
 
+def read_and_record(file: str) -> bytes:
+    """Read a file, and note it in ``FILES_READ``. **Errors** OSError, ValueError."""
+    contents = Path(file).read_bytes()
+    if file not in FILES_READ:
+        FILES_READ[file] = hashlib.sha256(contents).hexdigest()
+    return contents
+
+
 def read_text(file: str) -> str:
     """Read a text file without its byte-order mark. **Errors** EvaluationError."""
     try:
-        return decode_text(Path(file).read_bytes(), Path(file))
+        return decode_text(read_and_record(file), Path(file))
     except UsageError as error:
         raise EvaluationError(str(error), "save the file as text in UTF-8") from None
     except (OSError, ValueError) as error:
@@ -128,6 +140,13 @@ def read_lines(file: str) -> list[str]:
     return found if found[-1] else found[:-1]
 
 
+def count_csv_records(file: str) -> int:
+    if Path(file).exists():
+        return len(read_lines(file))
+    FILES_READ.setdefault(file, "")
+    return 0
+
+
 def read_ndjson(file: str) -> Value:
     lines = enumerate(read_lines(file), 1)
     return tuple(parse_json(line, file, number) for number, line in lines if line.strip())
@@ -147,7 +166,7 @@ CSV: dict[str, Operator] = {
     "CSVWrite": lambda _, __, ___: True,
     "CSVWriteRecord": lambda _, __, ___, ____: True,
     "CSVRead": make_unsupported_operator("CSVRead", 3),
-    "CSVRecords": lambda file: len(read_lines(file)) if Path(file).exists() else 0,
+    "CSVRecords": count_csv_records,
 }
 
 
