@@ -70,6 +70,12 @@ def negate_formula(f: Ltl) -> Ltl:
             return Atom(number, of_step, not true)
         case Conjunction(parts):
             return Disjunction(tuple(map(negate_formula, parts)))
+        case Disjunction((Conjunction((Atom() as test, yes)), Conjunction((other, no)))) if (
+            other == negate_formula(test)
+        ):  # IF stays IF. De Morgan's laws would add a state that follows both branches.
+            return Disjunction(
+                (Conjunction((test, negate_formula(yes))), Conjunction((other, negate_formula(no))))
+            )
         case Disjunction(parts):
             return Conjunction(tuple(map(negate_formula, parts)))
         case Always(of):

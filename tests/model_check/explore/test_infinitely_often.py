@@ -1,5 +1,6 @@
 """Checking recurrences as fairness conditions gives the answers of the plain tableau."""
 
+from itertools import product
 from random import Random
 
 import pytest
@@ -15,6 +16,7 @@ from ballotproof.model_check.explore.ltl_tableau import (
     Eventually,
     automaton_transitions,
     flatten_conjunction,
+    negate_formula,
 )
 
 STATES, ATOMS = 5, 3
@@ -92,3 +94,33 @@ def test_fairness_conditions_need_no_automaton():
     rest, recurrences = split_off_infinitely_often(flatten_conjunction([*weak, *strong]))
     assert len(automaton_transitions(rest)) == 1
     assert sorted(each.trigger is None for each in recurrences) == [False] * 40 + [True] * 40
+
+
+def test_a_negated_conditional_has_the_behaviours_of_de_morgans_form():
+    random, answers = Random(0), []
+    for _ in range(60):
+        graph, test = draw_graph(random), Atom(0, False, random.random() < 0.5)
+        other = random.choice([negate_formula(test), negate_formula(test), test, Atom(1, False)])
+        branches = [Conjunction((guard, draw_conjunct(random))) for guard in (test, other)]
+        places = product(range(2 * ATOMS), range(STATES))
+        true = {place for place in places if random.random() < 0.6}
+        ours, de_morgans = (
+            ltl_product.find_accepted_lasso(
+                graph, formulas, lambda atom, v, _, true=true: (atom, v) in true, lambda: None
+            )
+            is None
+            for formulas in (
+                flatten_conjunction([negate_formula(Disjunction(tuple(branches)))]),
+                flatten_conjunction(map(negate_formula, branches)),
+            )
+        )
+        assert ours == de_morgans, branches
+        answers.append(ours)
+    assert set(answers) == {False, True}
+
+
+def test_the_automaton_of_a_negated_conditional_follows_one_branch():
+    yes = Conjunction((Atom(0, False), Eventually(Atom(1, False))))
+    no = Conjunction((Atom(0, False, False), Eventually(Atom(2, False))))
+    moves = automaton_transitions(frozenset([negate_formula(Disjunction((yes, no)))]))
+    assert [len(move.after) for move in moves] == [1, 1]
