@@ -18,11 +18,13 @@ from pathlib import Path
 
 from ballotproof.model_check.tla.evaluate.sets import LazySet
 from ballotproof.model_check.tla.evaluate.values import Function, LazyFunction, Value, show
+from benchmarks import tlc_community_operators as community
+from benchmarks.tlc_community_operators import split
 
 __all__ = [
+    "ALL_OPERANDS",
     "FORMS",
     "LAZY_FORMS",
-    "OPERANDS",
     "PLAIN_FORMS",
     "cases",
     "spell",
@@ -32,11 +34,6 @@ __all__ = [
 
 DRIVER = Path(__file__).with_name("peers") / "TlcOperators.java"
 ANSWERS = Path(__file__).parents[1] / "tests/model_check/tla/tlc_operators.json.xz"
-
-
-def split(text: str) -> list[str]:
-    return re.split(r"\s*;\s*", text.strip())
-
 
 FEW_OPERANDS = split(r"""
     0; 1; 2; TRUE; "f"; m; A_1; {}; {1}; {"f"}; <<>>; <<1, 2>>; [f |-> 1]; <<<<1>>>>
@@ -93,12 +90,16 @@ PLAIN_FORMS = [
 ]
 LAZY_FORMS = [f"({s})".join(re.split(r"\bS\b", use)) for use in USES_OF_SETS for s in LAZY_SETS]
 FORMS = PLAIN_FORMS + LAZY_FORMS
+ALL_OPERANDS = list(dict.fromkeys(OPERANDS + community.OPERANDS))
 
 
 def cases(form: str) -> list[tuple[str, ...]]:
     """Return the operands to try for the variables a, b and c."""
     used = [bool(re.search(rf"\b{name}\b", form)) for name in "abc"]
     pool = FEW_OPERANDS if all(used) else OPERANDS
+    if form in community.FORMS:
+        pool = community.FEW_OPERANDS if all(used) else community.OPERANDS
+        pool = pool if sum(used) > 1 else ALL_OPERANDS
     return list(itertools.product(*(pool if is_used else pool[:1] for is_used in used)))
 
 
@@ -107,10 +108,11 @@ def write_module(folder: Path, forms: Sequence[str]) -> Path:
     lines = [
         "---- MODULE Table ----",
         "EXTENDS Integers, Sequences, FiniteSets, Bags, TLC",
+        community.HEADER if forms[0] in community.FORMS else "",
         "CONSTANTS m, A_1, B_1 VARIABLES a, b, c",
         r"Init == a = 0 /\ b = 0 /\ c = 0",
         "Next == UNCHANGED <<a, b, c>>",
-        *(f"V{i} == {operand}" for i, operand in enumerate(OPERANDS)),
+        *(f"V{i} == {operand}" for i, operand in enumerate(ALL_OPERANDS)),
         *(f"F{i} == {form}" for i, form in enumerate(forms)),
         "====",
     ]
@@ -140,22 +142,23 @@ def stored_answers() -> dict[str, list[str]]:
     return answers
 
 
-def ask_tlc(class_path: str) -> dict[str, list[str]]:
+def ask_tlc(class_path: str, forms: Sequence[str]) -> dict[str, list[str]]:
     questions = "".join(
-        f"F{i} " + " ".join(f"V{OPERANDS.index(x)}" for x in case) + "\n"
-        for i, form in enumerate(FORMS)
+        f"F{i} " + " ".join(f"V{ALL_OPERANDS.index(x)}" for x in case) + "\n"
+        for i, form in enumerate(forms)
         for case in cases(form)
     )
     with tempfile.TemporaryDirectory() as folder:
-        write_module(Path(folder), FORMS)
+        write_module(Path(folder), forms)
         options = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-StackTraceInThrowable"]
         command = ["java", *options, "-cp", class_path, str(DRIVER), "answers"]
         subprocess.run(
             command, input=questions, text=True, cwd=folder, check=True, stdout=subprocess.DEVNULL
         )
         lines = iter(Path(folder, "answers").read_text(encoding="utf-8").splitlines())
-    return {form: [next(lines) for _ in cases(form)] for form in FORMS}
+    return {form: [next(lines) for _ in cases(form)] for form in forms}
 
 
 if __name__ == "__main__":
-    ANSWERS.write_bytes(lzma.compress(json.dumps(ask_tlc(sys.argv[1])).encode()))
+    table = ask_tlc(sys.argv[1], FORMS) | ask_tlc(sys.argv[1], community.FORMS)
+    ANSWERS.write_bytes(lzma.compress(json.dumps(table).encode()))

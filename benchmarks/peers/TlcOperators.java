@@ -41,7 +41,7 @@ public class TlcOperators {
                 }
                 try {
                     output.println(spell(evaluate(tool, bodies.get(names[0]), state)));
-                } catch (RuntimeException error) {
+                } catch (RuntimeException | StackOverflowError error) {
                     output.println();
                 }
             }

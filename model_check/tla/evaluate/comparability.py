@@ -186,6 +186,11 @@ def _find_incomparable_parts(a: Value, b: Value) -> Clash:
     if kind is not dict and kind is not frozenset:
         return None
     if not (getattr(a, "finite", True) and getattr(b, "finite", True)):
+        if a == b:  # raises if in doubt; equal ones get here because their hashes differ
+            raise EvaluationError(
+                f"{show(a)} and {show(b)} are equal, but their elements cannot be listed",
+                "write both in the same way",
+            )
         return None
     a, b = (x.force() if hasattr(x, "force") else x for x in (a, b))
     if len(a) != len(b):
@@ -257,6 +262,8 @@ def _kinds_by_path(
     """Yield the kind of each part of a value, with the field names and indices that lead there."""
     if (kind := kind_of(value)) is not None:
         yield path, kind
+    if not getattr(value, "finite", True):
+        yield path, "unlisted"  # a second kind, so that the set is compared with each other one
     if isinstance(value, LazyFunction) or getattr(value, "finite", False):
         value = value.force()
     if isinstance(value, frozenset):

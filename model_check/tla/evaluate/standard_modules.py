@@ -37,7 +37,16 @@ from .sets import (
     Subsets,
     is_finite,
 )
-from .strict import charge_loop_work, cup, equal, expect_boolean, expect_number, expect_set, set_of
+from .strict import (
+    charge_loop_work,
+    cup,
+    equal,
+    expect_boolean,
+    expect_number,
+    expect_set,
+    expect_string,
+    set_of,
+)
 from .string_conversion import to_string
 from .tlc_order import in_tlc_order
 from .values import (
@@ -172,13 +181,21 @@ def tlc_assert(test: bool, message: Value) -> bool:
     return True
 
 
-def tlc_assert_error_operator(_: Value, x: Value) -> bool:
+def tlc_assert_error_operator(message: Value, x: Value) -> bool:
+    expect_string(message)
     if isinstance(x, DeferredArgumentError):
         raise evaluation_error(
             "AssertError compares with the text of TLC's error message, which is not known",
             "check this formula with TLC, or leave it out",
         )
     return False
+
+
+def to_trace(counterexample: Value) -> Value:
+    """Return the states of a counterexample, which has them as pairs with their positions."""
+    pairs = expect_set(apply(counterexample, "state"))
+    states = {expect_number(apply(pair, 1)): apply(pair, 2) for pair in pairs}
+    return tuple(states[i] for i in range(1, len(pairs) + 1))
 
 
 def reject_tlcfp_operator(_: Value) -> int:
@@ -333,8 +350,8 @@ BAGS: dict[str, Operator] = {
     "SubBag": sub_bags,
     "BagOfAll": bag_map,
     "BagCardinality": lambda b: sum(n for _, n in bag_entries(b)),
-    "SumBag": lambda b: sum(x * n for x, n in function_entries(b)),
-    "ProductBag": lambda b: math.prod(x**n for x, n in function_entries(b)),
+    "SumBag": lambda b: sum(expect_number(x) * n for x, n in bag_entries(b)),
+    "ProductBag": lambda b: math.prod(expect_number(x) ** n for x, n in bag_entries(b)),
 }
 
 
@@ -366,11 +383,11 @@ MODULES: dict[str, dict[str, Operator]] = {
     "TLCExt": {
         "AssertEq": equal,
         "AssertError": tlc_assert_error_operator,
-        "TLCModelValue": ModelValue.get_or_create,
+        "TLCModelValue": lambda name: ModelValue.get_or_create(expect_string(name)),
         "TLCCache": lambda x, _: x,
         "Trace": get_trace,
         "CounterExample": lambda: Function(action=frozenset(), state=frozenset()),
-        "ToTrace": lambda graph: make_canonical_function(dict(expect_set(apply(graph, "state")))),
+        "ToTrace": to_trace,
         "TLCGetOrDefault": register_or_default,
         "TLCGetAndSet": get_and_set_register,
         "TLCDefer": lambda _: True,

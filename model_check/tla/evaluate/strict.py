@@ -24,6 +24,7 @@ __all__ = [
     "expect_boolean",
     "expect_number",
     "expect_set",
+    "expect_string",
     "member",
     "member_of_literal",
     "set_difference",
@@ -53,6 +54,12 @@ def expect_number(value: Value) -> Value:
     if value.__class__ is int or value.__class__ is float:
         return value
     raise type_error(value, "number")
+
+
+def expect_string(value: Value) -> str:
+    if isinstance(value, str):
+        return value
+    raise type_error(value, "string")
 
 
 def expect_set(value: Value) -> Any:

@@ -21,6 +21,8 @@ __all__ = ["compile_tlc_operator", "wrap_lazy_built_in_arguments"]
 
 DISPLAYED = {"Print": 0, "PrintT": 0, "Assert": 1}
 """Operators that only show one of their arguments, with its position."""
+MAKE_TEXT = ("ToString", "ToJson", "ToJsonArray", "ToJsonObject")
+"""Operators that refuse an uncertain text unless it is only shown."""
 
 
 def compile_tlc_operator(
@@ -88,7 +90,7 @@ def wrap_lazy_built_in_arguments(x: Compiler, name: str, given: list[ast.expr]) 
     code = x.code
     if name == "AssertError":
         return [code.call("evaluate_deferring_error", code.lambda_([], a)) for a in given]
-    if name in DISPLAYED and "ToString" in x.root.facts.used:
+    if name in DISPLAYED and any(text in x.root.facts.used for text in MAKE_TEXT):
         given[DISPLAYED[name]] = code.call(
             "evaluate_for_display", code.lambda_([], given[DISPLAYED[name]])
         )

@@ -91,12 +91,15 @@ def copies_in_bag(t: TermFactory, x: Term, bag: Term, *, checked: bool = True) -
     )
 
 
+def if_function(t: TermFactory, f: Term, then: Term) -> Term:
+    return t("if", t("has_kind", f, data=(1 << at.TUPLE | 1 << at.FUNCTION,)), then, t.bad)
+
+
 def bag_difference(t: TermFactory, a: Term, b: Term) -> Term:
     def count(x: Term) -> Term:
         return t("subtract", t.application(a, x), copies_in_bag(t, x, b))
 
-    is_function = t("has_kind", b, data=(1 << at.TUPLE | 1 << at.FUNCTION,))
-    return t("if", is_function, make_bag_from_counts(t, t("domain", a), count), t.bad)
+    return if_function(t, b, make_bag_from_counts(t, t("domain", a), count))
 
 
 def make_bag_from_counts(t: TermFactory, over: Term, count: Operator) -> Term:
@@ -158,7 +161,9 @@ BY_NAME: dict[str, dict[str, Operator]] = {
     "Functions": {
         "Restrict": lambda t, f, s: t.loop("function", s, lambda x: t.application(f, x)),
         "FoldFunction": lambda t, op, base, f: fold_function(t, op, base, f, t("domain", f)),
-        "FoldFunctionOnSet": fold_function,
+        "FoldFunctionOnSet": lambda t, op, base, f, s: if_function(
+            t, f, fold_function(t, op, base, f, s)
+        ),
         "SumFunction": sum_of_values_term,
     },
     "Sequences": {"SelectSeq": lambda t, q, test: t.loop("select_seq", q, test)},

@@ -35,6 +35,7 @@ TRUE = [
     r"Row \in Seq(Nat) /\ Row \in Nat \X Nat /\ Rec \in [a : Nat, b : Nat]",
     r"~IsFiniteSet(Nat \ {n}) /\ ~IsFiniteSet(Seq({n})) /\ Seq({n}) # Seq({9})",
     r'ToJson("a\nb") = "\"a\\nb\"" /\ zeroPadN(-1, 3) = "0-1"',
+    r'zeroPadN(TRUE, 5) = "0TRUE" /\ PrintT(ToJson({n} :> 1))',
     '"a\tb" = "a\\tb"',
 ]
 
@@ -62,6 +63,17 @@ ERRORS = [
     r"Nat \ {n} = Nat \ {9}",
     r"Seq({n}) \subseteq Seq({n, 9})",
     r"Nat \X {} = {n}",
+    r"Seq({}) \in {{<<>>}, {<<n>>}}",
+    r"{x \in Nat : x < 2} \in {{0, 1}, {n}}",
+    r"Nat \cup {n} \in {{x} : x \in n..20} \cup {Nat}",
+    r"[a : Nat, b : Int] \in {[b : Int, a : Nat], {[a |-> n]}}",
+    "IsPrefix(<<TRUE>>, <<n + 1, 2>>)",
+    'Remove(<<n>>, "a")',
+    "Successors(In, TRUE)",
+    r"MapThenFoldSet(+, 0, LAMBDA x : x, LAMBDA s : 9, {n})",
+    "ToJsonArray([a |-> n])",
+    'JsonSerialize("unwritten", n)',
+    r"CausalOrder(<<<<n>>>>, LAMBDA e : e, LAMBDA e : e.node, LAMBDA c : DOMAIN c)",
 ]
 
 
@@ -81,6 +93,13 @@ def test_errors(expression, tmp_path):
     found = run("check", str(path))
     assert found.exit_code == 65
     assert "TLA300" in found.output
+
+
+@pytest.mark.parametrize(("content", "code"), [("[2.5, -2.5]", 0), ("[2, null]", 65)])
+def test_json_has_the_values_of_tlc(content, code, tmp_path):
+    (tmp_path / "read.json").write_text(content)
+    text = f'Inv == JsonDeserialize("{(tmp_path / "read.json").as_posix()}") = <<2, -2>>'
+    assert exit_code(text, tmp_path) == code
 
 
 def test_random_subsets_vary_in_size(tmp_path):

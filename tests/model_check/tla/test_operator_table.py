@@ -18,6 +18,7 @@ from ballotproof.model_check.tla.native.heap import NotCompilable
 from ballotproof.model_check.tla.native.kernel import layout as at
 from ballotproof.model_check.tla.native.model_kernel import ModelKernel
 from ballotproof.model_check.tla.system import TlaSystem
+from benchmarks import tlc_community_operators as community
 from benchmarks import tlc_operators as table
 
 FAILURES = (TlaError, ArithmeticError, LookupError, TypeError, ValueError)
@@ -32,7 +33,7 @@ class Engines:
         self.kernel = ModelKernel(TlaSystem(self.machine), 1 << 28, 1, lambda: None)
         self.kernel.choose_row_layout(reduced=False)
         self.kernel.allocate_buffers(8)
-        self.values = {x: self.compile(f"V{i}")(()) for i, x in enumerate(table.OPERANDS)}
+        self.values = {x: self.compile(f"V{i}")(()) for i, x in enumerate(table.ALL_OPERANDS)}
         self.numbers = {x: self.kernel.heap.encode(value) for x, value in self.values.items()}
 
     def compile(self, name):
@@ -104,14 +105,15 @@ def stored(forms):
     [
         (table.PLAIN_FORMS, 947, 955),
         pytest.param(table.LAZY_FORMS, 5329, 14437, marks=pytest.mark.slow),
+        pytest.param(community.FORMS, 1399, 1543, marks=pytest.mark.slow),
     ],
-    ids=["plain", "lazy sets"],
+    ids=["plain", "lazy sets", "community"],
 )
 def test_a_value_is_that_of_tlc(forms, tlc_stops, we_stop, tmp_path):
     """Where only one side stops, docs/how_to/tla.md says why. Those counts must not grow."""
     counts = count_differences(tmp_path, [(f, f, tlc) for f, tlc in stored(forms).items()])
     assert (counts["only TLC stops"], counts["only we stop"]) == (tlc_stops, we_stop)
-    assert counts["native"] > 10_000
+    assert counts["native"] > (1_000 if forms is community.FORMS else 10_000)
 
 
 def with_a_constant(forms, operands):

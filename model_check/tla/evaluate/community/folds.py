@@ -7,10 +7,11 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ..comparability import is_element
+from ..comparability import equal, is_element
 from ..sets import Functions, force_set
 from ..standard_modules import (
     Operator,
+    cardinality,
     choose,
     count_copies_in_bag,
     evaluation_error,
@@ -18,7 +19,16 @@ from ..standard_modules import (
     merge_functions,
     set_elements_in_tlc_order,
 )
-from ..strict import cap, cup, expect_boolean, expect_number, expect_set, set_difference, set_of
+from ..strict import (
+    cap,
+    cup,
+    expect_boolean,
+    expect_number,
+    expect_set,
+    set_difference,
+    set_of,
+    subset,
+)
 from ..tlc_order import in_tlc_order
 from ..values import Value, apply, domain, make_canonical_function, show
 
@@ -58,6 +68,8 @@ def map_then_fold(op: Operator, base: Value, f: Operator, pick: Operator, s: Any
     left, order = force_set(expect_set(s)), []
     while left:
         x = pick(left)
+        if not is_element(x, left):
+            raise evaluation_error(f"MapThenFoldSet: the choice {show(x)} is not in {show(left)}")
         order.append(x)
         left -= {x}
     return fold(op, base, map(f, reversed(order)))
@@ -73,7 +85,7 @@ def function_range(f: Value) -> frozenset[Value]:
 
 
 def is_injective(f: Value) -> bool:
-    return len(function_range(f)) == len(domain(f))
+    return cardinality(function_range(f)) == len(domain(f))
 
 
 def injections_or_surjections(a: Any, b: Any, *, one: bool, onto: bool) -> frozenset[Value]:
@@ -116,9 +128,7 @@ FUNCTIONS: dict[str, Operator] = {
     "RestrictValues": lambda f, test: make_canonical_function(
         {x: y for x, y in function_entries(f) if expect_boolean(test(y))}
     ),
-    "IsRestriction": lambda a, b: all(
-        x in domain(b) and apply(b, x) == apply(a, x) for x in in_tlc_order(domain(a))
-    ),
+    "IsRestriction": lambda a, b: subset(domain(a), domain(b)) and equal(a, restrict(b, domain(a))),
     "Range": function_range,
     "Pointwise": lambda f, g, op: make_canonical_function(
         {x: op(y, apply(g, x)) for x, y in function_entries(f)}
@@ -126,20 +136,22 @@ FUNCTIONS: dict[str, Operator] = {
     "Inverse": inverse,
     "AntiFunction": invert_injective_function,
     "IsInjective": is_injective,
-    "IsSurjective": lambda f, _, t: function_range(f) == t,
-    "IsBijection": lambda f, s, t: f in injections_or_surjections(s, t, one=True, onto=True),
+    "IsSurjective": lambda f, _, t: equal(function_range(f), t),
+    "IsBijection": lambda f, s, t: is_element(
+        f, injections_or_surjections(s, t, one=True, onto=True)
+    ),
     "Injection": lambda s, t: injections_or_surjections(s, t, one=True, onto=False),
     "Surjection": lambda s, t: injections_or_surjections(s, t, one=False, onto=True),
     "Bijection": lambda s, t: injections_or_surjections(s, t, one=True, onto=True),
-    "ExistsInjection": lambda s, t: len(expect_set(s)) <= len(expect_set(t)),
-    "ExistsSurjection": lambda s, t: (
-        len(expect_set(s)) >= len(expect_set(t)) and (bool(t) or not s)
-    ),
-    "ExistsBijection": lambda s, t: len(expect_set(s)) == len(expect_set(t)),
+    "ExistsInjection": lambda s, t: cardinality(s) <= cardinality(t),
+    "ExistsSurjection": lambda s, t: cardinality(s) >= cardinality(t) and (bool(t) or not s),
+    "ExistsBijection": lambda s, t: cardinality(s) == cardinality(t),
     "FoldFunction": fold_function,
     "FoldFunctionOnSet": fold_function_on_set,
     "SumFunction": lambda f: sum(expect_number(v) for _, v in function_entries(f)),
-    "SumFunctionOnSet": lambda f, s: sum(expect_number(apply(f, x)) for x in expect_set(s)),
+    "SumFunctionOnSet": lambda f, s: fold_function_on_set(
+        lambda x, n: expect_number(x) + n, 0, f, s
+    ),
 }
 
 
@@ -154,9 +166,30 @@ def make_min_or_max_operator(pick: Callable[[Any], Value]) -> Operator:
 
 
 def k_subset(k: int, s: Any) -> frozenset[Value]:
-    if k < 0:
+    expect_set(s)
+    if expect_number(k) < 0:
         return frozenset()
-    return frozenset(map(frozenset, itertools.combinations(expect_set(s), k)))
+    return frozenset(map(frozenset, itertools.combinations(s, k)))
+
+
+def sum_set(s: Any) -> Value:
+    return sum(map(expect_number, expect_set(s)))
+
+
+def product_set(s: Any) -> Value:
+    return math.prod(map(expect_number, expect_set(s)))
+
+
+def quantify(s: Any, test: Operator) -> int:
+    return sum(expect_boolean(test(x)) for x in expect_set(s))
+
+
+def flatten_set(s: Any) -> frozenset[Value]:
+    return set_of([x for part in set_elements_in_tlc_order(s) for x in expect_set(part)])
+
+
+def choices(s: Any) -> frozenset[Value]:
+    return set_of([*map(set_of, itertools.product(*map(expect_set, expect_set(s))))])
 
 
 def choose_unique(s: Any, test: Callable[[Value], bool]) -> Value:
@@ -167,23 +200,21 @@ def choose_unique(s: Any, test: Callable[[Value], bool]) -> Value:
 FINITE_SETS_EXT: dict[str, Operator] = {
     "FoldSet": fold_set,
     "ReduceSet": lambda op, s, base: fold_set(op, base, s),
-    "SumSet": lambda s: sum(map(expect_number, expect_set(s))),
-    "ProductSet": lambda s: math.prod(map(expect_number, expect_set(s))),
-    "Sum": sum,
-    "Product": math.prod,
+    "SumSet": sum_set,
+    "ProductSet": product_set,
+    "Sum": sum_set,
+    "Product": product_set,
     "Max": make_min_or_max_operator(max),
     "Min": make_min_or_max_operator(min),
     "MapThenSumSet": lambda op, s: sum(expect_number(op(x)) for x in expect_set(s)),
-    "Quantify": lambda s, test: sum(expect_boolean(test(x)) for x in expect_set(s)),
+    "Quantify": quantify,
     "kSubset": k_subset,
     "SymDiff": lambda a, b: set_difference(cup(a, b), cap(a, b)),
-    "FlattenSet": lambda s: frozenset().union(*map(expect_set, set_elements_in_tlc_order(s))),
-    "UnionSet": lambda s: frozenset().union(*in_tlc_order(s)),
-    "Choices": lambda s: frozenset(
-        map(frozenset, itertools.product(*map(expect_set, expect_set(s))))
-    ),
+    "FlattenSet": flatten_set,
+    "UnionSet": flatten_set,
+    "Choices": choices,
     "ChooseUnique": choose_unique,
-    "ExistsUnique": lambda s, test: sum(test(x) is True for x in s) == 1,
+    "ExistsUnique": lambda s, test: quantify(s, test) == 1,
 }
 
 
@@ -219,7 +250,7 @@ def fold_bag(op: Operator, base: Value, b: Value) -> Value:
 
 
 def bag_remove_all(b: Value, x: Value) -> Value:
-    return make_canonical_function({y: n for y, n in function_entries(b) if y != x})
+    return make_canonical_function({y: n for y, n in function_entries(b) if not equal(x, y)})
 
 
 def bag_remove(b: Value, x: Value) -> Value:
@@ -242,6 +273,6 @@ BAGS_EXT: dict[str, Operator] = {
     "BagRemoveAll": bag_remove_all,
     "MapThenFoldBag": map_then_fold_bag,
     "FoldBag": fold_bag,
-    "SumBag": lambda b: sum(x * n for x, n in expect_bag(b)),
-    "ProductBag": lambda b: math.prod(x**n for x, n in expect_bag(b)),
+    "SumBag": lambda b: sum(expect_number(x) * n for x, n in expect_bag(b)),
+    "ProductBag": lambda b: math.prod(expect_number(x) ** n for x, n in expect_bag(b)),
 }

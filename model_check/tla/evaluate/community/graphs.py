@@ -1,7 +1,7 @@
 """Graphs and relations: the modules Graphs, UndirectedGraphs and Relation.
 
-**Source** the definitions in https://github.com/tlaplus/CommunityModules. As there, anything that
-is not an edge between two nodes of the graph is ignored.
+**Source** the definitions in https://github.com/tlaplus/CommunityModules. As there, an edge that
+does not join two nodes of the graph is ignored.
 """
 
 from __future__ import annotations
@@ -10,15 +10,16 @@ import itertools
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ..sets import Records, Subsets
+from ..comparability import is_element
+from ..sets import Products, Records, Subsets, force_set
 from ..standard_modules import (
     Operator,
     evaluation_error,
     function_entries,
     set_elements_in_tlc_order,
 )
-from ..strict import cap, expect_boolean, expect_set
-from ..values import Function, Value, apply, make_canonical_function, show
+from ..strict import cap, cup, expect_boolean, expect_set, member, set_of, subset
+from ..values import Function, Value, apply, contains, domain, make_canonical_function, show
 
 __all__ = ["GRAPHS", "RELATION", "UNDIRECTED"]
 
@@ -37,66 +38,99 @@ def reachable_from(starts: Iterable[Value], follow: Edges) -> frozenset[Value]:
     return frozenset(found)
 
 
+def nodes_of(graph: Value) -> frozenset[Value]:
+    return force_set(expect_set(apply(graph, "node")))
+
+
+def edges_of(graph: Value) -> frozenset[Value]:
+    return force_set(expect_set(apply(graph, "edge")))
+
+
+def ends_of(edge: Value) -> tuple[Value, Value]:
+    return apply(edge, 1), apply(edge, 2)
+
+
 def list_edges_between_nodes(graph: Value) -> list[tuple[Value, Value]]:
     """List the edges that join two nodes of the graph."""
-    nodes = graph["node"]
-    return [
-        e
-        for e in graph["edge"]
-        if isinstance(e, tuple) and len(e) == 2 and e[0] in nodes and e[1] in nodes
-    ]
+    nodes = nodes_of(graph)
+    pairs = Products(nodes, nodes)
+
+    def is_pair_of_nodes(e: Value) -> bool:
+        if isinstance(e, tuple) and len(e) == 2 and contains(nodes, e[0]) and contains(nodes, e[1]):
+            return True
+        return e in pairs  # slower, and raises for a value of another kind
+
+    return [ends_of(e) for e in edges_of(graph) if is_pair_of_nodes(e)]
 
 
 def edges_in_tlc_order(graph: Value) -> Iterable[Value]:
-    return set_elements_in_tlc_order(graph["edge"])
+    return set_elements_in_tlc_order(edges_of(graph))
 
 
-def directed_adjacency(graph: Value) -> Edges:
+def directed_adjacency(graph: Value, *, backwards: bool = False) -> Edges:
     after: dict[Value, list[Value]] = {}
     for a, b in list_edges_between_nodes(graph):
-        after.setdefault(a, []).append(b)
+        after.setdefault(b if backwards else a, []).append(a if backwards else b)
     return lambda x: after.get(x, ())
 
 
 def successors(graph: Value, n: Value) -> frozenset[Value]:
     """Return the successors of ``n`` that are nodes. ``n`` itself need not be a node."""
-    return frozenset(m for m in graph["node"] if (n, m) in graph["edge"])
+    edges = apply(graph, "edge")
+    return frozenset(m for m in nodes_of(graph) if member((n, m), edges))
 
 
 def predecessors(graph: Value, n: Value) -> frozenset[Value]:
-    return frozenset(m for m in graph["node"] if (m, n) in graph["edge"])
+    edges = apply(graph, "edge")
+    return frozenset(m for m in nodes_of(graph) if member((m, n), edges))
 
 
-def descendants(graph: Value, n: Value) -> frozenset[Value]:
-    if graph["node"] and n not in graph["node"]:
+def descendants(graph: Value, n: Value, *, backwards: bool = False) -> frozenset[Value]:
+    if nodes_of(graph) and not is_element(n, nodes_of(graph)):
         raise evaluation_error(f"{show(n)} is not a node of the graph")
-    return reachable_from([n], directed_adjacency(graph))
+    return reachable_from([n], directed_adjacency(graph, backwards=backwards))
 
 
 def are_connected(m: Value, n: Value, graph: Value, follow: Edges) -> bool:
     """Whether a path leads from ``m`` to ``n``. Both must be nodes; the path may be empty."""
-    nodes = graph["node"]
-    return m in nodes and n in nodes and (m == n or n in reachable_from([m], follow))
+    if not all(is_element(x, nodes_of(graph)) for x in (m, n)):
+        return False
+    return m == n or n in reachable_from([m], follow)
+
+
+def is_strongly_connected(graph: Value) -> bool:
+    nodes, follow = nodes_of(graph), directed_adjacency(graph)
+    return all(reachable_from([n], follow) | {n} == nodes for n in nodes)
+
+
+def connections(graph: Value) -> Value:
+    nodes, follow = nodes_of(graph), directed_adjacency(graph)
+    ahead_of = {m: reachable_from([m], follow) | {m} for m in nodes}
+    return make_canonical_function({(m, n): n in ahead_of[m] for m, n in all_pairs(nodes)})
 
 
 def is_bipartite(graph: Value, u: Any, v: Any) -> bool:
     return (
         not cap(u, v)
-        and graph["node"] <= u | v
-        and all((a in u and b in v) or (b in u and a in v) for a, b in edges_in_tlc_order(graph))
+        and subset(nodes_of(graph), cup(u, v))
+        and all(
+            (member(a, u) and member(b, v)) or (member(b, u) and member(a, v))
+            for a, b in map(ends_of, edges_in_tlc_order(graph))
+        )
     )
 
 
 def transpose(graph: Value) -> Value:
-    edges = frozenset((b, a) for a, b in graph["edge"])
-    return Function({"edge": edges, "node": graph["node"]})
+    edges = set_of([ends_of(e)[::-1] for e in edges_of(graph)])
+    return Function({"edge": edges, "node": apply(graph, "node")})
 
 
 def undirected_adjacency(graph: Value) -> Edges:
     """Return the neighbour function of a graph whose edges are sets of nodes."""
     near: dict[Value, set[Value]] = {}
-    for edge in graph["edge"]:
-        if isinstance(edge, frozenset) and 1 <= len(edge) <= 2 and edge <= graph["node"]:
+    nodes = nodes_of(graph)
+    for edge in map(force_set, edges_of(graph)):
+        if isinstance(edge, frozenset) and 1 <= len(edge) <= 2 and subset(edge, nodes):
             for a in edge:
                 near.setdefault(a, set()).update(edge - {a} or edge)
     return lambda x: near.get(x, ())
@@ -104,38 +138,47 @@ def undirected_adjacency(graph: Value) -> Edges:
 
 def connected_components(graph: Value) -> frozenset[Value]:
     follow = undirected_adjacency(graph)
-    return frozenset(reachable_from([n], follow) | {n} for n in graph["node"])
+    return frozenset(reachable_from([n], follow) | {n} for n in nodes_of(graph))
 
 
 def simple_paths(graph: Value, follow: Edges) -> frozenset[Value]:
-    found: list[tuple[Value, ...]] = [(n,) for n in graph["node"]]
+    found: list[tuple[Value, ...]] = [(n,) for n in nodes_of(graph)]
     for path in found:  # grows while it is read
         found += [(*path, n) for n in follow(path[-1]) if n not in path]
     return frozenset(found)
 
 
 def all_pairs(s: Any) -> frozenset[Value]:
-    return frozenset(itertools.product(s, repeat=2))
+    return frozenset(itertools.product(expect_set(s), repeat=2))
+
+
+def has_only_nodes_and_edges(graph: Value) -> bool:
+    for field in ("node", "edge"):
+        expect_set(apply(graph, field))
+    return len(domain(graph)) == 2
 
 
 def is_directed_graph(graph: Value) -> bool:
-    return set(graph) == {"node", "edge"} and graph["edge"] <= all_pairs(graph["node"])
+    if not has_only_nodes_and_edges(graph):
+        return False
+    return len(list_edges_between_nodes(graph)) == len(edges_of(graph))
 
 
 def has_cycle(graph: Value) -> bool:
-    return any(n in reachable_from([n], directed_adjacency(graph)) for n in graph["node"])
+    follow = directed_adjacency(graph)
+    return any(n in reachable_from([n], follow) for n in nodes_of(graph))
 
 
 def is_tree_with_root(graph: Value, root: Value) -> bool:
     """Whether a graph is a tree with this root, where edges lead from a node to its parent."""
-    if not is_directed_graph(graph) or root not in graph["node"]:
+    if not is_directed_graph(graph) or not is_element(root, nodes_of(graph)):
         return False
     follow = directed_adjacency(graph)
     return all(
         not list(follow(n))
         if n == root
         else len(list(follow(n))) == 1 and root in reachable_from([n], follow)
-        for n in graph["node"]
+        for n in nodes_of(graph)
     )
 
 
@@ -143,27 +186,20 @@ GRAPHS: dict[str, Operator] = {
     "IsDirectedGraph": is_directed_graph,
     "DirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
-        for n in Subsets(g["node"])
-        for e in Subsets(cap(g["edge"], all_pairs(n)))
+        for n in Subsets(nodes_of(g))
+        for e in Subsets(cap(edges_of(g), all_pairs(n)))
     ),
     "Transpose": transpose,
     "IsUndirectedGraph": lambda g: (
-        is_directed_graph(g) and all((b, a) in g["edge"] for a, b in edges_in_tlc_order(g))
+        is_directed_graph(g) and all((b, a) in edges_of(g) for a, b in list_edges_between_nodes(g))
     ),
     "SimplePath": lambda g: simple_paths(g, directed_adjacency(g)),
     "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, directed_adjacency(g)),
-    "IsStronglyConnected": lambda g: all(
-        reachable_from([n], directed_adjacency(g)) | {n} == g["node"] for n in g["node"]
-    ),
-    "ConnectionsIn": lambda g: make_canonical_function(
-        {
-            (m, n): m == n or n in reachable_from([m], directed_adjacency(g))
-            for m, n in all_pairs(g["node"])
-        }
-    ),
+    "IsStronglyConnected": is_strongly_connected,
+    "ConnectionsIn": connections,
     "IsTreeWithRoot": is_tree_with_root,
     "GraphUnion": lambda g, h: Function(
-        {"edge": g["edge"] | h["edge"], "node": g["node"] | h["node"]}
+        {field: cup(apply(g, field), apply(h, field)) for field in ("edge", "node")}
     ),
     "IsBipartiteWithPartitions": is_bipartite,
     "HasCycle": has_cycle,
@@ -172,17 +208,17 @@ GRAPHS: dict[str, Operator] = {
     "AllSuccessors": lambda g, s: frozenset(m for n in expect_set(s) for m in successors(g, n)),
     "Predecessors": predecessors,
     "AllPredecessors": lambda g, s: frozenset(m for n in expect_set(s) for m in predecessors(g, n)),
-    "Ancestors": lambda g, n: descendants(transpose(g), n),
+    "Ancestors": lambda g, n: descendants(g, n, backwards=True),
     "Descendants": descendants,
     "InDegree": lambda g, n: len(predecessors(g, n)),
     "OutDegree": lambda g, n: len(successors(g, n)),
-    "Roots": lambda g: g["node"] - frozenset(b for _, b in list_edges_between_nodes(g)),
-    "Leaves": lambda g: g["node"] - frozenset(a for a, _ in list_edges_between_nodes(g)),
+    "Roots": lambda g: nodes_of(g) - frozenset(b for _, b in list_edges_between_nodes(g)),
+    "Leaves": lambda g: nodes_of(g) - frozenset(a for a, _ in list_edges_between_nodes(g)),
     "EmptyGraph": lambda: Function({"node": frozenset(), "edge": frozenset()}),
     "UndirectedSubgraph": lambda g: frozenset(
         Function({"node": n, "edge": e})
-        for n in Subsets(g["node"])
-        for e in Subsets(cap(g["edge"], all_pairs(n)))
+        for n in Subsets(nodes_of(g))
+        for e in Subsets(cap(edges_of(g), all_pairs(n)))
         if all((b, a) in e for a, b in e)
     ),
     "Graphs": lambda s: Records({"node": frozenset({s}), "edge": Subsets(all_pairs(s))}),
@@ -190,8 +226,8 @@ GRAPHS: dict[str, Operator] = {
 
 
 def is_undirected_graph(graph: Value, *, loops: bool = True) -> bool:
-    return set(graph) == {"node", "edge"} and all(
-        1 + (not loops) <= len(expect_set(e)) <= 2 and e <= graph["node"]
+    return has_only_nodes_and_edges(graph) and all(
+        1 + (not loops) <= len(expect_set(e)) <= 2 and subset(e, nodes_of(graph))
         for e in edges_in_tlc_order(graph)
     )
 
@@ -200,12 +236,14 @@ UNDIRECTED: dict[str, Operator] = {
     "IsUndirectedGraph": is_undirected_graph,
     "IsLoopFreeUndirectedGraph": lambda g: is_undirected_graph(g, loops=False),
     "UndirectedSubgraph": lambda g: frozenset(
-        h for h in Records({k: Subsets(g[k]) for k in ("node", "edge")}) if is_undirected_graph(h)
+        h
+        for h in Records({k: Subsets(apply(g, k)) for k in ("node", "edge")})
+        if is_undirected_graph(h)
     ),
     "SimplePath": lambda g: simple_paths(g, undirected_adjacency(g)),
     "AreConnectedIn": lambda m, n, g: are_connected(m, n, g, undirected_adjacency(g)),
     "ConnectedComponents": connected_components,
-    "IsStronglyConnected": lambda g: connected_components(g) == frozenset({g["node"]}),
+    "IsStronglyConnected": lambda g: connected_components(g) == frozenset({nodes_of(g)}),
     "UndirectedGraphs": lambda s: Records(
         {"node": frozenset({s}), "edge": Subsets(frozenset(map(frozenset, all_pairs(s))))}
     ),
@@ -227,6 +265,8 @@ def make_operator_relation_predicate(test: Callable[[Callable[..., bool], Any], 
 
 
 def transitive_closure(r: Value, s: Any, *, reflexive: bool) -> Value:
+    expect_set(s)
+
     def related_to(x: Value) -> list[Value]:
         return [y for y in s if expect_boolean(apply(r, (x, y)))]
 
@@ -244,11 +284,11 @@ LAWS: dict[str, Callable[[Callable[..., bool], Any], bool]] = {
     "IsIrreflexive": lambda r, s: not any(r(x, x) for x in s),
     "IsSymmetric": lambda r, s: all(r(x, y) == r(y, x) for x, y in all_pairs_in_tlc_order(s)),
     "IsAntiSymmetric": lambda r, s: all(
-        x == y or not (r(x, y) and r(y, x)) for x, y in all_pairs_in_tlc_order(s)
+        not (r(x, y) and r(y, x)) or x == y for x, y in all_pairs_in_tlc_order(s)
     ),
     "IsAsymmetric": lambda r, s: not any(r(x, y) and r(y, x) for x, y in all_pairs_in_tlc_order(s)),
     "IsTransitive": lambda r, s: all(
-        r(x, z) for x, y in all_pairs_in_tlc_order(s) if r(x, y) for z in s if r(y, z)
+        r(x, z) for z in s for x, y in all_pairs_in_tlc_order(s) if r(x, y) and r(y, z)
     ),
 }
 LAWS |= {

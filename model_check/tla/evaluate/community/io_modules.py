@@ -19,9 +19,11 @@ from typing import Any
 from .....spec.lang.errors import UsageError
 from ....text_files import decode_text
 from ...errors import EvaluationError
-from ..standard_modules import Operator, function_entries, merge_functions
+from ..standard_modules import Operator, expect_sequence, function_entries, merge_functions
+from ..strict import expect_boolean, expect_number, expect_set, expect_string
+from ..string_conversion import ValueSyntaxForm, to_string
 from ..tlc_order import in_tlc_order
-from ..values import Function, ModelValue, Value, show, sort_values
+from ..values import Function, LazyFunction, ModelValue, Value, apply, domain, show
 
 __all__ = ["CSV", "FILES_READ", "GRAPH_VIZ", "IO_UTILS", "JSON", "SVG", "read_and_record"]
 
@@ -46,7 +48,7 @@ def make_unsupported_operator(name: str, takes: int) -> Operator:
 # --------------------------------------------------------------------------------------- JSON
 def quote_as_json_string(value: Value) -> str:
     """Format a value as a JSON string. Any value but a string is first shown as TLA+."""
-    shown = value if isinstance(value, str) else show(value)
+    shown = value if isinstance(value, str) else to_string(value, ValueSyntaxForm.STORED)
     return json.dumps(shown, ensure_ascii=False)
 
 
@@ -68,24 +70,24 @@ def to_json(value: Value) -> str:
 
 
 def to_json_object(value: Value) -> str:
-    if isinstance(value, tuple):
+    entries = dict(function_entries(value))
+    if not isinstance(value.force() if isinstance(value, LazyFunction) else value, Function):
         raise EvaluationError(
             "ToJsonObject of a sequence is an object or an array in TLC, by how it was written",
             "use ToJson or ToJsonArray",
         )
-    if not isinstance(value, Function):
-        return to_json(value)
-    return (
-        "{"
-        + ",".join(f"{quote_as_json_string(k)}:{to_json(value[k])}" for k in sort_values(value))
-        + "}"
-    )
+    texts = {quote_as_json_string(k): to_json(entries[k]) for k in in_tlc_order(domain(value))}
+    return "{" + ",".join(f"{key}:{text}" for key, text in texts.items()) + "}"
 
 
 def to_json_array(value: Value) -> str:
-    if isinstance(value, Function):
-        return "[" + ",".join(to_json(value[k]) for k in sort_values(value)) + "]"
-    return to_json(value)
+    is_function = isinstance(value, tuple | Function | LazyFunction)
+    return to_json(expect_sequence(value) if is_function else expect_set(value))
+
+
+def skip_writing(*checked: object) -> bool:
+    """Stand for an operator that writes a file, once the caller has checked its arguments."""
+    return True
 
 
 def read_and_record(file: str) -> bytes:
@@ -99,7 +101,7 @@ def read_and_record(file: str) -> bytes:
 def read_text(file: str) -> str:
     """Read a text file without its byte-order mark. **Errors** EvaluationError."""
     try:
-        return decode_text(read_and_record(file), Path(file))
+        return decode_text(read_and_record(expect_string(file)), Path(file))
     except UsageError as error:
         raise EvaluationError(str(error), "save the file as text in UTF-8") from None
     except (OSError, ValueError) as error:
@@ -127,7 +129,9 @@ def from_json(x: Any) -> Value:
         case list():
             return tuple(map(from_json, x))
         case None:
-            return ModelValue.get_or_create("null")
+            raise EvaluationError(
+                "JSON's null has no value in TLA+", "leave it out of the file, or write a string"
+            )
         case float():
             return int(x)  # as in TLC, the fraction is cut off
         case _:
@@ -156,15 +160,19 @@ JSON: dict[str, Operator] = {
     "ToJson": to_json,
     "ToJsonArray": to_json_array,
     "ToJsonObject": to_json_object,
-    "JsonSerialize": lambda _, __: True,
-    "ndJsonSerialize": lambda _, __: True,
+    "JsonSerialize": lambda file, f: skip_writing(expect_string(file), domain(f)),
+    "ndJsonSerialize": lambda file, q: skip_writing(expect_string(file), expect_sequence(q)),
     "JsonDeserialize": lambda file: parse_json(read_text(file), file),
     "ndJsonDeserialize": read_ndjson,
 }
 
 CSV: dict[str, Operator] = {
-    "CSVWrite": lambda _, __, ___: True,
-    "CSVWriteRecord": lambda _, __, ___, ____: True,
+    "CSVWrite": lambda form, q, file: skip_writing(
+        expect_string(form), expect_sequence(q), expect_string(file)
+    ),
+    "CSVWriteRecord": lambda record, delimiter, _, file: skip_writing(
+        domain(record), expect_string(delimiter), expect_string(file)
+    ),
     "CSVRead": make_unsupported_operator("CSVRead", 3),
     "CSVRecords": count_csv_records,
 }
@@ -182,9 +190,11 @@ DONE = {"exitValue": 0, "stdout": "", "stderr": ""}
 IO_UTILS: dict[str, Operator] = {
     "IOEnv": lambda: Function(os.environ),
     "atoi": atoi,
-    "zeroPadN": lambda n, width: str(n).rjust(width, "0"),
+    "zeroPadN": lambda n, width: to_string(n).rjust(expect_number(width), "0"),
     "Serialize": lambda _, __, ___: Function(DONE),
-    "IOSerialize": lambda _, __, ___: True,
+    "IOSerialize": lambda _, file, compress: skip_writing(
+        expect_string(file), expect_boolean(compress)
+    ),
     "Deserialize": make_unsupported_operator("Deserialize", 2),
     "IODeserialize": make_unsupported_operator("IODeserialize", 2),
     "IOExec": make_unsupported_operator("IOExec", 1),
@@ -200,24 +210,36 @@ def svg_element(name: str, attributes: Value, children: Value, inner: Value) -> 
 
 
 def svg_shape(name: str, attributes: dict[str, Value], more: Value, inner: str = "") -> Value:
-    said = Function({k: v if k == "xlink:href" else show(v) for k, v in attributes.items()})
+    said = Function({k: v if k == "xlink:href" else to_string(v) for k, v in attributes.items()})
     return svg_element(name, merge_functions(said, more), (), inner)
 
 
 def svg_to_string(e: Value) -> str:
     """Format an SVG element as text."""
-    given = e["attrs"] or {}
-    attributes = "".join(f" {k.replace('_', '-')}='{v}'" for k, v in given.items())
-    children = dict(function_entries(e["children"]))
-    inside = "".join(svg_to_string(children[k]) for k in sort_values(frozenset(children)))
-    inner = e["innerText"].replace("<<", "&lt;&lt;").replace(">>", "&gt;&gt;")
-    return f"<{e['name']}{attributes}>{inner}{inside}</{e['name']}>"
+    name, inner = (expect_string(apply(e, field)) for field in ("name", "innerText"))
+    given, children = apply(e, "attrs"), apply(e, "children")
+    attributes = "".join(
+        f" {expect_string(k).replace('_', '-')}='{expect_string(v)}'"
+        for k, v in function_entries(given)
+    )
+    inside = "".join(svg_to_string(apply(children, k)) for k in in_tlc_order(domain(children)))
+    inner = inner.replace("<<", "&lt;&lt;").replace(">>", "&gt;&gt;")
+    return f"<{name}{attributes}>{inner}{inside}</{name}>"
 
 
 def position_on_ring(x: int, y: int, radius: int, n: int, of: int) -> Value:
+    x, y, radius, n, of = map(expect_number, (x, y, radius, n, of))
     angle = 2 * math.pi / of * n
     place = x + radius * math.cos(angle), y + radius * math.sin(angle)
     return Function({"x": int(place[0]), "y": int(place[1])})
+
+
+def point_on_line(start: Value, end: Value, segments: int) -> Value:
+    def coordinate(axis: str) -> int:
+        a, b = (expect_number(apply(point, axis)) for point in (start, end))
+        return int(a + (b - a) / expect_number(segments))  # TLC rounds towards zero
+
+    return Function({axis: coordinate(axis) for axis in ("x", "y")})
 
 
 NAMESPACES = {"xmlns": "http://www.w3.org/2000/svg", "xmlns:xlink": "http://www.w3.org/1999/xlink"}
@@ -237,7 +259,9 @@ SVG: dict[str, Operator] = {
     "Svg": lambda children, more: svg_element("svg", more, children, ""),
     "SVGDoc": lambda children, x, y, w, h, more: svg_element(
         "svg",
-        merge_functions(Function({**NAMESPACES, "viewBox": f"{x} {y} {w} {h}"}), more),
+        merge_functions(
+            Function({**NAMESPACES, "viewBox": " ".join(map(to_string, (x, y, w, h)))}), more
+        ),
         (children,),
         "",
     ),
@@ -245,11 +269,9 @@ SVG: dict[str, Operator] = {
     "SVGSerialize": lambda _, __, ___: Function(DONE),
     "NodeOfRingNetwork": position_on_ring,
     "NodesOfDirectedMultiGraph": lambda nodes, _, __: Function(
-        {n: Function({"x": 0, "y": 0}) for n in nodes}
+        {n: Function({"x": 0, "y": 0}) for n in expect_set(nodes)}
     ),
-    "PointOnLine": lambda a, b, n: Function(
-        {k: int(a[k] + (b[k] - a[k]) / n) for k in ("x", "y")}  # TLC rounds towards zero
-    ),
+    "PointOnLine": point_on_line,
 }
 """Graph layout is not computed, because that needs a graph drawing library."""
 

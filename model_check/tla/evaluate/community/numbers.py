@@ -9,8 +9,14 @@ from collections.abc import Callable
 from typing import Any
 
 from ..sets import GeneratedSet, Integers
-from ..standard_modules import Operator, evaluation_error, expect_sequence, random_element
-from ..strict import expect_number, expect_set
+from ..standard_modules import (
+    Operator,
+    evaluation_error,
+    expect_sequence,
+    function_entries,
+    random_element,
+)
+from ..strict import cup, equal, expect_number, expect_set
 from ..values import Function, LazyFunction, Value, apply, domain, sort_values
 
 __all__ = ["BITWISE", "COMBINATORICS", "DYADIC", "RANDOMIZATION", "STATISTICS", "VECTOR_CLOCKS"]
@@ -42,7 +48,7 @@ BITWISE: dict[str, Operator] = {
 }
 
 COMBINATORICS: dict[str, Operator] = {
-    "choose": math.comb,
+    "choose": lambda n, k: math.comb(expect_natural(n), expect_natural(k)),
     "factorial": lambda: LazyFunction(Integers("Nat", 0), math.factorial),
 }
 
@@ -52,25 +58,34 @@ def make_reduced_fraction(above: int, below: int) -> Value:
     return Function({"num": above // common, "den": below // common})
 
 
+def numerator(p: Value) -> int:
+    return int(expect_number(apply(p, "num")))
+
+
+def denominator(p: Value) -> int:
+    return int(expect_number(apply(p, "den")))
+
+
 def add_rationals(p: Value, q: Value) -> Value:
     """Add dyadic rationals. As in the definition, one denominator must divide the other."""
-    if p == make_reduced_fraction(0, 1):
+    if equal(p, make_reduced_fraction(0, 1)):
         return q
-    common = max(p["den"], q["den"])
-    return make_reduced_fraction(sum(r["num"] * (common // r["den"]) for r in (p, q)), common)
+    common = max(denominator(p), denominator(q))
+    above = sum(numerator(r) * (common // denominator(r)) for r in (p, q))
+    return make_reduced_fraction(above, common)
 
 
 def format_rational(p: Value) -> str:
-    whole = p["den"] == 1 and p["num"] in (0, 1)
-    return str(p["num"]) if whole else f"{p['num']}/{p['den']}"
+    whole = any(equal(p, make_reduced_fraction(n, 1)) for n in (0, 1))
+    return str(numerator(p)) if whole else f"{numerator(p)}/{denominator(p)}"
 
 
 DYADIC: dict[str, Operator] = {
     "Zero": lambda: make_reduced_fraction(0, 1),
     "One": lambda: make_reduced_fraction(1, 1),
     "Add": add_rationals,
-    "Half": lambda p: make_reduced_fraction(p["num"], 2 * p["den"]),
-    "IsDyadicRational": lambda p: p["den"] > 0 and p["den"] & (p["den"] - 1) == 0,
+    "Half": lambda p: make_reduced_fraction(numerator(p), 2 * denominator(p)),
+    "IsDyadicRational": lambda p: denominator(p) > 0 and denominator(p).bit_count() == 1,
     "PrettyPrint": format_rational,
 }
 
@@ -136,28 +151,31 @@ RANDOMIZATION: dict[str, Operator] = {
 # ------------------------------------------------------------------------------------- clocks
 def happens_before(a: Value, b: Value) -> bool:
     """Whether the vector clock ``a`` precedes ``b``. A missing entry counts as 0."""
-    keys = domain(a) | domain(b)
+    keys = cup(domain(a), domain(b))
     pairs = [(a.get(k, 0), b.get(k, 0)) for k in keys]
     return all(x <= y for x, y in pairs) and any(x < y for x, y in pairs)
 
 
 def vector_clock_as_function(clock: Value) -> Value:
-    return Function(enumerate(clock, 1)) if isinstance(clock, tuple) else clock
+    return Function({node: expect_number(time) for node, time in function_entries(clock)})
 
 
 def is_causally_ordered(log: Value, clock: Callable[[Value], Value]) -> bool:
     clocks = [vector_clock_as_function(clock(x)) for x in expect_sequence(log)]
     return all(  # equal clocks are neither ordered nor concurrent
-        any(early.get(k, 0) < late.get(k, 0) for k in domain(early) | domain(late))
+        any(early.get(k, 0) < late.get(k, 0) for k in cup(domain(early), domain(late)))
         for early, late in itertools.combinations(clocks, 2)
     )
 
 
 def sort_in_causal_order(
-    log: Value, clock: Callable[[Value], Value], node: Operator, _: Operator
+    log: Value, clock: Callable[[Value], Value], node: Operator, nodes: Operator
 ) -> Value:
     """Sort a log so that every entry follows the entries that its vector clock includes."""
     left = list(expect_sequence(log))
+    for x in left:  # the order needs neither, but TLC stops if one has no value
+        node(x)
+        expect_set(nodes(clock(x)))
     found: list[Value] = []
     while left:
         clocks = [vector_clock_as_function(clock(x)) for x in left]
