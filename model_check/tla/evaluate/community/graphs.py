@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..comparability import is_element
-from ..sets import Products, Records, Subsets, force_set
+from ..sets import LazySet, Products, Records, Subsets, force_set
 from ..standard_modules import (
     Operator,
     evaluation_error,
@@ -129,8 +129,8 @@ def undirected_adjacency(graph: Value) -> Edges:
     """Return the neighbour function of a graph whose edges are sets of nodes."""
     near: dict[Value, set[Value]] = {}
     nodes = nodes_of(graph)
-    for edge in map(force_set, edges_of(graph)):
-        if isinstance(edge, frozenset) and 1 <= len(edge) <= 2 and subset(edge, nodes):
+    for edge in [force_set(e) for e in edges_of(graph) if isinstance(e, frozenset | LazySet)]:
+        if 1 <= len(edge) <= 2 and subset(edge, nodes):
             for a in edge:
                 near.setdefault(a, set()).update(edge - {a} or edge)
     return lambda x: near.get(x, ())

@@ -219,8 +219,8 @@ def svg_to_string(e: Value) -> str:
     name, inner = (expect_string(apply(e, field)) for field in ("name", "innerText"))
     given, children = apply(e, "attrs"), apply(e, "children")
     attributes = "".join(
-        f" {expect_string(k).replace('_', '-')}='{expect_string(v)}'"
-        for k, v in function_entries(given)
+        f" {expect_string(k).replace('_', '-')}='{expect_string(apply(given, k))}'"
+        for k in in_tlc_order(domain(given))
     )
     inside = "".join(svg_to_string(apply(children, k)) for k in in_tlc_order(domain(children)))
     inner = inner.replace("<<", "&lt;&lt;").replace(">>", "&gt;&gt;")
