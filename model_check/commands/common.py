@@ -40,7 +40,8 @@ def print_warnings(warnings: Iterable[UnusedCodeWarning]) -> None:
     """Print warnings on stderr."""
     for warning in warnings:
         place = "" if warning.place is None else f"{warning.place}: "
-        click.echo(f"warning: {place}{warning.message}\n  {warning.advice}", err=True)
+        advice = f"\n  {warning.advice}" if warning.advice else ""
+        click.echo(f"warning: {place}{warning.message}{advice}", err=True)
 
 
 def print_count_of_skipped_slow(number: int, what: str) -> None:

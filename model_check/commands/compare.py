@@ -50,7 +50,7 @@ from .common import echo_lines, error_message_and_exit_code, print_warnings
 from .options import Options
 from .run_models import apply_options_to_model
 from .targets import import_file_of_target, models_of_target
-from .tla import reject_options_invalid_for_tla
+from .tla import print_module_warnings, reject_options_invalid_for_tla
 
 __all__ = ["run_compare"]
 
@@ -70,6 +70,8 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     paint = PLAIN if options.json else colouriser_for(sys.stdout)
     if options.config is not None and not any(map(is_tla_target, options.targets)):
         raise UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
+    modules = filter(is_tla_target, options.targets)
+    print_module_warnings(*(tla_model_from_target(target, options).model for target in modules))
     if all(map(is_tla_target, options.targets)):
         whole, tasks = plan_module_comparison(options, paint)
         if proof_s is not None:

@@ -20,6 +20,7 @@ from ..text_files import write_text
 from ..tla_model import run_with_large_stack_if_tla
 from .options import Options
 from .run_models import apply_options_to_model, select_models
+from .tla import print_module_warnings
 
 __all__ = ["run_explore"]
 
@@ -36,6 +37,7 @@ def run_explore(options: Options, html: str | None, port: int) -> int:
         names = ", ".join(one.identity for one in found[:4])
         raise UsageError(f"one model at a time can be explored; name one, such as {names}")
     model = apply_options_to_model(found[0], options).model
+    print_module_warnings(model)
     explorer = run_with_large_stack_if_tla(model, lambda: Explorer(found[0].identity, model))
     if html is None:
         return serve(explorer, port)

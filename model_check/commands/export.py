@@ -23,7 +23,7 @@ from .common import echo_lines
 from .options import Options
 from .run_models import apply_options_to_model, select_models
 from .targets import models_of_target
-from .tla import behaviour_to_itf_text
+from .tla import behaviour_to_itf_text, print_module_warnings
 
 __all__ = ["run_export"]
 
@@ -39,6 +39,7 @@ def run_export(options: Options, to: str, folder: Path, steps: int | None, *, fo
         raise UsageError("--steps and --max-states are for --to dot and --to itf")
     first, *others = _find_models(options, to)
     found = apply_options_to_model(first, options)
+    print_module_warnings(found.model)
     texts, notes = render_export_files(found, to, steps, options)
     files = {folder / name: text for name, text in texts.items()}
     try:

@@ -19,6 +19,7 @@ from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
 from ..check import RuntimeErrorWithTrace, check, software_versions
 from ..explore.search import Limits
+from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import FoundProof
 from ..induction.bounded_json import (
     BoundedOutputJson,
@@ -39,7 +40,13 @@ from ..induction.proof_obligations import VerificationConditions, generate_oblig
 from ..induction.worker_pool import run_in_parallel
 from ..system_loading import Engine
 from ..validation.proofs.bounded import validate_finite_instance
-from .common import echo_json, error_message_and_exit_code, print_count_of_skipped_slow, print_error
+from .common import (
+    echo_json,
+    error_message_and_exit_code,
+    print_count_of_skipped_slow,
+    print_error,
+    print_warnings,
+)
 from .options import Options
 from .proof_runs import find_target_proofs, make_target_to_proofs_resolver
 
@@ -76,6 +83,7 @@ def run_bounded_induction_check(options: Options) -> int:
     errors: list[ProofErrorJson] = []
     lookup = make_target_to_proofs_resolver(options, for_every_size=False)
     for found in find_target_proofs(options.targets, slow=options.every_model, lookup=lookup):
+        print_warnings(map(UnusedCodeWarning, found.module_warnings))
         try:
             proofs.append((found, _build_obligations(found, options)))
         except (SpecError, Unsupported) as error:

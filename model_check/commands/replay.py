@@ -22,6 +22,7 @@ from ..tla_model import DiscoveredTlaModel, TlaModel, is_tla_target, run_with_la
 from .common import echo_lines
 from .options import Options
 from .run_models import print_sequence_chart
+from .tla import print_module_warnings
 
 __all__ = ["run_replay"]
 
@@ -45,13 +46,14 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     model, behaviour = None, None
     try:
         if is_tla_target(source):
-            taken = _replay_tla_trace(
-                document, _tla_model_from_trace(document, module, file, options)
-            )
+            settings = _tla_model_from_trace(document, module, file, options)
+            print_module_warnings(settings)
+            taken = _replay_tla_trace(document, settings)
         elif is_tla_target(module):  # written by `bound`, in the terms of the imported protocol
             from .tla_import import import_model  # noqa: PLC0415  # loads the parser
 
             settings = _tla_model_from_trace(ItfDocument(vars=[], states=[]), module, file, options)
+            print_module_warnings(settings)
             imported = import_model(DiscoveredTlaModel(module, settings)).model.protocol
             model, behaviour, taken = _replay_itf_against_protocol(document, imported)
         else:

@@ -60,6 +60,7 @@ from .options import Options
 from .tla import (
     behaviour_to_itf_text,
     given_python_only_flags,
+    print_module_warnings,
     reject_options_invalid_for_tla,
     write_counterexample_files,
 )
@@ -625,6 +626,7 @@ def print_sample_behaviour(options: Options, walks: SimulationSettings) -> int:
     paint = colouriser_for(sys.stdout)
     for one in found:
         made = apply_options_to_model(one, options)
+        print_module_warnings(made.model)
         behaviour = sample_random_behaviour(made.model, walks, engine=Engine(options.engine))
         heading = paint("action", f"{made.module}: {made.model.name}")
         if behaviour is None:

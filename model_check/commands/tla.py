@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from pathlib import Path
 
-import click
-
-from ...spec.lang.errors import UsageError
+from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.counterexample import Behaviour, ViolatedProperty
 from ..answers.verdict import ExitCode, Verdict, violations_of
-from ..tla_model import DiscoveredTlaModel
-from .common import echo_lines
+from ..explore.system import UnusedCodeWarning
+from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, run_with_large_stack_if_tla
+from .common import echo_lines, print_warnings
 from .options import Options
 
 __all__ = [
     "behaviour_to_itf_text",
     "given_python_only_flags",
+    "print_module_warnings",
     "reject_options_invalid_for_tla",
     "run_import",
     "write_counterexample_files",
@@ -42,6 +43,17 @@ def reject_options_invalid_for_tla(options: Options, modules: int, others: int) 
         raise UsageError(f"{flags} is for specifications in Python, and not for TLA+ modules")
     if modules + others > 1 and (options.itf or options.config or options.replay_module):
         raise UsageError("--config, --itf and --replay-module are for one module")
+
+
+def print_module_warnings(*models: AnyModel) -> None:
+    """Print what the loader says of the files of TLA+ models, such as a stale PlusCal translation.
+    This is for the commands whose result has no place for warnings."""
+    warnings: list[str] = []
+    for model in models:
+        if isinstance(model, TlaModel):
+            with suppress(BallotproofError):  # the command reports it when it loads the module
+                warnings += run_with_large_stack_if_tla(model, model.load).root.library.warnings
+    print_warnings(map(UnusedCodeWarning, dict.fromkeys(warnings)))
 
 
 def behaviour_to_itf_text(
@@ -87,6 +99,5 @@ def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int
     source = run_on_large_stack(lambda: load(Path(file), configuration, constants))
     made = run_on_large_stack(lambda: import_model(source))
     echo_lines(made.text.rstrip("\n"))
-    for warning in (*source.root.library.warnings, *made.warnings):
-        click.echo(f"warning: {warning}", err=True)
+    print_warnings(map(UnusedCodeWarning, (*source.root.library.warnings, *made.warnings)))
     return int(ExitCode.HOLDS)
