@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from dataclasses import field
 from pathlib import Path
@@ -17,6 +18,7 @@ __all__ = [
     "AnyModel",
     "DiscoveredTlaModel",
     "TlaModel",
+    "folders_in_tla_path",
     "is_tla_target",
     "run_with_large_stack_if_tla",
 ]
@@ -32,7 +34,8 @@ class TlaModel:
     ``"N = 3"``. ``properties`` are the definitions to check in place of the configured ones.
     ``deadlock`` overrides CHECK_DEADLOCK. ``symmetry`` is True to trust SYMMETRY, False to ignore
     it, and None to verify it. With ``safety_only``, only the invariants and step invariants of each
-    PROPERTY are checked. With ``parsed``, the files are not read.
+    PROPERTY are checked. With ``parsed``, the files are not read. Modules are looked up in
+    ``libraries`` before the folders of ``TLA_PATH``.
     """
 
     path: Path
@@ -45,6 +48,7 @@ class TlaModel:
     expect: Expectation | None = None
     slow: bool = False
     parsed: ParsedModel | None = field(default=None, repr=False)
+    libraries: tuple[Path, ...] = ()
 
     @classmethod
     def from_parsed(cls, parsed: ParsedModel) -> TlaModel:
@@ -65,7 +69,7 @@ class TlaModel:
 
         REGISTERS.clear()
         REGISTERS.update(AT_FIRST)
-        model = self.parsed or load(self.path, self.configuration, self.constants)
+        model = self.parsed or load(self.path, self.configuration, self.constants, self.libraries)
         if self.symmetry is False:
             model.symmetry.clear()
         if self.properties:
@@ -105,6 +109,11 @@ def run_with_large_stack_if_tla(model: AnyModel, work: Callable[[], T]) -> T:
     from .tla.large_stack import run_on_large_stack  # noqa: PLC0415  # only for TLA+
 
     return run_on_large_stack(work)
+
+
+def folders_in_tla_path() -> list[Path]:
+    """Return the library folders that the environment variable ``TLA_PATH`` names."""
+    return [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
 
 
 def is_tla_target(target: str) -> bool:

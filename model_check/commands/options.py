@@ -49,6 +49,7 @@ class Options:
     workers: int | None = None
     resume: bool = False
     begun_in: str | None = None  # the working directory of a search with a checkpoint
+    tla_path: tuple[str, ...] = ()  # the folders of its TLA_PATH, as absolute paths
     fingerprint: bool = False
     forget_outside: bool = False
     hash_only: int | None = None

@@ -47,7 +47,7 @@ from ..check import (
 from ..explore.resources import Resources
 from ..explore.system import UnusedCodeWarning
 from ..system_loading import Engine
-from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, is_tla_target
+from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, folders_in_tla_path, is_tla_target
 from .common import (
     echo_lines,
     error_message_and_exit_code,
@@ -173,6 +173,7 @@ def apply_options_to_model(
             found.model,
             configuration=Path(options.config) if options.config else found.model.configuration,
             constants=(*found.model.constants, *options.constants),
+            libraries=(*found.model.libraries, *map(Path, options.tla_path)),
         )
         return replace(found, model=_apply_property_and_symmetry_options(module, options))
     from ..frontend.model_overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
@@ -237,7 +238,8 @@ def parse_or_draw_fingerprint_seed(options: Options) -> int | None:
 def run_check(options: Options) -> int:
     """``ballotproof check``."""
     if options.checkpoint is not None and options.begun_in is None:
-        options = replace(options, begun_in=os.getcwd())
+        tla_path = tuple(str(folder.absolute()) for folder in folders_in_tla_path())
+        options = replace(options, begun_in=os.getcwd(), tla_path=tla_path)
     return build_check_runner(options).run()
 
 

@@ -104,7 +104,12 @@ class Model:
     unused: tuple[str, ...] = ()  # constants of that file which the module does not have
 
 
-def load(path: Path, configuration: Path | None = None, constants: tuple[str, ...] = ()) -> Model:
+def load(
+    path: Path,
+    configuration: Path | None = None,
+    constants: tuple[str, ...] = (),
+    libraries: tuple[Path, ...] = (),
+) -> Model:
     """Read a module and its configuration, which defaults to the .cfg of the same name."""
     ModelValue.restart_numbering()
     FILES_READ.clear()
@@ -118,7 +123,7 @@ def load(path: Path, configuration: Path | None = None, constants: tuple[str, ..
         config.constants.append(ConstantAssignment(name, value.strip(), False, s.NOWHERE))
     advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
     try:
-        root = RootModule(path, {given.name for given in config.constants})
+        root = RootModule(path, {given.name for given in config.constants}, libraries)
     except TlaError as error:
         if error.code == "TLA105" and lacks_translation(read_file(path)):  # a name is undefined
             error.advised(f"the PlusCal algorithm has no translation; {advice}")

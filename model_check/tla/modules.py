@@ -1,16 +1,15 @@
 """Load TLA+ modules and elaborate EXTENDS and INSTANCE into scopes.
 
 A module is looked up first in the enclosing modules, then in the folder of the root file, then
-among the built-in modules, then in the folders of the environment variable ``TLA_PATH``, and last
-among the modules that we ship as TLA+ text in ``standard/``.
+among the built-in modules, then in the given library folders and those of the environment variable
+``TLA_PATH``, and last among the modules that we ship as TLA+ text in ``standard/``.
 """
 
 from __future__ import annotations
 
 import inspect
 import math
-import os
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from pathlib import Path
@@ -18,6 +17,7 @@ from typing import Any
 
 from ...spec.lang.errors import Span, UsageError
 from ..text_files import read_text
+from ..tla_model import folders_in_tla_path
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.built_in_modules import EXTENDS, MODULES
@@ -96,8 +96,9 @@ EVERYWHERE: dict[str, Meaning] = {
 class ModuleLoader:
     """Finds and parses modules, and caches them by name."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, libraries: Sequence[Path] = ()) -> None:
         self.folder = folder
+        self.libraries = [*libraries, *folders_in_tla_path()]
         self.read: dict[str, s.Module] = {}
         self.files: list[str] = []
         self.warnings: list[str] = []
@@ -125,8 +126,7 @@ class ModuleLoader:
         if name in OURS_FIRST:
             return None
         if name not in self.read:
-            library = [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
-            folders = [self.folder] if name in MODULES else [self.folder, *library, STANDARD]
+            folders = [self.folder] if name in MODULES else [self.folder, *self.libraries, STANDARD]
             path = next((p for x in folders if (p := x / f"{name}.tla").is_file()), None)
             if path is None:
                 if name in MODULES:
@@ -151,10 +151,12 @@ class RootModule:
     **Errors** TlaError for a module that semantic analysis rejects.
     """
 
-    def __init__(self, path: Path, configured: Collection[str] = ()) -> None:
+    def __init__(
+        self, path: Path, configured: Collection[str] = (), libraries: Sequence[Path] = ()
+    ) -> None:
         if not path.is_file():
             raise UsageError(f"there is no file {path}")
-        self.library = ModuleLoader(path.parent)
+        self.library = ModuleLoader(path.parent, libraries)
         self.module = self.library.load(path)
         self.library.read[self.module.name] = self.module
         self.facts = analyse(self.module, self.library.find_module)
