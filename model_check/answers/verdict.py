@@ -33,6 +33,7 @@ __all__ = [
     "Evidence",
     "ExitCode",
     "FailsWithOtherConstantsError",
+    "ImportTimeoutError",
     "FalseAssumptionError",
     "Holds",
     "Unknown",
@@ -88,6 +89,14 @@ class FalseAssumptionError(UsageError):
 
 class FailsWithOtherConstantsError(UsageError):
     """A TLA+ module fails with other constants, so that it has no proof for every size."""
+
+
+class ImportTimeoutError(UsageError):
+    """The time limit was reached before a TLA+ module was imported and the import validated."""
+
+    def __init__(self, module: str) -> None:
+        super().__init__(f"stopped at the time limit in the import of {module}; raise --time")
+        self.module = module
 
 
 SEVERITY = (

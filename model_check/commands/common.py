@@ -15,7 +15,12 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ..answers.phrases import pluralise
-from ..answers.verdict import ExitCode, FailsWithOtherConstantsError, FalseAssumptionError
+from ..answers.verdict import (
+    ExitCode,
+    FailsWithOtherConstantsError,
+    FalseAssumptionError,
+    ImportTimeoutError,
+)
 from ..explore.search import Limits, SimulationSettings
 from ..explore.system import UnusedCodeWarning
 from .options import Options
@@ -70,6 +75,8 @@ def error_message_and_exit_code(error: BallotproofError) -> tuple[str, ExitCode]
             return f"error: {error}", ExitCode.ASSUMPTION
         case FailsWithOtherConstantsError():
             return f"error: {error}", ExitCode.SAFETY
+        case ImportTimeoutError():
+            return f"unknown: {error}", ExitCode.INCONCLUSIVE
         case UsageError() | Unsupported():
             return f"error: {error}", ExitCode.USAGE
         case _:

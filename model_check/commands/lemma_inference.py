@@ -42,6 +42,8 @@ class StartingProofFinder:
     def __init__(self, lookup: Lookup, *, auto: bool, selected: bool = False) -> None:
         self._lookup, self._auto, self._selected = lookup, auto, selected
         self._starts: dict[int, StartingProof] = {}
+        self.start_s = time.monotonic()
+        """When ``--time`` began to count, which is before any import."""
 
     def __call__(self, target: str) -> list[FoundProof]:
         """Return the proofs of a target. **Errors** UsageError if it has no protocol either."""
@@ -91,7 +93,6 @@ class InferenceRunner:
         self._starts, self._options = starts, options
         self._written: Path | None = None
         self._found = found
-        self._start_s = time.monotonic()
         self.results: dict[str, InferenceResult] = {}
         if options.auto and not options.targets:
             raise UsageError("--auto needs a target: `ballotproof prove mine.py --auto`")
@@ -117,7 +118,7 @@ class InferenceRunner:
         options = self._options
         if (start := self._starts.starting_proof_for(one)) is None:
             return None
-        spent_s = time.monotonic() - self._start_s
+        spent_s = time.monotonic() - self._starts.start_s
         made = self.results[one.identity] = infer_lemmas_and_prove(
             replace(start, may_drop_lemmas=True),
             replace(settings, resources=options.resources or QUERY_RESOURCES),

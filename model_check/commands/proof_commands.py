@@ -5,7 +5,7 @@ Implementations are imported only when a command runs, so that ``--help`` is fas
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -24,6 +24,9 @@ from .arguments import (
 )
 from .main_command import main
 from .options import Options, ProveOptions
+
+if TYPE_CHECKING:
+    from ..answers.verdict import ImportTimeoutError
 
 
 @main.command(short_help="Prove a protocol safe for every number of nodes, ballots, terms.")
@@ -213,10 +216,34 @@ def prove(**given: Any) -> int:
         )
     if given["solver"] == "cadical":
         raise click.UsageError("--solver cadical is for --bounded")
-    from .prove import run_prove  # noqa: PLC0415  # keeps --help quick
+    from ..answers.verdict import ImportTimeoutError  # noqa: PLC0415  # keeps --help quick
+    from .prove import run_prove  # noqa: PLC0415  # likewise
 
     del given["bounded"]
-    return run_prove(ProveOptions(**{x: v for x, v in given.items() if x not in elsewhere}))
+    try:
+        return run_prove(ProveOptions(**{x: v for x, v in given.items() if x not in elsewhere}))
+    except ImportTimeoutError as error:
+        if not given["json"]:
+            raise
+        return _print_import_timeout_as_json(error)
+
+
+def _print_import_timeout_as_json(error: ImportTimeoutError) -> int:
+    from ..answers.bounded_json import ProofErrorJson  # noqa: PLC0415  # likewise
+    from ..answers.json_output import error_to_json  # noqa: PLC0415  # keeps --help quick
+    from .common import echo_json, print_error  # noqa: PLC0415  # likewise
+    from .prove import ProveRunJson  # noqa: PLC0415  # likewise
+
+    code = int(print_error(error))
+    entry = ProofErrorJson(
+        module=error.module,
+        proof="invariants",
+        model=None,
+        exit_code=code,
+        error=error_to_json(error),
+    )
+    echo_json(ProveRunJson(exit_code=code, proofs=[], errors=[entry], versions={}))
+    return code
 
 
 FINITE = {

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Generic, TypeVar
 
@@ -56,20 +58,20 @@ def make_target_to_proofs_resolver(
         if len(options.targets) != 1 or not is_tla_target(options.targets[0]):
             raise UsageError("--config and --const are for one TLA+ module; name Foo.tla")
 
+    start_s = time.monotonic()
+
     def lookup(target: str) -> list[FoundProof]:
         if not is_tla_target(target):
             return [
                 replace(f, proof=put_lemma_base_class_first(f.proof)) for f in find_proofs(target)
             ]
-        from .tla_import import import_module_as_inductive_proof  # noqa: PLC0415  # loads the parser
+        from .tla_import import import_module_as_inductive_proof, import_within_time  # noqa: PLC0415  # loads the parser
 
         configuration = Path(options.config) if options.config else None
         model = TlaModel(Path(target), configuration, options.constants)
-        return [
-            import_module_as_inductive_proof(
-                DiscoveredTlaModel(target, model), for_every_size=for_every_size
-            )
-        ]
+        importer = partial(import_module_as_inductive_proof, for_every_size=for_every_size)
+        left_s = None if options.time_s is None else start_s + options.time_s - time.monotonic()
+        return [import_within_time(importer, DiscoveredTlaModel(target, model), left_s)]
 
     return lookup
 

@@ -34,7 +34,7 @@ from ..answers.text_report import (
     format_results_table,
     format_run_summary_line,
 )
-from ..answers.verdict import ExitCode, Verdict, worst_exit_code
+from ..answers.verdict import ExitCode, ImportTimeoutError, Verdict, worst_exit_code
 from ..check import (
     SearchOrder,
     SimulationSettings,
@@ -62,6 +62,7 @@ from .tla import (
     given_python_only_flags,
     print_module_warnings,
     reject_options_invalid_for_tla,
+    verdict_of_import_timeout,
     write_counterexample_files,
 )
 from .unaltered_variants import find_variants_with_no_effect, results_to_json_with_warnings
@@ -372,7 +373,7 @@ def build_bounded_check_runner(options: Options) -> ModelCommandRunner:
             steps,
             solver=options.solver,
             resources=options.resources,
-            seconds=options.time_s,
+            seconds=None if options.time_s is None else max(0.0, options.time_s - run.import_s),
             memory_bytes=options.memory_bytes,
             report=progress.report,
             requested=() if options.strict else options.properties,  # --strict has its own code
@@ -408,6 +409,7 @@ class ModelCommandRunner:
         self.results: list[ModelResult] = []
         self._said: set[str] = set()  # the errors that have been printed
         self.alone = False  # with a single model, the report is more detailed
+        self.import_s = 0.0  # how long `bound` took to import the current model
 
     def run(self) -> int:
         try:
@@ -472,16 +474,21 @@ class ModelCommandRunner:
     def check_model(self, found: FoundModel | DiscoveredTlaModel) -> ModelResult:
         """Check one model. An error in its specification is its result, and the others go on."""
         is_module = isinstance(found, DiscoveredTlaModel)
+        self.import_s, start_s = 0.0, time.monotonic()
         try:
             name, found = found.model.name, apply_options_to_model(found, self.options)
             if self.command == "bound" and isinstance(found, DiscoveredTlaModel):
-                from .tla_import import import_model  # noqa: PLC0415  # loads both front ends
+                from .tla_import import import_model, import_within_time  # noqa: PLC0415  # loads both front ends
 
-                found = import_model(found)
+                found = import_within_time(import_model, found, self.options.time_s)
+                self.import_s = time.monotonic() - start_s
             known = (
                 self.find_verdict_of_same_instance(found) if found.model.name != name else None
             )  # overrides rename
             same_as, verdict = known or (None, self.verdict(found.model, self.progress))
+        except ImportTimeoutError:
+            same_as = None
+            verdict = verdict_of_import_timeout(found.model.name, self.options.steps, start_s)
         except BallotproofError as error:
             if not isinstance(error, SpecError | Unsupported) and not is_module:
                 raise  # a module is only read here, so even a missing file is its own result

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import time
 from contextlib import suppress
 from pathlib import Path
 
 from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.counterexample import Behaviour, ViolatedProperty
-from ..answers.verdict import ExitCode, Verdict, violations_of
+from ..answers.evidence import Evidence, InstanceBounds, software_versions
+from ..answers.verdict import ExitCode, Unknown, Verdict, violations_of
+from ..explore.search import StopReason
 from ..explore.system import UnusedCodeWarning
 from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, run_with_large_stack_if_tla
 from .common import echo_lines, print_warnings
@@ -19,6 +22,7 @@ __all__ = [
     "print_module_warnings",
     "reject_options_invalid_for_tla",
     "run_import",
+    "verdict_of_import_timeout",
     "write_counterexample_files",
 ]
 
@@ -54,6 +58,21 @@ def print_module_warnings(*models: AnyModel) -> None:
             with suppress(BallotproofError):  # the command reports it when it loads the module
                 warnings += run_with_large_stack_if_tla(model, model.load).root.library.warnings
     print_warnings(map(UnusedCodeWarning, dict.fromkeys(warnings)))
+
+
+def verdict_of_import_timeout(name: str, steps: int, start_s: float) -> Verdict:
+    """Return the verdict of a ``bound`` whose time ran out before the module was imported."""
+    evidence = Evidence(
+        model=name,
+        protocol=name,
+        bounds=InstanceBounds((), steps=steps),
+        engine="interpret",
+        engine_note="the import and its validation did not finish, so nothing was checked",
+        search="bounded",
+        seconds=time.monotonic() - start_s,
+        versions=software_versions(),
+    )
+    return Unknown(evidence, StopReason.TIME)
 
 
 def behaviour_to_itf_text(

@@ -17,6 +17,7 @@ import tempfile
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
+from typing import TypeVar
 
 import click
 
@@ -24,7 +25,12 @@ from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, dropped_properties, restrict
-from ..answers.verdict import AssumptionFalse, FailsWithOtherConstantsError, FalseAssumptionError
+from ..answers.verdict import (
+    AssumptionFalse,
+    FailsWithOtherConstantsError,
+    FalseAssumptionError,
+    ImportTimeoutError,
+)
 from ..check import check
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
@@ -42,9 +48,24 @@ from ..tla.large_stack import run_on_large_stack
 from ..tla.names import DefinedOperator
 from ..tla_model import DiscoveredTlaModel, TlaModel
 
-__all__ = ["import_model", "import_module_as_inductive_proof"]
+__all__ = ["import_model", "import_module_as_inductive_proof", "import_within_time"]
+
+T = TypeVar("T")
 
 UNCHECKED = "the import (too large to compare) is faithful"
+
+
+def import_within_time(
+    importer: Callable[[DiscoveredTlaModel], T], found: DiscoveredTlaModel, seconds: float | None
+) -> T:
+    """Call ``importer``, one of the functions below. An import that the time limit interrupts is
+    discarded, since its validation is incomplete. **Errors** also ImportTimeoutError."""
+    if seconds is None:
+        return importer(found)
+    try:
+        return run_on_large_stack(lambda: importer(found), seconds=seconds)
+    except TimeoutError:
+        raise ImportTimeoutError(found.module) from None
 
 
 def import_model(found: DiscoveredTlaModel) -> FoundModel:
