@@ -72,14 +72,28 @@ def validate_plan_and_choose_engine(model: AnyModel, plan: Plan) -> Plan:
                 "searches breadth first; leave out --search dfs"
             )
     elif replace(resources, forget_outside=False) != NO_RESOURCES:
-        raise UsageError(
-            "--threads, --memory, --disk, --checkpoint, --every, --cluster and --fingerprint are "
-            "for the engine native; add --engine native"
-        )
+        raise UsageError(_describe_options_that_need_native_code(resources))
     elif plan.checked:
         raise UsageError("--checked is for the engine native; add --engine native")
     _refuse_conflicting_resources(plan)
     return plan
+
+
+def _describe_options_that_need_native_code(resources: Resources) -> str:
+    values = {
+        "--threads": resources.threads,
+        "--memory": resources.memory_bytes,
+        "--disk": resources.disk,
+        "--checkpoint": resources.checkpoint,
+        "--cluster": resources.cluster,
+        "--workers": resources.workers,
+        "--fingerprint or --hash-only": resources.fingerprint,
+    }
+    given = [flag for flag, value in values.items() if value is not None]
+    if not given:
+        return "--every is the time between checkpoints; add --checkpoint DIR, or leave it out"
+    verb = "is" if len(given) == 1 else "are"
+    return f"{', '.join(given)} {verb} for the engine native; add --engine native"
 
 
 def _refuse_options_unsupported_for_tla(plan: Plan) -> None:

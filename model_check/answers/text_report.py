@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
+from ..explore.search import StopReason
 from ..tla_model import DiscoveredTlaModel
 from .ansi_colours import Colouriser
 from .expectation import Outcome, format_expectation
@@ -54,6 +55,7 @@ STATES_FOR_MEMORY = 100_000
 """With fewer states, the memory in use is mostly Python's own, and is not reported."""
 INDENT = "  "
 NOT_CHECKED = "liveness needs a complete search"
+HIDDEN_BY_VIEW = "the VIEW may hide a violation; remove it, and bound the variables that it hides"
 
 
 class ModelResult:
@@ -241,7 +243,8 @@ def format_full_report(
 
 
 def format_engine_and_seed(evidence: Evidence) -> str:
-    said = f"engine {evidence.engine}"
+    # JSON calls the TLA+ evaluator "evaluate"; the option that selects it is --engine interpret.
+    said = f"engine {'interpret' if evidence.engine == 'evaluate' else evidence.engine}"
     if evidence.seed is not None:
         said += f", seed {evidence.seed}"
     if evidence.found_by_walk is not None:
@@ -337,6 +340,8 @@ def format_warnings(verdict: Verdict) -> list[str]:
     if evidence.unjudged and evidence.gates is not None:
         names = ", ".join(evidence.unjudged)
         said.append(f"note: not checked: {names}; `ballotproof check` checks all properties")
+    elif isinstance(verdict, Unknown) and verdict.why is StopReason.VIEW:
+        said += [f"warning: {name} is undecided: {HIDDEN_BY_VIEW}" for name in evidence.unjudged]
     elif isinstance(verdict, Unknown):
         said += [f"warning: {name} was not checked: {NOT_CHECKED}" for name in evidence.unjudged]
     excluded = evidence.outside or evidence.remarks.steps_cut

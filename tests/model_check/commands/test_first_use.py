@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -48,6 +49,24 @@ def test_a_stale_pluscal_translation_is_reported_once(command: str) -> None:
     assert result.output.count("warning: Flag.tla: the TLA+ translation") == 1
 
 
+@pytest.mark.parametrize(
+    "words",
+    [
+        "explore Flag.tla --html page.html",
+        "compare Flag.tla Flag.tla",
+        "export Flag.tla --to dot graphs",
+        "simulate Flag.tla --sample",
+        "replay run.itf.json",
+        "prove Flag.tla --bounded",
+    ],
+)
+def test_commands_without_a_verdict_warn_of_a_stale_translation(words: str) -> None:
+    run("simulate", "Flag.tla", "--sample", "--steps", "1", "--itf", "run.itf.json")
+    result = run(*words.split())
+    assert result.exit_code == 0, result.output
+    assert result.stderr.count("warning: Flag.tla: the TLA+ translation") == 1
+
+
 @pytest.mark.parametrize("command", ["check", "bound", "prove"])
 def test_a_stale_translation_fails_with_strict(command: str) -> None:
     assert run(command, "Flag.tla", "--strict").exit_code == 15
@@ -79,6 +98,8 @@ def test_an_error_in_a_constant_on_the_command_line_has_no_location(constant: st
         ("Flag.tla -config Flag.cfg", "-config is an option of TLC; write --config FILE"),
         ("-workers 2 Flag.tla", "write --threads N"),
         ("Flag.tla -x", "No such option"),
+        ("Flag.tla --every 1m", "error: --every is the time between checkpoints; add --checkpoint"),
+        ("Flag.tla --engine interpret --disk states", "error: --disk is for the engine native;"),
         ("Flag.tla --search dfs --disk states", "which --disk,"),
     ],
 )
@@ -119,3 +140,57 @@ def test_resources_that_are_not_used_are_named(options: str, note: str) -> None:
 def test_the_library_points_to_the_command_that_proves_a_module() -> None:
     with pytest.raises(UsageError, match=r"ballotproof prove Flag\.tla"):
         ballotproof.prove("Flag.tla")
+
+
+def test_the_report_names_the_engine_as_the_option_does() -> None:
+    words = "check", "Flag.tla", "--engine", "interpret"
+    assert "breadth first, engine interpret\n" in run(*words).stdout
+    assert '"engine": "evaluate"' in json.dumps(json.loads(run(*words, "--json").stdout))
+
+
+def test_undecided_liveness_under_a_view_asks_for_a_finite_model() -> None:
+    Path("Flag.tla").write_text(
+        "---- MODULE Flag ----\nEXTENDS Naturals\nVARIABLES n, steps\n"
+        "Next == n' = 1 - n /\\ steps' = steps + 1\n"
+        "Spec == n = 0 /\\ steps = 0 /\\ [][Next]_<<n, steps>> /\\ WF_n(Next)\n"
+        "Returns == []<>(n = 0)\nView == n\n====\n"
+    )
+    Path("Flag.cfg").write_text("SPECIFICATION Spec PROPERTY Returns VIEW View\n")
+    result = run("check", "Flag.tla", "--engine", "interpret")
+    assert result.exit_code == 14
+    assert "warning: Returns is undecided: the VIEW may hide a violation; remove" in result.stdout
+    assert "complete search" not in result.stdout
+
+
+def test_resume_finds_the_libraries_of_the_first_run(monkeypatch: pytest.MonkeyPatch) -> None:
+    Path("library").mkdir()
+    Path("library/Limit.tla").write_text("---- MODULE Limit ----\nLast == 300\n====\n")
+    write_module(
+        "EXTENDS Naturals, Limit\nVARIABLE on\nInit == on = 0\nNext == on' = (on + 1) % Last\n"
+    )
+    Path("Flag.cfg").write_text("INIT Init NEXT Next\n")
+    words = "check", "Flag.tla", "--checkpoint", "run", "--max-states", "50"
+    assert run(*words, TLA_PATH="library").exit_code == 20
+    monkeypatch.chdir("library")
+    result = run("resume", "../run", TLA_PATH="")
+    assert result.exit_code == 0, result.output
+    assert "300 states" in result.stdout
+
+
+ENDLESS_ASSUMPTION = "EXTENDS Naturals\nASSUME \\A a, b, c, d \\in 1..1000 : a + b + c + d > 0\n"
+
+
+@pytest.mark.parametrize(("command", "code"), [("bound", 20), ("prove", 14)])
+def test_the_time_limit_ends_an_import(command: str, code: int) -> None:
+    write_module(ENDLESS_ASSUMPTION + "VARIABLE on\nInit == on = FALSE\nNext == on' = TRUE\n")
+    result = run(command, "Flag.tla", "--time", "0.05s")
+    assert result.exit_code == code, result.output
+    assert "unknown: stopped at the time limit" in result.output
+    assert "import" in result.output
+    result = run(command, "Flag.tla", "--time", "0.05s", "--json")
+    assert (result.exit_code, json.loads(result.stdout)["exit_code"]) == (code, code)
+
+
+@pytest.mark.parametrize("command", ["bound", "prove"])
+def test_an_import_within_the_time_limit_is_checked(command: str) -> None:
+    assert run(command, "Flag.tla", "--time", "1h").exit_code == 0
