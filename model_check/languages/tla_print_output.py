@@ -35,8 +35,9 @@ __all__ = ["PrintOutput"]
 
 STATES_WITHOUT_OUTPUT, STATES_WITH_OUTPUT = 64, 1_000
 """How many states are searched while nothing has been printed, and at most."""
-MOST_WORK = 50
-"""A limit for expensive states, in the units of ``limit_work``."""
+FIRST_STATES_WORK, LAST_STATE_WORK = 10, 50
+"""Limits for expensive states, in the units of ``limit_work``. Every check of a model that prints
+pays the first, mostly for properties that do not print but must end the output at a violation."""
 
 
 class _PrintingSystem(TlaSystem):
@@ -100,7 +101,7 @@ class PrintOutput:
             limits = replace(limits, seconds=limits.seconds / 2)  # the rest is for the verdict
         with (
             _restoring_registers_ignoring_errors(),
-            limit_work(sys.maxsize if unlimited else MOST_WORK),
+            limit_work(sys.maxsize if unlimited else FIRST_STATES_WORK),
         ):
             system = self._printing_system
             claims = PropertyChecker(system, deadlock=self._deadlock, skip_violated=True)
@@ -129,7 +130,7 @@ class PrintOutput:
         """Evaluate the properties at the end of a path, and if they hold the next-state action."""
         if path is None or not self._is_pending:
             return
-        with _restoring_registers_ignoring_errors(), limit_work(MOST_WORK):
+        with _restoring_registers_ignoring_errors(), limit_work(LAST_STATE_WORK):
             system, last = self._printing_system, path.last
             if system.has_side_effects:
                 return  # the registers no longer have the values that they had there

@@ -70,3 +70,9 @@ def test_a_search_with_random_values_says_that_it_is_silent(tmp_path):
     found = run("check", str(written(Case("holds", text, STEPS), tmp_path)))
     assert not found.stderr
     assert "Print and PrintT are silent" in found.stdout
+
+
+def test_expensive_properties_shorten_the_output(tmp_path):
+    text = LONG + "Inv == PrintT(n) /\\ \\A i \\in 1..2000 : i + n > 0"
+    code, lines, _ = checked(text, tmp_path, "--engine", "native")
+    assert (code, lines) == (0, [*map(str, range(55))])
