@@ -1,6 +1,6 @@
 """Warn when a variant behaves exactly like its base in all the models that were checked.
 
-Such a check is vacuous: it has confirmed the base protocol again, and says nothing of the change.
+Such a check is vacuous: it has confirmed the base protocol again, and has not tested the change.
 """
 
 from __future__ import annotations

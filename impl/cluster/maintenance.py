@@ -246,7 +246,7 @@ class Maintenance:
         frozen = source.machine.state.frozen
         if frozen is not None and frozen.move == move:
             piece, size = list[KeyValue](), 0
-            # If the keys are dropped meanwhile, the target has adopted them and ignores the rest.
+            # If the keys are dropped mid-transfer, the target has them and ignores the rest.
             for kv in source.machine.keys.iterate_range(move.span):
                 piece.append(kv)
                 size += estimate_version_size(kv)

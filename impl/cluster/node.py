@@ -363,7 +363,7 @@ class Node:
 
     async def read_in_background_if_large(self, keys: int, work: Callable[[], T]) -> T:
         """Return the result of work that reads about this many keys of the state machines. If they
-        are many, the task is suspended, and heartbeats go on meanwhile. Such tasks take turns, so
+        are many, the task is suspended, and heartbeats continue. Such tasks take turns, so
         that entries are applied between them, and none is computed after its timeout."""
         if keys <= SLOW_KEYS or self.slow_work.start_thread is None:
             return work()

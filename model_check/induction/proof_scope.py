@@ -177,7 +177,7 @@ def _networks_read_by_refinement_mappings(conditions: VerificationConditions) ->
 
 def _describe_proved_liveness(conditions: VerificationConditions, *, keeps_messages: bool) -> str:
     """Name the proved liveness properties and their assumptions. Unlike safety, liveness on the set
-    network says nothing about a network that loses messages."""
+    network does not carry over to a network that loses messages."""
     if not conditions.rankings:
         return ""
     proof = conditions.proof

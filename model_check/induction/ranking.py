@@ -29,7 +29,7 @@ which is finite for every Python value. A rank that does not rise (falls) is the
 of natural numbers that does not rise (falls) lexicographically. A rank with further
 parameters is compared pointwise; its tuples add up to one that behaves in the same way, because
 every sort of an instance is finite. For that reason a rank such as "the terms above the present
-one" is admitted too, and a proof that uses it says nothing about infinitely many terms.
+one" is admitted too, and a proof that uses it does not cover infinitely many terms.
 
 **Soundness** Take a fair behaviour in which P holds at some point and Q never from then on; for
 ``eventually_always``, one in which Q is false infinitely often. Ghost fields block no step, so

@@ -222,7 +222,7 @@ def find_axes_needed_for_coverage(grid: InstanceGrid, seconds: float = COVERAGE_
         return set()
     until_s, system = time.monotonic() + seconds, build_transition_system(model, Engine.INTERPRET)
     if not isinstance(check(model, limits=Limits(states=COVERAGE_STATES)), Holds):
-        return set()  # a line that only a sample misses says nothing about the axes
+        return set()  # a line that only a sample misses is no evidence about the axes
     visits = ReachableStates(
         system.initial(), system.successors, within=system.is_within_constraints
     )

@@ -51,7 +51,7 @@ class Explorer extends Run {
   async take(at, choice) {
     const here = this.path[at], step = here.place.choices[choice];
     const place = step && (await this.visit(step.to));
-    if (!place || this.path[at] !== here) return false; // the reader may have moved meanwhile
+    if (!place || this.path[at] !== here) return false; // the reader may have moved during the request
     this.path.splice(at + 1, Infinity, { choice, place, broken: [...step.broken, ...place.broken] });
     this.story.moments.splice(at + 1, Infinity, { ...step, ...place });
     return true;

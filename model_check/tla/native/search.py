@@ -289,7 +289,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._collector = None
         if self.rivals is not None:
             self.rivals.assume_distinct_states_merged()
-        release_library_pages("llvmlite")  # the kernel may have been compiled meanwhile
+        release_library_pages("llvmlite")  # the kernel may have been compiled by now
         if self.graph is not None:
             self.graph.discard()
             self.graph = None
