@@ -65,7 +65,7 @@ def verdict_of_import_timeout(name: str, steps: int, start_s: float) -> Verdict:
     evidence = Evidence(
         model=name,
         protocol=name,
-        bounds=InstanceBounds((), steps=steps),
+        bounds=InstanceBounds(sizes=(), steps=steps),
         engine="interpret",
         engine_note="the import and its validation did not finish, so nothing was checked",
         search="bounded",

@@ -45,10 +45,11 @@ def run_on_large_stack(work: Callable[[], T], *, seconds: float = math.inf) -> T
         return work()
     results: list[T] = []
     errors: list[BaseException] = []
-    finished = threading.Event()
+    started, finished = threading.Event(), threading.Event()
 
     def run() -> None:
         try:
+            started.set()
             results.append(with_deep_stack(work))
         except RecursionError:
             errors.append(
@@ -75,6 +76,7 @@ def run_on_large_stack(work: Callable[[], T], *, seconds: float = math.inf) -> T
             forward_interrupt(thread)
             _wait_interruptibly(finished, deadline_s)
         if not finished.is_set():
+            started.wait()
             while thread.is_alive() and not finished.is_set():  # a search survives an interrupt
                 forward_interrupt(thread)
                 thread.join(POLL_S)

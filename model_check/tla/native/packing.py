@@ -195,7 +195,7 @@ class PackingSearch(TlaSearch):
             del self.result.levels[self.result.depth :]
             poll = (
                 self.kernel.runner.disable_limits_and_clear_error()
-            )  # neither store could be validated during a change
+            )  # neither store could be validated during the copy
             if self.shard.table is None:
                 self.shard.reserve(self.shard.count)
             self._copy_to_shard(packed)

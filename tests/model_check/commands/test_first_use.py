@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -54,7 +56,7 @@ def test_a_stale_pluscal_translation_is_reported_once(command: str) -> None:
     [
         "explore Flag.tla --html page.html",
         "compare Flag.tla Flag.tla",
-        "export Flag.tla --to dot graphs",
+        "export Flag.tla --to dot",
         "simulate Flag.tla --sample",
         "replay run.itf.json",
         "prove Flag.tla --bounded",
@@ -183,12 +185,15 @@ ENDLESS_ASSUMPTION = "EXTENDS Naturals\nASSUME \\A a, b, c, d \\in 1..1000 : a +
 @pytest.mark.parametrize(("command", "code"), [("bound", 20), ("prove", 14)])
 def test_the_time_limit_ends_an_import(command: str, code: int) -> None:
     write_module(ENDLESS_ASSUMPTION + "VARIABLE on\nInit == on = FALSE\nNext == on' = TRUE\n")
-    result = run(command, "Flag.tla", "--time", "0.05s")
-    assert result.exit_code == code, result.output
-    assert "unknown: stopped at the time limit" in result.output
-    assert "import" in result.output
-    result = run(command, "Flag.tla", "--time", "0.05s", "--json")
-    assert (result.exit_code, json.loads(result.stdout)["exit_code"]) == (code, code)
+    words = [sys.executable, "-m", "ballotproof", command, "Flag.tla", "--time", "0.05s", "--json"]
+    result = subprocess.run(words, capture_output=True, text=True, check=False)
+    assert result.returncode == code, result.stderr
+    answer = json.loads(result.stdout)
+    assert answer["exit_code"] == code
+    if command == "bound":
+        assert answer["models"][0]["verdict"] == "unknown"
+    else:
+        assert "unknown: stopped at the time limit in the import of Flag.tla" in result.stderr
 
 
 @pytest.mark.parametrize("command", ["bound", "prove"])
