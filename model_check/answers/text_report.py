@@ -296,7 +296,9 @@ def format_checked_properties(evidence: Evidence) -> list[str]:
             kind = "postcondition"
         by_kind.setdefault(kind, []).append(claim.name)
     if not by_kind:
-        return ["no property was checked" + ": the model states none" * (not evidence.unjudged)]
+        has_begun = bool(evidence.states) or evidence.complete or evidence.gates is not None
+        states_none = has_begun and not evidence.unjudged
+        return ["no property was checked" + ": the model states none" * states_none]
     if "deadlock" in by_kind:  # the name of that property, "no deadlock", would read as a verdict
         by_kind["deadlock"] = ["checked"]
     return [f"{kind}: {', '.join(names)}" for kind, names in by_kind.items()]

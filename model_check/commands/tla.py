@@ -8,7 +8,8 @@ from pathlib import Path
 
 from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.counterexample import Behaviour, ViolatedProperty
-from ..answers.evidence import Evidence, InstanceBounds, software_versions
+from ..answers.evidence import Evidence, software_versions
+from ..answers.instance_bounds import InstanceBounds
 from ..answers.verdict import ExitCode, Unknown, Verdict, violations_of
 from ..explore.search import StopReason
 from ..explore.system import UnusedCodeWarning

@@ -196,6 +196,13 @@ def test_the_time_limit_ends_an_import(command: str, code: int) -> None:
         assert "unknown: stopped at the time limit in the import of Flag.tla" in result.stderr
 
 
+def test_a_check_that_stops_before_its_search_does_not_deny_the_properties() -> None:
+    write_module(ENDLESS_ASSUMPTION + "VARIABLE on\nInit == on = FALSE\nNext == on' = TRUE\n")
+    result = run("check", "Flag.tla", "--engine", "interpret", "--time", "0.05s")
+    assert result.exit_code == 20
+    assert "no property was checked\n" in result.stdout
+
+
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_an_import_within_the_time_limit_is_checked(command: str) -> None:
     assert run(command, "Flag.tla", "--time", "1h").exit_code == 0
