@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable
 from dataclasses import field
 from pathlib import Path
@@ -18,7 +17,6 @@ __all__ = [
     "AnyModel",
     "DiscoveredTlaModel",
     "TlaModel",
-    "folders_in_tla_path",
     "is_tla_target",
     "run_with_large_stack_if_tla",
 ]
@@ -109,11 +107,6 @@ def run_with_large_stack_if_tla(model: AnyModel, work: Callable[[], T]) -> T:
     from .tla.large_stack import run_on_large_stack  # noqa: PLC0415  # only for TLA+
 
     return run_on_large_stack(work)
-
-
-def folders_in_tla_path() -> list[Path]:
-    """Return the library folders that the environment variable ``TLA_PATH`` names."""
-    return [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
 
 
 def is_tla_target(target: str) -> bool:

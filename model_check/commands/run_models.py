@@ -47,7 +47,7 @@ from ..check import (
 from ..explore.resources import Resources
 from ..explore.system import UnusedCodeWarning
 from ..system_loading import Engine
-from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, folders_in_tla_path, is_tla_target
+from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, is_tla_target
 from .common import (
     echo_lines,
     error_message_and_exit_code,
@@ -239,6 +239,8 @@ def parse_or_draw_fingerprint_seed(options: Options) -> int | None:
 def run_check(options: Options) -> int:
     """``ballotproof check``."""
     if options.checkpoint is not None and options.begun_in is None:
+        from ..tla.modules import folders_in_tla_path  # noqa: PLC0415  # loads the parser
+
         tla_path = tuple(str(folder.absolute()) for folder in folders_in_tla_path())
         options = replace(options, begun_in=os.getcwd(), tla_path=tla_path)
     return build_check_runner(options).run()

@@ -44,6 +44,7 @@ from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..tla import model as tla
 from ..tla.errors import TlaError
+from ..tla.evaluate.work_budget import DeadlineReached, check_deadline, limit_total_time
 from ..tla.large_stack import run_on_large_stack
 from ..tla.names import DefinedOperator
 from ..tla_model import DiscoveredTlaModel, TlaModel
@@ -62,9 +63,16 @@ def import_within_time(
     discarded, since its validation is incomplete. **Errors** also ImportTimeoutError."""
     if seconds is None:
         return importer(found)
+
+    def import_before_deadline() -> T:
+        with limit_total_time(seconds):
+            imported = importer(found)
+            check_deadline()  # a search that the deadline has ended returns as usual
+            return imported
+
     try:
-        return run_on_large_stack(lambda: importer(found), seconds=seconds)
-    except TimeoutError:
+        return run_on_large_stack(import_before_deadline)
+    except DeadlineReached:
         raise ImportTimeoutError(found.module) from None
 
 
@@ -166,6 +174,7 @@ def _translate_to_python(
     model: TlaModel, *, careful: bool, for_proof: bool
 ) -> tuple[tla.Model, translator.ImportResult]:
     verdict = check(replace(model, symmetry=False), limits=Limits(states=1))
+    check_deadline()
     if isinstance(verdict, AssumptionFalse):
         raise FalseAssumptionError(
             f"{model.path} cannot be imported, because the assumption {verdict.assumption} is "

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import math
 import sys
 import threading
-import time
 from collections.abc import Callable
-from contextlib import suppress
 from typing import TypeVar
 
 from ...spec.lang.stack import with_deep_stack
@@ -19,37 +16,26 @@ T = TypeVar("T")
 STACK_BYTES = 512 << 20
 RECURSION_LIMIT = 200_000
 """The stack has room for this many frames."""
-POLL_S = 0.2
-"""The longest single wait: Windows does not interrupt a wait without a timeout."""
 
 
 class _LargeStackThread(threading.Thread):
     """Its class tells a nested call that the stack is large already."""
 
-    def run(self) -> None:
-        with suppress(KeyboardInterrupt):  # an interrupt can arrive just after the work has ended
-            super().run()
 
-
-def run_on_large_stack(work: Callable[[], T], *, seconds: float = math.inf) -> T:
+def run_on_large_stack(work: Callable[[], T]) -> T:
     """Call ``work`` on a large stack, and return its result or raise its error.
 
     The first Ctrl-C is raised inside ``work``, so that a search can report what it has found. The
-    second is raised here. After ``seconds``, ``work`` is interrupted in the same way until it ends,
-    and its result is discarded; a nested call cannot have such a limit.
-
-    **Errors** TlaError if even this stack overflows; TimeoutError after ``seconds``.
+    second is raised here. **Errors** TlaError if even this stack overflows.
     """
     if isinstance(threading.current_thread(), _LargeStackThread):
-        assert seconds == math.inf
         return work()
     results: list[T] = []
     errors: list[BaseException] = []
-    started, finished = threading.Event(), threading.Event()
+    finished = threading.Event()
 
     def run() -> None:
         try:
-            started.set()
             results.append(with_deep_stack(work))
         except RecursionError:
             errors.append(
@@ -65,22 +51,15 @@ def run_on_large_stack(work: Callable[[], T], *, seconds: float = math.inf) -> T
 
     limit, size = sys.getrecursionlimit(), threading.stack_size(STACK_BYTES)
     thread = _LargeStackThread(target=run, daemon=True)
-    deadline_s = time.monotonic() + seconds
     try:
         sys.setrecursionlimit(RECURSION_LIMIT)
         thread.start()
         threading.stack_size(size)
         try:
-            _wait_interruptibly(finished, deadline_s)
+            _wait_interruptibly(finished)
         except KeyboardInterrupt:
             forward_interrupt(thread)
-            _wait_interruptibly(finished, deadline_s)
-        if not finished.is_set():
-            started.wait()
-            while thread.is_alive() and not finished.is_set():  # a search survives an interrupt
-                forward_interrupt(thread)
-                thread.join(POLL_S)
-            raise TimeoutError
+            _wait_interruptibly(finished)
     finally:
         sys.setrecursionlimit(limit)
         threading.stack_size(size)
@@ -89,8 +68,8 @@ def run_on_large_stack(work: Callable[[], T], *, seconds: float = math.inf) -> T
     return results[0]
 
 
-def _wait_interruptibly(event: threading.Event, deadline_s: float) -> None:
-    while (left_s := deadline_s - time.monotonic()) > 0 and not event.wait(min(left_s, POLL_S)):
+def _wait_interruptibly(event: threading.Event) -> None:
+    while not event.wait(0.2):  # Windows does not interrupt a wait without a timeout
         pass
 
 

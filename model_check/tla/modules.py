@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import inspect
 import math
+import os
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
@@ -17,7 +18,6 @@ from typing import Any
 
 from ...spec.lang.errors import Span, UsageError
 from ..text_files import read_text
-from ..tla_model import folders_in_tla_path
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.built_in_modules import EXTENDS, MODULES
@@ -38,7 +38,7 @@ from .semantics.analysis import analyse
 from .semantics.symbols import exports_of_built_in_module
 from .stale_pluscal import describe_stale_translation
 
-__all__ = ["ModuleLoader", "RootModule", "read_file"]
+__all__ = ["ModuleLoader", "RootModule", "folders_in_tla_path", "read_file"]
 
 STANDARD = Path(__file__).parent / "standard"
 OURS_FIRST = ("Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "TLC", "Bags", "TLAPS")
@@ -49,6 +49,11 @@ def read_file(path: Path) -> str:
     """Read a text file and normalise its line ends. **Errors** UsageError, also for a binary
     file."""
     return read_text(path).replace("\r\n", "\n").replace("\r", "\n")
+
+
+def folders_in_tla_path() -> list[Path]:
+    """Return the library folders that the environment variable ``TLA_PATH`` names."""
+    return [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
 
 
 def built_in_operators(name: str) -> dict[str, BuiltInOperator]:

@@ -21,8 +21,9 @@ from ...explore.search import Limits
 from ...frontend.discover import find_models
 from ...frontend.read import read
 from ...system_loading import Engine
+from ...tla.evaluate.work_budget import check_deadline, shorten_to_total_time
 from ...tla.model import Model, NamedFormula
-from ...tla_model import TlaModel
+from ...tla_model import AnyModel, TlaModel
 from .properties import PropertyMethod
 
 __all__ = [
@@ -84,7 +85,7 @@ class ModuleTranslationComparison:
         ]
         deadlock = False if model.action_constraints else None
         settings = replace(TlaModel.from_parsed(model), safety_only=safety, deadlock=deadlock)
-        verdict = check(settings, limits=limits, keep_going=keep_going)
+        verdict = _check_before_deadline(settings, limits, keep_going=keep_going)
         if {v.name for v in violations_of(verdict)} & {c.name for c in self.owed}:
             raise TranslationRejected("fairness of steps that Next does not have", code="fairness")
         return verdict
@@ -125,15 +126,13 @@ def compare_with_module(
         return "", NOT_COMPARED
     complete, depth = theirs.evidence.complete, limits.depth or sys.maxsize
     with load_models_from_generated_text(trial.text) as (model, *variants):
-        others = [check(x, engine=Engine.INTERPRET, limits=limits) for x in variants]
-        mine = check(model, engine=Engine.INTERPRET, limits=limits, keep_going=True)
+        others = [_check_before_deadline(x, limits) for x in variants]
+        mine = _check_before_deadline(model, limits, keep_going=True)
         if not complete and re.search(r"@recursive|taken to have one answer", trial.text):
-            simulate(model, WALKS, engine=Engine.INTERPRET, limits=Limits(seconds=COUNTED.seconds))
-        first = (
-            check(model, engine=Engine.INTERPRET, limits=limits)
-            if violations_of(mine)[1:]
-            else mine
-        )
+            seconds = shorten_to_total_time(COUNTED.seconds)
+            simulate(model, WALKS, engine=Engine.INTERPRET, limits=Limits(seconds=seconds))
+            check_deadline()
+        first = _check_before_deadline(model, limits) if violations_of(mine)[1:] else mine
     if mine.evidence.states != theirs.evidence.states:
         counts = f"{mine.evidence.states:,} instead of {theirs.evidence.states:,}"
         raise TranslationRejected(f"a module whose translation has other states ({counts})")
@@ -168,6 +167,16 @@ def compare_with_module(
             if parts[x.claim] == 1 and x.claim not in trial.partly and not variants
         },
     ), said
+
+
+def _check_before_deadline(model: AnyModel, limits: Limits, *, keep_going: bool = False) -> Verdict:
+    """Check a module or its translation. **Errors** DeadlineReached if the import has run out of
+    time, since a search that was cut short must not be compared."""
+    engine = Engine.AUTO if isinstance(model, TlaModel) else Engine.INTERPRET
+    limits = replace(limits, seconds=shorten_to_total_time(limits.seconds))
+    verdict = check(model, engine=engine, limits=limits, keep_going=keep_going)
+    check_deadline()
+    return verdict
 
 
 def violation_depths(verdict: Verdict, depth: int) -> dict[str, int]:

@@ -37,7 +37,7 @@ from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.tlc_order import TlcOrder
 from ...tla.evaluate.values import Value, show
-from ...tla.evaluate.work_budget import BudgetExceeded, limit_work
+from ...tla.evaluate.work_budget import BudgetExceeded, check_deadline, limit_work
 from ...tla.model import Model
 from ...tla.names import Constant
 from ...tla.system import TlaState, TlaSystem, as_tla_state
@@ -133,6 +133,7 @@ class _ValidationRun:
     def compare_configurations(self, configurations: Sequence[Constants], calls: int) -> None:
         """Compare in each configuration. They share ``calls``."""
         for constants in configurations:
+            check_deadline()
             with (
                 _with_constants_rebound(
                     self.of, constants, self.coverage.instrumented_evaluator
@@ -367,6 +368,7 @@ def _search_module_for_violation(
         starts = _shuffle_reproducibly(initial, chance)[:SEARCHED_INITIAL]
         states, work = ReachableStates(starts), 0
         for visit in states.newest_first() if is_deep else states:
+            check_deadline()
             if work >= budget / 3:
                 break
             state, targets = as_tla_state(visit.state), dict[TlaState, str]()
@@ -428,6 +430,7 @@ class _ConfigurationComparison:
         mutator = RandomStateGenerator(self.python.codec, chance)
         limit, known, ahead = self.python.calls + calls, list[_CorrespondingStates](), initial
         for turn in range(calls // CALLS_PER_TURN):
+            check_deadline()
             if turn % 2 == 0:
                 fresh = [x for x in ahead if x.python not in self.successors]
                 known.append(chance.choice(fresh or ahead or initial))
@@ -450,6 +453,7 @@ class _ConfigurationComparison:
         mutator = RandomStateGenerator(self.python.codec, chance, numbers)
         limit = self.python.calls + calls
         for turn in range(calls // 2):
+            check_deadline()
             if self.coverage.is_complete or self.python.calls > limit:
                 break
             seed = chance.choice(self.seeds) if turn % 2 else self.seeds[-1]

@@ -17,6 +17,7 @@ from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.order_dependence import model_values_in
 from ...tla.evaluate.values import ModelValue, Value, sort_values
+from ...tla.evaluate.work_budget import check_deadline
 from ...tla.model import Formula, Model
 from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Scope
 from ...tla_model import TlaModel
@@ -104,6 +105,7 @@ def import_model(
         if any(isinstance(x, BuiltInOperator) and x.arity for x in model.root.replaced.values()):
             raise cannot_import_error("an operator that is replaced by a built-in one")
         for _ in range(MOST_ATTEMPTS):
+            check_deadline()
             writer = _ModuleTranslator(machine, lessons, for_proof=for_proof)
             try:
                 writer.translate_to_fixpoint()
@@ -163,6 +165,7 @@ class _ModuleTranslator:
         cuts = [(c.formula, c.scope) for c in self.model.action_constraints]
         initial = self.machine.conjoin_formulas(self.model.initial)
         for _ in range(MOST_ROUNDS):
+            check_deadline()
             before = self.types.changes
             self.types.names, self.others = {self: self.name}, {}
             self.t = ExpressionTranslator(self.machine, self.types, self.fields)

@@ -20,7 +20,9 @@ __all__ = [
     "check_budget_before_long_work",
     "check_deadline",
     "limit_time",
+    "limit_total_time",
     "limit_work",
+    "shorten_to_total_time",
 ]
 
 BRIEF = 10_000
@@ -31,6 +33,7 @@ HASTE = ContextVar("haste", default=False)
 LEFT = ContextVar("left", default=BRIEF)
 RATION = ContextVar("ration", default=math.inf)
 DEADLINE = ContextVar("deadline", default=math.inf)
+TOTAL_DEADLINE = ContextVar("total_deadline", default=math.inf)
 
 
 class BudgetExceeded(BaseException):
@@ -67,11 +70,29 @@ def limit_work(units: int) -> Iterator[Callable[[], float]]:
 
 @contextmanager
 def limit_time(seconds: float | None) -> Iterator[None]:
+    seconds = shorten_to_total_time(seconds)
     before = DEADLINE.set(math.inf if seconds is None else time.monotonic() + seconds)
     try:
         yield
     finally:
         DEADLINE.reset(before)
+
+
+@contextmanager
+def limit_total_time(seconds: float) -> Iterator[None]:
+    """Set a deadline that no ``limit_time`` within the block can extend."""
+    before = TOTAL_DEADLINE.set(time.monotonic() + seconds)
+    try:
+        with limit_time(None):
+            yield
+    finally:
+        TOTAL_DEADLINE.reset(before)
+
+
+def shorten_to_total_time(seconds: float | None) -> float | None:
+    """Return a time limit, or what is left of ``limit_total_time`` if that is less."""
+    left_s = max(0.0, TOTAL_DEADLINE.get() - time.monotonic())
+    return seconds if left_s >= (math.inf if seconds is None else seconds) else left_s
 
 
 def check_deadline() -> None:

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from click.testing import CliRunner, Result
 
 import ballotproof
+from ballotproof.model_check.answers.verdict import ImportTimeoutError
 from ballotproof.model_check.commands.group import main
+from ballotproof.model_check.commands.tla_import import import_within_time
+from ballotproof.model_check.tla_model import DiscoveredTlaModel, TlaModel
 from ballotproof.spec.lang.errors import UsageError
 
 ALGORITHM = """\
@@ -185,9 +186,8 @@ ENDLESS_ASSUMPTION = "EXTENDS Naturals\nASSUME \\A a, b, c, d \\in 1..1000 : a +
 @pytest.mark.parametrize(("command", "code"), [("bound", 20), ("prove", 14)])
 def test_the_time_limit_ends_an_import(command: str, code: int) -> None:
     write_module(ENDLESS_ASSUMPTION + "VARIABLE on\nInit == on = FALSE\nNext == on' = TRUE\n")
-    words = [sys.executable, "-m", "ballotproof", command, "Flag.tla", "--time", "0.05s", "--json"]
-    result = subprocess.run(words, capture_output=True, text=True, check=False)
-    assert result.returncode == code, result.stderr
+    result = run(command, "Flag.tla", "--time", "0.05s", "--json")
+    assert result.exit_code == code, result.output
     answer = json.loads(result.stdout)
     assert answer["exit_code"] == code
     if command == "bound":
@@ -206,3 +206,9 @@ def test_a_check_that_stops_before_its_search_does_not_deny_the_properties() -> 
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_an_import_within_the_time_limit_is_checked(command: str) -> None:
     assert run(command, "Flag.tla", "--time", "1h").exit_code == 0
+
+
+def test_an_import_that_ends_after_its_deadline_is_discarded() -> None:
+    found = DiscoveredTlaModel("Flag.tla", TlaModel(Path("Flag.tla")))
+    with pytest.raises(ImportTimeoutError):
+        import_within_time(lambda _: "partly validated", found, 0)
