@@ -39,6 +39,7 @@ from ..frontend.file_listing import (
 from ..frontend.importing import CrossFileInterferenceError
 from ..frontend.specification_files import (
     explain_skipped_files,
+    files_with_unchecked_models,
     files_without_models,
     find_specifications,
 )
@@ -188,13 +189,18 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
         click.echo(f"warning: {reason}, so it was not checked")
     for file in files_without_models(options.targets, files) if options.strict else ():
         mistakes.append(unchecked_protocol_entry(file, f"{file} has a protocol and no MODELS"))
+    for file in files_with_unchecked_models(options.targets, files) if options.strict else ():
+        reason = f"{file} has MODELS or PROOFS and does not import ballotproof"
+        mistakes.append(unchecked_protocol_entry(file, reason, "`import ballotproof`"))
     return questions, mistakes
 
 
-def unchecked_protocol_entry(file: Path, reason: str) -> ReportEntry:
+def unchecked_protocol_entry(
+    file: Path, reason: str, missing: str = "MODELS = [Model(name=..., protocol=..., sizes=...)]"
+) -> ReportEntry:
     """Return the entry with which ``--strict`` fails on a protocol that nothing checks."""
     at = SourceLocation(Path(shown_path(str(file))).as_posix())
-    text = f"{reason}; add MODELS = [Model(name=..., protocol=..., sizes=...)]"
+    text = f"{reason}; add {missing}"
     return ReportEntry(
         name=f"{at.file}/unchecked", code=ExitCode.VACUOUS, headline=reason, text=text, at=at
     )

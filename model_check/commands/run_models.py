@@ -440,9 +440,9 @@ class ModelCommandRunner:
         if self.options.strict and unaltered and not code:
             code = ExitCode.VACUOUS
         if self.options.strict and not code:
-            from .targets import has_protocol_without_models  # noqa: PLC0415  # TLA+ does not need it
+            from .targets import has_unchecked_specification  # noqa: PLC0415  # TLA+ does not need it
 
-            code = ExitCode.VACUOUS if has_protocol_without_models(self.options.targets) else code
+            code = ExitCode.VACUOUS if has_unchecked_specification(self.options.targets) else code
         if self.options.json:
             self.answers = results_to_json_with_warnings(
                 self.answers, self.results, unaltered, self.options.strict

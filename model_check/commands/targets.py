@@ -18,6 +18,7 @@ from ..frontend.discover import (
 )
 from ..frontend.specification_files import (
     explain_skipped_files,
+    files_with_unchecked_models,
     files_without_models,
     has_models,
     imports_ballotproof,
@@ -27,7 +28,7 @@ from ..frontend.specification_files import (
 
 __all__ = [
     "expand_folders_to_tla_modules",
-    "has_protocol_without_models",
+    "has_unchecked_specification",
     "import_file_of_target",
     "models_of_target",
     "resolve_targets",
@@ -84,9 +85,11 @@ def _tla_modules_in(target: str) -> list[Path]:
     return list(filter(is_specification, list_project_files(target, ".tla")))
 
 
-def has_protocol_without_models(targets: Sequence[str]) -> bool:
-    """Return whether a folder among the targets has a file with a protocol and no models."""
-    return bool(files_without_models(*_folders_and_checked_files(targets)))
+def has_unchecked_specification(targets: Sequence[str]) -> bool:
+    """Return whether a folder among the targets has a file with a protocol and no models, or one
+    whose models are skipped."""
+    found = _folders_and_checked_files(targets)
+    return bool(files_without_models(*found) or files_with_unchecked_models(*found))
 
 
 def _folders_and_checked_files(targets: Sequence[str]) -> tuple[list[str], list[Path]]:

@@ -16,10 +16,12 @@ from pathlib import Path
 __all__ = [
     "explain_skipped_files",
     "explain_unpaired_tla_files",
+    "files_with_unchecked_models",
     "files_without_models",
     "find_specifications",
     "has_matching_cfg_file",
     "has_models",
+    "has_models_without_import",
     "imports_ballotproof",
     "is_protocol_file_without_models",
     "is_specification",
@@ -36,6 +38,7 @@ LISTS = re.compile(
 PROTOCOL = re.compile(
     r"^class \w+\((?:\w+\.)?Protocol\):|^    @(?:\w+\.)?(?:action|invariant)$", re.MULTILINE
 )
+PROTOCOL_ARGUMENT = re.compile(r"\bprotocol\s*=")
 SHIPPED = re.compile(r"ballotproof\.spec\.(?!lang)")
 BASE = re.compile(r"^class \w+\((\w+)", re.MULTILINE)
 STRINGS = re.compile(r"('{3}|\"{3}).*?\1", re.DOTALL)
@@ -59,6 +62,16 @@ def is_toolbox_copy(file: Path) -> bool:
 def has_models(file: Path) -> bool:
     """Whether a file uses ballotproof and defines a list ``MODELS`` or ``PROOFS``."""
     return defines_model_list(file) and imports_ballotproof(file)
+
+
+def has_models_without_import(file: Path) -> bool:
+    """Whether a file lists models of a protocol, but is skipped because neither it nor a local
+    module imports ballotproof. It probably takes ``Model`` from an installed package."""
+    return (
+        defines_model_list(file)
+        and bool(PROTOCOL_ARGUMENT.search(_source_without_strings(file)))
+        and not imports_ballotproof(file)
+    )
 
 
 def has_matching_cfg_file(module: Path) -> bool:
@@ -183,6 +196,12 @@ def explain_skipped_files(named: Sequence[str], checked: Sequence[Path]) -> Iter
         file for name in named for end in (".tla", ".cfg") for file in list_project_files(name, end)
     ]
     yield from explain_unpaired_tla_files(tla, checked)
+
+
+def files_with_unchecked_models(named: Sequence[str], checked: Sequence[Path]) -> list[Path]:
+    """Return the files whose models are skipped for lack of an import of ballotproof."""
+    others = (file for name in named for file in list_project_files(name) if file not in checked)
+    return list(filter(has_models_without_import, others))
 
 
 def files_without_models(named: Sequence[str], checked: Sequence[Path]) -> list[Path]:

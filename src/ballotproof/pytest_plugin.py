@@ -54,6 +54,11 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
                 f"{file_path.name} has a protocol and no models, so it was not checked; add "
                 "MODELS = [Model(name=..., protocol=..., sizes=...)]"
             )
+        elif requested and specification_files.has_models_without_import(file_path):
+            stash.setdefault(WARNINGS, []).append(
+                f"{file_path.name} has MODELS or PROOFS and does not import ballotproof, so it was "
+                "not checked; add `import ballotproof`"
+            )
     elif named or not specification_files.is_toolbox_copy(file_path):
         if requested:
             stash.setdefault(TLA_FILES, []).append(file_path)

@@ -103,10 +103,13 @@ def test_under_xdist_stories_and_protocols_without_models_are_told(specs: Path) 
     (specs / "lock.py").write_text(text, encoding="utf-8")
     wrong = LEASE.format(guard="c == c").partition("PROOFS")[0]
     (specs / "wrong.py").write_text(wrong, encoding="utf-8")
+    far = "from theirs import *\nMODELS = [Model(name='m', protocol=Theirs)]"
+    (specs / "far.py").write_text(far, encoding="utf-8")
     said = run(specs, "-n", "2", "--basetemp=.temporary")  # else it clears away earlier runs
     assert "2 failed, 1 passed, 1 skipped" in said
     assert "one_holder violated in 2 steps" in said
     assert "lock.py has a protocol and no models, so it was not checked; add MODELS" in said
+    assert "far.py has MODELS or PROOFS and does not import ballotproof" in said
 
 
 def test_nothing_is_said_of_files_that_were_not_asked_for(specs: Path) -> None:

@@ -266,6 +266,16 @@ def test_a_file_that_has_ballotproof_from_its_neighbour(project: Path) -> None:
     assert "foreign.py has MODELS or PROOFS and does not import ballotproof" in said
 
 
+def test_strict_fails_on_models_that_come_from_another_package(project: Path) -> None:
+    write({"specs/good.py": counter("MOST = 2"), "specs/foreign.py": "MODELS = [1 / 0]"})
+    commands = [("ci", "-j1", "--strict"), ("check", "--strict", "specs")]
+    assert [afresh(*words)[0] for words in commands] == [0, 0]
+    write({"specs/far.py": "from theirs import *\nMODELS = [Model(name='m', protocol=Theirs)]"})
+    assert [afresh(*words)[0] for words in commands] == [15, 15]
+    assert "does not import ballotproof; add `import ballotproof`" in ci("--strict")[1]
+    assert ci()[0] == 0
+
+
 def test_strict_fails_on_a_file_without_models(project: Path) -> None:
     write({"specs/good.py": counter("MOST = 2")})
     commands = [("ci", "-j1", "--strict"), ("check", "--strict", "specs")]
