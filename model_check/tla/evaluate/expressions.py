@@ -100,6 +100,7 @@ class ExpressionCompiler:
         self.constants: dict[tuple[int, int], str | None] = {}
         self.values: dict[int, str] = {}
         self.sorted: dict[str, frozenset[Value]] = {}
+        self.random_constants: list[Value] = []
         self.kept: list[object] = []
         self.sources: dict[str, ast.FunctionDef] = {}
         self.recursive: set[str] = set()  # every cycle of calls goes through one of these
@@ -492,10 +493,9 @@ class ExpressionCompiler:
             assert not isinstance(body, s.Instance)
             if self.levels.level_of(body, defined.scope) & DRAWN:
                 with aborting_if_slow(False):
-                    code, self.impure = (
-                        self.code.name(self.store_global(self.eval_python_ast(code), "drawn")),
-                        impure,
-                    )
+                    drawn = self.eval_python_ast(code)
+                self.random_constants.append(drawn)
+                code, self.impure = self.code.name(self.store_global(drawn, "drawn")), impure
             name = self.values[key] = self.store_evaluated_or_lazy_constant(
                 code, defined.definition.name
             )

@@ -25,7 +25,7 @@ from ...native.search.checkpoint import (
     read_value_table,
 )
 from ..evaluate.community.io_modules import FILES_READ, read_and_record
-from ..evaluate.values import ModelValue
+from ..evaluate.values import ModelValue, show
 from .kernel import layout as at
 from .model_kernel import ModelKernel, Row
 
@@ -47,6 +47,7 @@ class CheckpointTables:
         self._kernel, self._folder = kernel, folder
         identity = _describe_model_identity(kernel, claims)
         self._model, self._environment = hash_key_parts(identity), _hash_environment(identity)
+        self._drawn = hash_key_parts(map(show, kernel.machine.x.random_constants))
         self._constants: list[int] = []
 
     def remember_term_constants(self) -> None:
@@ -67,6 +68,7 @@ class CheckpointTables:
             "symmetry": bool(kernel.formulas.group),
             "model_values": [(number, value.name) for number, value in models],
             "constants": self._constants,
+            "drawn": self._drawn,
             "files": dict(FILES_READ),
             "environment": self._environment,
             "first": first,
@@ -133,7 +135,8 @@ class CheckpointTables:
             raise self.checkpoint_mismatch_error("it had its model values in another order")
 
     def require_unchanged_constants(self, header: Header) -> None:
-        if header.generator["constants"] != self._constants:
+        drawn = header.generator.get("drawn", self._drawn)  # earlier releases did not save it
+        if header.generator["constants"] != self._constants or drawn != self._drawn:
             raise self.checkpoint_mismatch_error(
                 "a constant has another value, as when it is drawn at random or read from a file"
             )

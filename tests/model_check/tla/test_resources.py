@@ -198,16 +198,18 @@ def test_a_changed_model_is_refused(file, old, new, tmp_path):
         natively(model, checkpoint=tmp_path / "run", resume=True)
 
 
-def test_a_constant_that_is_drawn_again_is_refused(tmp_path):
-    module = r"""EXTENDS Naturals, TLC VARIABLE x
+@pytest.mark.parametrize("new", ["x + Step", "IF x = Step THEN x + 5 ELSE x + 6"])
+def test_a_constant_that_is_drawn_again_is_refused(new, tmp_path):
+    """In the second case, the terms have the same constants after either draw."""
+    module = rf"""EXTENDS Naturals, TLC VARIABLE x
 Step == RandomElement(1..100000)
 Init == x = 0
-Next == x' = x + Step"""
+Next == x' = {new}"""
     model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next"))
     with patch("random.choice", side_effect=[5, 6]):
         stopped_early(model, tmp_path / "run")
         with pytest.raises(CheckpointError, match="a constant has another value"):
-            natively(model, checkpoint=tmp_path / "run", resume=True)
+            natively(model, Limits(states=200), checkpoint=tmp_path / "run", resume=True)
 
 
 @pytest.mark.parametrize(("strict", "why"), [
