@@ -44,6 +44,7 @@ __all__ = [
     "check",
     "override_model_check_options",
     "property_names",
+    "raise_if_interrupted",
     "run_check_stages",
     "sample_random_behaviour",
     "simulate",
@@ -128,6 +129,14 @@ def simulate(
     return run_with_large_stack_if_tla(
         model, lambda: run_check_stages(_load_model(model, plan), _walk_randomly_and_check)
     )
+
+
+def raise_if_interrupted(verdict: Verdict) -> Verdict:
+    """Return the verdict of a search that is one step of a larger task, which must not continue
+    with a part of it after Ctrl-C. **Errors** KeyboardInterrupt."""
+    if verdict.evidence.remarks.interrupted:
+        raise KeyboardInterrupt
+    return verdict
 
 
 def sample_random_behaviour(
@@ -220,6 +229,8 @@ def _choose_engine_and_walk(loaded: Loaded) -> Exploration:
 
 def _build_verdict(loaded: Loaded, found: Exploration) -> Verdict:
     evidence = loaded.build_search_evidence(found)
+    if found.stopped is StopReason.INTERRUPTED:
+        evidence = replace(evidence, remarks=replace(evidence.remarks, interrupted=True))
     if not found.findings:
         return Holds(evidence) if found.stopped is None else Unknown(evidence, found.stopped)
     shortest = loaded.plan.is_breadth_first

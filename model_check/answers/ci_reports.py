@@ -92,6 +92,11 @@ def format_junit(entries: Sequence[ReportEntry]) -> str:
     for file in dict.fromkeys(e.name.rpartition("/")[0] for e in entries):
         own = [e for e in entries if e.name.rpartition("/")[0] == file]
         suite = ElementTree.SubElement(root, "testsuite", _junit_suite_attributes(own), name=file)
+        if validated := [e for e in own if e.cross_checked]:
+            properties = ElementTree.SubElement(suite, "properties")  # a test case cannot have any
+            for e in validated:
+                key = f"{e.name.rpartition('/')[2]}.cross_checked"
+                ElementTree.SubElement(properties, "property", name=key, value=str(e.cross_checked))
         for e in own:
             name, took = e.name.rpartition("/")[2], f"{e.seconds:.3f}"
             case = ElementTree.SubElement(suite, "testcase", classname=file, name=name, time=took)
@@ -272,12 +277,12 @@ def format_markdown_summary(entries: Sequence[ReportEntry]) -> str:
     wrong = [e for e in entries if e.code]
     total = f"{len(entries)} model{'s' * (len(entries) != 1)} and proofs checked"
     lines = [f"## ballotproof: {f'{len(wrong)} failed' if wrong else total}", ""]
-    lines += ["| | model | result | time |", "| --- | --- | --- | --- |"]
+    lines += ["| | model | result | time | states cross-checked |", "| --- " * 5 + "|"]
     for e in [*wrong, *(e for e in entries if not e.code)]:
         took = "known" if e.known else f"{e.seconds:.1f} s"
         mark = "❌" if e.code else "⚠️" if e.unearned else "✅"
         name, headline = map(_escape_markdown_cell, (e.name, _truncated_headline(e)))
-        lines.append(f"| {mark} | {name} | {headline} | {took} |")
+        lines.append(f"| {mark} | {name} | {headline} | {took} | {e.cross_checked:,} |")
     for e in wrong:
         text = _truncate_middle(e.text, TEXT_CHARACTERS).rstrip()
         fence = "`" * max(3, 1 + max(map(len, re.findall("`+", text)), default=0))

@@ -78,6 +78,8 @@ class ReportOnlyDetails:
     """Whether a constraint on steps excluded any."""
     assumptions_only: bool = False
     """Whether the model has no behaviours, so that only its assumptions were checked."""
+    interrupted: bool = False
+    """Whether Ctrl-C ended the search, which a verdict with violations does not otherwise tell."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -28,9 +28,8 @@ from ..answers.variant_comparison import (
     ProtocolResult,
     verdict_to_protocol_result,
 )
-from ..answers.verdict import ExitCode, exit_code_of_verdict
 from ..cache_keys import VerdictCacheKeys, open_verdict_cache
-from ..check import RuntimeErrorWithTrace, check, property_names
+from ..check import RuntimeErrorWithTrace, check, property_names, raise_if_interrupted
 from ..compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
@@ -245,7 +244,7 @@ def compare_protocols_in_instance(
     orbits &= not liveness_property_names(ours) and not liveness_property_names(theirs)
     there = here = check_with_cache(replace(theirs, symmetry=orbits), options)
     if found.identical:  # by their translations, so that of the variant is validated all the same
-        check(ours, limits=Limits(states=FEW_STATES), cache=options.cache)
+        raise_if_interrupted(check(ours, limits=Limits(states=FEW_STATES), cache=options.cache))
     else:
         here = check_variant_with_early_stop(
             partial(check_with_cache, replace(ours, symmetry=orbits), options), there
@@ -306,9 +305,7 @@ def check_every_property(
         RuntimeErrorWithTrace
     ):  # it may follow from a violated property, which is then reported instead
         verdict = check(model, limits=limits, cache=options.cache)
-    if exit_code_of_verdict(verdict) is ExitCode.INTERRUPTED:
-        raise KeyboardInterrupt
-    return verdict_to_protocol_result(verdict, names)
+    return verdict_to_protocol_result(raise_if_interrupted(verdict), names)
 
 
 def build_distinguishing_run(

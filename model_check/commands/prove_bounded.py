@@ -17,7 +17,7 @@ from ...spec.lang.model import Model
 from ..answers.ansi_colours import colouriser_for
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
-from ..check import RuntimeErrorWithTrace, check, software_versions
+from ..check import RuntimeErrorWithTrace, check, raise_if_interrupted, software_versions
 from ..explore.search import Limits
 from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import FoundProof
@@ -206,6 +206,7 @@ def _search_reachable_violations(
     except RuntimeErrorWithTrace as mistake:
         made.seen = InstanceSearchSummary(0, 0, False, None, {}, mistake)
         return
+    raise_if_interrupted(verdict)
     if isinstance(verdict, Violated):
         found = verdict.violations[0].counterexample
         made.seen = InstanceSearchSummary(

@@ -14,7 +14,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..answers.ansi_colours import colouriser_for
 from ..answers.instance_bounds import liveness_property_names
-from ..answers.phrases import pluralise
+from ..answers.phrases import describe_stop_reason, pluralise
 from ..answers.progress import Progress
 from ..answers.terminal import width
 from ..answers.text_report import ModelResult, align_columns, format_full_report
@@ -189,6 +189,8 @@ def describe_search_extent(attempt: SearchAttempt) -> str:
     """Say how much of its instance a search has seen."""
     verdict, seen = attempt.verdict, attempt.verdict.evidence
     if attempt.strategy == "random" and isinstance(verdict, Unknown):
+        if not seen.walks and not seen.transitions:
+            return f"no walk was taken: {describe_stop_reason(verdict.why, seen)}"
         return f"{pluralise(seen.transitions, 'step')} in {pluralise(seen.walks, 'walk')}"
     if attempt.strategy == "bounded" and not attempt.failed:
         return f"all behaviours of up to {pluralise(seen.bounds.steps or 0, 'step')}"

@@ -31,7 +31,7 @@ from ..answers.verdict import (
     FalseAssumptionError,
     ImportTimeoutError,
 )
-from ..check import check
+from ..check import check, raise_if_interrupted
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
 from ..convert.from_tla.cross_check import (
@@ -173,7 +173,7 @@ def _cross_check_translation(
 def _translate_to_python(
     model: TlaModel, *, careful: bool, for_proof: bool
 ) -> tuple[tla.Model, translator.ImportResult]:
-    verdict = check(replace(model, symmetry=False), limits=Limits(states=1))
+    verdict = raise_if_interrupted(check(replace(model, symmetry=False), limits=Limits(states=1)))
     check_deadline()
     if isinstance(verdict, AssumptionFalse):
         raise FalseAssumptionError(

@@ -24,13 +24,17 @@ def forward_interrupt_to_thread(thread: threading.Thread) -> bool:
 
 @contextmanager
 def deferred_interrupts(note: Callable[[], None]) -> Iterator[None]:
-    """Let Ctrl-C wait for the edge of a batch; a second one does not wait."""
+    """Let Ctrl-C wait for the edge of a batch; a second one does not wait. Of nested blocks, the
+    outermost gets it."""
 
     def handle(signal_number: int, frame: FrameType | None) -> None:
         signal.signal(signal_number, before)
         note()
 
     if (thread := threading.current_thread()) is not threading.main_thread():
+        if thread in _DEFERRING:
+            yield
+            return
         _DEFERRING[thread] = note
         try:
             yield

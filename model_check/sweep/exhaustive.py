@@ -16,7 +16,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.values import TotalOrder
 from ..answers.expectation import outcome_of
 from ..answers.verdict import ExitCode, Holds, Unknown, Verdict
-from ..check import check
+from ..check import check, raise_if_interrupted
 from ..compare import MOST_PERMUTATIONS, base_protocol_of
 from ..coverage import (
     find_smallest_covering_instance,
@@ -221,7 +221,8 @@ def find_axes_needed_for_coverage(grid: InstanceGrid, seconds: float = COVERAGE_
     if base_protocol_of(model.protocol) is None or explain_invalid_instance(model):
         return set()
     until_s, system = time.monotonic() + seconds, build_transition_system(model, Engine.INTERPRET)
-    if not isinstance(check(model, limits=Limits(states=COVERAGE_STATES)), Holds):
+    verdict = raise_if_interrupted(check(model, limits=Limits(states=COVERAGE_STATES)))
+    if not isinstance(verdict, Holds):
         return set()  # a line that only a sample misses is no evidence about the axes
     visits = ReachableStates(
         system.initial(), system.successors, within=system.is_within_constraints

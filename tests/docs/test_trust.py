@@ -16,6 +16,13 @@ def test_the_sizes_are_within_a_tenth():
         assert abs(size - int(lines.replace(",", ""))) <= size / 10, f"{part} has {size:,} lines"
 
 
+def test_the_size_of_the_certificate_checker_is_within_twenty_lines():
+    checker = "model_check/induction/certificates/checker.py"
+    (stated,) = re.findall(r"a (\d+)-line program", (ROOT / "README.md").read_text("utf-8"))
+    assert abs(len((ROOT / checker).read_bytes().splitlines()) - int(stated)) <= 20
+    assert f"`{checker}` | {stated} |" in (ROOT / "docs/reference/trust.md").read_text("utf-8")
+
+
 def test_the_changelog_opens_with_short_advisories():
     """A single fault gets a row in the last section, so that the first can be read in a minute."""
     _, first, *_, last = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8").split("\n## ")

@@ -15,7 +15,7 @@ from ....spec import lang
 from ....spec.lang.errors import BallotproofError
 from ...answers.json_output import violations_of
 from ...answers.verdict import Verdict
-from ...check import SimulationSettings, check, simulate
+from ...check import SimulationSettings, check, raise_if_interrupted, simulate
 from ...explore.property_checks import PropertyKind
 from ...explore.search import Limits
 from ...frontend.discover import find_models
@@ -130,7 +130,8 @@ def compare_with_module(
         mine = _check_before_deadline(model, limits, keep_going=True)
         if not complete and re.search(r"@recursive|taken to have one answer", trial.text):
             seconds = shorten_to_total_time(COUNTED.seconds)
-            simulate(model, WALKS, engine=Engine.INTERPRET, limits=Limits(seconds=seconds))
+            walked = simulate(model, WALKS, engine=Engine.INTERPRET, limits=Limits(seconds=seconds))
+            raise_if_interrupted(walked)
             check_deadline()
         first = _check_before_deadline(model, limits) if violations_of(mine)[1:] else mine
     if mine.evidence.states != theirs.evidence.states:
@@ -171,10 +172,11 @@ def compare_with_module(
 
 def _check_before_deadline(model: AnyModel, limits: Limits, *, keep_going: bool = False) -> Verdict:
     """Check a module or its translation. **Errors** DeadlineReached if the import has run out of
-    time, since a search that was cut short must not be compared."""
+    time, or KeyboardInterrupt, since a search that was cut short must not be compared."""
     engine = Engine.AUTO if isinstance(model, TlaModel) else Engine.INTERPRET
     limits = replace(limits, seconds=shorten_to_total_time(limits.seconds))
     verdict = check(model, engine=engine, limits=limits, keep_going=keep_going)
+    raise_if_interrupted(verdict)
     check_deadline()
     return verdict
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from ....spec import lang
 from ....spec.lang.errors import Span
 from ....spec.lang.recursion import MAX_DEPTH
-from ...check import check
+from ...check import check, raise_if_interrupted
 from ...explore.search import Limits
 from ...tla import syntax as s
 from ...tla.errors import TlaError
@@ -99,7 +99,8 @@ def import_model(
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
-    check(TlaModel.from_parsed(replace(model, symmetry=[])), limits=Limits(states=1))
+    without_symmetry = TlaModel.from_parsed(replace(model, symmetry=[]))
+    raise_if_interrupted(check(without_symmetry, limits=Limits(states=1)))
     machine, lessons = Evaluator(model), RefutedTypeGuesses(careful=careful)
     with attach_location_to_errors(model.next[0]), machine.translating_errors():
         if any(isinstance(x, BuiltInOperator) and x.arity for x in model.root.replaced.values()):

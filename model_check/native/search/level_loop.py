@@ -120,6 +120,8 @@ class LevelSearch(Search, Generic[S]):
                 raise
             else:
                 self._on_search_end(None)
+                if self._interrupted:  # after the last batch
+                    raise KeyboardInterrupt
             finally:
                 self.team.close()
                 self.result.disk_bytes = self.disk.used_bytes(self.shards)

@@ -22,6 +22,7 @@ from .comparability import (
     is_element,
     is_subset,
     maps_all_keys_into_set,
+    require_distinguishable_elements,
     require_one_kind,
 )
 from .tlc_order import in_tlc_order
@@ -57,6 +58,7 @@ __all__ = [
     "find_infinite_set",
     "interval",
     "is_finite",
+    "require_countable",
 ]  # fmt: skip
 
 
@@ -136,6 +138,8 @@ class LazySet:
     def __hash__(self) -> int:
         if self.finite:
             return hash(self.force())
+        if not _is_certainly_infinite(self):  # like Seq({}), it may equal a set with another hash
+            raise _undecidable_error(f"whether {self!r} equals another set")
         LazySet.infinite_was_hashed = True
         return hash(repr(self))
 
@@ -234,6 +238,17 @@ def is_finite(s: Any) -> bool:
     return _is_enumerable(s)
 
 
+def require_countable(s: Any) -> None:
+    """Check that the size of a set is defined: its elements, or those of the sets that it is built
+    from, are certainly different. **Errors** EvaluationError."""
+    if s.__class__ is frozenset:
+        require_distinguishable_elements(s)
+    elif LazySet.infinite_was_hashed:
+        for component in _constituent_sets(s).values():
+            if component.__class__ is not frozenset or find_infinite_set(component) is not None:
+                require_countable(component)
+
+
 def _constituent_sets(s: LazySet) -> dict[object, Any]:
     match s:
         case Subsets() | Sequences():
@@ -243,7 +258,7 @@ def _constituent_sets(s: LazySet) -> dict[object, Any]:
         case Records():
             return {name: of for name, of in s.fields.items()}  # noqa: C416  # widens the key type
         case Products():
-            return dict(enumerate(s.parts))
+            return dict(enumerate(s.parts, 1))
         case _:
             return {}
 
@@ -274,6 +289,10 @@ def _set_equality_key(s: Any) -> object:
     forms = {name: _set_equality_key(x) for name, x in _constituent_sets(s).items()}
     if any(form is None for form in forms.values()):
         return None
+    if isinstance(s, Functions) and _is_enumerable(s.domain):  # [1..2 -> Nat] is Nat \X Nat
+        return dict.fromkeys(s.domain, forms["range"])
+    if isinstance(s, Records | Products):
+        return forms
     return (type(s), forms) if forms else repr(s)
 
 

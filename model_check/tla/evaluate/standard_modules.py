@@ -15,7 +15,7 @@ from functools import reduce
 from typing import Any
 
 from ..errors import EvaluationError
-from .comparability import is_element, require_distinguishable_elements
+from .comparability import is_element
 from .registers import (
     get_and_set_register,
     get_register,
@@ -36,6 +36,7 @@ from .sets import (
     Strings,
     Subsets,
     is_finite,
+    require_countable,
 )
 from .strict import (
     charge_loop_work,
@@ -142,8 +143,7 @@ SEQUENCES: dict[str, Operator] = {
 
 # -------------------------------------------------------------------------------- FiniteSets
 def cardinality(s: Any) -> int:
-    if s.__class__ is frozenset:
-        require_distinguishable_elements(s)
+    require_countable(s)
     return len(expect_set(s))
 
 
@@ -350,8 +350,6 @@ BAGS: dict[str, Operator] = {
     "SubBag": sub_bags,
     "BagOfAll": bag_map,
     "BagCardinality": lambda b: sum(n for _, n in bag_entries(b)),
-    "SumBag": lambda b: sum(expect_number(x) * n for x, n in bag_entries(b)),
-    "ProductBag": lambda b: math.prod(expect_number(x) ** n for x, n in bag_entries(b)),
 }
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from ctypes import c_void_p, cast
 from threading import Lock
 
+from ...explore.interruption import deferred_interrupts
 from ..evaluate.expressions import ExpressionCompiler
 from .heap import Heap
 from .kernel import layout as at
@@ -29,6 +31,7 @@ class KernelRunner:
         self.look, self.order = look, x.root.order
         self.add_bit_to_leaf: Callable[[int], bool] = lambda _: False
         self.error: BaseException | None = None
+        self._interrupted = False
         self.callback = BINARY(self.handle_callback)
         self.heap = heap = Heap(room)
         heap.words[at.HOST_CALLBACK] = cast(self.callback, c_void_p).value or 0
@@ -44,9 +47,25 @@ class KernelRunner:
 
     def call(self, name: str, *args: int) -> int:
         """Call a function of the kernel, and raise any exception that a callback has deferred."""
-        found = native_function(name)(self.heap.m, *args)
+        with self.deferring_interrupts():
+            found = native_function(name)(self.heap.m, *args)
         self.raise_deferred_exception()
         return found
+
+    @contextmanager
+    def deferring_interrupts(self) -> Iterator[None]:
+        """Let Ctrl-C wait for the kernel's next poll, or for the end of the block.
+
+        Python would raise it on entry to a callback, before any handler. ctypes would then print
+        and discard it, and the kernel would continue with an undefined result.
+        """
+        with deferred_interrupts(self._set_interrupt_flag):
+            yield
+        if self._interrupted:
+            raise KeyboardInterrupt
+
+    def _set_interrupt_flag(self) -> None:
+        self._interrupted = True
 
     def raise_deferred_exception(self) -> None:
         """Raise what has stopped a thread, once none is in the kernel any more."""
@@ -61,6 +80,7 @@ class KernelRunner:
         Return the ``look`` that is replaced.
         """
         look, self.look, self.error = self.look, lambda: None, None
+        self._interrupted = False
         for words in self.threads:
             words[at.FULL] = False
         return look
@@ -108,6 +128,8 @@ class KernelRunner:
             case at.PIN:
                 heap.pin(of)
             case at.POLL:
+                if self._interrupted:
+                    raise KeyboardInterrupt
                 with self.evaluator:
                     self.look()
                     if self.total_work_units > WORTH_OPTIMISING:

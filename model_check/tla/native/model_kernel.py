@@ -232,8 +232,9 @@ class ModelKernel:
         words, verdicts = self.words, array("B", bytes(count))
         before = words[at.WITHIN], words[at.HOLDS]
         words[at.WITHIN], words[at.HOLDS] = within, holds
-        self.check(0, rows, count, verdicts.buffer_info()[0])
-        words[at.WITHIN], words[at.HOLDS] = before
+        with self.runner.deferring_interrupts():
+            self.check(0, rows, count, verdicts.buffer_info()[0])
+            words[at.WITHIN], words[at.HOLDS] = before
         self.runner.raise_deferred_exception()
         return verdicts.tobytes()
 

@@ -176,7 +176,8 @@ class _SymmetryClosure:
         images, parents = array("q", b"".join(rows) + bytes(at.SLACK)), array("i", [0]) * len(rows)
         address = images.buffer_info()[0]
         kernel.runner.call("permute_rows", address, len(rows) if permutation else 0, permutation)
-        batch = kernel.expand(0, address, parents.buffer_info()[0], 0, len(rows))
+        with kernel.runner.deferring_interrupts():
+            batch = kernel.expand(0, address, parents.buffer_info()[0], 0, len(rows))
         kernel.runner.raise_deferred_exception()
         is_too_large = (
             shard.candidate_count > MOST_NEW * shard.count or shard.has_too_many_resident_states

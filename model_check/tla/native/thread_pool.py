@@ -84,18 +84,22 @@ class ThreadPool:
 
         **Errors** what the task raises, or what was raised while the kernel called Python.
         """
-        if threads == 1:
-            task(0)
-        else:
-            self._copy_registers_to_threads(threads)
-            contexts = [copy_context() for _ in range(threads)]  # for the time limit
-            stack_bytes = threading.stack_size(STACK_BYTES)  # for threads that start now
-            try:
-                self._team.run_each(lambda i: contexts[i].run(task, i), range(threads))
-            finally:
-                threading.stack_size(stack_bytes)
-                self._words[at.THREADS] = 1
+        with self._runner.deferring_interrupts():
+            if threads == 1:
+                task(0)
+            else:
+                self._run_on_several_threads(task, threads)
         self._runner.raise_deferred_exception()
+
+    def _run_on_several_threads(self, task: Callable[[int], object], threads: int) -> None:
+        self._copy_registers_to_threads(threads)
+        contexts = [copy_context() for _ in range(threads)]  # for the time limit
+        stack_bytes = threading.stack_size(STACK_BYTES)  # for threads that start now
+        try:
+            self._team.run_each(lambda i: contexts[i].run(task, i), range(threads))
+        finally:
+            threading.stack_size(stack_bytes)
+            self._words[at.THREADS] = 1
 
     def run_kernel_function_on_threads(self, name: str, threads: int) -> None:
         """Call a function of the kernel on each thread."""

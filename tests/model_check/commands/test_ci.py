@@ -370,6 +370,12 @@ def test_reports_are_valid_and_others_read_them(project, monkeypatch) -> None:
     assert [name for name, case in cases.items() if case.is_passed] == ["specs/good.py/one"]
     assert "At most <two> & no more." in cases["specs/wrong.py/one"].result[0].text
 
+    count = said.partition("specs/good.py/one")[2].partition("; ")[2].split()[0]
+    (good,) = (suite for suite in suites if suite.name == "specs/good.py")
+    assert [(x.name, x.value) for x in good.properties()] == [("one.cross_checked", count)]
+    assert int(count) > 0
+    assert f" s | {count} |\n" in Path("summary.md").read_text("utf-8")
+
     sarif = load_sarif_file("out/report.sarif")
     records = [(r["Location"], r["Line"], r["Severity"]) for r in sarif.get_records()]
     assert records[:2] == [("specs/typo.py", 2, "error"), ("specs/wrong.py", line, "error")]
@@ -427,7 +433,7 @@ def test_text_of_authors_stays_text(project: Path) -> None:
     write({f"report.{form}": make([entry]) for form, make in FORMATS.items()})
     valid(project)
     page = MarkdownIt().enable("table").render(FORMATS["markdown"]([entry]))
-    assert [page.count(tag) for tag in ("<td>", "<pre>", "<b>", "<a ", "<h1>")] == [4, 1, 0, 0, 0]
+    assert [page.count(tag) for tag in ("<td>", "<pre>", "<b>", "<a ", "<h1>")] == [5, 1, 0, 0, 0]
     assert len(format_github_annotations([entry]).splitlines()) == 1
 
 

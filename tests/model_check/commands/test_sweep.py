@@ -8,12 +8,17 @@ from itertools import islice
 import pytest
 from click.testing import CliRunner
 
+from ballotproof.model_check.answers.verdict import Unknown
+from ballotproof.model_check.check import check
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.frontend.discover import find_models
+from ballotproof.model_check.commands.sweep import describe_search_extent
+from ballotproof.model_check.explore.search import Limits, StopReason
+from ballotproof.model_check.frontend.discover import FoundModel, find_models
 from ballotproof.model_check.sweep import exhaustive
 from ballotproof.model_check.sweep.grid import NETWORKS, ParameterRange, build_grid
 from ballotproof.model_check.sweep.known_bugs import known_bugs_needing_larger_instances
 from ballotproof.model_check.sweep.large_instances import generate_large_instances
+from ballotproof.model_check.sweep.strategy import Overrides, SearchAttempt
 from ballotproof.spec.raft.election import MODELS, Election, Server, Term
 
 from ...soundness.mutants import MUTANTS
@@ -311,3 +316,11 @@ def test_a_model_that_the_ranges_do_not_vary_is_named(tmp_path):
     first = CliRunner().invoke(main, [*sweep, str(file)])
     assert (first.exit_code, "switched.py/b has other constants" in first.output) == (0, True)
     assert CliRunner().invoke(main, [*sweep, f"{file}/b"]).exit_code == 12
+
+
+def test_a_random_search_without_a_walk_says_why():
+    model = MODELS[0]
+    evidence = replace(check(model, limits=Limits(states=1)).evidence, transitions=0)
+    verdict = Unknown(evidence, StopReason.TIME)
+    attempt = SearchAttempt("random", FoundModel("m", model), Overrides(), model, verdict, False)
+    assert describe_search_extent(attempt) == "no walk was taken: stopped at the time limit"

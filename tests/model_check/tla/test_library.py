@@ -2,6 +2,9 @@
 
 import pytest
 
+from ballotproof.model_check.tla.evaluate.built_in_modules import MODULES
+from ballotproof.model_check.tla.semantics.symbols import exports_of_built_in_module
+
 from .test_command import run
 from .test_verdicts import written
 from .verdicts import COUNTER, INV, Case
@@ -33,6 +36,8 @@ TRUE = [
     r"~IsCausalOrder(<<[a |-> n], [a |-> n]>>, LAMBDA c : c)",
     r"IsCausalOrder(<<[a |-> n], [a |-> n + 1], [b |-> 1]>>, LAMBDA c : c)",
     r"Row \in Seq(Nat) /\ Row \in Nat \X Nat /\ Rec \in [a : Nat, b : Nat]",
+    r'Nat \X Nat = [1..2 -> Nat] /\ [a : Nat] = [{"a"} -> Nat] /\ Nat \X Nat # [1..3 -> Nat]',
+    r"Cardinality(SUBSET {Seq({n}), Seq({9})}) = 4",
     r"~IsFiniteSet(Nat \ {n}) /\ ~IsFiniteSet(Seq({n})) /\ Seq({n}) # Seq({9})",
     r'ToJson("a\nb") = "\"a\\nb\"" /\ zeroPadN(-1, 3) = "0-1"',
     r'zeroPadN(TRUE, 5) = "0TRUE" /\ PrintT(ToJson({n} :> 1))',
@@ -64,6 +69,11 @@ ERRORS = [
     r"Seq({n}) \subseteq Seq({n, 9})",
     r"Nat \X {} = {n}",
     r"Seq({}) \in {{<<>>}, {<<n>>}}",
+    "Cardinality(SUBSET {Seq({}), {<<>>}})",
+    r"Cardinality(SUBSET {Nat \cup {n}, Nat})",
+    r"Cardinality({n} \X {[Nat -> {}], {}})",
+    r"SetToSeq({Nat \X {}, {}})",
+    r"SetToBag({<<{x \in Nat : x < n}>>} \cup {<<0..(n - 1)>>})",
     r"{x \in Nat : x < 2} \in {{0, 1}, {n}}",
     r"Nat \cup {n} \in {{x} : x \in n..20} \cup {Nat}",
     r"[a : Nat, b : Int] \in {[b : Int, a : Nat], {[a |-> n]}}",
@@ -85,6 +95,11 @@ def exit_code(text, folder, *options):
 def test_values(engine, tmp_path):
     text = "Inv ==\n" + "\n".join(f"  /\\ {fact}" for fact in TRUE)
     assert exit_code(text, tmp_path, "--engine", engine) == 0
+
+
+def test_every_implemented_operator_is_exported_by_its_module():
+    for module, operators in MODULES.items():
+        assert operators.keys() <= exports_of_built_in_module(module).symbols.keys(), module
 
 
 @pytest.mark.parametrize("expression", ERRORS)

@@ -136,10 +136,6 @@ FUNCTIONS: dict[str, Operator] = {
     "Inverse": inverse,
     "AntiFunction": invert_injective_function,
     "IsInjective": is_injective,
-    "IsSurjective": lambda f, _, t: equal(function_range(f), t),
-    "IsBijection": lambda f, s, t: is_element(
-        f, injections_or_surjections(s, t, one=True, onto=True)
-    ),
     "Injection": lambda s, t: injections_or_surjections(s, t, one=True, onto=False),
     "Surjection": lambda s, t: injections_or_surjections(s, t, one=False, onto=True),
     "Bijection": lambda s, t: injections_or_surjections(s, t, one=True, onto=True),
@@ -202,8 +198,6 @@ FINITE_SETS_EXT: dict[str, Operator] = {
     "ReduceSet": lambda op, s, base: fold_set(op, base, s),
     "SumSet": sum_set,
     "ProductSet": product_set,
-    "Sum": sum_set,
-    "Product": product_set,
     "Max": make_min_or_max_operator(max),
     "Min": make_min_or_max_operator(min),
     "MapThenSumSet": lambda op, s: sum(expect_number(op(x)) for x in expect_set(s)),
@@ -211,10 +205,8 @@ FINITE_SETS_EXT: dict[str, Operator] = {
     "kSubset": k_subset,
     "SymDiff": lambda a, b: set_difference(cup(a, b), cap(a, b)),
     "FlattenSet": flatten_set,
-    "UnionSet": flatten_set,
     "Choices": choices,
     "ChooseUnique": choose_unique,
-    "ExistsUnique": lambda s, test: quantify(s, test) == 1,
 }
 
 

@@ -243,7 +243,6 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "FlattenSeq": flatten,
     "Zip": lambda a, b: tuple(zip(expect_sequence(a), expect_sequence(b), strict=False)),
     "Interleave": interleave,
-    "Indexed": lambda q: tuple(enumerate(expect_sequence(q), 1)),
     "SubSeqs": contiguous_subsequences,
     "AllSubSeqs": all_subsequences,
     "IndexFirstSubSeq": first_subsequence_index,

@@ -1,0 +1,75 @@
+"""Ctrl-C ends a command, wherever it arrives: it never merely shortens a validation."""
+
+from __future__ import annotations
+
+import sys
+import threading
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.commands.group import main
+from ballotproof.model_check.explore import search
+from ballotproof.model_check.tla import large_stack
+from ballotproof.model_check.tla.native.kernel_calls import KernelRunner
+
+COUNTER = r"""VARIABLE n
+Init == n = 0
+Next == n' = (n + 1) % 6
+Inv == n \in 0..MOST
+"""
+
+
+def write_module(text: str, configuration: str = "INIT Init NEXT Next INVARIANT Inv") -> None:
+    Path("M.tla").write_text(f"---- MODULE M ----\nEXTENDS Naturals\n{text}\n====\n")
+    Path("M.cfg").write_text(configuration)
+
+
+@pytest.fixture(autouse=True)
+def in_temporary_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("words", "most"),
+    [("bound M.tla --depth 1", 5), ("bound M.tla --depth 1", 4), ("prove M.tla", 5)],
+)
+def test_an_interrupt_in_any_search_of_an_import_ends_the_command(
+    words: str, most: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write_module(COUNTER.replace("MOST", str(most)))
+    run, searches, interrupted = search.Search.run, [0], 0
+
+    def run_until_interrupt(self: search.Search) -> search.Exploration:
+        searches[0] += 1
+        result = run(self)
+        if searches[0] == interrupted:
+            result.stopped = search.StopReason.INTERRUPTED
+        return result
+
+    monkeypatch.setattr(search.Search, "run", run_until_interrupt)
+    codes = []
+    for interrupted in range(1, 5):  # noqa: B007  # the function above reads it
+        searches[0] = 0
+        result = CliRunner().invoke(main, words.split())
+        codes.append(result.exit_code)
+    assert codes == [130] * 4
+
+
+def test_an_interrupt_is_not_lost_at_a_callback(monkeypatch: pytest.MonkeyPatch) -> None:
+    write_module(r"ASSUME \A a, b, c \in 1..200 : a + b + c > 0", "")
+    lost: list[object] = []
+    calls = [0]
+    handle = KernelRunner.handle_callback
+
+    def interrupt_on_entry(self: KernelRunner, what: int, of: int) -> int:
+        calls[0] += 1
+        if calls[0] == 1:
+            large_stack.forward_interrupt(threading.current_thread())
+        return handle(self, what, of)
+
+    monkeypatch.setattr(KernelRunner, "handle_callback", interrupt_on_entry)
+    monkeypatch.setattr(sys, "unraisablehook", lost.append)
+    result = CliRunner().invoke(main, ["check", "M.tla"])
+    assert (result.exit_code, lost) == (130, []), result.output
