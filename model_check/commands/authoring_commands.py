@@ -88,8 +88,8 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     modules are compared on the variables of BASE, each with its own configuration.
 
     \b
-    Exit codes: 0 the variant satisfies every property, as it defines it; 10 to 13 it violates one
-    that BASE does not; 14 it drops one; 20 time ran out first.
+    Exit codes: 0 the variant violates no property, as it defines it, that BASE does not violate
+    too; 10 to 13 it does; 14 it drops one; 20 time ran out first.
 
     \b
     Examples:
@@ -139,7 +139,7 @@ def sweep(
     search and a bounded check of large instances. Print what was exhaustive and what was sampled.
 
     A RANGE is 3, 3..5 or 3.. without an end. A parameter without a range grows from its
-    smallest value in the models of TARGET.
+    smallest value in the models of TARGET. Liveness covers the ranges only with --property.
 
     \b
     Exit codes: 0 nothing is violated, and the models and every finite range were covered;

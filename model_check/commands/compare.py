@@ -31,6 +31,7 @@ from ..answers.variant_comparison import (
 from ..cache_keys import VerdictCacheKeys, open_verdict_cache
 from ..check import RuntimeErrorWithTrace, check, property_names, raise_if_interrupted
 from ..compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
+from ..explore.fairness import fairness_assumptions
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
 from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
@@ -243,7 +244,9 @@ def compare_protocols_in_instance(
     orbits = pair.symmetric or bool(model.symmetry)
     orbits &= not liveness_property_names(ours) and not liveness_property_names(theirs)
     there = here = check_with_cache(replace(theirs, symmetry=orbits), options)
-    if found.identical:  # by their translations, so that of the variant is validated all the same
+    # `each` names a parameter, which may have another position in the variant's action.
+    if found.identical and fairness_assumptions(ours) == fairness_assumptions(theirs):
+        # Their translations are identical, so that of the variant is validated all the same.
         raise_if_interrupted(check(ours, limits=Limits(states=FEW_STATES), cache=options.cache))
     else:
         here = check_variant_with_early_stop(

@@ -102,6 +102,10 @@ class CommandGroup(click.Group):
                 raise
             message = f"{tlc_option} is an option of TLC; write {TLC_OPTIONS[tlc_option]}"
             raise click.UsageError(message, error.ctx) from None
+        except SystemExit as error:  # commands return their exit code, so this is the user's code
+            from ...spec.lang.mistakes import explained  # noqa: PLC0415  # only for an error
+
+            raise explained(error) from error
 
     @property
     def commands(self) -> MutableMapping[str, click.Command]:

@@ -108,8 +108,8 @@ def check_liveness(
                 found.findings.append(finding)
                 if not keep_going:
                     break
-        if (found.outside or found.cut) and not found.findings:
-            found.stopped = StopReason.CONSTRAINT
+        if found.outside or found.cut:
+            found.leave_liveness_undecided(names, StopReason.CONSTRAINT)
     except LimitReached as stop:
         found.stopped, found.stopped_by = stop.why, stop.by
     except KeyboardInterrupt:

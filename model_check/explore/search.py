@@ -147,8 +147,8 @@ class Exploration:
 
     **Ending** ``halted`` means that a violation ended the search, and ``stopped`` that a limit did.
     ``stopped_by`` is the operating system's message if it refused something. ``long_run`` means
-    that liveness was checked too. With ``again``, the walk that found a violation can be repeated
-    from its number alone.
+    that liveness was checked too, except for the properties in ``undecided``. With ``again``, the
+    walk that found a violation can be repeated from its number alone.
 
     **Resources** ``memory_bytes`` is the peak of the whole process, or 0 if it was not measured.
     ``disk_bytes`` is the size of the states that did not fit into memory. ``checkpoint`` is the
@@ -192,6 +192,7 @@ class Exploration:
     vacuous: tuple[str, ...] = ()
     expanded: Sequence[State] = ()
     long_run: bool = False
+    undecided: tuple[str, ...] = ()
     memory_bytes: int = 0
     disk_bytes: int = 0
     checkpoint: str | None = None
@@ -218,6 +219,14 @@ class Exploration:
     def complete(self) -> bool:
         """Every state within the bounds was expanded: neither a limit nor a finding ended it."""
         return self.stopped is None and not self.halted
+
+    def leave_liveness_undecided(self, names: Sequence[str], why: StopReason) -> None:
+        """Record that behaviours are missing, so none of these properties is known to hold."""
+        if self.findings:
+            violated = {finding.name for finding in self.findings}
+            self.undecided = tuple(name for name in names if name not in violated)
+        else:
+            self.stopped = why
 
 
 class NativeLivenessResult(NamedTuple):

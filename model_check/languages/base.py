@@ -173,7 +173,7 @@ class LoadedModel(ABC, Generic[S]):
             ),
             vacuous=() if found.halted else found.vacuous,
             unreached=() if found.halted else found.unreached,
-            unjudged=() if found.long_run else self.claims.liveness,
+            unjudged=found.undecided if found.long_run else self.claims.liveness,
         )
 
     def list_checked_properties(self, *, with_liveness: bool) -> tuple[CheckedProperty, ...]:

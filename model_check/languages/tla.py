@@ -542,8 +542,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
                     self.machine, ["level"], self.machine.compile_successor_function()[0]
                 )
             )
-        if merged and not result.findings and result.long_run:
-            result.stopped, result.long_run = StopReason.VIEW, False  # a behaviour may be missing
+        if merged and result.long_run:
+            result.leave_liveness_undecided(names, StopReason.VIEW)
+            result.long_run = bool(result.findings)
         return result
 
     def _search_without_view(self, found: Exploration) -> tuple[TlaSystem, Exploration] | None:

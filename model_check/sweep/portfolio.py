@@ -101,6 +101,12 @@ class Portfolio:
         self._required = [self.safety] * self._has_safety
         self._strategies: list[PortfolioSearch] = [self._written, *self._required]
         requested = requires_liveness or not self._has_safety
+        liveness = dict.fromkeys(x for found in own for x in liveness_property_names(found.model))
+        if liveness and (given or networks) and not requested:
+            self._notes.append(
+                f"Not checked in every instance of the ranges: {', '.join(liveness)}. "
+                f"For that, add --property {' --property '.join(liveness)}."
+            )
         for found in _distinct_liveness_models(own):
             its = build_liveness_grid(found.model, grid, given, networks, requested=requested)
             if its is not None:

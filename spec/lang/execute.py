@@ -569,7 +569,7 @@ class Execution:
             if isinstance(error, SpecError) and error.span is None:
                 error.span = innermost_span(error)
             raise
-        except Exception as error:
+        except (Exception, SystemExit) as error:
             raise explained(error) from error
 
 

@@ -87,14 +87,14 @@ def innermost_span(error: BaseException) -> Span | None:
     return found[1] if found is not None else None
 
 
-def explained(error: Exception) -> SpecError:
+def explained(error: Exception | SystemExit) -> SpecError:
     """Convert a Python exception to a diagnostic.
 
     Details that the exception lacks, such as the offending index, are found by evaluating parts of
     the failing expression again, which is safe because expressions have no side effects.
     """
     found = innermost_frame(error)
-    if found is not None:
+    if found is not None and isinstance(error, Exception):
         result = _diagnose_exception(error, *found)
         if result is not None:
             return result

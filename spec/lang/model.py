@@ -257,7 +257,7 @@ class Model:
             outside = [j for q in sets for j in q if not 0 <= j < nodes]
         except SpecError:
             raise
-        except Exception as error:  # from a user-defined quorum system
+        except (Exception, SystemExit) as error:  # from a user-defined quorum system
             message = f"{type(error).__name__}: {error}"
             raise Diagnostic.QUORUM_SYSTEM_FAILS.error(at, n=nodes, error=message) from error
         if not sets:
@@ -459,6 +459,6 @@ def evaluate_assumptions(protocol: type[Protocol], universe: Universe) -> dict[s
                 found[name] = bool(method(blank))
             except BallotproofError:
                 raise
-            except Exception as error:
+            except (Exception, SystemExit) as error:
                 raise explained(error) from error
     return found

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
 from itertools import count
 from pathlib import Path
@@ -158,3 +159,100 @@ def test_conform_warns_of_what_it_does_not_check(name: str, run: Run, tmp_path: 
     code, output = run(text, "conform", str(log), "--spec")
     assert code == 0, output
     assert any(line.startswith("warning") and warning in line for line in output.splitlines())
+
+
+TURNS = """
+class Turns(Spec):
+    odd: bool
+    def init(self) -> None:
+        self.on = Set()
+        self.odd = False
+    @action
+    def go(self, n: Node, other: Node) -> None:
+        self.on = Set({n})
+        self.odd = not self.odd
+    @always_eventually
+    def served(self, n: Node) -> bool:
+        return n in self.on
+class Swapped(Turns):
+    @action
+    def go(self, other: Node, n: Node) -> None:
+        self.on = Set({other})
+        self.odd = not self.odd
+"""
+
+
+@pytest.mark.parametrize(("each", "code"), [("'n'", 13), ("('n', 'other')", 0)])
+def test_compare_tells_equal_steps_apart_by_their_fairness(each: str, code: int, run: Run) -> None:
+    text = TURNS + listed("Swapped", f"fairness=[weakly_fair(Swapped.go, each={each})]")
+    assert run(text, "compare", "--no-proof")[0] == code
+
+
+CUT = """
+class Base(Spec):
+    @invariant
+    def false(self) -> bool:
+        return not self.on
+class Cut(Base):
+    @constraint
+    def few(self) -> bool:
+        return len(self.on) < 2
+    @eventually_always
+    def stays_few(self) -> bool:
+        return len(self.on) < 2
+"""
+
+
+def test_a_violation_does_not_decide_liveness_under_a_constraint(run: Run) -> None:
+    code, output = run(CUT + listed("Cut"), "compare", "--no-proof", "--json")
+    assert code == 20
+    assert json.loads(output)["instances"][0]["mine"]["claims"]["stays_few"]["text"] == "unknown"
+    _, output = run(CUT + listed("Cut"), "check", "--keep-going", "--json")
+    assert json.loads(output)["models"][0]["unjudged"] == ["stays_few"]
+
+
+STUCK = """
+class Stuck(Spec):
+    @eventually
+    def full(self) -> bool:
+        return len(self.on) == len(Node)
+"""
+
+
+def test_sweep_names_the_liveness_that_its_ranges_leave_out(run: Run) -> None:
+    text = STUCK + listed("Stuck")
+    code, output = run(text, "sweep", "--size", "Node=1")
+    assert code == 0
+    assert "of the ranges: full. For that, add --property full." in output
+    code, output = run(text, "sweep", "--size", "Node=1", "--property", "full")
+    assert code == 13
+    assert "of the ranges" not in output
+
+
+QUITS = "import sys\ndef quits(*_):\n    sys.exit(0)\n"
+QUORUM = """
+class Quorum(QuorumOf[Node]):
+    pass
+class Variant(Spec):
+    @action
+    def meet(self, q: Quorum) -> None:
+        self.on = Set()
+"""
+EXITS = {
+    "quorums": QUORUM + listed("Variant", "quorums={Quorum: quits}"),
+    "assumption": VARIANT + "    @assumption\n    def a(self) -> bool:\n        return quits()\n",
+    "annotation": VARIANT + "    x: quits()\n",
+}
+
+
+@pytest.mark.parametrize("place", EXITS)
+def test_system_exit_in_a_specification_is_an_error(place: str, run: Run) -> None:
+    text = QUITS + EXITS[place] + listed("Variant") * (place != "quorums")
+    code, output = run(text, "check", "--engine", "python")
+    assert code == 65
+    assert "SystemExit: 0" in output
+
+
+def test_an_action_that_exits_is_refused(run: Run) -> None:
+    action = "    @action\n    def a(self) -> None:\n        sys.exit(0)\n"
+    assert run(QUITS + VARIANT + action + listed("Variant"), "check", "--engine", "python")[0] == 65
