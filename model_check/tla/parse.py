@@ -18,7 +18,7 @@ from ...spec.lang.errors import Span, UsageError
 from . import syntax as s
 from .comments import blank_comments
 from .errors import TlaError
-from .tree_builder import SyntaxTreeBuilder
+from .tree_builder import TAB_PADDING, SyntaxTreeBuilder, replace_tabs_with_spaces
 
 if TYPE_CHECKING:
     from tree_sitter import Node, Parser
@@ -44,10 +44,10 @@ def load_parser() -> Parser:
 
 def parse(text: str, file: str) -> list[s.Module]:
     """Parse the modules in a text, usually one. **Errors** TlaError for a syntax error."""
-    source = normalise_whitespace(text).encode()
+    source = normalise_whitespace(text)
     # SANY counts a supplementary character as two columns. Replacing it with two characters of two
     # bytes each does the same and preserves all byte offsets.
-    bare = blank_comments(source.decode())
+    bare = blank_comments(replace_tabs_with_spaces(source))
     aligned = SUPPLEMENTARY.sub("\xe9\xe9", bare).encode()
     tree = load_parser().parse(aligned)
     if tree.root_node.has_error:  # the grammar reserves these names, but fields may use them
@@ -76,24 +76,25 @@ def parse_definitions(text: str, file: str) -> tuple[s.Definition, ...]:
 
 
 def normalise_whitespace(text: str) -> str:
-    """Remove a byte-order mark and carriage returns, and expand tabs.
+    """Remove a byte-order mark and carriage returns, and pad each tab to its width.
 
-    As in SANY, a tab advances to the next multiple of eight columns. This matters because junction
-    lists are parsed by column. A tab inside a string stays a tab.
+    As in SANY, a tab advances to the next multiple of eight columns, also in a string or a comment.
+    This matters because junction lists are parsed by column.
     """
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
-    if "\t" not in text:
-        return text
-    escaped = COMMENT_OR_STRING.sub(lambda m: m[1] or m[0].replace("\t", "\\t"), text)
-    widened = SUPPLEMENTARY.sub(lambda m: m[0] + "\udc00", escaped)  # a second column
-    return widened.expandtabs(8).replace("\udc00", "")
+    return "\n".join(map(pad_tabs, text.split("\n"))) if "\t" in text else text
+
+
+def pad_tabs(line: str) -> str:
+    padded, *pieces = line.split("\t")
+    for piece in pieces:
+        column = len(padded) + len(SUPPLEMENTARY.findall(padded))
+        padded += "\t" + TAB_PADDING * (7 - column % 8) + piece
+    return padded
 
 
 SUPPLEMENTARY = re.compile("[\U00010000-\U0010ffff]")
 """A character of two UTF-16 units, such as an emoji."""
-
-COMMENT_OR_STRING = re.compile(r'(\\\*.*|\(\*(?s:.*?)\*\))|"(?:[^"\\\n]|\\.)*"')
-
 
 UNIT = re.compile(
     r"^(?:[A-Za-z_]\w*(?:\(.*\)|\[.*\])?\s*(?:==|≜)|(?:LOCAL|EXTENDS|VARIABLES?|CONSTANTS?|ASSUME|"

@@ -1,6 +1,6 @@
-"""The canonical spelling of each TLA+ operator, keyed by its tree-sitter-tlaplus node type."""
+"""The canonical spelling of each TLA+ operator, and the reserved words."""
 
-__all__ = ["OPERATORS"]
+__all__ = ["OPERATORS", "RESERVED_WORDS"]
 
 OPERATORS = {
     "implies": "=>", "plus_arrow": "-+->", "equiv": "<=>", "iff": "<=>", "leads_to": "~>",
@@ -26,4 +26,14 @@ OPERATORS = {
     "negative": "-.", "enabled": "ENABLED", "unchanged": "UNCHANGED", "always": "[]",
     "eventually": "<>",
 }  # fmt: skip
-"""The one spelling of each operator, by the type of its node."""
+"""The one spelling of each operator, by its tree-sitter-tlaplus node type."""
+
+RESERVED_WORDS = frozenset({
+    "ACTION", "ACTIONS", "ASSUME", "ASSUMPTION", "AXIOM", "BY", "CASE", "CHOOSE", "CONSTANT",
+    "CONSTANTS", "COROLLARY", "DEF", "DEFINE", "DEFS", "DOMAIN", "ELSE", "ENABLED", "EXCEPT",
+    "EXTENDS", "HAVE", "HIDE", "IF", "IN", "INSTANCE", "LAMBDA", "LEMMA", "LET", "LOCAL", "MODULE",
+    "NEW", "OBVIOUS", "OMITTED", "ONLY", "OTHER", "PICK", "PROOF", "PROPOSITION", "PROVE", "QED",
+    "RECURSIVE", "STATE", "SUBSET", "SUFFICES", "TAKE", "TEMPORAL", "TEMPORALS", "THEN", "THEOREM",
+    "UNCHANGED", "UNION", "USE", "VARIABLE", "VARIABLES", "WITH", "WITNESS",
+})  # fmt: skip
+"""SANY's keywords. The grammar reads them as names wherever it expects no keyword."""

@@ -21,7 +21,7 @@ from .spellings import OPERATORS
 if TYPE_CHECKING:
     from tree_sitter import Node
 
-__all__ = ["SyntaxTreeBuilder"]
+__all__ = ["TAB_PADDING", "SyntaxTreeBuilder", "replace_tabs_with_spaces"]
 
 SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
 LONGER_TOKEN = re.compile(rb"<-|\\(?:[bB][01]|[oO][0-7]|[hH][0-9a-fA-F])")
@@ -38,13 +38,20 @@ COMMENTS = ("comment", "block_comment")
 NOT_READ = (*COMMENTS, "use_or_hide", "single_line", "double_line", "header_line")
 
 NAMES_OF_FACTS = ("prefixed_op", "subexpression", "bound_op")
+TAB_PADDING = "\r"
+"""Fills the columns of a tab after its first. The text has no other carriage returns."""
+
+
+def replace_tabs_with_spaces(padded: str) -> str:
+    return padded.replace("\t", " ").replace(TAB_PADDING, " ")
 
 
 class SyntaxTreeBuilder:
     """Converts the tree-sitter nodes of one file into the nodes of :mod:`.syntax`."""
 
-    def __init__(self, source: bytes, file: str) -> None:
-        self.source = source
+    def __init__(self, padded: str, file: str) -> None:
+        self.source_with_tabs = padded.encode()
+        self.source = source = replace_tabs_with_spaces(padded).encode()
         self.file = file
         self.ascii = source.isascii()
         self.lines = [] if self.ascii else source.split(b"\n")
@@ -305,10 +312,14 @@ class SyntaxTreeBuilder:
 
     def parse_string(self, node: Node) -> s.Expr:
         escapes = {"n": "\n", "t": "\t", "r": "\r", "f": "\f"}
-        text, value, i = self.source_text(node)[1:-1], "", 0
+        quoted = self.source_with_tabs[node.start_byte : node.end_byte].decode()
+        text, value, i = quoted[1:-1].replace(TAB_PADDING, ""), "", 0
         while i < len(text):
             if text[i] == "\\":
                 i += 1
+                if text[i] == "\t":
+                    what = "a tab cannot follow a backslash in a string"
+                    raise TlaError(what, "write `\\t`", self.span_of(node), "TLA101")
                 value += escapes.get(text[i], text[i])
             else:
                 value += text[i]

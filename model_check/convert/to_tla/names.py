@@ -5,21 +5,18 @@ from __future__ import annotations
 import re
 
 from ...ir import nodes as n
+from ...tla.spellings import RESERVED_WORDS
 
 __all__ = ["NameTable", "camel_case"]
 
 WORDS = """
-ASSUME ASSUMPTION AXIOM CASE CHOOSE CONSTANT CONSTANTS DOMAIN ELSE ENABLED EXCEPT EXTENDS IF
-IN INSTANCE LET LOCAL MODULE OTHER SF_ SUBSET THEN THEOREM UNCHANGED UNION VARIABLE
-VARIABLES WF_ WITH LAMBDA RECURSIVE TRUE FALSE BOOLEAN STRING STATE ACTION TEMPORAL NEW BY
-HAVE TAKE USE HIDE DEF DEFS PROOF PROVE PICK QED WITNESS DEFINE COROLLARY LEMMA PROPOSITION
-OBVIOUS OMITTED ONLY SUFFICES Nat Int Seq Len Head Tail Append SubSeq SelectSeq Cardinality
+SF_ WF_ TRUE FALSE BOOLEAN STRING Nat Int Seq Len Head Tail Append SubSeq SelectSeq Cardinality
 IsFiniteSet Print PrintT Assert JavaTime Permutations SortSeq RandomElement Any ToString
 TLCGet TLCSet TLCEval Init Next Spec vars None IsABag BagToSet SetToBag BagIn EmptyBag
 CopiesIn BagUnion SubBag BagOfAll BagCardinality Sum Least Greatest Slice Smaller Larger
 Elements Quotient Remainder Fold InOrder
 """
-RESERVED = frozenset(WORDS.split())
+RESERVED = RESERVED_WORDS.union(WORDS.split())
 """The keywords of TLA+, the names of its standard modules, and the names that we generate."""
 
 

@@ -9,6 +9,7 @@ from difflib import get_close_matches
 from ....spec.lang.errors import Span, shown_path
 from .. import syntax as s
 from ..errors import TlaError
+from ..spellings import RESERVED_WORDS
 from .signatures import IN_EVERY_RELEASE, parse_signatures
 from .symbols import BUILT_IN, Exports, Symbol, SymbolKind
 
@@ -40,6 +41,10 @@ class SymbolTable:
                 self.visible[name] = before
 
     def add_unchecked(self, symbol: Symbol, *, export: bool = False) -> None:
+        """Add a name that may hide another. **Errors** TlaError for a reserved word."""
+        if symbol.name in RESERVED_WORDS:
+            advice = f"choose another name, such as {symbol.name.capitalize()}"
+            raise TlaError(f"{symbol.name} is a reserved word of TLA+", advice, symbol.at, "TLA101")
         self.undo.append((symbol.name, self.visible.get(symbol.name)))
         self.visible[symbol.name] = symbol
         if export:

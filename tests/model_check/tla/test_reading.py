@@ -6,7 +6,9 @@ import zlib
 import pytest
 
 from ballotproof.model_check.tla.comments import blank_comments
+from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.native.evaluator_fallback import EvaluatorFallback
+from ballotproof.model_check.tla.parse import parse_expression
 from ballotproof.model_check.tla.stale_pluscal import describe_stale_translation
 
 from .test_command import run
@@ -23,6 +25,41 @@ def test_blanking_comments_keeps_columns_strings_and_inner_modules():
     text = f'x "\n---- MODULE A ----\n"(*" (* é (* b *) *) \\* (*{rest}d'
     bare = f'   \n---- MODULE A ----\n"(*" (* é         *) \\*   {rest} '
     assert blank_comments(text) == bare
+
+
+@pytest.mark.parametrize(("before", "column", "misaligned"), [
+    ('(* (* *) "\t" *) ', 29, 0),
+    ('"\t" # "" => ', 26, 65),
+    ('"\t\t\U0001f600" # "" => ', 36, 65),
+    ("(* \U0001f600\t*) ", 19, 0),
+])  # fmt: skip
+def test_a_tab_advances_to_a_multiple_of_eight_columns(before, column, misaligned, tmp_path):
+    def exit_code(indent):
+        definition = f"Inv == {before}/\\ FALSE\n{' ' * indent}/\\ TRUE => TRUE"
+        return check(Case("violated", definition, INV), tmp_path).exit_code
+
+    assert (exit_code(column), exit_code(column - 1)) == (12, misaligned)
+
+
+def test_a_tab_in_a_string_is_one_character():
+    assert parse_expression('"a\tb\t\t"').value == "a\tb\t\t"
+    with pytest.raises(TlaError, match="a tab cannot follow a backslash"):
+        parse_expression('"a\\\tb"')
+
+
+@pytest.mark.parametrize("unit", [
+    "STATE == 1", "F(PICK) == 1", "CONSTANT ACTIONS", "VARIABLE NEW", "TAKE[i \\in {1}] == 1",
+    "F == \\A BY \\in {1} : TRUE", "F == LET ONLY == 1 IN 2", "THEOREM DEF == TRUE",
+    "OTHER == INSTANCE Naturals",
+])  # fmt: skip
+def test_a_reserved_word_is_no_name(unit, tmp_path):
+    result = check(Case("error", f"Inv == TRUE\n{unit}", INV), tmp_path)
+    assert result.exit_code == 65
+    assert "is a reserved word" in result.output
+
+
+def test_a_reserved_word_can_be_a_field(tmp_path):
+    assert check(Case("holds", "Inv == [NEW |-> 1].NEW = 1", INV), tmp_path).exit_code == 0
 
 
 def test_a_module_is_found_in_the_library_path(tmp_path, monkeypatch):
