@@ -24,6 +24,7 @@ from ...native.search.checkpoint import (
     damaged_file_error,
     read_value_table,
 )
+from ..comments import blank_comments
 from ..evaluate.community.io_modules import FILES_READ, read_and_record
 from ..evaluate.values import ModelValue, show
 from .kernel import layout as at
@@ -38,6 +39,11 @@ checkpoint, and so notice such a change."""
 RANKED_BY_NUMBER = "tla-1"
 """The format in which SYMMETRY chose keys without hashes, and the clauses of an EXCEPT were not
 fused, so that other loops were unrolled. A search that began with it keeps it."""
+READ_BY_LITERAL_NAME = re.compile(
+    r'IOEnv\s*(?:\.|\[\s*"\w+"\s*\]|==)'
+    r'|(?:\bIF|/\\|\\/|==|[(~])\s*"\w+"\s*\\(?:not)?in\s+DOMAIN\s+IOEnv'
+)
+"""Matches the definition of IOEnv, and a use that names one variable."""
 
 
 class CheckpointTables:
@@ -47,6 +53,7 @@ class CheckpointTables:
         self._kernel, self._folder = kernel, folder
         identity = _describe_model_identity(kernel, claims)
         self._model, self._environment = hash_key_parts(identity), _hash_environment(identity)
+        self._reads_any_variable = _may_read_any_variable(identity)
         self._drawn = hash_key_parts(map(show, kernel.machine.x.random_constants))
         self._constants: list[int] = []
 
@@ -115,7 +122,10 @@ class CheckpointTables:
         The checkpoint of an earlier release has no record of them."""
         if saved.get("environment", self._environment) != self._environment:
             raise self.checkpoint_mismatch_error(
-                "an environment variable that it names has changed"
+                "an environment variable has changed, and the module may read any, since it uses "
+                "IOEnv otherwise than as `IOEnv.NAME`"
+                if self._reads_any_variable
+                else "an environment variable that it names has changed"
             )
         for file, contents in saved.get("files", {}).items():
             if file not in FILES_READ:
@@ -163,10 +173,17 @@ def _describe_model_identity(kernel: ModelKernel, claims: PropertyChecker) -> li
 
 def _hash_environment(texts: Sequence[str]) -> str:
     """Hash the environment variables that a model with IOEnv has as a field name or a string. The
-    others may differ, as they do in every new shell."""
+    others may differ, as they do in every new shell, unless the model may compute a name."""
     text = "\n".join(texts)
     names = re.findall(r'[."]\s*(\w+)', text) if "IOEnv" in text else ()
-    return hash_key_parts(f"{x}={os.environ[x]!a}" for x in sorted(os.environ.keys() & names))
+    hashed = os.environ.keys() if _may_read_any_variable(texts) else os.environ.keys() & names
+    return hash_key_parts(f"{x}={os.environ[x]!a}" for x in sorted(hashed))
+
+
+def _may_read_any_variable(texts: Sequence[str]) -> bool:
+    """Whether a model uses IOEnv otherwise than with a literal name."""
+    others = (READ_BY_LITERAL_NAME.sub("", blank_comments(x)) for x in texts if "IOEnv" in x)
+    return any(re.search(r"\bIOEnv\b", text) for text in others)
 
 
 def _non_empty_fields(record: Any, *ignored: str) -> list[tuple[str, object]]:

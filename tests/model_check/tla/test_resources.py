@@ -240,6 +240,27 @@ Inv == {strict} => x # 1"""
         natively(model, checkpoint=tmp_path / "run", resume=True)
 
 
+@pytest.mark.parametrize("strict", [
+    'IOEnv["STR" \\o "ICT"] = "1"',
+    '"AD" \\o "DED" \\in DOMAIN IOEnv',
+    'LET all == IOEnv IN all["STR" \\o "ICT"] = "1"',
+])  # fmt: skip
+def test_a_changed_variable_with_a_computed_name_is_refused(strict, tmp_path, monkeypatch):
+    module = rf"""EXTENDS Naturals, Sequences, IOUtils VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 200
+Inv == ({strict}) => x # 1"""
+    model = TlaModel(put(tmp_path, module, "INIT Init NEXT Next INVARIANT Inv"))
+    monkeypatch.setenv("STRICT", "0")
+    stopped_early(model, tmp_path / "run")
+    again = natively(model, Limits(states=150), checkpoint=tmp_path / "run", resume=True)
+    assert again.why is StopReason.STATES
+    monkeypatch.setenv("STRICT", "1")
+    monkeypatch.setenv("ADDED", "1")
+    with pytest.raises(CheckpointError, match="the module may read any"):
+        natively(model, checkpoint=tmp_path / "run", resume=True)
+
+
 def test_damaged_values_are_refused(tmp_path):
     model = model_with(tmp_path, "")
     stopped_early(model, tmp_path / "run")
