@@ -151,3 +151,10 @@ def test_the_report_of_a_deadlock_does_not_deny_it(tmp_path):
     found = run("simulate", str(model_of(tmp_path, "Stop", "0").path), "--walks", "2")
     assert "deadlock in 2 steps" in found.output
     assert ("deadlock: checked" in found.output, "no deadlock" in found.output) == (True, False)
+
+
+def test_only_a_stored_state_cannot_hold_an_infinite_set(tmp_path):
+    """As in TLC, whose simulator takes no fingerprints."""
+    module = str(put(tmp_path, MODULE + r"x = {} /\ [][x' = Nat]_x", "SPECIFICATION P"))
+    assert "x holds Nat" in run("check", module).output
+    assert "nothing violated" in run("simulate", module, "--walks", "3").output
