@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
+from ...spec.lang.errors import Unsupported
 from ...spec.lang.model import Model
 from ..backends.z3.solver import SolverName, solver_version
 from ..native.machine.cache import hash_key_parts
@@ -68,7 +69,12 @@ class OnDemand:
         finite = self.finite()
         if finite is None:
             return None
-        match finite.check_obligation(cell):
+        try:
+            status = finite.check_obligation(cell)
+        except Unsupported:  # an action is too large to encode; the prover needs no core
+            self._finite, self._impossible = None, True
+            return None
+        match status:
             case ObligationStatus.HOLDS:
                 made = _minimise_core(finite, cell, finite.unsat_core(cell))
                 self._store.put(name, made)

@@ -9,6 +9,8 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from ....spec.lang.errors import Unsupported
+
 __all__ = ["FALSE", "TRUE", "Circuit", "Literal", "at_most_one_clauses"]
 
 Literal = int
@@ -94,6 +96,17 @@ class Circuit:
         if left is not None and left <= 0:
             raise MemoryError
         return left
+
+    def check_case_count(self, count: int, limit: int) -> None:
+        """Limit the work of one operation, unless the circuit has a memory limit instead.
+
+        **Errors** Unsupported above the limit. The interrupted encoding must not be used again.
+        """
+        if count > limit and self._spare is None:
+            raise Unsupported(
+                f"an expression has more than {limit:,} cases on a finite instance, "
+                "which is too many to encode: give smaller sizes"
+            )
 
     def or_all(self, parts: Iterable[Literal]) -> Literal:
         """Return the disjunction of the literals; FALSE if there are none."""

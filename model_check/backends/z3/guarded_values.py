@@ -27,6 +27,11 @@ An impossible value has no cases: an empty dict, or an empty tuple for a map.
 
 NOT_BY_CASES = {BoolSort, SetSort, BagSort, MapSort}
 
+MAX_SET_CASES = 1 << 17
+"""The limit on the possible values of one set, which double with each possible element."""
+MAX_CASE_PAIRS = 1 << 21
+"""The limit on the pairs of cases that one operation combines."""
+
 
 class GuardedValueAlgebra:
     """Operations on guarded values over one circuit."""
@@ -76,6 +81,7 @@ class GuardedValueAlgebra:
                         _set_case_unless_false(grown, s | {element}, both(c, d))
                         _set_case_unless_false(grown, s, both(no(c), d))
                     result = grown
+                    self.circuit.check_case_count(len(result), MAX_SET_CASES)
                 return result
             case BagSort():
                 result = {frozenset(): TRUE}
@@ -222,6 +228,7 @@ class GuardedValueAlgebra:
     def cartesian_product_of_cases(
         self, x: Cases, y: Cases
     ) -> Iterator[tuple[Value, Value, Literal]]:
+        self.circuit.check_case_count(len(x) * len(y), MAX_CASE_PAIRS)
         for v, c in x.items():
             for w, d in y.items():
                 lit = self.circuit.and_(c, d)
