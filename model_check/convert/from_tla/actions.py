@@ -13,7 +13,7 @@ from itertools import takewhile
 from ...tla import syntax as s
 from ...tla.evaluate.enabled_in_instances import enabled_depends_on_substitutions
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
-from ...tla.names import DefinedOperator, LocalBinding, Scope
+from ...tla.names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
 from .base_translator import BaseTranslator
 from .fields import FieldWriter
 from .identifiers import attribute_name
@@ -253,7 +253,9 @@ class ActionTranslator:
                     return ways
                 # Only part of an action.
                 return [replace(x, name=m.name, comment=m.comment) for x in ways]
-            case s.Apply("Assert", (test, message)) if not self.first:
+            case s.Apply("Assert", (test, message)) if not self.first and isinstance(
+                t.levels.resolve_name(e, scope)[0], BuiltInOperator
+            ):
                 if untranslated_part_may_be_undefined(
                     t, message, scope, lambda _: False
                 ):  # TLC always evaluates it

@@ -90,10 +90,10 @@ def untranslated_part_may_be_undefined(
             )
         case s.Apply():
             meaning = t.levels.resolve_name(e, scope)[0]
-            if e.name not in TOTAL_OPERATORS and (found := t.expand_call(e, scope)):
-                return untranslated_part_may_be_undefined(t, *found, is_translated)
-            if isinstance(meaning, DefinedOperator | BuiltInOperator | None):
-                if e.name not in TOTAL_OPERATORS:
+            if e.name not in TOTAL_OPERATORS or not isinstance(meaning, BuiltInOperator | None):
+                if found := t.expand_call(e, scope):
+                    return untranslated_part_may_be_undefined(t, *found, is_translated)
+                if isinstance(meaning, DefinedOperator | BuiltInOperator | None):
                     return True
         case s.Quantified() | s.SetFilter() | s.SetMap() | s.FunctionLiteral():
             bounds = (e.bound,) if isinstance(e, s.SetFilter) else e.bounds

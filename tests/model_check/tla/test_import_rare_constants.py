@@ -235,3 +235,24 @@ Refines == I!Spec"""
     assert "an Assert is left out" in imported(
         write_module(tmp_path, text, other, "PROPERTY Refines")
     )
+
+
+@pytest.mark.parametrize(("definition", "conjunct", "configuration"), [
+    ("Assert(c, m) == <<1, 2>>[m] = 1", "Assert(TRUE, 3)", ""),
+    ("INSTANCE TLC  Mine(c, m) == <<1, 2>>[m] = 1", "Assert(TRUE, 3)", "Assert <- Mine"),
+])  # fmt: skip
+def test_a_definition_with_a_standard_name_keeps_its_errors(
+    definition, conjunct, configuration, tmp_path
+):
+    text = rf"""{definition}
+Next == UNCHANGED <<x, y>> /\ (Rare => {conjunct})
+Inv == x = 0"""
+    path = write_module(tmp_path, text, configuration=configuration)
+    assert prove_without_validation(path).exit_code == 14
+
+
+def test_a_definition_with_a_standard_name_is_not_assumed_to_have_a_value(tmp_path):
+    text = r"""INSTANCE TLC  Len(q) == q[x + 3]
+Next == UNCHANGED <<x, y>> /\ (Rare => Assert(TRUE, Len(<<x>>)))
+Inv == x = 0"""
+    assert "the message at" in imported(write_module(tmp_path, text))
