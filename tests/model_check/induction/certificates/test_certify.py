@@ -151,13 +151,27 @@ def test_the_checker_shows_the_formulas(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", [f.module for f in shipped_proofs()])
+@pytest.mark.parametrize("name", dict.fromkeys(f.module for f in shipped_proofs()))
 @pytest.mark.nightly
 def test_every_obligation_of_every_shipped_proof_is_certified(name: str, tmp_path: Path) -> None:
     code, text = certify(tmp_path, name, "--all", "--json")
     assert code == ExitCode.HOLDS, text
-    for proof in json.loads(text)["proofs"]:
-        assert proof["certificate"]["obligations"] >= len(proof["conditions"])
+    shipped = {f.proof.name: f.proof for f in shipped_proofs([name])}
+    certified: dict[str, set[str]] = {}  # the invariants of each proof, its own and inherited ones
+    entries = json.loads((tmp_path / "manifest.json").read_bytes())["proofs"]
+    for proof, entry in zip(json.loads(text)["proofs"], entries, strict=True):
+        inherited = [c["name"] for c in proof["conditions"] if c["status"] == "inherited"]
+        assert proof["certificate"]["verified"]
+        assert proof["certificate"]["obligations"] >= len(proof["conditions"]) - len(inherited)
+        stem = tmp_path / entry["files"]
+        refutations = json.loads(Path(f"{stem}.certificate.json").read_bytes())
+        obligations = (x["obligation"] for x in refutations)
+        own = {x for kind, _, x in obligations if kind in ("initiation", "implication")}
+        parent = shipped[proof["proof"]].inherits
+        invariants = {x.removeprefix("any state/") for x in inherited}
+        assert invariants <= (set() if parent is None else certified[parent.name])
+        certified[proof["proof"]] = own | invariants
+    assert certified.keys() == shipped.keys()
     assert check(tmp_path)[0] == 0
 
 
