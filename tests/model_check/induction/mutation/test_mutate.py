@@ -594,8 +594,14 @@ def test_mutants_of_an_election() -> None:
     """All have a class; what only three servers show is found where the network forgets."""
     made = judged("raft.election")
     assert Counter(j.outcome for _, j in made) == {K: 23, C: 7, P: 12, D: 7}
-    deep = [(m.kind, m.place, m.source_line) for m, j in made if j.broken and not j.broken.shortest]
-    assert (MutationKind.UPDATE, "handle_vote", "self.role[s] = Role.FOLLOWER") in deep
+    deep = [
+        (m.kind, m.actions, m.source_line, j.broken.claim)
+        for m, j in made
+        if j.broken and not j.broken.shortest
+    ]
+    callers = {"handle_request_vote", "handle_vote"}  # of `adopt`, whose line is one mutant
+    step_down = "self.role[s] = Role.FOLLOWER"
+    assert (MutationKind.UPDATE, callers, step_down, "one_leader_at_a_time") in deep
 
 
 @pytest.mark.slow
