@@ -317,6 +317,8 @@ class MethodContext:
         fields = ", ".join(self.declared.fields) or "none"
         text = f"write `self.{{}}`, or declare {name} in the class body with its type"
         error = self.make_error(Diagnostic.UNDECLARED_FIELD, node, name=name, fields=fields)
+        if name.startswith("_"):
+            return error.advised("a field's name cannot start with an underscore: rename it")
         return error.advised(suggest_close_name(name, self.declared.fields, text))
 
     def coerce(self, e: n.Expr, sort: ir.Sort, node: ast.AST) -> n.Expr:

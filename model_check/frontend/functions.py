@@ -475,4 +475,5 @@ def _check_parameter_domains(m: MethodContext, given: list[n.Parameter], scope: 
 def is_enumerable(sort: ir.Sort) -> bool:
     """Return whether a parameter of this sort ranges over all its values without a domain."""
     inner = strip_optional(sort)
-    return isinstance(inner, ENUMERABLE_SORTS) and str(inner) != ir.STRINGS
+    is_string = isinstance(inner, ir.EnumSort) and inner.name == ir.STRINGS
+    return isinstance(inner, ENUMERABLE_SORTS) and not is_string

@@ -13,6 +13,7 @@ from ballotproof.model_check.frontend.discover import find_proofs
 from ballotproof.model_check.induction.prover import ProverSettings
 from ballotproof.model_check.prove import prove
 from ballotproof.spec.lang import Const, Proof, Protocol, action, invariant, record
+from ballotproof.spec.lang.errors import SpecError
 
 WORDS = """
     log exp sin cos tan asin acos atan sinh cosh tanh asinh acosh atanh sqrt sec csc cot pi euler
@@ -108,6 +109,8 @@ PLAIN = {"sort": "Node", "record": "Note", "field": "entries", "member": "GRAVE"
 def judged(word: str, place: str, folder: Path, solver: str = "z3") -> None:
     """The claim that is true is proved, and the one that is false of two elements is not."""
     names = PLAIN | {x: name.format(word) for x, name in PLACES[place].items()}
+    if word.startswith("_"):  # private to the class, and so no field
+        names["field"] = PLAIN["field"]
     file = folder / f"{place}_{word}.py"
     file.write_text(SPECIFICATION.format(**names), encoding="utf-8")
     (found,) = find_proofs(str(file))
@@ -124,10 +127,17 @@ def usable(word: str) -> bool:
     return not keyword.iskeyword(word) and word not in taken
 
 
-@pytest.mark.parametrize("word", ["log", "exp", "Bool", "Int", "select", "goal"])
+@pytest.mark.parametrize("word", ["log", "exp", "Bool", "Int", "select", "goal", "str"])
 def test_a_word_of_the_solver_is_a_name_like_any_other(word: str, tmp_path: Path) -> None:
     solver = "z3" if cvc5_version() is None else "both"
     judged(word, "sort", tmp_path, solver)
+
+
+def test_a_field_with_a_private_name_is_refused_with_the_reason(tmp_path: Path) -> None:
+    file = tmp_path / "private.py"
+    file.write_text(SPECIFICATION.format(**PLAIN | {"field": "_1"}), encoding="utf-8")
+    with pytest.raises(SpecError, match="cannot start with an underscore"):
+        prove(find_proofs(str(file))[0].proof, ProverSettings(), cache=False)
 
 
 @record
