@@ -45,6 +45,10 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.nodes import Expr, Property, PropertyKind, Return
 from ballotproof.model_check.native.machine.runtime import CompiledProgram
 from ballotproof.model_check.native.search.breadth_first_search import explore_natively
+from ballotproof.model_check.native.search.memory_budget import (
+    resident_memory_bytes,
+    total_memory_bytes,
+)
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang.model import AssumptionFails, Holds, Model, Violated
@@ -208,6 +212,10 @@ LARGE = {
     "broken.raft_single_change_without_commit/4-servers-3-terms-log-1-two-changes-in-a-hurry": 5,
     "paxos.state_machine_replication/2-replicas-2-ballots-1-write-and-1-read": 8,
     "paxos.state_machine_replication/3-replicas-2-ballots-1-write-and-1-read": 6,
+    "primary.in_sync/2-brokers-2-epochs-log-2": 9,
+    "primary.viewstamped/2-replicas-2-views-log-2": 8,
+    "primary.zab/2-followers-2-epochs-history-2": 12,
+    "raft.libraries/2-servers-2-terms-log-2-bootstrap-one-is-added": 6,
     "raft.replication/2-servers-2-terms-log-1-lossy-queues": 5,
     "raft.replication/2-servers-2-terms-log-2-queues": 5,
 }
@@ -303,7 +311,13 @@ def asked(
     spec = read(found.model.protocol, found.model)
     system = Interpreter(spec, found.model)
     result = bounded_model_check(
-        spec, found.model, system, steps, properties=properties, using=using
+        spec,
+        found.model,
+        system,
+        steps,
+        properties=properties,
+        using=using,
+        spare=lambda: total_memory_bytes() // 2 - resident_memory_bytes(),
     )
     assert result.unknown is None
     return result
@@ -395,7 +409,8 @@ def test_finds_nothing_where_breadth_first_finds_nothing(found: FoundModel) -> N
         system = Interpreter(read(found.model.protocol, found.model), found.model)
         explored = breadth_first(system, PropertyChecker(system), Limits(depth=steps + 1))
         assert not explored.findings
-    result = asked(found, steps, None, SolverName.Z3 if quick_safe(found) else SolverName.CADICAL)
+    using = SolverName.Z3 if quick_safe(found) else SolverName.CADICAL
+    result = asked(found, steps, set(found.model.properties or ()) or None, using)
     assert result.finding is None
     assert result.steps == steps
 
