@@ -217,6 +217,8 @@ class CadicalSolver(SatSolver):
                 raise
             # PySAT handles Ctrl-C itself, and leaves its handler in place.
             signal.signal(signal.SIGINT, signal.getsignal(signal.SIGINT))
+            # That handler jumps out of CaDiCaL at any instruction, so freeing the solver can crash.
+            self._solver.solver.cadical = None
             raise KeyboardInterrupt from None
         self._model = self._solver.get_model() if found else []
         return SatAnswer.SATISFIABLE if found else SatAnswer.UNSATISFIABLE
