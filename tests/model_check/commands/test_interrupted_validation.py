@@ -31,6 +31,30 @@ def in_temporary_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None
     monkeypatch.chdir(tmp_path)
 
 
+def exit_codes_by_interrupted_search(words: str, monkeypatch: pytest.MonkeyPatch) -> list[int]:
+    """The exit code without an interrupt, then with one in the first search, the second, ..."""
+    run, searches, interrupted = search.Search.run, 0, 0
+
+    def run_until_interrupt(self: search.Search) -> search.Exploration:
+        nonlocal searches
+        searches += 1
+        result = run(self)
+        if searches == interrupted:
+            result.stopped = search.StopReason.INTERRUPTED
+        return result
+
+    monkeypatch.setattr(search.Search, "run", run_until_interrupt)
+    codes = []
+    while interrupted < 8:
+        searches = 0
+        code = CliRunner().invoke(main, words.split()).exit_code
+        if searches < interrupted:
+            break
+        codes.append(code)
+        interrupted += 1
+    return codes
+
+
 @pytest.mark.parametrize(
     ("words", "most"),
     [("bound M.tla --depth 1", 5), ("bound M.tla --depth 1", 4), ("prove M.tla", 5)],
@@ -39,22 +63,8 @@ def test_an_interrupt_in_any_search_of_an_import_ends_the_command(
     words: str, most: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     write_module(COUNTER.replace("MOST", str(most)))
-    run, searches, interrupted = search.Search.run, [0], 0
-
-    def run_until_interrupt(self: search.Search) -> search.Exploration:
-        searches[0] += 1
-        result = run(self)
-        if searches[0] == interrupted:
-            result.stopped = search.StopReason.INTERRUPTED
-        return result
-
-    monkeypatch.setattr(search.Search, "run", run_until_interrupt)
-    codes = []
-    for interrupted in range(1, 5):  # noqa: B007  # the function above reads it
-        searches[0] = 0
-        result = CliRunner().invoke(main, words.split())
-        codes.append(result.exit_code)
-    assert codes == [130] * 4
+    codes = exit_codes_by_interrupted_search(words, monkeypatch)
+    assert codes[1:5] == [130] * 4
 
 
 def test_an_interrupt_is_not_lost_at_a_callback(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -73,3 +83,52 @@ def test_an_interrupt_is_not_lost_at_a_callback(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(sys, "unraisablehook", lost.append)
     result = CliRunner().invoke(main, ["check", "M.tla"])
     assert (result.exit_code, lost) == (130, []), result.output
+
+
+FLAGS = """
+from ballotproof import *
+
+class Node(Sort): ...
+
+class Flags(Protocol):
+    up: frozenset[Node]
+
+    def init(self) -> None:
+        self.up = frozenset()
+
+    @action
+    def hoist(self, node: Node) -> None:
+        self.up |= {node}
+
+    @invariant
+    def few(self) -> bool:
+        return all(n in self.up or n not in self.up for n in Node)
+
+class Same(Flags): ...
+
+class Once(Flags):
+    @action
+    def hoist(self, node: Node) -> None:
+        require(node not in self.up)
+        self.up |= {node}
+
+MODEL = Model(name="two", protocol=Flags, sizes={Node: 2})
+PROOFS = [Proof(name="flags", protocol=Flags, of=Flags, instances=[MODEL])]
+"""
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "compare flags.py::Flags flags.py::Same --size Node=2 --no-cache --jobs 1",
+        "compare flags.py::Flags flags.py::Once --size Node=2 --no-cache --jobs 1",
+        "prove --bounded flags.py --jobs 1",
+    ],
+)
+def test_an_interrupt_in_any_search_of_a_python_model_ends_the_command(
+    words: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Path("flags.py").write_text(FLAGS)
+    codes = exit_codes_by_interrupted_search(words, monkeypatch)
+    assert codes[0] == 0
+    assert set(codes[1:]) == {130}, codes

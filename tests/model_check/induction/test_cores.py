@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.induction.cores import cores, cores_on
+from ballotproof.model_check.induction.cores import OnDemand, cores, cores_on
 from ballotproof.model_check.induction.finite_instance import FiniteInstance, ObligationStatus
 from ballotproof.model_check.induction.lemma_graph import LemmaGraph
 from ballotproof.model_check.induction.proof_obligations import (
@@ -17,6 +17,7 @@ from ballotproof.model_check.induction.proof_obligations import (
 )
 from ballotproof.proofs.paxos.single_decree import PROOFS
 from ballotproof.spec.consensus import Value
+from ballotproof.spec.lang.errors import Unsupported
 from ballotproof.spec.paxos.single_decree import SingleDecree
 from ballotproof.spec.voting import Acceptor, Ballot
 
@@ -54,6 +55,21 @@ def test_a_cell_that_fails_has_none() -> None:
         "promise/promises_truthful",
         "accept/promises_truthful",
     }
+
+
+def test_an_instance_that_is_too_large_gives_no_core(monkeypatch: pytest.MonkeyPatch) -> None:
+    conditions = two_ballots()
+    (cell,) = (c for c in conditions.obligations if c.name == "propose/proposals_safe")
+    assert OnDemand(conditions, cache=False).core(cell)
+    attempts = []
+
+    def refuse(*_):
+        attempts.append(cell)
+        raise Unsupported("too many cases")
+
+    monkeypatch.setattr(FiniteInstance, "check_obligation", refuse)
+    finder = OnDemand(conditions, cache=False)
+    assert (finder.core(cell), finder.core(cell), len(attempts)) == (None, None, 1)
 
 
 def test_they_are_kept_by_content(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
