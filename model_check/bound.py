@@ -14,7 +14,7 @@ from ..spec.lang.errors import UsageError
 from ..spec.lang.model import AssumptionFails, Deadlocks, Expectation, Model, Violated
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
-from ..spec.lang.restriction import dropped_properties
+from ..spec.lang.restriction import IMPORTED_FROM, dropped_properties
 from .answers.phrases import pluralise
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
@@ -131,6 +131,8 @@ def check_bounded(
         return Unknown(verdict.evidence, StopReason.NOTHING)  # no property was checked
     if not isinstance(verdict, Holds):
         return verdict
+    if requested and model.protocol in IMPORTED_FROM:
+        requested = _unsupported_properties(model)  # an import has no others, but renames them
     if skipped := [name for name in verdict.evidence.unjudged if name in requested]:
         return Unknown(
             replace(verdict.evidence, stopped_by=", ".join(skipped)), StopReason.UNSUPPORTED
@@ -140,13 +142,17 @@ def check_bounded(
 
 def properties_if_all_unsupported(model: Model) -> tuple[str, ...]:
     """Return the model's properties if bounded model checking supports none of them, else ()."""
-    kinds = ("refines", "reachable", *(form.value for form in TemporalOperator))
-    elsewhere = [name for kind in kinds for name in methods_of(model.protocol, kind)]
+    elsewhere = _unsupported_properties(model)
     safety = [
         name for k in ("invariant", "step_invariant") for name in methods_of(model.protocol, k)
     ]
     wanted = tuple(model.properties or (*elsewhere, *safety))
     return wanted if all(name in elsewhere for name in wanted) else ()
+
+
+def _unsupported_properties(model: Model) -> list[str]:
+    kinds = ("refines", "reachable", *(form.value for form in TemporalOperator))
+    return [name for kind in kinds for name in methods_of(model.protocol, kind)]
 
 
 def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Verdict:

@@ -186,11 +186,7 @@ def _find_incomparable_parts(a: Value, b: Value) -> Clash:
     if kind is not dict and kind is not frozenset:
         return None
     if not (getattr(a, "finite", True) and getattr(b, "finite", True)):
-        if a == b:  # raises if in doubt; equal ones get here because their hashes differ
-            raise EvaluationError(
-                f"{show(a)} and {show(b)} are equal, but their elements cannot be listed",
-                "write both in the same way",
-            )
+        values_equal(a, b)  # raises if in doubt
         return None
     a, b = (x.force() if hasattr(x, "force") else x for x in (a, b))
     if len(a) != len(b):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from functools import cache
 
 from .. import syntax as s
@@ -59,7 +60,8 @@ def memoise_by_arguments(function: Callable[..., Value]) -> Callable[..., Value]
             return function(*args)
         value = function(*args)
         if len(known) < MOST:
-            known[args] = args, value
+            with suppress(EvaluationError):  # a recursive call has added an incomparable key
+                known[args] = args, value
         return value
 
     return memoised

@@ -37,6 +37,7 @@ from .values import (
     make_canonical_function,
     show,
     type_error,
+    values_equal,
 )
 from .work_budget import charge_work, check_budget_before_long_work
 
@@ -128,12 +129,9 @@ class LazySet:
             return self.force() == force_set(other)
         if self.finite or _is_enumerable(other):
             return is_finite(other if self.finite else self)
-        if _is_certainly_equal(self, other):
-            return True
-        mine, theirs = _set_equality_key(self), _set_equality_key(other)
-        if mine is None or theirs is None:
+        if (answer := _decide_equality(self, other)) is None:
             raise _undecidable_error(f"{self!r} = {other!r}")
-        return mine == theirs
+        return answer
 
     def __hash__(self) -> int:
         if self.finite:
@@ -141,7 +139,7 @@ class LazySet:
         if not _is_certainly_infinite(self):  # like Seq({}), it may equal a set with another hash
             raise _undecidable_error(f"whether {self!r} equals another set")
         LazySet.infinite_was_hashed = True
-        return hash(repr(self))
+        return 0  # equal ones can be written in many ways, so each is compared with all others
 
     def __or__(self, other: Any) -> Any:
         if all(
@@ -170,7 +168,7 @@ class LazySet:
         if _is_enumerable(other):
             return is_finite(self)
         if isinstance(self, Integers) and isinstance(other, Integers):
-            return other.low <= self.low
+            return _is_certain_subset(self, other)
         if _is_certain_subset(self, other):
             return True
         raise _undecidable_error(f"{self!r} \\subseteq {other!r}")
@@ -280,26 +278,42 @@ def _is_certainly_infinite(s: Any) -> bool:
     )
 
 
-def _set_equality_key(s: Any) -> object:
-    """Return a value that is equal exactly for equal sets, or None if there is none."""
-    if _is_enumerable(s):
-        return force_set(s)
-    if isinstance(s, Filtered | Union) or not _is_certainly_infinite(s):
+def _decide_equality(a: Any, b: Any) -> bool | None:
+    """Whether two sets are equal; None if the way in which they are built does not decide it."""
+    if _is_enumerable(a) and _is_enumerable(b):
+        try:
+            return equal(a, b)
+        except IncomparableValuesError:
+            return None
+    if _is_certainly_equal(a, b):
+        return True
+    if not all(_is_enumerable(s) or _is_certainly_infinite(s) for s in (a, b)):
         return None
-    forms = {name: _set_equality_key(x) for name, x in _constituent_sets(s).items()}
-    if any(form is None for form in forms.values()):
+    if _is_enumerable(a) or _is_enumerable(b):
+        return False
+    if isinstance(a, Filtered | Union) or isinstance(b, Filtered | Union):
         return None
-    if isinstance(s, Functions) and _is_enumerable(s.domain):  # [1..2 -> Nat] is Nat \X Nat
-        return dict.fromkeys(s.domain, forms["range"])
-    if isinstance(s, Records | Products):
-        return forms
-    return (type(s), forms) if forms else repr(s)
+    (shape, mine), (other_shape, theirs) = _shape_and_factors(a), _shape_and_factors(b)
+    if shape != other_shape:
+        return False
+    if not (same_keys := _decide_equality(frozenset(mine), frozenset(theirs))):
+        return same_keys
+    answers = {_decide_equality(x, theirs[key]) for key, x in mine.items()}
+    return False if False in answers else None if None in answers else True
+
+
+def _shape_and_factors(s: LazySet) -> tuple[object, dict[object, Any]]:
+    """Describe an infinite set so that ``[1..2 -> Nat]`` and ``Nat \\X Nat`` look the same."""
+    if isinstance(s, Functions) and _is_enumerable(s.domain):
+        return Products, dict.fromkeys(s.domain, s.range)
+    factors = _constituent_sets(s)
+    return Products if isinstance(s, Records) else type(s) if factors else repr(s), factors
 
 
 def _is_certainly_equal(a: Any, b: Any) -> bool:
     """Whether two sets are certainly equal, because they are built in the same way."""
     if a is b or (_is_enumerable(a) and _is_enumerable(b)):
-        return bool(a == b)
+        return a is b or values_equal(a, b)
     if type(a) is not type(b):
         return False
     if isinstance(a, Filtered):
@@ -320,7 +334,7 @@ def _is_certainly_equal(a: Any, b: Any) -> bool:
 def _is_certain_subset(a: LazySet, b: LazySet) -> bool:
     """Whether ``a`` is certainly a subset of ``b``, where neither can be enumerated."""
     if isinstance(a, Integers) and isinstance(b, Integers):
-        return b.low <= a.low
+        return b.low <= a.low and (a.name != "Real" or b.name == "Real")
     return _is_certainly_equal(a, b) or (isinstance(a, Filtered) and _is_certain_subset(a.of, b))
 
 
@@ -329,7 +343,7 @@ def force_set(s: Any) -> frozenset[Value]:
 
 
 class Integers(LazySet):
-    """The set ``Int``, or ``Nat`` if ``low`` is 0."""
+    """The set ``Int``, or ``Nat`` if ``low`` is 0. Also ``Real``: no value is a fraction."""
 
     __slots__ = ("low", "name")
     finite = False

@@ -370,10 +370,24 @@ def choose(s: Any, test: Callable[[Value], bool]) -> Value:
     )
 
 
+class Infinity(float):
+    """``Infinity`` or its negation. It can be compared, but TLA+ does not define sums and the like
+    for it, and Python's ``nan`` would differ from itself."""
+
+    def _refuse_arithmetic(self, *_: object) -> Any:
+        raise evaluation_error("Infinity can only be compared, and not used in arithmetic")
+
+    __add__ = __radd__ = __sub__ = __rsub__ = __mul__ = __rmul__ = _refuse_arithmetic
+    __floordiv__ = __rfloordiv__ = __mod__ = __rmod__ = __pow__ = __rpow__ = _refuse_arithmetic
+
+    def __neg__(self) -> Infinity:
+        return Infinity(-float(self))
+
+
 MODULES: dict[str, dict[str, Operator]] = {
     "Naturals": {"Nat": lambda: Integers("Nat", 0)},
     "Integers": {"Int": lambda: Integers("Int", -math.inf)},
-    "Reals": {"Real": lambda: Integers("Real", -math.inf), "Infinity": lambda: math.inf},
+    "Reals": {"Real": lambda: Integers("Real", -math.inf), "Infinity": lambda: Infinity("inf")},
     "Sequences": SEQUENCES,
     "FiniteSets": FINITE_SETS,
     "TLC": TLC,

@@ -51,7 +51,7 @@ def expect_boolean(value: Value) -> bool:
 
 
 def expect_number(value: Value) -> Value:
-    if value.__class__ is int or value.__class__ is float:
+    if value.__class__ is int or isinstance(value, float):
         return value
     raise type_error(value, "number")
 

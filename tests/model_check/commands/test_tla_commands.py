@@ -122,6 +122,23 @@ def test_selecting_an_imported_property_is_green_for_that_alone() -> None:
     assert "limited to Exclusive" in said
 
 
+@pytest.mark.parametrize(
+    ("formula", "code"),
+    [
+        (r"[]Exclusive /\ <>(rounds = 7)", 14),
+        (r"\A i \in 7..8 : <>(rounds = i)", 14),
+        (r"[]Exclusive /\ [](rounds < 7)", 0),
+    ],
+)
+def test_bound_is_green_only_if_it_checks_every_part_of_a_selected_property(
+    formula: str, code: int
+) -> None:
+    file = write("", more=f"Parts == {formula}")
+    configuration = Path("Lock.cfg")  # deadlock is not checked either, but nobody has selected it
+    configuration.write_text(configuration.read_text("utf-8").replace("FALSE", "TRUE"), "utf-8")
+    assert headline("bound", file, "--property", "Exclusive", "--property", "Parts")[0] == code
+
+
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_a_view_and_a_replaced_definition_show_in_the_headline(command: str) -> None:
     file = write("INVARIANT Exclusive\nVIEW Holders\nCONSTANT Limit = 7")

@@ -37,6 +37,11 @@ TRUE = [
     r"IsCausalOrder(<<[a |-> n], [a |-> n + 1], [b |-> 1]>>, LAMBDA c : c)",
     r"Row \in Seq(Nat) /\ Row \in Nat \X Nat /\ Rec \in [a : Nat, b : Nat]",
     r'Nat \X Nat = [1..2 -> Nat] /\ [a : Nat] = [{"a"} -> Nat] /\ Nat \X Nat # [1..3 -> Nat]',
+    r"[a : Nat, b : Int] \in {[b : Int, a : Nat], {[a |-> n]}}",
+    r"Quantify({Nat \X {n} \X Nat, Nat \X Nat, [1..2 -> Nat]}, LAMBDA s : TRUE) = 2",
+    r"{[a : Nat, b : {n}], [b : {n}, a : Nat]} = {[a : Nat, b : {n}]}",
+    '(([a : Nat] :> n) @@ ([{"a"} -> Nat] :> 9))[[{"a"} -> Nat]] = n',
+    r"<<n>> \in UNION {[1..i -> Nat \ {9}] : i \in 0..3}",
     r"Cardinality(SUBSET {Seq({n}), Seq({9})}) = 4",
     r"~IsFiniteSet(Nat \ {n}) /\ ~IsFiniteSet(Seq({n})) /\ Seq({n}) # Seq({9})",
     r'ToJson("a\nb") = "\"a\\nb\"" /\ zeroPadN(-1, 3) = "0-1"',
@@ -76,7 +81,11 @@ ERRORS = [
     r"SetToBag({<<{x \in Nat : x < n}>>} \cup {<<0..(n - 1)>>})",
     r"{x \in Nat : x < 2} \in {{0, 1}, {n}}",
     r"Nat \cup {n} \in {{x} : x \in n..20} \cup {Nat}",
-    r"[a : Nat, b : Int] \in {[b : Int, a : Nat], {[a |-> n]}}",
+    r"Quantify({Nat, Nat \cup {n}}, LAMBDA s : TRUE)",
+    r"Seq({n, 1 - n}) = Seq(BOOLEAN)",
+    r"Seq({0, 1}) \subseteq Seq({n = 0, n # 0})",
+    r"[{n + 1} -> Nat] = [{TRUE} -> Nat]",
+    r'Seq({n}) # Seq({"a"})',
     "IsPrefix(<<TRUE>>, <<n + 1, 2>>)",
     'Remove(<<n>>, "a")',
     "Successors(In, TRUE)",
@@ -108,6 +117,23 @@ def test_errors(expression, tmp_path):
     found = run("check", str(path))
     assert found.exit_code == 65
     assert "TLA300" in found.output
+
+
+@pytest.mark.parametrize(
+    ("formula", "code"),
+    [
+        (r"Int \subseteq Real /\ 1 \in Real /\ -Infinity < 0 /\ 0 < Infinity", 0),
+        (r"~(Real \subseteq Int) /\ Real \notin SUBSET Int", 0),
+        (r"(Real \ {0}) \subseteq Int", 65),
+        ("Infinity - Infinity # Infinity - Infinity", 65),
+        ("1 + (-Infinity) = -Infinity", 65),
+    ],
+)
+def test_reals(formula, code, tmp_path):
+    path = tmp_path / "It.tla"
+    path.write_text(f"---- MODULE It ----\nEXTENDS Reals\nASSUME {formula}\n====")
+    path.with_suffix(".cfg").write_text("")
+    assert run("check", str(path)).exit_code == code
 
 
 @pytest.mark.parametrize(("content", "code"), [("[2.5, -2.5]", 0), ("[2, null]", 65)])
