@@ -44,8 +44,10 @@ from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..tla import model as tla
 from ..tla.errors import TlaError
+from ..tla.evaluate.community.io_modules import FILES_READ
 from ..tla.evaluate.work_budget import DeadlineReached, check_deadline, limit_total_time
 from ..tla.large_stack import run_on_large_stack
+from ..tla.modules import STANDARD
 from ..tla.names import DefinedOperator
 from ..tla_model import DiscoveredTlaModel, TlaModel
 
@@ -98,9 +100,12 @@ def _import_module_as_model(
     omitted += [other.name for other in others if other.protocol is not main.protocol]
     drop_properties(main.protocol, omitted)
     path = found.model.path
-    files = [Path(m.at.file) for m in source.root.library.read.values()]
-    files = [x for x in files if x.resolve().parent == path.resolve().parent]
+    files = [
+        x for x in map(Path, (*source.root.library.files, *FILES_READ)) if x.parent != STANDARD
+    ]
     IMPORTED_FROM[main.protocol] = [*files, found.model.configuration or path.with_suffix(".cfg")]
+    if "IOEnv" in source.root.facts.used:
+        restrict(main.protocol, conditions=["IOEnv is as it was during the import"])
     restrict(main.protocol, conditions=[f"VIEW {view} is ignored"] if view else [])
     if source.fairness and not main.fairness:
         restrict(main.protocol, conditions=["fairness is left out"])
@@ -134,10 +139,9 @@ def import_module_as_inductive_proof(
         )
         done = _cross_check_translation(found.model, translation, imported.model)
     protocol = imported.model.protocol
-    if for_every_size:  # the configuration asks for these too, but induction does not prove them
-        parts = translation.correspondence.marked.values()
-        unproved = [x.claim for x in parts if x.is_liveness or x.mark == "refines"]
-        drop_properties(protocol, [*dropped_properties(protocol), *unproved])
+    parts = translation.correspondence.marked.values()
+    unproved = [x.claim for x in parts if x.is_liveness or x.mark == "refines"]  # not by induction
+    drop_properties(protocol, [*dropped_properties(protocol), *unproved])
     proof = Proof(name="invariants", protocol=protocol, of=protocol, instances=[imported.model])
     return FoundProof(
         found.module,

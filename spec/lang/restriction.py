@@ -23,7 +23,7 @@ __all__ = [
 ]
 
 IMPORTED_FROM: WeakKeyDictionary[type, list[Path]] = WeakKeyDictionary()
-"""The modules and the configuration of each protocol that this process translated from TLA+."""
+"""The modules, data and configuration of each protocol that this process translated from TLA+."""
 
 _DECLARED: WeakKeyDictionary[type, tuple[dict[str, int], list[str]]] = WeakKeyDictionary()
 _DROPPED: WeakKeyDictionary[type, tuple[str, ...]] = WeakKeyDictionary()

@@ -115,6 +115,56 @@ def test_a_dropped_property_makes_a_finite_instance_inconclusive() -> None:
     assert "the import leaves out Done" in result.stdout
 
 
+FLIP = """---- MODULE Flip ----
+EXTENDS Json, IOUtils, Library
+VARIABLE on
+Init == on = FALSE
+Next == on' = {next}
+Off == ~on
+Settles == <>on
+====
+"""
+
+
+def write_flip(next_value: str, configuration: str = "", library: Path = Path()) -> None:
+    library.mkdir(exist_ok=True)
+    (library / "Library.tla").write_text("---- MODULE Library ----\nTo == FALSE\n====", "utf-8")
+    Path("Flip.tla").write_text(FLIP.format(next=next_value), "utf-8")
+    Path("Flip.cfg").write_text(f"INIT Init NEXT Next INVARIANT Off {configuration}", "utf-8")
+
+
+def test_a_finite_instance_does_not_prove_configured_liveness() -> None:
+    write_flip("on", "PROPERTY Settles")
+    result = run("prove", "--bounded", "-j", "1", "Flip.tla")
+    assert result.exit_code == 14
+    assert "the import leaves out Settles" in result.stdout
+
+
+@pytest.mark.parametrize("edited", ["shared/Library.tla", "data.json"])
+def test_a_written_proof_is_refused_once_any_input_changes(
+    edited: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("TLA_PATH", "shared")
+    Path("data.json").write_text('{"to": false}', "utf-8")
+    write_flip(r'(To \/ JsonDeserialize("data.json").to)', library=Path("shared"))
+    proof = f"proof_of_{Path(edited).stem}.py"
+    assert run("prove", "-j", "1", "Flip.tla", "--write", proof).exit_code == 0
+    text = Path(edited).read_text("utf-8")
+    Path(edited).write_text(text.replace("FALSE", "TRUE").replace("false", "true"), "utf-8")
+    result = run("prove", "-j", "1", proof)
+    assert result.exit_code != 0
+    assert f"{edited} has changed" in result.output
+
+
+def test_a_written_proof_says_that_it_rests_on_the_environment(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("FLIP", "no")
+    write_flip('(IOEnv.FLIP = "yes")')
+    assert run("prove", "-j", "1", "Flip.tla", "--write", "proof_of_flip.py").exit_code == 0
+    assert "IOEnv is as it was" in run("prove", "-j", "1", "proof_of_flip.py").stdout
+
+
 def test_selecting_an_imported_property_is_green_for_that_alone() -> None:
     file = write("INVARIANT Exclusive\nPROPERTY Gives")
     code, said = headline("bound", file, "--property", "Exclusive")
