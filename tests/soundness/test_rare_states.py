@@ -103,3 +103,87 @@ def test_inference_explains_an_error_that_python_does_not_reach(run: Run) -> Non
     code, said = run(STOPS_EARLY, "prove", "--auto", "--jobs", "1")
     assert code == 14
     assert "in begun, the condition of `all` or `any` raises an error for an element after" in said
+
+
+COUNTS = """
+@record
+class Ask:
+    n: int
+@record
+class Reply:
+    n: int
+class Counts(Spec):
+    k: int
+    def init(self) -> None:
+        super().init()
+        self.k = 0
+    @action
+    def tick(self) -> None:
+        require(self.k < 9000)
+        self.k += 1
+"""
+
+REPLACES_TWO_CLASSES = """
+class Rare(Counts):
+    sent: frozenset[Ask | Reply]
+    def init(self) -> None:
+        super().init()
+        self.sent = frozenset()
+    def asks(self) -> frozenset[Ask]:
+        return frozenset(m for m in self.sent if isinstance(m, Ask))
+    def replies(self) -> frozenset[Reply]:
+        return frozenset(Reply(m.n) for m in self.asks() if m.n == 3210)
+    @action
+    def tick(self) -> None:
+        super().tick()
+        self.sent = self.sent | {Ask(self.k)}
+        self.sent = (self.sent - self.asks()) | self.replies()
+    @invariant
+    def silent(self) -> bool:
+        return not self.sent
+"""
+
+FIELD_IN_CAPITALS = """
+class Rare(Counts):
+    bad = Const[frozenset[int]]()
+    BAD: frozenset[int]
+    def init(self) -> None:
+        super().init()
+        self.BAD = frozenset()
+    @invariant
+    def good(self) -> bool:
+        return self.k not in self.bad and self.k not in self.BAD
+"""
+
+MAPPING_ASSERTS = """
+class Rare(Counts):
+    @refines(Counts)
+    def same(self) -> Counts:
+        assert self.k != 3210
+        return Counts(on=self.on, k=self.k)
+"""
+
+NAMES_OF_GENERATED_FUNCTIONS = """
+class Rare(Counts):
+    @refines(Counts)
+    def step(self) -> Counts:
+        return Counts(on=self.on, k=self.k)
+    @step_invariant
+    def arrives(self, after: Rare) -> bool:
+        return after.k != 3210
+"""
+
+
+@pytest.mark.parametrize(("text", "more", "engine", "code"), [
+    pytest.param(REPLACES_TWO_CLASSES, "", "interpret", 12, id="two classes"),
+    pytest.param(FIELD_IN_CAPITALS, "constants={'bad': {3210}}", "interpret", 12, id="capitals"),
+    pytest.param(MAPPING_ASSERTS, "", "native", 65, id="mapping"),
+    pytest.param(NAMES_OF_GENERATED_FUNCTIONS, "", "native", 12, id="names"),
+])  # fmt: skip
+def test_generated_code_finds_what_plain_python_finds_in_one_state(
+    run: Run, text: str, more: str, engine: str, code: int
+) -> None:
+    file = COUNTS + text + listed("Rare", more, nodes=1)
+    for each in ("python", engine):
+        found, said = run(file, "check", "--engine", each)
+        assert found == code, said[-1000:]

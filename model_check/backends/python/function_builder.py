@@ -117,7 +117,7 @@ class FunctionBuilder:
 
     def __post_init__(self) -> None:
         self.codec = self.module.codec
-        self.names = set(self.module.names)
+        self.names: set[str] = set()
         first = UNSET if self.blank else NEVER
         self.before = {
             c.number: VariableVersion(self.fresh_name(c.name), first)
@@ -171,9 +171,11 @@ class FunctionBuilder:
 
     # ------------------------------------------------------------------------------ names
     def fresh_name(self, wanted: str) -> str:
-        """Return a Python name that the function does not use yet."""
-        result = unique_name(to_identifier(wanted), self.names)
+        """Return a Python name that neither the function nor the module uses yet. No later name
+        of the module can be the same, which this one would hide."""
+        result = unique_name(to_identifier(wanted), self.names | self.module.names)
         self.names.add(result)
+        self.module.in_text.add(result)
         return result
 
     def allocate_local_name(self, name: str) -> str:

@@ -38,11 +38,8 @@ class StateFreeExpressionCompiler:
             exec(_compile_cached("\n".join(self._module.blocks.pop()), "exec"), self._globals)
         for helper in list(self._module.helpers.values())[helpers:]:
             self._globals[helper.name] = cache(self._globals[helper.name])
-        if new := list(self._module.tables.items())[tables:]:
-            for name, value in new:
-                self._globals[name] = eval(_compile_cached(value), self._globals)
-            # Again, so that no variable has the name of a new table.
-            return self.compile_expression(e, variables)
+        for name, value in list(self._module.tables.items())[tables:]:
+            self._globals[name] = eval(_compile_cached(value), self._globals)
         function: Callable[..., Value] = eval(_compile_cached(text), self._globals)
         return function
 

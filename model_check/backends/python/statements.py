@@ -224,10 +224,17 @@ def _emit_assignment(s: n.Assign, f: FunctionBuilder) -> None:
         text = emit_expression(s.value, f)
         f.write_line(f"{f.writable_variable(f.now, cells[0].number)} = {text}")
         return
+    values: dict[str, str] = {}
+    overwrites = False
     for cell, text in zip(cells, _emit_value_for_each_cell(s.value, s.field, f), strict=True):
         slot = f.now[cell.number]
         if slot.level == UNSET or text != slot.name:
-            f.write_line(f"{f.writable_variable(f.now, cell.number)} = {text}")
+            overwrites |= slot.level == f.level
+            values[f.writable_variable(f.now, cell.number)] = text
+    if overwrites:  # the value of one cell may read the old value of another
+        values = {", ".join(values): ", ".join(values.values())}
+    for names, text in values.items():
+        f.write_line(f"{names} = {text}")
 
 
 def _emit_value_for_each_cell(e: n.Expr, field_name: str, f: FunctionBuilder) -> list[str]:

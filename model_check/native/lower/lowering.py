@@ -37,7 +37,11 @@ def _with_compact_fallback(
 
 
 class Lowering:
-    """Writes the functions of one specification into a program."""
+    """Writes the functions of one specification into a program.
+
+    A function's name begins with a fixed word for its kind, so the user's names cannot make two
+    functions share one.
+    """
 
     def __init__(
         self, spec: n.Spec, layout: Layout, program: ProgramWriter, prefix: str = ""
@@ -53,7 +57,7 @@ class Lowering:
         """Generate ``act_k(st, s, out, o, tmp)``, which writes the successors of ``st[s:]`` under
         one action to ``out[o:]`` and returns their end."""
         action = self.spec.actions[number]
-        name = f"{self.prefix}act_{number}"
+        name = f"act_{self.prefix}{number}"
         function = SuccessorWriter(self.program, self.layout, self.static, action)
         function.span = action.span
         function.write_state_loads("st", "s", "w")
@@ -131,7 +135,7 @@ class Lowering:
         function.span = action.span
         function.add_line("return 0")
         return self._finish_function(
-            f"{self.prefix}arrives_{number}", "st, s, out, t, tmp", function
+            f"arrives_{self.prefix}{number}", "st, s, out, t, tmp", function
         )
 
     def _finish_predicate(

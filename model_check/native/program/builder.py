@@ -322,7 +322,7 @@ class _ProgramBuilder:
             (body,) = p.body
             assert isinstance(body, n.Return)
             assert body.value is not None
-            written = self.lowering.generate_state_predicate(f"end_{p.name}", body.value)
+            written = self.lowering.generate_state_predicate(f"terminal_{p.name}", body.value)
             if written.constant is None:
                 lines += [
                     f"    r = {written.name}(st, s, tmp)", "    if r != 0:", "        return r"
@@ -401,6 +401,7 @@ class _ProgramBuilder:
             reads = frozenset().union(*(components_read(e) for e in values))
             others = {f.name: f for f in r.abstract.functions}
             alike = plain and all(others.get(f.name, f) == f for f in self.spec.functions)
+            alike &= not r.bindings  # the mapping's statements may raise an error after any step
             both = (i for i, a in enumerate(self.spec.actions) if alike and a in r.abstract.actions)
             parts.append(_PropertyConjunct(written, reads, kept_by=frozenset(both)))
         self.add_per_action_property_check(

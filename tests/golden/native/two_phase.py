@@ -193,7 +193,7 @@ def step_irrevocability_1(st, s, out, t, tmp):
     v0 = ld(out, t)
     return (((not (w0 & 3 == 2)) and (not (w0 & 3 == 3))) or ((v0 & 3) == (w0 & 3))) and (((not (w0 & 12 == 8)) and (not (w0 & 12 == 12))) or (((v0 >> 2) & 3) == ((w0 >> 2) & 3)))
 
-def transaction_commit_arrives_0(st, s, out, t, tmp):
+def arrives_transaction_commit_0(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
     if (v0 & 3 == 1) and ((w0 & 0x7ffffffffffffffc) == (v0 & 0x7ffffffffffffffc)):
@@ -206,7 +206,7 @@ def transaction_commit_arrives_0(st, s, out, t, tmp):
                 return 1
     return 0
 
-def transaction_commit_arrives_1(st, s, out, t, tmp):
+def arrives_transaction_commit_1(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
     if (v0 & 3 == 2) and ((w0 & 0x7ffffffffffffffc) == (v0 & 0x7ffffffffffffffc)):
@@ -221,7 +221,7 @@ def transaction_commit_arrives_1(st, s, out, t, tmp):
                     return 1
     return 0
 
-def transaction_commit_arrives_2(st, s, out, t, tmp):
+def arrives_transaction_commit_2(st, s, out, t, tmp):
     w0 = ld(st, s)
     v0 = ld(out, t)
     if (v0 & 3 == 3) and ((w0 & 0x7ffffffffffffffc) == (v0 & 0x7ffffffffffffffc)):
@@ -245,13 +245,13 @@ def refine_transaction_commit(st, s, out, t, tmp):
         return 1
     sto(tmp, 4096, x1)
     sto(tmp, 4097, x2)
-    r = transaction_commit_arrives_0(tmp, 4096, tmp, 4097, tmp)
+    r = arrives_transaction_commit_0(tmp, 4096, tmp, 4097, tmp)
     if r != 0:
         return r
-    r = transaction_commit_arrives_1(tmp, 4096, tmp, 4097, tmp)
+    r = arrives_transaction_commit_1(tmp, 4096, tmp, 4097, tmp)
     if r != 0:
         return r
-    r = transaction_commit_arrives_2(tmp, 4096, tmp, 4097, tmp)
+    r = arrives_transaction_commit_2(tmp, 4096, tmp, 4097, tmp)
     if r != 0:
         return r
     return 0

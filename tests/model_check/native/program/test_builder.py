@@ -79,7 +79,7 @@ def test_claims_that_no_idle_step_can_break_are_not_asked_of_one() -> None:
 
 def test_a_refinement_asks_first_what_an_abstract_step_leaves_alone() -> None:
     """Each instance of `join` stands behind one comparison with the state that was reached."""
-    asked = function(generated(PAXOS, "voting"), "voting_arrives_0").splitlines()
+    asked = function(generated(PAXOS, "voting"), "arrives_voting_0").splitlines()
     guards = [x for x in asked if x.startswith("    if ")]
     assert len(guards) == 6  # 3 acceptors, 2 ballots
     assert all("w0 & " in x and "v0 & " in x for x in guards)
