@@ -31,8 +31,8 @@ from .python import emit_module
 
 __all__ = ["CoveragePoint", "InstrumentedInterpreter"]
 
-MARK = re.compile(r"^( *)\w*mark_(\d+)\w* = True$", re.MULTILINE)
-MARK_OF_PART = re.compile(r"lambda \w*mark_(\d+)\w*(?=:)")
+MARK = re.compile(r"^ *\w*coverage_marker_(\d+)\w* = True$", re.MULTILINE)
+MARK_OF_PART = re.compile(r"lambda \w*coverage_marker_(\d+)\w*(?=:)")
 """These match the markers of coverage points in the generated source."""
 
 TRUE = n.Literal(True, BOOL)
@@ -88,11 +88,11 @@ class InstrumentedInterpreter:
             refinements=(),
         )
         emitted = emit_module(inline_effects(marked), of.codec, of.cells, {}, {})
-        text = MARK.sub(r"\1reached[\2] += 1", emitted.text)
-        text = MARK_OF_PART.sub(r"\g<0>, _mark=_reach(\1)", text)
+        text = MARK.sub(r"\g<0>; __reached__[\1] += 1", emitted.text)  # a loop may read the marker
+        text = MARK_OF_PART.sub(r"\g<0>, __marker__=__reach__(\1)", text)
         names_of = execute_generated_source(text, spec, "marked")
         self._reached: list[int] = [0] * len(self.places)
-        names_of.update(reached=self._reached, _reach=self._record_coverage_hit)
+        names_of.update(__reached__=self._reached, __reach__=self._record_coverage_hit)
         self._initial, self._successors = names_of["initial"], names_of["successors"]
         self._open = [
             (action.name, names_of[routine.name], _coverage_points_in_action(action, marked))
@@ -153,7 +153,7 @@ class InstrumentedInterpreter:
         number = self._numbers.setdefault(place.span, len(self.places))
         if number == len(self.places):
             self.places.append(place)
-        return f"mark_{number}"
+        return f"coverage_marker_{number}"
 
     def _record_coverage_hit(self, number: int) -> None:
         self._reached[number] += 1
@@ -199,7 +199,7 @@ def _coverage_points_in_action(action: n.Action, spec: n.Spec) -> list[int]:
     for body in bodies:  # the list grows during iteration
         for x in (*statements_in(body), *subexpressions(body)):
             if isinstance(x, n.Let | n.LetIn) and x.value is TRUE:
-                marks.append(int(x.name.removeprefix("mark_")))
+                marks.append(int(x.name.removeprefix("coverage_marker_")))
             elif isinstance(x, n.Call | n.EffectCall) and x.function not in called:
                 called.add(x.function)
                 bodies.append(spec.function(x.function).body)

@@ -300,3 +300,34 @@ def test_a_line_that_is_lowered_to_several_statements_counts_once() -> None:
         measure_exhaustive_line_coverage(Model(name="drain", protocol=Drain))
     )
     assert [row.split()[0] for row in table[-3:]] == ["3", "2", "2"]
+
+
+class Search(Protocol):
+    """The `else` block is copied into branches, and the names resemble those of the counters."""
+
+    reached: bool
+
+    def init(self) -> None:
+        self.reached = False
+
+    @action
+    def look(self, found: bool) -> None:
+        for _ in range(2):
+            mark_70 = True
+            self.reached = not mark_70
+            if found:
+                break
+        else:
+            self.reached = True
+
+    @invariant
+    def decided(self) -> bool:
+        return self.reached or not self.reached
+
+
+def test_counters_do_not_interfere_with_the_specification() -> None:
+    model = Model(name="search", protocol=Search)
+    assert check(model).evidence.states == 2
+    table = "\n".join(format_coverage_table(measure_exhaustive_line_coverage(model)))
+    counts = [int(line.split()[0]) for line in table.splitlines() if "self.reached =" in line]
+    assert counts == [1, 6, 2]
