@@ -173,12 +173,60 @@ class Rare(Counts):
         return after.k != 3210
 """
 
+PAIRS_OF_DIFFERENT_CLASSES = """
+class Rare(Counts):
+    asked: frozenset[tuple[Ask, bool]]
+    seen: frozenset[tuple[Ask | Reply, bool]]
+    def init(self) -> None:
+        super().init()
+        self.asked = frozenset({(Ask(0), True)})
+        self.seen = self.asked
+    @action
+    def tick(self) -> None:
+        super().tick()
+        self.seen = frozenset({(Reply(0), True)}) if self.k == 3210 else self.asked
+    @invariant
+    def same(self) -> bool:
+        return self.asked == self.seen
+"""
+
+CLASSES_WITH_EQUAL_BITS = """
+@record
+class Yes:
+    last: bool
+@record
+class No:
+    last: bool
+class Rare(Counts):
+    votes: frozenset[Yes | No]
+    lasts: frozenset[bool]
+    def init(self) -> None:
+        super().init()
+        self.votes = frozenset()
+        self.lasts = frozenset({True})
+    @action
+    def vote(self) -> None:
+        self.votes = frozenset({Yes(False), Yes(True), No(False), No(True)})
+        lasts = frozenset(v.last for v in self.votes if isinstance(v, Yes) == v.last)
+        self.lasts = frozenset({len(lasts) + 2 * self.k != 6422})
+        self.votes = frozenset()
+    @action
+    def tick(self) -> None:
+        super().tick()
+        self.lasts = frozenset({True})
+    @invariant
+    def good(self) -> bool:
+        return False not in self.lasts
+"""
+
 
 @pytest.mark.parametrize(("text", "more", "engine", "code"), [
     pytest.param(REPLACES_TWO_CLASSES, "", "interpret", 12, id="two classes"),
     pytest.param(FIELD_IN_CAPITALS, "constants={'bad': {3210}}", "interpret", 12, id="capitals"),
     pytest.param(MAPPING_ASSERTS, "", "native", 65, id="mapping"),
     pytest.param(NAMES_OF_GENERATED_FUNCTIONS, "", "native", 12, id="names"),
+    pytest.param(PAIRS_OF_DIFFERENT_CLASSES, "", "native", 12, id="nested classes"),
+    pytest.param(CLASSES_WITH_EQUAL_BITS, "", "native", 12, id="equal bits"),
 ])  # fmt: skip
 def test_generated_code_finds_what_plain_python_finds_in_one_state(
     run: Run, text: str, more: str, engine: str, code: int
@@ -187,3 +235,51 @@ def test_generated_code_finds_what_plain_python_finds_in_one_state(
     for each in ("python", engine):
         found, said = run(file, "check", "--engine", each)
         assert found == code, said[-1000:]
+
+
+NESTED_CLASSES = """
+@record
+class Ask:
+    n: {payload}
+@record
+class Reply:
+    n: {payload}
+Pairs = frozenset[tuple[Ask | Reply, bool]]
+class Rare(Spec):
+    ask: Ask | None
+    reply: Reply | None
+    asks: frozenset[tuple[Ask, bool]]
+    replies: Pairs
+    def init(self) -> None:
+        super().init()
+        self.ask = Ask({value})
+        self.reply = Reply({value})
+        self.asks = frozenset({{(Ask({value}), True)}})
+        self.replies = frozenset({{(Reply({value}), True)}})
+    def apart(self, pairs: Pairs, m: Ask | Reply) -> bool:
+        more = set(pairs)
+        fewer = set(pairs)
+        more.add((m, True))
+        fewer.discard((m, True))
+        return (m, True) not in pairs and len(more) == 2 and len(fewer) == 1
+    @invariant
+    def elements(self) -> bool:
+        return all(self.apart(self.asks, m) for m, _ in self.replies)
+    @invariant
+    def sets(self) -> bool:
+        a, b = self.asks, self.replies
+        return len(a | b) == 2 and not a & b and a - b == a and not a <= b
+    @invariant
+    def selected(self) -> bool:
+        chosen = self.ask if self.ask is None else self.reply
+        return not {{chosen}} <= frozenset(x for x in (self.ask,))
+"""
+
+
+@pytest.mark.parametrize(("payload", "value"), [("bool", "True"), ("tuple[int, ...]", "(1,)")])
+def test_native_code_tells_record_classes_apart_inside_the_elements_of_a_set(
+    run: Run, payload: str, value: str
+) -> None:
+    file = NESTED_CLASSES.format(payload=payload, value=value) + listed("Rare", nodes=1)
+    code, said = run(file, "check", "--engine", "native")
+    assert code == 0, said[-1000:]

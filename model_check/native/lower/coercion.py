@@ -26,7 +26,7 @@ from .encoding import encode
 from .loops import LoopCarriedValue, collection_capacity, unroll_collection, write_element_loop
 from .scratch_areas import ScratchArea, has_many_lanes
 from .sequences import lower_sequence_item, sequence_from_codes
-from .shape_inference import infer_shape
+from .shape_inference import add_record_classes, infer_shape, shape_for_temporary
 from .shapes import (
     BitSetElementDomain,
     BitSetShape,
@@ -68,6 +68,8 @@ __all__ = [
     "lower_set_or_bag_membership",
     "make_collection_accumulator",
     "try_encode_list_element",
+    "widen_for_search",
+    "widen_to_hold",
 ]
 
 FEW = 4
@@ -310,6 +312,22 @@ def coerce_to_inferred_shape(f: FunctionWriter, v: Val) -> RuntimeValue:
     return coerce(f, v, infer_shape(f, v))
 
 
+def widen_to_hold(f: FunctionWriter, collection: RuntimeValue, element: Sort) -> RuntimeValue:
+    """Return a set or bag in a shape whose elements may be of this sort too."""
+    sort = collection.sort
+    assert isinstance(sort, SetSort | BagSort)
+    of = add_record_classes(sort.of, element)
+    if of == sort.of:
+        return collection
+    return coerce(f, collection, shape_for_temporary(f, type(sort)(of)))
+
+
+def widen_for_search(f: FunctionWriter, collection: RuntimeValue, x: Val) -> RuntimeValue:
+    """Return a set or bag in a shape in which ``x`` can be looked up. A search tests the class of
+    a record itself, but not of one inside a tuple, an option or a collection."""
+    return collection if record_alternatives(x.sort) else widen_to_hold(f, collection, x.sort)
+
+
 def lower_element_insertion(
     f: FunctionWriter, collection: RuntimeValue, x: Val, when: Term = TRUE
 ) -> RuntimeValue:
@@ -361,6 +379,7 @@ def lower_sorted_list_insertion(
 
 def lower_element_removal(f: FunctionWriter, collection: RuntimeValue, x: Val) -> RuntimeValue:
     """Return the set without an element, or the bag with one copy fewer."""
+    collection = widen_for_search(f, collection, x)
     shape = collection.shape
     if isinstance(shape, SetSplitByClassShape):
         made = []
@@ -407,6 +426,7 @@ def lower_sorted_list_removal(
 
 def lower_set_or_bag_membership(f: FunctionWriter, collection: RuntimeValue, x: Val) -> Term:
     """Return the condition that an element is in a set or bag."""
+    collection = widen_for_search(f, collection, x)
     shape = collection.shape
     if isinstance(shape, SetSplitByClassShape):
         found = []

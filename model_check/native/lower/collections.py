@@ -18,6 +18,7 @@ from .coercion import (
     lower_element_removal,
     lower_set_or_bag_membership,
     try_encode_list_element,
+    widen_for_search,
 )
 from .element_codes import codes_equal_term, split_list_into_slot_codes
 from .encoding import encode
@@ -177,8 +178,10 @@ def lower_class_filter(f: StateFunctionWriter, e: n.ClassFilter) -> Val:
 
 def lower_bag_count(f: StateFunctionWriter, e: n.BagCount) -> Val:
     bag = coerce_to_inferred_shape(f, f.lower_expression(e.bag))
+    x = f.lower_expression(e.element)
+    bag = widen_for_search(f, bag, x)
     assert isinstance(bag.shape, SortedListShape)
-    code, placed = try_encode_list_element(f, bag.shape, f.lower_expression(e.element))
+    code, placed = try_encode_list_element(f, bag.shape, x)
     placed = f.assign_to_local_if_large(placed)
     total: Term = Const(0)
     for here in split_list_into_slot_codes(bag.shape, bag.lanes):

@@ -25,7 +25,7 @@ from ...ir.sorts import (
 from . import terms as t
 from .code_writer import FunctionWriter
 from .coercion import coerce
-from .shape_inference import infer_shape, join_shapes
+from .shape_inference import add_record_classes, infer_shape, join_shapes
 from .shapes import SeqShape
 from .terms import FALSE, TRUE, Const, Term
 from .value_access import (
@@ -162,7 +162,9 @@ def lower_option_selection(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val
         return StaticValue(sort, (None,))
     of = y if x is None else x if y is None else lower_value_selection(f, test, x, y)
     assert of is not None
-    return OptionalValue(sort, t.select(test, there, here), of)
+    return OptionalValue(
+        OptionSort(add_record_classes(sort.of, of.sort)), t.select(test, there, here), of
+    )
 
 
 def lower_map_key_index(f: FunctionWriter, sort: MapSort, key: Val) -> Term:

@@ -24,7 +24,12 @@ from ...ir.sorts import (
 from . import terms as t
 from .adaptive_bounds import LARGEST_INT
 from .code_writer import make_if_header
-from .coercion import coerce_to_inferred_shape, lower_element_insertion, lower_element_removal
+from .coercion import (
+    coerce_to_inferred_shape,
+    lower_element_insertion,
+    lower_element_removal,
+    widen_to_hold,
+)
 from .collections import (
     lower_bag_count,
     lower_class_filter,
@@ -197,6 +202,7 @@ class ExpressionWriter(StateFunctionWriter):
                 )
             case n.WithElement():
                 collection = coerce_to_inferred_shape(self, self.lower_expression(e.collection))
+                collection = widen_to_hold(self, collection, e.element.sort)
                 return lower_element_insertion(self, collection, self.lower_expression(e.element))
             case n.WithoutElement():
                 collection = coerce_to_inferred_shape(self, self.lower_expression(e.collection))

@@ -163,7 +163,8 @@ def try_map_by_shifts(f: StateFunctionWriter, e: n.Fold) -> Val | None:
                 if found is None:
                     return None
                 for (target, by), mask in found.items():
-                    moved[piece.lanes[part.first + k], target, by] = mask
+                    key = piece.lanes[part.first + k], target, by  # two lanes may be one term
+                    moved[key] = moved.get(key, 0) | mask
     if len(moved) > MOST_CARRIED:
         return None
     lanes: list[Term] = [Const(0)] * len(shape.lanes)

@@ -8,6 +8,7 @@ from functools import partial
 from ...ir.sorts import (
     NEVER,
     IntSort,
+    MapSort,
     OptionSort,
     RecordSort,
     SeqSort,
@@ -15,6 +16,8 @@ from ...ir.sorts import (
     Sort,
     TupleSort,
     UnionSort,
+    common_sort,
+    is_subsort,
     record_alternatives,
 )
 from .code_writer import FunctionWriter
@@ -45,6 +48,7 @@ from .values import (
 __all__ = [
     "infer_shape",
     "join_shapes",
+    "add_record_classes",
     "loop_carried_shape",
     "shape_for_temporary",
     "unreachable_placeholder",
@@ -52,16 +56,18 @@ __all__ = [
 
 
 def infer_shape(f: FunctionWriter, v: Val) -> Shape:
-    """Return a shape that is large enough for a value."""
+    """Return a shape that is large enough for a value. Its sort has exactly the record classes
+    that it can hold, which may be fewer than the value's sort has."""
     match v:
         case RuntimeValue():
             return v.shape
         case ProductValue():
             if isinstance(v.sort, RecordSort):
                 return f.layout.shape_for_record(v.sort)
-            return ProductShape(v.sort, tuple(map(partial(infer_shape, f), v.parts)))
+            return _tuple_shape(map(partial(infer_shape, f), v.parts))
         case OptionalValue():
-            return OptionShape(v.sort, infer_shape(f, v.of))
+            of = infer_shape(f, v.of)
+            return OptionShape(OptionSort(of.sort), of)
         case MapValue():
             return MapShape(
                 v.sort, len(v.entries), join_shapes(f, map(partial(infer_shape, f), v.entries))
@@ -71,7 +77,7 @@ def infer_shape(f: FunctionWriter, v: Val) -> Shape:
                 if not v.items:
                     return SeqShape(v.sort, shape_for_temporary(f, v.sort.of), 0)
                 of = join_shapes(f, map(partial(infer_shape, f), v.items))
-                return SeqShape(v.sort, of, len(v.items))
+                return SeqShape(SeqSort(of.sort), of, len(v.items))
             return shape_for_temporary(f, v.sort)
         case StaticValue():
             return infer_static_shape(f, v)
@@ -138,10 +144,10 @@ def join_two_shapes(f: FunctionWriter, a: Shape, b: Shape) -> Shape:
             of = join_two_shapes(f, a.of, b.of)
             return OptionShape(OptionSort(of.sort), of)
         case SeqShape(), SeqShape():
-            return SeqShape(a.sort, join_two_shapes(f, a.of, b.of), max(a.room, b.room))
+            of = join_two_shapes(f, a.of, b.of)
+            return SeqShape(SeqSort(of.sort), of, max(a.room, b.room))
         case ProductShape(sort=TupleSort()), ProductShape():
-            parts = tuple(map(partial(join_two_shapes, f), a.parts, b.parts))
-            return ProductShape(a.sort, parts)
+            return _tuple_shape(map(partial(join_two_shapes, f), a.parts, b.parts))
         case SortedListShape(), SortedListShape() if a.of == b.of:
             return SortedListShape(a.sort, a.of, max(a.room, b.room), a.place)
         case SetSplitByClassShape(), SetSplitByClassShape() if a.sort == b.sort:
@@ -156,10 +162,21 @@ def join_two_shapes(f: FunctionWriter, a: Shape, b: Shape) -> Shape:
                 classes = (*record_alternatives(a.sort.of), *record_alternatives(b.sort.of))
                 return shape_for_temporary(f, SetSort(UnionSort(tuple(dict.fromkeys(classes)))))
         case MapShape(), MapShape():
-            return MapShape(a.sort, a.keys, join_two_shapes(f, a.of, b.of))
+            of = join_two_shapes(f, a.of, b.of)
+            return MapShape(MapSort(a.sort.key, of.sort), a.keys, of)
         case ((ProductShape() | UnionShape()), (ProductShape() | UnionShape())):
             records = dict.fromkeys((*record_alternatives(a.sort), *record_alternatives(b.sort)))
             return shape_for_temporary(f, UnionSort(tuple(records)))
         case _:
             pass
-    return shape_for_temporary(f, a.sort)
+    return shape_for_temporary(f, add_record_classes(a.sort, b.sort))
+
+
+def add_record_classes(a: Sort, b: Sort) -> Sort:
+    """Return ``a`` with the record classes of ``b`` added, at any depth."""
+    return a if is_subsort(b, a) else common_sort(a, b) or a
+
+
+def _tuple_shape(given: Iterable[Shape]) -> ProductShape:
+    parts = tuple(given)
+    return ProductShape(TupleSort(tuple(x.sort for x in parts)), parts)
