@@ -256,3 +256,32 @@ def test_system_exit_in_a_specification_is_an_error(place: str, run: Run) -> Non
 def test_an_action_that_exits_is_refused(run: Run) -> None:
     action = "    @action\n    def a(self) -> None:\n        sys.exit(0)\n"
     assert run(QUITS + VARIANT + action + listed("Variant"), "check", "--engine", "python")[0] == 65
+
+
+QUEUED = """
+@record
+class Note:
+    source: Node
+    dest: Node
+    first: bool
+class Queued(Spec):
+    net: Network[Note]
+    def init(self) -> None:
+        super().init()
+        self.net = Network()
+    @action
+    def go(self, n: Node) -> None:
+        self.net.send(Note(n, n, True))
+        self.net.send(Note(n, n, False))
+"""
+
+
+@pytest.mark.parametrize(("word", "expected"), [("has", 0), ("lacks", 12)])
+def test_conform_sees_the_messages_behind_the_first_of_a_channel(
+    word: str, expected: int, run: Run, tmp_path: Path
+) -> None:
+    log = tmp_path / "run.jsonl"
+    step = {"step": "go", "state": {"net": {word: [{"first": False}]}}}
+    log.write_text(f'{{"network": "fifo", "unseen": []}}\n{json.dumps(step)}\n')
+    code, output = run(QUEUED + listed("Queued", nodes=1), "conform", str(log), "--spec")
+    assert code == expected, output

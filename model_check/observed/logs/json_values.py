@@ -120,7 +120,7 @@ def encode_value(value: Any) -> Any:
         case Map():
             return {render_map_key(key): encode_value(x) for key, x in value.items()}
         case Set() | frozenset() | Bag() | Network():
-            return {"has": sorted((encode_value(x) for x in value), key=repr)}
+            return {"has": sorted(map(encode_value, _held_elements(value)), key=repr)}
         case _ if is_record(value):
             parts = {name: encode_value(x) for name, x in record_fields(value)}
             return {"is": type(value).__name__, **parts}
@@ -128,6 +128,14 @@ def encode_value(value: Any) -> Any:
             return [encode_value(x) for x in value]
         case _:
             return render(value)
+
+
+def _held_elements(collection: Any) -> Any:
+    """Return the elements of a set or bag, or all messages in flight. Iterating over a FIFO network
+    gives only the first of each channel."""
+    if isinstance(collection, Network) and collection._queues:
+        return dict.fromkeys(itertools.chain.from_iterable(collection._queues.values()))
+    return collection
 
 
 @lru_cache(maxsize=64)
@@ -165,11 +173,12 @@ def describe_mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
         case tuple() if is_record(value) and isinstance(said, list):
             yield from describe_mismatches(said, tuple(value), place)
         case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):
+            held = _held_elements(value)
             for x in said.get("has", ()):
-                if not any(logged_json_matches_value(x, y) for y in value):
+                if not any(logged_json_matches_value(x, y) for y in held):
                     yield f"{place} has {x} in the log, but not in the specification"
             for x in said.get("lacks", ()):
-                if any(logged_json_matches_value(x, y) for y in value):
+                if any(logged_json_matches_value(x, y) for y in held):
                     yield f"{place} has {x} in the specification, but not in the log"
         case tuple() if isinstance(said, dict) and "length" in said and not is_record(value):
             yield from describe_mismatches(said["length"], len(value), f"the length of {place}")
