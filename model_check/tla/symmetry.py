@@ -85,7 +85,7 @@ def find_asymmetric_lines(
         search.view,
     )
     names = [root.__name__ for root in roots if root is not None]
-    seen, listed = {"unassigned", "unset"}, x.sorted
+    seen, listed = {"unset"}, x.sorted
     for name in names:  # grows while it is read
         for node in ast.walk(x.sources[name]):
             if isinstance(node, ast.Name) and node.id in ("chosen", "watched"):

@@ -40,6 +40,8 @@ MANY_PARTS = 2_000
 use, because the uses multiply with each definition that passes it on."""
 MOST_ROUNDS = 8
 FIRST_DEPTH = 4
+NEXT_STATE = re.compile(r"(?<![\w.])after\.")
+"""Matches the parameter of a step invariant, but no variable or field whose name ends like it."""
 
 
 def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scope: Scope) -> Thing:
@@ -174,9 +176,9 @@ def lambda_lift(
     """Call a helper that was generated in the scope ``around``, passing the names that it uses."""
     text, owner = "\n".join(helper.lines), "self"
     if mentions_name("after", text):
-        if StatementScheduler(t.helpers).members_used(text.replace("after.", "")) & set(t.names):
+        if StatementScheduler(t.helpers).members_used(NEXT_STATE.sub("_.", text)) & set(t.names):
             raise cannot_import_error("recursion or a fold over two states")
-        text, owner = re.sub(r"\bafter\.", "self.", text), "after"
+        text, owner = NEXT_STATE.sub("self.", text), "after"
     more = {n: t.facts.get(n, type_) for n, type_ in around.items() if mentions_name(n, text)}
     parameters = {**helper.parameters, **more}
     text = text.replace(marks[1], "".join(f", {n}" for n in more))

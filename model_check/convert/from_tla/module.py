@@ -406,7 +406,7 @@ class _ModuleTranslator:
             if x in blocks
         ]
         general = {*(x.name for x in sorts), *constants}
-        classes += self.format_restrict_call(general)
+        classes += self.format_restrict_call(general, is_searched=bool(expected))
         text = "\n\n\n".join(
             [*classes, "\n".join(self.format_models_list(settings, expected, compared))]
         )
@@ -431,8 +431,9 @@ class _ModuleTranslator:
         ]
         return "\n".join([*head, "", "", text]) + "\n"
 
-    def format_restrict_call(self, general: set[str]) -> list[str]:
-        """Generate the ``restrict`` call that lists what the import fixed or left out, if any."""
+    def format_restrict_call(self, general: set[str], *, is_searched: bool) -> list[str]:
+        """Generate the ``restrict`` call that lists what the import fixed or left out, if any. The
+        module ``is_searched`` if its verdict is known."""
         if self.lessons.mixes_kinds:
             self.t.narrowing.record_assumption("no values of different kinds are compared")
             self.t.narrowing.assumes_values = True
@@ -450,6 +451,9 @@ class _ModuleTranslator:
         )
         if model.action_constraints and model.configuration.deadlock:
             conditions.append("deadlock is left out")
+        if model.configuration.deadlock and not (is_searched or self.for_proof):
+            # A step that Next does not have could hide a deadlock.
+            conditions += [f"{name} adds no step to Next" for name in self.fairness.added]
         if not sizes and not conditions:
             return []
         lines = [

@@ -17,7 +17,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from .. import syntax as s
-from ..errors import EvaluationError, TlaError
+from ..errors import TlaError
 from ..names import (
     CachedExpression,
     DefinedOperator,
@@ -34,7 +34,7 @@ from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import NonShortCircuitGuards
-from .levels import NEXT, NOW, PRIMED, bound_names, count_uses, is_strict_in
+from .levels import DRAWN, NEXT, NOW, PRIMED, REGISTER, bound_names, count_uses, is_strict_in
 from .recursive_actions import RecursiveActionCompiler, rewrite_forall_as_recursion
 from .strict import expect_set
 from .tlc_order import in_tlc_order
@@ -45,13 +45,6 @@ MOST_LOOPS = 12
 """Python allows only twenty nested blocks."""
 MOST_UNFOLDINGS = 3
 """A definition that is nested in itself more often than this is compiled as a recursive action."""
-
-
-def raise_unassigned_variable(name: str, action: str) -> None:
-    raise EvaluationError(
-        f"{action} does not say what {name} is",
-        f"add `{name} = ...` to it" + (f", or `UNCHANGED {name[:-1]}`" if name[-1] == "'" else ""),
-    )
 
 
 class ActionCompiler:
@@ -67,7 +60,6 @@ class ActionCompiler:
         tests = EnabledCompiler(self)
         expressions.action_operators["ENABLED"] = tests.compile_enabled
         expressions.action_operators["\\cdot"] = tests.compile_composition_as_predicate
-        expressions.globals["unassigned"] = raise_unassigned_variable
 
     # --------------------------------------------------------------------------- functions
     def compile_init(
@@ -175,10 +167,11 @@ class ActionCompiler:
             return [self.code.if_statement(self.code.constant("action"), body)]
         before = self.code.set_source_location(e.at)
         try:
-            if self.mode.duplicates:
+            level = self.x.levels.level_of(e, scope)
+            if self.mode.duplicates or level & DRAWN:
                 branches = not self.assigns_all_variables(frame)
             else:
-                branches = bool(self.x.levels.level_of(e, scope) & self.level_flag_for_assignment)
+                branches = bool(level & self.level_flag_for_assignment)
             if branches:
                 return self.compile_action_by_node_type(e, scope, frame, place, then)
             return self.compile_guard(e, scope, frame, place, then)
@@ -272,6 +265,9 @@ class ActionCompiler:
                 return self.compile_if_or_case([(test, yes)], no, scope, frame, place, then)
             case s.Case(arms, other):
                 return self.compile_if_or_case(list(arms), other, scope, frame, place, then)
+            case s.Let(definitions, body) if self.x.levels.level_of(e, scope) & (REGISTER | DRAWN):
+                inside = self.x.levels.let_scope(definitions, scope)  # TLC evaluates each use
+                return self.compile_action(body, inside, frame, place, then)
             case s.Let():
                 inside, values = self.x.compile_let_bindings(e, scope, frame)
                 return [
@@ -601,7 +597,11 @@ class ActionCompiler:
                 continue
             value = self.x.compile_argument((arg, scope), frame)
             shown = place.head and self.mode.detailed
-            if isinstance(value, ast.Name) and not level & NOW:
+            if level & REGISTER:
+                code, later = self.code.fresh_name(name), self.code.lambda_([], value)
+                values.append(self.code.assign(code, self.code.call("Thunk", later)))
+                found[name] = CachedExpression(code, arg, scope, frame.now, True)
+            elif isinstance(value, ast.Name) and not level & NOW:
                 found[name] = Substitution(arg, scope)
                 names.append((name, value.id))
             elif (is_cheap_and_total(value) and not shown) or (
@@ -660,8 +660,8 @@ class ActionCompiler:
         parts: list[s.Expr] = []
         names: dict[str, Meaning] = {}
         for value in in_tlc_order(expect_set(known[0])):
-            name = self.x.store_global(value, bound.names[0])
-            names[name] = LocalBinding(name)
+            name = f"element {len(parts)}"  # no module can define a name with a space
+            names[name] = LocalBinding(self.x.store_global(value, bound.names[0]))
             binding = s.Definition(bound.names[0], (), s.Apply(name, at=e.at), at=e.at)
             parts.append(s.Let((binding,), e.body, at=e.at))
         return self.compile_conjunction(tuple(parts), scope.child_scope(names), frame, place, then)

@@ -24,6 +24,8 @@ __all__ = [
 FILENAME = "<tla>"
 FILE = 1_000_000
 """A Python line number is the file's index times this, plus the TLA+ line."""
+EAGER_CALLERS = ("apply_except_at_path", "choose", "chosen", "evaluate_deferring_error")
+"""Run-time helpers that call a function before they return, and do not keep it."""
 
 
 class AstLocation(TypedDict):
@@ -196,9 +198,36 @@ def is_cheap_and_total(code: ast.expr) -> bool:
             return False
 
 
+def capture_assigned_names_by_value(tree: ast.AST) -> None:
+    """Turn ``lambda: i`` into ``lambda *, i=i: i`` if the tree assigns to ``i``.
+
+    A Python closure reads the latest value of a loop variable, and a lazy function, set or LET
+    definition may be evaluated after the iteration that created it.
+    """
+    assigned: set[str] = set()
+    called_at_once: set[ast.AST] = set()
+    escaping: list[ast.Lambda] = []
+    for node in ast.walk(tree):  # a call comes before its parts
+        if isinstance(node, ast.Name):
+            if isinstance(node.ctx, ast.Store):
+                assigned.add(node.id)
+        elif isinstance(node, ast.Call):
+            is_eager = isinstance(node.func, ast.Name) and node.func.id in EAGER_CALLERS
+            called_at_once.update(node.args if is_eager else [node.func])
+        elif isinstance(node, ast.Lambda) and node not in called_at_once:
+            escaping.append(node)
+    for function in escaping if assigned else ():
+        names = [x for x in ast.walk(function.body) if isinstance(x, ast.Name)]
+        own = {x.id for x in names if isinstance(x.ctx, ast.Store)}
+        free = {x.id: x for x in names if x.id in assigned and x.id not in own}
+        function.args.kwonlyargs = [ast.copy_location(ast.arg(n), x) for n, x in free.items()]
+        function.args.kw_defaults = [*free.values()]
+
+
 def compile_ast_to_bytecode(tree: ast.Expression | ast.Module, mode: str) -> CodeType:
     """Compile a Python syntax tree. Syntax warnings are suppressed, because the same problems raise
     errors on evaluation."""
+    capture_assigned_names_by_value(tree)
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", SyntaxWarning)
         return compile(tree, FILENAME, mode)

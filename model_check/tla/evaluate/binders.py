@@ -179,7 +179,7 @@ def function_domain_if_constant(x: Compiler, e: s.FunctionLiteral, scope: Scope)
     if len(e.bounds) != 1 or len(e.bounds[0].names) != 1 or e.bounds[0].domain is None:
         return None
     known = x.try_evaluate_constant(e.bounds[0].domain, scope)
-    return None if known is None else known[0]
+    return known[0] if known and isinstance(known[0], frozenset | LazySet) else None
 
 
 def target_as_load_expression(x: Compiler, target: Any) -> ast.expr:

@@ -37,6 +37,7 @@ from .levels import (
     NEXT,
     NOW,
     PRIMED,
+    REGISTER,
     TEMPORAL,
     LevelAnalysis,
     count_uses,
@@ -259,7 +260,8 @@ class ExpressionCompiler:
             case "TRUE" | "FALSE", ():
                 return self.code.constant(e.name == "TRUE")
             case "'", (inner,):
-                if frame.then is None and not self.levels.level_of(inner, scope) & ~LOCAL:
+                level = self.levels.level_of(inner, scope)
+                if frame.then is None and not level & ~(LOCAL | REGISTER):
                     return self.compile_expression(inner, scope, frame)
                 if frame.then is None:
                     raise TlaError(
@@ -470,9 +472,8 @@ class ExpressionCompiler:
         if is_inlined or (lacks_next and not (args and self.static.is_recursive(defined))):
             if not args:
                 return self.compile_nullary_definition_body(defined, frame)
-            names = [p.name for p in definition.parameters]
-            given = {n: Substitution(*a) for n, a in zip(names, args, strict=True)}
-            return self.compile_expression(body, defined.scope.child_scope(given), frame)
+            given = [Substitution(*a) for a in args]
+            return self.compile_expression(*self.static.inline_call(defined, given), frame)
         return self.compile_call(defined, level, args, frame)
 
     def compile_constant_definition(self, defined: DefinedOperator) -> ast.expr:
@@ -670,7 +671,8 @@ class ExpressionCompiler:
                 elif level and used > 1:
                     name = self.code.fresh_name(definition.name)
                     value = self.compile_expression(body, scope, frame)
-                    needed = is_cheap_and_total(value) or is_strict_in(e.body, definition.name)
+                    is_strict = not level & REGISTER and is_strict_in(e.body, definition.name)
+                    needed = is_strict or is_cheap_and_total(value)
                     if not needed:
                         value = self.code.call("Thunk", self.code.lambda_([], value))
                     values.append((name, value))

@@ -167,12 +167,12 @@ class _NonShortCircuitGuardCompiler:
         is_recursive = bool(given) and self.x.static.is_recursive(defined)
         if self.unfolding.count(defined) >= (MOST_NESTED_USES if given and not is_recursive else 1):
             return self.compile_call_of_copy(defined, given) if defined in self.copies else None
-        found = self.inline_definition(defined, body, given)
+        found = self.inline_definition(defined, given)
         if found is None or not is_recursive or defined in self.copies:
             return found
         eager = replace(defined.definition, body=s.Apply("every branch", (body,), at=body.at))
         self.copies[defined] = DefinedOperator(eager, defined.scope)
-        return self.inline_definition(defined, body, given)
+        return self.inline_definition(defined, given)
 
     def compile_call_of_copy(
         self, defined: DefinedOperator, given: Sequence[Substitution]
@@ -184,12 +184,10 @@ class _NonShortCircuitGuardCompiler:
         return self.compile_short_circuiting(call, defined.scope.child_scope(names))
 
     def inline_definition(
-        self, defined: DefinedOperator, body: s.Expr, given: Sequence[Substitution]
+        self, defined: DefinedOperator, given: Sequence[Substitution]
     ) -> ast.expr | None:
-        parameters = (p.name for p in defined.definition.parameters)
-        names: dict[str, Meaning] = dict(zip(parameters, given, strict=True))
         self.unfolding.append(defined)
         try:
-            return self.compile(body, defined.scope.child_scope(names))
+            return self.compile(*self.x.static.inline_call(defined, given))
         finally:
             self.unfolding.pop()

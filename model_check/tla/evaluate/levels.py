@@ -34,6 +34,7 @@ __all__ = [
     "NOW",
     "PARAMETER",
     "PRIMED",
+    "REGISTER",
     "SHIFTS",
     "TEMPORAL",
     "LevelAnalysis",
@@ -51,6 +52,9 @@ and randomness."""
 SHIFTS = 256
 """The flag of an expression that may read a parameter in a state other than the current one or the
 next: it composes actions, or primes a parameter under ENABLED."""
+REGISTER = 512
+"""The flag of an expression that uses a register in a model that writes one. As in TLC, it is
+evaluated when its value is first needed, since an earlier moment could give another result."""
 
 TEMPORAL_OPERATORS = ("[]", "<>", "~>", "-+->")
 
@@ -216,6 +220,9 @@ class LevelAnalysis:
                 return 0
             case BuiltInOperator(name) if name in RANDOM:
                 return DRAWN
+            case BuiltInOperator(name) if name in REGISTER_READERS + REGISTER_WRITERS:
+                is_written = not self.root.facts.used.isdisjoint(REGISTER_WRITERS)
+                return LOCAL | (REGISTER if is_written else 0)
             case BuiltInOperator():
                 return LOCAL if meaning.name in IMPURE else 0
             case Substitution(expression, scope):
@@ -370,16 +377,8 @@ def select_subexpression(e: s.Subexpression, body: s.Expr, *, is_used: bool = Tr
 
 
 RANDOM = ("RandomElement", "RandomSubset", "RandomSetOfSubsets")
-IMPURE = (
-    *RANDOM,
-    "JavaTime",
-    "TLCGet",
-    "TLCSet",
-    "TLCGetOrDefault",
-    "TLCGetAndSet",
-    "Trace",
-    "TLCEvalDefinition",
-)
+REGISTER_READERS, REGISTER_WRITERS = ("TLCGet", "TLCGetOrDefault"), ("TLCSet", "TLCGetAndSet")
+IMPURE = (*RANDOM, *REGISTER_READERS, *REGISTER_WRITERS, "JavaTime", "Trace", "TLCEvalDefinition")
 
 
 def bound_names(e: s.Expr) -> tuple[str, ...]:

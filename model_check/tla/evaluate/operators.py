@@ -110,7 +110,7 @@ def make_recursive_function(
     over: Any, make: Callable[[Value], Callable[[Value], Value]]
 ) -> LazyFunction:
     """Create a recursive function: ``make`` receives the function and returns its rule."""
-    made = LazyFunction(over, lambda _: None)
+    made = LazyFunction(strict.expect_set(over), lambda _: None)
     made._rule = make(made)
     return made
 
@@ -192,6 +192,13 @@ def raise_unassigned_read(name: str) -> Value:
     raise EvaluationError(*unassigned_read_message(name))
 
 
+def raise_unassigned_variable(name: str, action: str) -> None:
+    raise EvaluationError(
+        f"{action} does not say what {name} is",
+        f"add `{name} = ...` to it" + (f", or `UNCHANGED {name[:-1]}`" if name[-1] == "'" else ""),
+    )
+
+
 def equivalent(a: Value, b: Value) -> bool:
     return strict.expect_boolean(a) is strict.expect_boolean(b)
 
@@ -249,6 +256,7 @@ HELPERS: dict[str, Any] = {
     "expect_tuples": expect_tuples,
     "charge_constant_loop": charge_constant_loop,
     "raise_unassigned_read": raise_unassigned_read,
+    "unassigned": raise_unassigned_variable,
     "enter_recursive_action": lambda: charge_work(1),
     "level": lambda: REGISTERS["level"],
     "get_register": get_register,

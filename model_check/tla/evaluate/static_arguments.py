@@ -16,8 +16,18 @@ from dataclasses import replace
 
 from .. import syntax as s
 from ..errors import TlaError, unsupported_construct_error
-from ..names import BuiltInOperator, DefinedOperator, Scope, Substitution
-from .levels import ENABLES, NEXT, NOW, PRIMED, SHIFTS, LevelAnalysis, children, count_uses
+from ..names import BuiltInOperator, DefinedOperator, Meaning, Scope, Substitution
+from .levels import (
+    ENABLES,
+    NEXT,
+    NOW,
+    PRIMED,
+    REGISTER,
+    SHIFTS,
+    LevelAnalysis,
+    children,
+    count_uses,
+)
 
 __all__ = ["MOST_NESTED", "StaticArgumentSpecialiser", "changing_argument_error"]
 
@@ -62,12 +72,31 @@ class StaticArgumentSpecialiser:
         return level
 
     def needs_inlining(self, defined: DefinedOperator, args: Sequence[Given]) -> bool:
-        """Whether an operator that is not recursive may evaluate an argument in another state."""
+        """Whether an operator that is not recursive may evaluate an argument in another state, or
+        with other contents of the registers."""
+        if any(self.levels.level_of(*arg) & REGISTER for arg in args):
+            if not self.is_recursive(defined):
+                return True
         level = self.level_of_call(defined, args)
         if not (args and level & (PRIMED | ENABLES)):
             return bool(level & PRIMED)
         changes = level & PRIMED or any(self.levels.level_of(*arg) & (NOW | NEXT) for arg in args)
         return bool(changes) and not self.is_recursive(defined)
+
+    def inline_call(self, defined: DefinedOperator, args: Sequence[Substitution]) -> Given:
+        """Return an operator's body and its scope. An argument that uses a register is bound by a
+        LET, so that it is evaluated at most once (call by need)."""
+        definition, names, shared = defined.definition, dict[str, Meaning](), list[s.Definition]()
+        body = definition.body
+        assert not isinstance(body, s.Instance)
+        for parameter, arg in zip(definition.parameters, args, strict=True):
+            name = parameter.name
+            if not parameter.arity and self.levels.level_of_resolved_name(arg) & REGISTER:
+                name = f"argument {name}"
+                shared.append(s.Definition(parameter.name, (), s.Apply(name), at=body.at))
+            names[name] = arg
+        inside = defined.scope.child_scope(names)
+        return s.Let(tuple(shared), body, at=body.at) if shared else body, inside
 
     def find_parameters_passed_by_name(
         self, defined: DefinedOperator, args: Sequence[Given]

@@ -10,7 +10,7 @@ import pytest
 
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
-from ballotproof.model_check.convert.from_tla.module import import_as_text
+from ballotproof.model_check.convert.from_tla.module import import_as_text, import_model
 from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
 
@@ -230,3 +230,25 @@ def test_an_error_that_a_method_would_skip_is_declared(first, step, declared, tm
     text = run_on_large_stack(lambda: import_as_text(load(path)))
     restrictions = text.partition("restrict(")[2]
     assert declared in restrictions if declared else not restrictions, text
+
+
+@pytest.mark.parametrize("name", ["after", "r_after"])
+def test_a_variable_is_not_taken_for_the_next_state(name, tmp_path):
+    text = rf"""EXTENDS Integers, SequencesExt  VARIABLES x, {name}
+Init == x = 0 /\ {name} = [f |-> 0]
+Next == x < 2 /\ x' = x + 1 /\ {name}' = [f |-> x + 1]
+Claim == [][x > 450 => FoldLeft(LAMBDA a, b : x' - {name}.f, 0, <<1>>) = 0]_x"""
+    path = put(tmp_path, text, "INIT Init NEXT Next PROPERTY Claim CHECK_DEADLOCK FALSE")
+    assert "a fold over two states" in " ".join(run("import", str(path)).output.split())
+
+
+@pytest.mark.parametrize("is_searched", [False, True])
+def test_a_fair_action_that_could_hide_a_deadlock_is_declared(is_searched, tmp_path):
+    text = r"""EXTENDS Integers  VARIABLE x
+Init == x = 0
+Back == x = 450 /\ x' = 0
+Spec == Init /\ [][x < 450 /\ x' = (x + 1) % 3]_x /\ WF_x(Back)
+Claim == <>(x = 0)"""
+    model = load(put(tmp_path, text, "SPECIFICATION Spec PROPERTY Claim"))
+    result = run_on_large_stack(lambda: import_model(model, with_expectation=is_searched))
+    assert ("Back_fair adds no step to Next" in result.text) != is_searched

@@ -577,6 +577,41 @@ FUNCTIONS_AS_ACTIONS = [
     )
 ]
 
+LAZY_VALUES = [
+    broken(text, INV)
+    for text in (
+        "Inv == [i \\in 1..2 |-> [k \\in Nat |-> i + n]][1][5] = 2 + n",
+        "Inv == 1 \\in [i \\in 1..2 |-> {k \\in Nat : k < i + n - n}][1]",
+        "F(Op(_)) == LET f[k \\in 0..1] == IF k = 0 THEN Op(0) ELSE f[0] IN f\n"
+        "Inv == [i \\in 1..2 |-> F(LAMBDA k : i + n)][1][1] = 2 + n",
+        "F(v) == TLCSet(1, 2) /\\ v = 1\nInv == TLCSet(1, 1) /\\ F(TLCGet(1))",
+        "F(v) == v = 1 /\\ TLCSet(1, 2) /\\ v = 2\nInv == TLCSet(1, 1) /\\ F(TLCGet(1))",
+        "F(u) == TLCGet(1) = 1 \\/ u\nInv == TLCSet(1, 1) /\\ F(TLCSet(1, 2)) /\\ TLCGet(1) = 2",
+        "Inv == TLCSet(1, 1) /\\ LET v == TLCGet(1) IN (IF TLCSet(1, 2) THEN v + v ELSE v) = 2",
+    )
+] + [
+    broken(f"Start == n = <<0, 0>>\nInv == n[1] # 2\n{text}", STEPS)
+    for text in (
+        "Step == \\E i \\in 1..2 :\n"
+        "  LET j == i  f[k \\in 1..2] == IF k = 1 THEN j + j ELSE f[1] IN n' = f",
+        "A(v) == TLCSet(1, 2) /\\ n' = <<v, v>>\nStep == TLCSet(1, 1) /\\ A(TLCGet(1))",
+        "Step == TLCSet(1, 1) /\\ LET v == TLCGet(1) IN v = 1 /\\ TLCSet(1, 2) /\\ n' = <<v, v>>",
+        "Step == LET v == RandomElement(1..99999) IN v # v /\\ n' = <<2, 2>>",
+        "G(k) == LET v == RandomElement(1..k) IN v # v\nStep == G(99999) /\\ n' = <<2, 2>>",
+    )
+]
+NUMBERED = [f"i_{k}" for k in range(1, 30)]
+"""Names that the generated code may also use."""
+BINDERS = [
+    broken(
+        "".join(f"{name} == 2\n" for name in NUMBERED)
+        + f"Start == n = 0\nStep == \\A i \\in {{1}} : n' = {' + '.join(NUMBERED)}\nInv == n # 58",
+        STEPS,
+    ),
+    Case("error", "Inv == [i \\in <<1, 2>> |-> n][1] = n", INV),
+    Case("error", "f[i \\in <<1, 2>>] == IF i = 1 THEN n ELSE f[1]\nInv == f[2] = n", INV),
+]
+
 CASES = [*TRIVIAL, *CONFIGURATIONS, *NAMES, *LEVELS, *REPLACEMENTS, *REGISTERS, *EVALUATION]
 CASES += [Case("error", "V == <<n, Nat>>", SPEC + "VIEW V")]
-CASES += [*ORDER, *ASSIGNMENTS, *READING, *FUNCTIONS_AS_ACTIONS]
+CASES += [*ORDER, *ASSIGNMENTS, *READING, *FUNCTIONS_AS_ACTIONS, *LAZY_VALUES, *BINDERS]
