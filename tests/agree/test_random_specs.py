@@ -45,6 +45,9 @@ SEED = 2014
 SOAK = 20_000
 """What `make test-nightly` draws, other ones each time."""
 
+SOAK_PARTS = 40
+"""They are divided among so many tests, so that each ends well within the limit for a hung test."""
+
 RARE = {n.LetIn}
 """Nodes that the front end makes of a few specifications only."""
 
@@ -150,10 +153,11 @@ def _kinds(spec: n.Spec) -> dict[str, bool]:
     }
 
 
-def agree_on(count: int, otherwise: int, formulas: int, states: int) -> Population:
-    """So many specifications, on which the engines must agree, from the seed that is asked for, or
-    else from ``otherwise``; of the first ``formulas`` that have one, formulas are asked."""
-    first = int(os.environ.get("BALLOTPROOF_SEED", otherwise))
+def agree_on(count: int, otherwise: int, formulas: int, states: int, skip: int = 0) -> Population:
+    """Require the engines to agree on ``count`` specifications, starting ``skip`` seeds after
+    ``BALLOTPROOF_SEED``, or else after ``otherwise``. The first ``formulas`` that have an encoding
+    are also checked symbolically."""
+    first = int(os.environ.get("BALLOTPROOF_SEED", otherwise)) + skip
     population = Population(to_ask=formulas)
     for seed in range(first, first + count):
         population.add(seed, states)
@@ -191,8 +195,12 @@ def test_all_engines_agree() -> None:
 
 @pytest.mark.slow
 @pytest.mark.nightly
-def test_all_engines_agree_for_long() -> None:
-    print(agree_on(SOAK, random.randrange(1 << 32), SOAK, states=100))
+@pytest.mark.parametrize("part", range(SOAK_PARTS))
+def test_all_engines_agree_for_long(part: int) -> None:
+    count = SOAK // SOAK_PARTS
+    population = agree_on(count, random.randrange(1 << 32), count, states=100, skip=part * count)
+    print(population)
+    assert population.asked > count // 2, population
 
 
 def test_the_texts_are_well_typed(tmp_path: Path) -> None:
