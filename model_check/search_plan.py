@@ -129,17 +129,18 @@ def _refuse_conflicting_resources(plan: Plan) -> None:
         return
     if resources.cluster is not None:
         raise UsageError(
-            "the workers of a cluster keep states as a whole; leave out --cluster or --fingerprint"
+            "the workers of a cluster keep states as a whole; "
+            "leave out --cluster or --fingerprint (or --hash-only)"
         )
     if resources.checkpoint is not None:
         raise UsageError(
             "a checkpoint holds states as a whole, which --fingerprint does not keep; "
-            "leave out --checkpoint or --fingerprint"
+            "leave out --checkpoint or --fingerprint (or --hash-only)"
         )
     if resources.disk is not None:
         raise UsageError(
             "states on disk are known as a whole, and fingerprints stay in memory; "
-            "leave out --disk or --fingerprint"
+            "leave out --disk or --fingerprint (or --hash-only)"
         )
 
 

@@ -45,8 +45,8 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
         case StopReason.INTERRUPTED:
             return "interrupted"
         case StopReason.DEPTH:
-            deep = "" if evidence.depth is None else f" {evidence.depth}"
-            return f"nothing violated up to depth{deep}"
+            depth = "the depth limit" if evidence.depth is None else f"depth {evidence.depth}"
+            return f"nothing violated up to {depth}"
         case StopReason.UNSUPPORTED:
             return f"nothing violated, but only `check` can check {evidence.stopped_by}"
         case StopReason.SOLVER:

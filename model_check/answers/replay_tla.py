@@ -42,9 +42,11 @@ class _TraceReplayer:
         self.system = system
         self.path: list[TlaState] = []
         self.results: list[ReplayedState] = []
+        self.recorded: list[Mapping[str, Any]] = []
 
     def replay(self, document: ItfDocument) -> Replay:
-        recorded, loop = list(document.states), document.loop
+        self.recorded = recorded = list[Mapping[str, Any]](document.states)
+        loop = document.loop
         if not recorded:
             raise UsageError("the trace has no states")
         if loop is not None and not 0 <= loop < len(recorded):
@@ -53,7 +55,7 @@ class _TraceReplayer:
         if loop is not None and not values_equal(
             values[loop], values[-1]
         ):  # the step back is implicit
-            recorded.append({})
+            recorded.append({**recorded[loop], "#meta": None})
             values.append(values[loop])
         try:
             self.check_initial_state(values[0])
@@ -81,9 +83,10 @@ class _TraceReplayer:
     def matches_recorded_state(self, state: State, recorded: Values) -> bool:
         return values_equal(decode_value(encode_value(as_tla_state(state).values), ""), recorded)
 
-    def build_state_from_recorded_values(self, recorded: Values) -> TlaState:
+    def build_next_recorded_state(self) -> TlaState:
         """Continue from a state that the module does not allow; names become model values."""
-        values = decode_value(encode_value(recorded), "", ModelValue.made)
+        raw, names = self.recorded[len(self.path)], self.system.machine.names
+        values = tuple(decode_value(raw[name], name, ModelValue.made) for name in names)
         return TlaState(values, len(self.path) + 1)
 
     def describe_differences(self, expected: State, found: State) -> list[str]:
@@ -125,7 +128,7 @@ class _TraceReplayer:
         ) is not None:
             self.append_replayed_state("initial state", as_tla_state(found))
             return
-        state = self.build_state_from_recorded_values(recorded)
+        state = self.build_next_recorded_state()
         differences = self.describe_differences(initial[0], state) if len(initial) == 1 else []
         self.append_replayed_state(
             "initial state", state, ["this is no initial state", *differences]
@@ -142,7 +145,7 @@ class _TraceReplayer:
         elif self.matches_recorded_state(source, recorded):  # every behaviour may stutter
             self.append_replayed_state("(stuttering)", source)
         else:
-            state = self.build_state_from_recorded_values(recorded)
+            state = self.build_next_recorded_state()
             name = call if isinstance(call, str) and call else "no action"
             self.append_replayed_state(
                 name, state, self.describe_closest_enabled_step(steps, state)

@@ -290,6 +290,6 @@ class Comparison(msgspec.Struct, kw_only=True):
 def _classify_property_change(there: PropertyResult, here: PropertyResult) -> str:
     if here.is_violated:
         return "both" if there.is_violated else "lost"
-    if here == ABSENT and not there.is_violated:
+    if here == ABSENT:
         return "dropped"
     return "gained" if here != UNKNOWN and (there.is_violated or there == ABSENT) else ""

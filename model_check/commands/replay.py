@@ -37,7 +37,12 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     is_known = protocol is not None or "::" in source or is_tla_target(source)
     if is_tla_target(module) and protocol is None:
         module = str(_locate_file_named_in_trace(module, file))
-        is_known = Path(module).is_file()
+        if not Path(module).is_file():
+            raise UsageError(
+                f"{file} is a trace of {module}, which is neither in this folder nor beside the "
+                f"trace; name it with --protocol FOLDER/{Path(module).name}, or a specification "
+                "in Python with --protocol file.py::Class"
+            )
     if not is_known:
         raise UsageError(
             f"{file} does not say of which protocol it is a behaviour; "
@@ -54,8 +59,10 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
 
             settings = _tla_model_from_trace(ItfDocument(vars=[], states=[]), module, file, options)
             print_module_warnings(settings)
-            imported = import_model(DiscoveredTlaModel(module, settings)).model.protocol
-            model, behaviour, taken = _replay_itf_against_protocol(document, imported)
+            imported = import_model(DiscoveredTlaModel(module, settings)).model
+            model, behaviour, taken = _replay_itf_against_protocol(document, imported.protocol)
+            if options.config or options.constants:
+                _refuse_other_instance(model, imported)
         else:
             model, behaviour, taken = _replay_itf_against_protocol(
                 document, _resolve_protocol(source)
@@ -104,6 +111,17 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
     said = f"{real}; broken: {broken}" if broken else f"{real}; nothing is broken"
     echo_lines(paint("good" if code is ExitCode.HOLDS else "bad", said))
     return int(code)
+
+
+def _refuse_other_instance(recorded: Model, given: Model) -> None:
+    """**Errors** UsageError if the command line asks for another instance than a trace has."""
+    sorts = [sort for sort, size in given.sizes.items() if recorded.sizes.get(sort) != size]
+    names = [name for name, x in given.constants.items() if recorded.constants.get(name) != x]
+    if differing := ", ".join([*(sort.__name__ for sort in sorts), *names]):
+        raise UsageError(
+            f"it was written for another value of {differing}, which a trace of `bound` fixes; "
+            "to replay with other constants, write the trace with `ballotproof check --itf`"
+        )
 
 
 def _resolve_protocol(source: str) -> type[Protocol]:

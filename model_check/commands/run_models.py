@@ -243,6 +243,8 @@ def run_check(options: Options) -> int:
 
         tla_path = tuple(str(folder.absolute()) for folder in folders_in_tla_path())
         options = replace(options, begun_in=os.getcwd(), tla_path=tla_path)
+    if options.coverage and options.json:
+        print_warnings([UnusedCodeWarning("JSON has no line coverage; leave out --json to see it")])
     return build_check_runner(options).run()
 
 

@@ -206,6 +206,26 @@ def test_a_counterexample_points_at_the_module_and_replays() -> None:
     assert run("replay", "bug.json").exit_code == 12
 
 
+@pytest.mark.parametrize(
+    ("constant", "code"), [("Most=2", 12), ("Most=1", 64), ("Node={n1, n2, n3}", 64)]
+)
+def test_a_trace_of_bound_is_not_replayed_with_other_constants(constant: str, code: int) -> None:
+    assert run("bound", write("INVARIANT Early"), "--itf", "bug.json").exit_code == 12
+    result = run("replay", "bug.json", "--const", constant)
+    assert (result.exit_code, "another value of" in result.output) == (code, code == 64)
+
+
+def test_a_depth_first_search_says_that_it_stopped_at_the_depth_limit() -> None:
+    said = run("check", write("INVARIANT Exclusive"), "--search", "dfs", "--depth", "2").stdout
+    assert "nothing violated up to the depth limit" in said
+
+
+def test_coverage_with_json_says_that_it_has_no_lines() -> None:
+    result = run("check", write("INVARIANT Exclusive"), "--coverage", "--json")
+    assert json.loads(result.stdout)["exit_code"] == 0
+    assert "JSON has no line coverage" in result.stderr
+
+
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_a_false_assumption_is_not_imported(command: str) -> None:
     result = run(command, write("INVARIANT Exclusive"), "--const", "Most=0")
@@ -230,6 +250,25 @@ def replayed(document: dict[str, Any], *words: str) -> tuple[int, str]:
     Path("edited.json").write_text(json.dumps(document), encoding="utf-8")
     result = run("replay", "edited.json", *words)
     return result.exit_code, result.output
+
+
+def test_a_rejected_step_keeps_the_model_values_in_the_domain_of_a_function() -> None:
+    changes = {
+        "Init": "holders = [n \\in Node |-> 0] /\\ rounds = 0",
+        "Take": "rounds < Most /\\ rounds' = rounds + 1 /\\ UNCHANGED holders",
+        "Give": "FALSE",
+        "Early": "\\A n \\in Node : holders[n] + rounds <= 1",
+    }
+    code, said = replayed(recorded(write("INVARIANT Early", **changes)), "--const", "Most=1")
+    assert code == 1
+    assert "not every step is real; broken: Early" in said
+
+
+def test_a_trace_names_the_module_that_is_missing() -> None:
+    document = recorded(write("INVARIANT Early"))
+    Path("Lock.tla").unlink()
+    code, said = replayed(document)
+    assert (code, "is a trace of Lock.tla, which is neither" in said) == (64, True)
 
 
 def test_a_trace_records_its_settings() -> None:
@@ -292,6 +331,11 @@ def test_a_variant_that_allows_more_and_loses_a_property() -> None:
     assert result.exit_code == 12
     assert "Greedy does what Lock forbids, after 2 steps" in result.stdout
     assert "Lock does nothing that Greedy forbids" in result.stdout
+
+
+def test_a_violated_property_that_the_variant_does_not_check_is_not_gained() -> None:
+    said = run("compare", write("INVARIANT Early"), write("", "Silent")).stdout
+    assert ("dropped: Early" in said, "gained" in said) == (True, False)
 
 
 def test_a_new_variable_alone_makes_no_difference() -> None:
