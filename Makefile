@@ -153,7 +153,7 @@ test-long: $(READY_DEV)  ## the slow, deterministic tests (a quarter of an hour 
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -m "slow and not nightly"
 
 test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
-	$(BIN)/pytest --numprocesses 2 --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly"
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly"
 
 # Something of each package that users install: commands, native code, solvers, TLA+, certificates.
 SELECTION := tests/compatibility tests/front_door/test_check.py tests/model_check/tla/test_command.py \
