@@ -87,6 +87,8 @@ def by_formulas(
             return lengths if too_large.steps > 0 else "too large"
         found = result.finding
         assert result.unknown is None
+        if length == STEPS + 1:  # a step out of the search's last level is beyond the bound
+            length = None
         assert length == (None if found is None or found.path is None else len(found.path.steps))
         if found is None:
             assert result.steps == STEPS

@@ -193,6 +193,11 @@ def test_all_engines_agree() -> None:
     assert not missing, population
 
 
+def test_a_step_invariant_that_fails_just_beyond_the_bound_is_no_disagreement() -> None:
+    """This seed has an invariant that fails after one step, and a step invariant after five."""
+    assert compare(4_189_559_103, formulas=True).lengths == [1]
+
+
 @pytest.mark.slow
 @pytest.mark.nightly
 @pytest.mark.parametrize("part", range(SOAK_PARTS))
