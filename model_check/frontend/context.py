@@ -38,7 +38,13 @@ from .advice import advise_on_diagnostic, stores_parameter_in_field, suggest_all
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
 from .cross_step_aliases import CrossStepSharingFacts
-from .python_sorts import DictSort, UnorderedListSort, is_hashable, mutable_part_sorts
+from .python_sorts import (
+    DictSort,
+    UnorderedListSort,
+    can_hashing_raise,
+    is_hashable,
+    mutable_part_sorts,
+)
 from .scope import Scope
 
 __all__ = [
@@ -248,6 +254,12 @@ class MethodContext:
         if self.declared.annotations.has_python_sorts and not is_hashable(sort):
             raise self.make_error(Diagnostic.UNHASHABLE, node, type=sort)
         return sort
+
+    def refuse_unhashable_lookup(self, sort: ir.Sort, node: ast.AST) -> None:
+        """Refuse to look for a value in a set, bag or dict if Python may be unable to hash it."""
+        if can_hashing_raise(sort):
+            what = f"looking for a value of type {show_sort(sort)} in a set or dict"
+            raise self.unsupported_error(node, what, "it cannot be hashed; use tuples, not lists")
 
     def refuse_repeated_mutable_object(self, e: n.Expr, node: ast.AST, instead: str) -> None:
         """Refuse to put one mutable object into many places."""

@@ -18,8 +18,8 @@ from ..ir import sorts as ir
 __all__ = [
     "CONTAINERS", "CounterSort", "DequeSort", "DictSort", "ListSort", "MutableRecordSort",
     "MutableSetSort", "NamedTupleSort", "NonFieldSetSort", "UnorderedListSort",
-    "erase_python_sorts", "inner_sorts", "is_hashable", "is_mutable", "mutable_part_sorts",
-    "reinterpret_as_sort",
+    "can_hashing_raise", "erase_python_sorts", "inner_sorts", "is_hashable", "is_mutable",
+    "mutable_part_sorts", "reinterpret_as_sort",
 ]  # fmt: skip
 
 # No operation applies to a dict or an unordered list unless it is written for one, so they extend
@@ -119,6 +119,15 @@ def is_hashable(sort: ir.Sort) -> bool:
     if is_mutable(sort) or isinstance(sort, UnorderedListSort):
         return False
     return type(sort) is ir.RecordSort or all(map(is_hashable, inner_sorts(sort)))
+
+
+def can_hashing_raise(sort: ir.Sort) -> bool:
+    """Return whether ``hash`` can raise a TypeError. It never does for a dataclass, which
+    ``make_record_hashable`` has given a hash of its contents."""
+    if isinstance(sort, (*CONTAINERS, UnorderedListSort)):
+        return True
+    is_dataclass = type(sort) in (ir.RecordSort, MutableRecordSort)
+    return not is_dataclass and any(map(can_hashing_raise, inner_sorts(sort)))
 
 
 @lru_cache(maxsize=1024)

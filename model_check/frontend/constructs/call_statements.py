@@ -186,6 +186,8 @@ def _translate_field_method_call(
         None,
         _translate_added_or_removed_element(m, argument, sort.of, f"{kind}[{sort.of}]", scope),
     )
+    if given is not None:
+        m.refuse_unhashable_lookup(given.sort, argument)
     value = (n.WithElement if name == "add" else n.WithoutElement)(
         field, element, sort, span=m.span(call)
     )

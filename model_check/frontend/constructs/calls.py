@@ -338,6 +338,7 @@ def _translate_read_only_method(
                 None,
                 m.coerce(given, element, argument),
             )
+            m.refuse_unhashable_lookup(given.sort, argument)
             count = n.BagCount(of, e, span=m.span(node))
             if test is None:
                 return count

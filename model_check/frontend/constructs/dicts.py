@@ -215,6 +215,7 @@ def translate_key_membership(
         raise m.make_error(
             Diagnostic.NEVER_MEMBER, node, element=key.sort, collection=sort
         ).advised("remove the test: a Map has every key" if sort.is_map else None)
+    m.refuse_unhashable_lookup(key.sort, node)
     fits, inside = taken
     test = make_has_key_test(m, entries, inside, scope, m.span(node))
     if fits is not None:

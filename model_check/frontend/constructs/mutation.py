@@ -242,6 +242,7 @@ def _translate_set_mutation(
         given = translate_immutable_value(m, argument, c.scope)
         taken = cast_with_type_test(given, sort.of) if name == "discard" else None
         fits, x = taken or (None, m.coerce(given, sort.of, argument))
+        m.refuse_unhashable_lookup(given.sort, argument)
         removal = c.assign_new_value(n.WithoutElement(of, x, sort, span=at))
         if name == "remove":
             return [make_assertion(c.scope, n.In(x, of, span=at), at), *removal]

@@ -39,6 +39,7 @@ from ..coercion import (
 )
 from ..context import MethodContext
 from ..dispatch import (
+    TranslatedIterable,
     make_truthiness_test,
     refuse_mutable_set,
     register_expression,
@@ -50,7 +51,6 @@ from ..narrowing import narrow_by_test
 from ..python_sorts import (
     CounterSort,
     DequeSort,
-    DictSort,
     ListSort,
     MutableSetSort,
     UnorderedListSort,
@@ -266,7 +266,8 @@ def make_is_none_test(e: n.Expr) -> n.Expr:
         return n.Literal(True, ir.BOOL, span=e.span)
     if not isinstance(e.sort, ir.OptionSort):
         false = n.Literal(False, ir.BOOL, span=e.span)
-        tested = isinstance(strip_narrowing(e), n.Unwrap)  # an earlier test has evaluated it
+        # An earlier test has evaluated a narrowed name. `next(...)` and the like check on the spot.
+        tested = isinstance(inner := strip_narrowing(e), n.Unwrap) and not inner.passed_on
         return false if tested else force_evaluation(e, false)
     match e:
         case n.If(test=n.IsNone() as test, then=n.Literal(value=None), orelse=n.Some(of=of)) if (
@@ -323,11 +324,20 @@ def _refuse_membership_type_errors(
         raise m.unsupported_error(right, "looking for an optional value in an enumeration", advice)
 
 
-def _refuse_unhashable(m: MethodContext, e: n.Expr, node: ast.AST) -> None:
-    """Refuse to look for a list or a dict in a set, for which Python raises a TypeError."""
+def _refuse_unhashable(
+    m: MethodContext, e: n.Expr, right: ast.expr, found: TranslatedIterable, node: ast.AST
+) -> None:
+    """Refuse ``e in right`` if Python hashes ``e``, or its key, and that can raise a TypeError."""
     sort = strip_optional(e.sort)
-    if isinstance(sort, ListSort | DictSort):
-        raise m.unsupported_error(node, f"looking for a {sort} in a set", "it cannot be hashed")
+    match right, found.domain.sort, sort:
+        case ast.Call(ast.Attribute(_, "items")), _, ir.TupleSort(items=[key, _]):
+            m.refuse_unhashable_lookup(key, node)
+        case _, ir.SetSort(), MutableSetSort():
+            pass  # Python looks for the equal frozenset
+        case _, ir.SetSort() | ir.BagSort(), _ if found.element(x := n.Var("x", found.sort)) is x:
+            m.refuse_unhashable_lookup(sort, node)
+        case _:
+            pass
 
 
 def _fill_in_unknown_element_sort(
@@ -357,8 +367,7 @@ def _translate_membership(
         return translate_key_membership(m, iteration.keys_of, e, scope, node)[0]
     else:
         collection = iteration_to_collection(iteration, scope)
-        if collection is iteration.domain and isinstance(collection.sort, ir.SetSort):
-            _refuse_unhashable(m, e, node)
+        _refuse_unhashable(m, e, right, iteration, node)
     element = element_sort_of(collection)
     none = isinstance(e, n.Literal) and e.value is None
     if join_sorts(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):

@@ -1,0 +1,145 @@
+"""Expressions that raise an error in Python, and whose translation once raised none."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.check import check
+from ballotproof.model_check.induction.prover import ProverSettings
+from ballotproof.model_check.prove import prove
+from ballotproof.model_check.system_loading import Engine
+from ballotproof.spec.lang import Model, Proof
+from ballotproof.spec.lang.errors import SpecError
+
+from .mutants import load
+
+SOURCE = """
+import math
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from ballotproof.spec.lang import *
+
+@record
+class Key:
+    number: int
+
+class Batch(NamedTuple):
+    items: list[int]
+
+@dataclass
+class Box:
+    items: list[int]
+
+class Late(Protocol):
+    steps: int
+    answer: bool
+    no_number: int | None
+    no_log: tuple[int, ...] | None
+    items: list[int]
+    batch: Key | Batch
+    keys: Set[Key]
+    plain: set[Key]
+    table: dict[Key, int]
+    {fields}
+
+    def init(self) -> None:
+        self.steps = 0
+        self.answer = False
+        self.no_number = None
+        self.no_log = None
+        self.items = []
+        self.batch = Batch([])
+        self.keys = Set()
+        self.plain = {{Key(0)}}
+        self.table = {{Key(0): 0}}
+        {init}
+
+    @action
+    def step(self) -> None:
+        require(self.steps < 3)
+        self.steps += 1
+        if self.steps == 2:
+            {statement}
+
+    @invariant
+    def counts(self) -> bool:
+        return self.steps >= 0
+
+MODELS = [Model(name="late", protocol=Late)]
+"""
+
+
+def model_with(statement: str, folder: Path) -> Model:
+    """Return a model that executes the statement in one step; a bag has no first-order form."""
+    fields, init = ("bag: Bag[Key]", "self.bag = Bag()") if "bag" in statement else ("", "")
+    file = folder / "late.py"
+    file.write_text(SOURCE.format(statement=statement, fields=fields, init=init))
+    (model,) = load(file).MODELS
+    return model
+
+
+def error_code(model: Model, engine: Engine) -> str:
+    with pytest.raises(SpecError) as raised:
+        check(model, engine=engine)
+    return raised.value.code
+
+
+@pytest.mark.parametrize(
+    ("test", "code"),
+    [
+        ("next(x for x in self.items) is None", "BP512"),
+        ("None != next(x for x in self.items)", "BP512"),
+        ("tuple(self.no_log) is not None", "BP505"),
+        ("frozenset(self.no_log) == None", "BP505"),
+        ("int(self.no_number) is None", "BP505"),
+        ("math.ceil(self.no_number) is None", "BP505"),
+    ],
+)
+def test_a_test_for_none_evaluates_its_operand(test: str, code: str, tmp_path: Path) -> None:
+    model = model_with(f"self.answer = {test}", tmp_path)
+    assert error_code(model, Engine.INTERPRET) == code
+
+
+def test_a_test_for_none_has_a_proof_obligation(tmp_path: Path) -> None:
+    model = model_with("self.answer = int(self.no_number) is None", tmp_path)
+    proof = Proof(name="late", protocol=model.protocol, of=model.protocol)
+    result = prove(proof, ProverSettings(thorough=False), selection=["step"], cache=False)
+    assert [x.name for x in result.unproved] == ["step/defined"]
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "self.answer = self.batch in self.keys",
+        "self.answer = self.batch in self.plain",
+        "self.answer = self.batch in self.bag",
+        "self.answer = self.batch in self.table",
+        "self.answer = (self.batch, 0) in self.table.items()",
+        "self.answer = self.table.get(self.batch) is None",
+        "self.answer = self.bag.count(self.batch) == 0",
+        "self.answer = (self.items, 1) in frozenset()",
+        "self.answer = (self.items, 1) in {(None, 1)}",
+        "self.table.pop(self.batch, None)",
+        "self.keys.discard(self.batch)",
+        "self.plain.discard(self.batch)",
+    ],
+)
+def test_a_lookup_of_an_unhashable_value_is_refused(statement: str, tmp_path: Path) -> None:
+    assert error_code(model_with(statement, tmp_path), Engine.INTERPRET) == "BP301"
+
+
+@pytest.mark.parametrize(
+    "test",
+    [
+        "self.batch in [Key(0)]",
+        "self.batch in (Key(0), Key(1))",
+        "self.batch in list(self.plain)",
+        "Box([]) in self.keys",
+        "self.plain in frozenset()",
+    ],
+)
+def test_a_lookup_that_python_can_do_is_accepted(test: str, tmp_path: Path) -> None:
+    assert check(model_with(f"self.answer = {test}", tmp_path), engine=Engine.INTERPRET)
