@@ -128,7 +128,7 @@ def reachability_condition(parts: Sequence[Statement], *, failure: bool = False)
             make_junction("and", [first.test, a]),
             make_junction("and", [make_not(first.test), b]),
         ]
-        return a if a.text == b.text else make_junction("or", ways)
+        return a if a == b else make_junction("or", ways)
     rest = reachability_condition(parts[1:], failure=failure)
     match first:
         case GuardOrLocal(code):

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError, unsupported_construct_error
+from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from .identifiers import enum_member_name, to_class_name
 
@@ -231,7 +232,8 @@ class TypeInference:
             bases = {self.sort_containing_model_value(x) for q in members for x in q}
             base = bases.pop() if len(bases) == 1 else None
         if base or numbers or all(map(self.is_model_value_without_type, members)):
-            self.sorts[key] = Sort(name, members, base, numbers)
+            # CHOOSE becomes the least member.
+            self.sorts[key] = Sort(name, members if base else [*in_tlc_order(value)], base, numbers)
         return self.sorts.get(key)
 
     def is_model_value_without_type(self, value: Value) -> bool:

@@ -204,7 +204,7 @@ class ValueCodeBuilder(TranslationContext):
         nothing about other sizes, unless the set ``is_fixed`` to its configured value."""
         of, items = self.to_common_type(*map(self.to_storable, things))
         value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
-        is_whole = value and len(value) > 1 and sort_values(value) == self.types.values_of_type(of)
+        is_whole = value and len(value) > 1 and value == set(self.types.values_of_type(of) or ())
         if is_whole and (is_fixed or only_alternative(of).kind != "sort"):
             return self.make_set_of_all_values(of)
         text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
@@ -274,7 +274,7 @@ class ValueCodeBuilder(TranslationContext):
                 a.pending + b.pending,
             )
         type_, (a, b) = self.to_common_type(self.to_storable(a), self.to_storable(b))
-        if a.text == b.text:
+        if a == replace(b, type=a.type):  # equal texts may differ in narrowed operands and facts
             return replace(a, type=type_)
         if test.how[:1] == ("compared",) and test.how[2][0] in "<>":
             _, left, sign, right = test.how

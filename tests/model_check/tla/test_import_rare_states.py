@@ -252,3 +252,39 @@ Claim == <>(x = 0)"""
     model = load(put(tmp_path, text, "SPECIFICATION Spec PROPERTY Claim"))
     result = run_on_large_stack(lambda: import_model(model, with_expectation=is_searched))
     assert ("Back_fair adds no step to Next" in result.text) != is_searched
+
+
+TAGGED = """y' = IF Far THEN [type |-> "c"] ELSE IF x = 0 THEN [type |-> "b"] ELSE y"""
+EQUAL_ARMS = {
+    "the tag after an EXCEPT": (
+        '[y EXCEPT !.v = 1].type = "a"', '[type |-> "a", v |-> 0, w |-> 0]',
+        """y' = IF Far THEN [type |-> "b", v |-> 0, w |-> 0] ELSE y"""),
+    "a field that is not None in one arm": (
+        r"(IF y # Nil /\ x < 0 THEN [v |-> y] ELSE [v |-> y]).v # Nil", "0",
+        "y' = IF Far THEN Nil ELSE y"),
+    "a test of the class": (
+        r'(IF y.type # "c" /\ x < 0 THEN y.type = "a" ELSE y.type = "a") \/ y.type = "b"',
+        '[type |-> "a"]', TAGGED),
+    "a test of the class under ENABLED": (
+        r"""(ENABLED IF y.type # "c" /\ x < 0 THEN y.type = "a" /\ x' = 1"""
+        r""" ELSE y.type = "a" /\ x' = 2) \/ y.type = "b" """, '[type |-> "a"]', TAGGED),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", EQUAL_ARMS)
+def test_arms_with_one_text_do_not_share_what_is_known_in_the_first(name, tmp_path):
+    """Unless the translation is right, the comparison leaves the invariant out."""
+    path = write(tmp_path, *EQUAL_ARMS[name])
+    model = load(path, constants=("N=452",))
+    assert 'Violated("Inv", steps=451)' in run_on_large_stack(lambda: import_as_text(model))
+
+
+def test_choose_takes_model_values_in_the_order_of_tlc(tmp_path):
+    """TLC reads the string "b" first, so the model value b precedes a."""
+    text = r"""EXTENDS Integers  CONSTANTS Name, Node, a  VARIABLES x, y
+Init == x = 0 /\ y = a
+Next == x < 4 /\ x' = x + 1 /\ y' = IF x = 2 THEN CHOOSE n \in Node : x > 0 ELSE y
+Inv == y = a"""
+    configuration = 'INIT Init NEXT Next INVARIANT Inv CONSTANTS Name = "b" Node = {a, b} a = a'
+    model = load(put(tmp_path, text, configuration + " CHECK_DEADLOCK FALSE"))
+    assert 'Violated("Inv", steps=3)' in run_on_large_stack(lambda: import_as_text(model))
