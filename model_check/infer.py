@@ -139,7 +139,7 @@ def infer_lemmas_and_prove(
     )
     try:
         with interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S):
-            return run.run()
+            return run.check_uncovered_networks(run.run())
     except TimeoutError:
         return run.build_incomplete_result("the time limit was reached")
     except KeyboardInterrupt:
@@ -209,6 +209,16 @@ class _InferenceRun:
             if self.last is None and self.start.proof.instances:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
             return self.build_incomplete_result(f"no lemmas were inferred: {error}")
+
+    def check_uncovered_networks(self, made: InferenceResult) -> InferenceResult:
+        """Model-check the user's models on the networks that a successful proof does not cover."""
+        scope, others = made.result.scope, self.start.models_on_other_networks
+        if not others or scope is None or not (scope.absences or scope.network):
+            return made
+        self.last = None  # an interrupt or the time limit must not leave the proof as the answer
+        self.start = replace(self.start, models=others)
+        violation = self.model_check_user_models()
+        return made if violation is None else self.build_refuted_result(violation)
 
     @property
     def is_imported_from_tla(self) -> bool:

@@ -34,6 +34,8 @@ class StartingProof:
     models: Sequence[Model] = ()
     may_drop_lemmas: bool = False
     """Whether a false lemma of the user's is replaced, as an inherited one always is."""
+    models_on_other_networks: Sequence[Model] = ()
+    """The user's models whose network is not the proof's, unless the user chose the latter."""
 
     @classmethod
     def from_user_proof(cls, proof: Proof) -> StartingProof:
@@ -81,7 +83,10 @@ def build_starting_proof(
             for m in start.inherited.instances[:1]
             if _satisfies_assumptions(adapt_model_to_proof(start.proof, m))
         ]
-    return replace(start, proof=replace(start.proof, instances=instances), models=usable)
+    proved = start.proof.network or SetNetwork()
+    others = [m for m in usable if network is None and (m.network or SetNetwork()) != proved]
+    proof = replace(start.proof, instances=instances)
+    return replace(start, proof=proof, models=usable, models_on_other_networks=others)
 
 
 def _satisfies_assumptions(model: Model) -> bool:
