@@ -11,6 +11,7 @@ from tempfile import TemporaryFile
 import msgspec
 
 from ...spec.lang.errors import UsageError
+from ...spec.lang.network import BagNetwork, FifoNetwork
 from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.phrases import pluralise
 from ..answers.progress import Progress, format_duration
@@ -341,6 +342,8 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser) -> Iterator[str]:
             f"{', '.join(f'`{x}`' for x in dict.fromkeys(w.fired.values()))}"
         )
     network = p.conditions.proof.network
+    if w.broken is not None and isinstance(w.broken.model.network, BagNetwork | FifoNetwork):
+        network = w.broken.model.network
     kind = "loses, repeats, delays and reorders" if network is None else str(network)
     if p.scope is not None and p.scope.absences:
         kind = "a set that only grows"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -64,6 +65,7 @@ def test_models_on_other_networks_are_checked(first, second, exit_code, tmp_path
     outcome = ballotproof.prove(lock(first, second, tmp_path))
     assert outcome.exit_code == exit_code
     assert ("lose(" in str(outcome)) == (exit_code == 12)
+    assert bool(re.search(r"network: .*lossy", str(outcome))) == (exit_code == 12)
 
 
 def test_a_chosen_network_is_the_only_one_that_counts(tmp_path):
