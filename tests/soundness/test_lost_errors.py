@@ -71,10 +71,19 @@ class Late(Protocol):
 MODELS = [Model(name="late", protocol=Late)]
 """
 
+OPTIONAL_FIELDS = {
+    "bag": ("bag: Bag[Key]", "self.bag = Bag()"),
+    "by_set": (
+        "by_set: dict[frozenset[Key], int]",
+        "self.keys.add(Key(0)); self.by_set = {frozenset({Key(0)}): 0}",
+    ),
+}
+"""Fields without a first-order form, declared only if the statement uses them."""
+
 
 def model_with(statement: str, folder: Path) -> Model:
-    """Return a model that executes the statement in one step; a bag has no first-order form."""
-    fields, init = ("bag: Bag[Key]", "self.bag = Bag()") if "bag" in statement else ("", "")
+    """Return a model that executes the statement in one step."""
+    fields, init = next((x for name, x in OPTIONAL_FIELDS.items() if name in statement), ("", ""))
     file = folder / "late.py"
     file.write_text(SOURCE.format(statement=statement, fields=fields, init=init))
     (model,) = load(file).MODELS
@@ -143,3 +152,46 @@ def test_a_lookup_of_an_unhashable_value_is_refused(statement: str, tmp_path: Pa
 )
 def test_a_lookup_that_python_can_do_is_accepted(test: str, tmp_path: Path) -> None:
     assert check(model_with(f"self.answer = {test}", tmp_path), engine=Engine.INTERPRET)
+
+
+@pytest.mark.parametrize(
+    ("statement", "code"),
+    [
+        ("self.steps += self.by_set[{Key(0)}]", "BP336"),
+        ("found = {k for k in self.keys}; self.steps += self.by_set[found]", "BP336"),
+        ("self.by_set[{Key(0)} | frozenset()] = 1", "BP336"),
+        ("self.by_set[{Key(0)}] += 1", "BP336"),
+        ("self.by_set.setdefault({Key(0)}, 1)", "BP336"),
+        ("del self.by_set[{Key(0)}]", "BP336"),
+        ("self.steps += self.by_set[self.keys]", "BP414"),
+        ("self.by_set[self.keys] = 1", "BP414"),
+    ],
+)
+def test_a_mutable_set_as_a_key_is_refused(statement: str, code: str, tmp_path: Path) -> None:
+    assert error_code(model_with(statement, tmp_path), Engine.INTERPRET) == code
+
+
+@pytest.mark.parametrize(
+    ("statement", "code"),
+    [
+        ("log = self.no_log; self.items = sorted(self.items, key=log.count)", "BP505"),
+        ("log = self.no_log; self.steps += max(self.items, key=log.count, default=0)", "BP505"),
+        ("self.steps += max(*self.items, 0, key=abs)", "BP512"),
+    ],
+)
+def test_a_call_with_a_key_keeps_the_errors_of_its_arguments(
+    statement: str, code: str, tmp_path: Path
+) -> None:
+    assert error_code(model_with(statement, tmp_path), Engine.INTERPRET) == code
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "self.by_set[frozenset(self.keys)] = self.by_set[frozenset() | {Key(0)}]",
+        "log = (1,) if self.steps else None; self.items = sorted([1, 2], key=log.count)",
+        "self.items = [1]; self.answer = max(*self.items, 0, key=abs) == 1",
+    ],
+)
+def test_a_key_that_python_can_use_is_accepted(statement: str, tmp_path: Path) -> None:
+    assert check(model_with(statement, tmp_path), engine=Engine.INTERPRET)

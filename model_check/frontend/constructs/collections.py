@@ -25,6 +25,7 @@ from ..coercion import (
     is_ordered_domain,
     join_sorts,
     show_sort,
+    strip_optional,
     try_coerce,
     unwrap_with_none_check,
 )
@@ -35,6 +36,7 @@ from ..dispatch import (
     Keep,
     TranslatedIterable,
     builtin_name,
+    refuse_mutable_set,
     register_expression,
     translate_condition,
     translate_expression,
@@ -195,6 +197,9 @@ def translate_map_key(
     result = try_coerce(key, sort.key)
     if result is None:
         raise m.key_type_error(node, sort.key, show_sort(key.sort))
+    if isinstance(strip_optional(key.sort), ir.SetSort):  # Python can hash only a frozenset
+        refuse_mutable_set(m, node, scope)
+        m.require_immutable(key, node)
     return result
 
 

@@ -20,12 +20,13 @@ from ..builders import (
     unwrap_from_option,
     wrap_in_option,
 )  # fmt: skip
-from ..coercion import is_ordered_domain, join_sorts, make_nonempty_test
+from ..coercion import is_ordered_domain, join_sorts, make_nonempty_test, unwrap_with_none_check
 from ..context import MethodContext
 from ..dispatch import register_builtin, translate_expression, translate_immutable_value
 from ..python_sorts import ListSort, is_hashable
 from ..scope import Scope
 from ..special_methods import has_generated_order
+from ..strict_evaluation import force_evaluation
 from .collections import iterable_to_generators, translate_to_generators_and_element
 
 __all__ = [
@@ -106,7 +107,7 @@ def _translate_key_function(m: MethodContext, node: ast.expr | None, scope: Scop
             return lambda x: x
         case ast.Lambda(ast.arguments([], [ast.arg(name)], None, [], [], None, []), body):
             pass
-        case ast.Name() | ast.Attribute(ast.Name()):  # nothing to evaluate if it is never called
+        case ast.Name() | ast.Attribute(ast.Name()):  # see `_force_method_lookup`
             name = "the element"
             call = ast.Call(node, [ast.copy_location(ast.Name(name, ast.Load()), node)], [])
             body = ast.copy_location(call, node)
@@ -119,6 +120,21 @@ def _translate_key_function(m: MethodContext, node: ast.expr | None, scope: Scop
         return translate_expression(m, body, inner)
 
     return key_of
+
+
+def _force_method_lookup(
+    m: MethodContext, key: ast.expr | None, scope: Scope, result: n.Expr
+) -> n.Expr:
+    """Make ``key=x.method`` an error if ``x`` is None, even if there is no element to apply it
+    to."""
+    match key:
+        case ast.Attribute(ast.Name(name) as receiver) if name in scope.locals:
+            e = translate_expression(m, receiver, scope)
+            if isinstance(e.sort, ir.OptionSort):
+                return force_evaluation(unwrap_with_none_check(e), result)
+            return result
+        case _:
+            return result
 
 
 def _iterable_to_single_generator(
@@ -194,9 +210,9 @@ def build_insertion_sort(
             lambda x: make_let_expression(scope, key_of(x), lambda key: insert(done, x, key)),
         )
 
-    return n.Slice(
-        make_left_fold(scope, n.Seq((), sort, span=at), rounds, step), None, None, sort, span=at
-    )
+    result = make_left_fold(scope, n.Seq((), sort, span=at), rounds, step)
+    result = _force_method_lookup(m, given.get("key"), scope, result)
+    return n.Slice(result, None, None, sort, span=at)
 
 
 # --------------------------------------------------------------------------------- min and max
@@ -237,6 +253,11 @@ def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope:
         return n.TupleItem(unwrap_from_option(best, entry.sort), 0, value.sort, span=at)
 
     found = make_left_fold(scope, n.Literal(None, sort, span=at), rounds, step)
+    found = _force_method_lookup(m, given.get("key"), scope, found)
+    if any(isinstance(x, ast.Starred) for x in node.args):
+        # If this leaves only one argument, Python tries to iterate over it.
+        second = n.SeqItem(rounds.domain, make_int_literal(1, at), rounds.sort, span=at)
+        found = force_evaluation(second, found)
     if "default" not in given:
         return element_of(found)
     default = translate_immutable_value(m, given["default"], scope)
@@ -291,13 +312,14 @@ def translate_nondeterministic_tie_break(
     )
     # Python evaluates every key, and raises an error if there is no element.
     each = make_let_expression(scope, key_of(any_), lambda _: make_int_literal(0, at))
-    checked = n.Fold(
+    checked: n.Expr = n.Fold(
         n.FoldOp.SUM if tie.has_default else n.FoldOp.MAX,
         each,
         (make_generator(any_, values),),
         ir.INT,
         span=at,
     )
+    checked = _force_method_lookup(m, tie.key, scope, checked)
     domain: n.Expr = values
     if tie.has_default:
         optional = ir.SetSort(result)
