@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import cache, cached_property, partial
 from typing import Any
 
 from ...backends.interpret import Interpreter
@@ -28,15 +29,22 @@ class SearchValidationProbe:
         self, stored: StoredStateDecoder, marks: Fingerprinter | None, actions: Sequence[str]
     ) -> None:
         self._stored, self._marks, self._actions = stored, marks, actions
+        self._key = cache(stored.key)
+        self._decode = cache(partial(_decode_key, stored))
+
+    @cached_property
+    def _shard(self) -> Shard:
+        return Shard(self._stored.code, self._stored.source, marks=self._marks)
 
     def expand(self, states: Sequence[State]) -> NativeExpansion | None:
-        stored = self._stored
         keys = {}
         for state in states:
-            if (key := stored.key(state)) is None:
+            if (key := self._key(state)) is None:
                 return None
             keys[key] = 0
-        shard = Shard(stored.code, stored.source, marks=self._marks)
+        shard = self._shard
+        for i in range(len(self._actions)):
+            shard.counts[i] = 0
         shard.store_initial_keys(keys)
         shard.meta[Meta.INSIDE] = len(keys)
         shard.meta[Meta.BUDGET] = len(keys)
@@ -52,7 +60,7 @@ class SearchValidationProbe:
         return NativeExpansion(
             {action: shard.counts[i] for i, action in enumerate(self._actions)},
             {
-                stored.state(shard, number): not shard.is_outside_constraint(number)
+                self._decode(shard.full_key(number)): not shard.is_outside_constraint(number)
                 for number in new
             },
         )
@@ -67,12 +75,11 @@ class SearchValidationProbe:
         return [a for a in actions if code.function("check_state")(words, a, scratch) == 1]
 
     def representative(self, state: State) -> State | None:
-        key = self._stored.key(state)
-        return (
-            None
-            if key is None
-            else self._stored.decode_words(self._stored.source.packing.unpack(key))
-        )
+        return None if (key := self._key(state)) is None else self._decode(key)
+
+
+def _decode_key(stored: StoredStateDecoder, key: bytes) -> State:
+    return stored.decode_words(stored.source.packing.unpack(key))
 
 
 class WalkValidationProbe:
@@ -80,6 +87,7 @@ class WalkValidationProbe:
 
     def __init__(self, system: Interpreter, source: Source, code: Code) -> None:
         self._system, self._source, self._code = system, source, code
+        self._decoded: dict[tuple[int, ...], State] = {}
 
     def expand(self, states: Sequence[State]) -> NativeExpansion | None:
         source, memory, cells = self._source, self._code.allocate, self._system.cells
@@ -100,7 +108,9 @@ class WalkValidationProbe:
                 if (inside := within(out, start, scratch)) < 0:
                     return None
                 steps[self._system.actions[tags[x]]] += 1
-                targets[cells.fields_to_cells(source.layout.words_to_state(words))] = bool(inside)
+                if (key := tuple(words)) not in self._decoded:
+                    self._decoded[key] = cells.fields_to_cells(source.layout.words_to_state(words))
+                targets[self._decoded[key]] = bool(inside)
         return NativeExpansion(steps, targets)
 
     def actions_reporting_no_violation(self, state: State, actions: Sequence[int]) -> Sequence[int]:

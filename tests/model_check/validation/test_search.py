@@ -194,6 +194,36 @@ def test_native_code_that_drops_successors():
         natively(grid(9))
 
 
+class Torus(Grid):
+    @action
+    def right(self) -> None:
+        self.x = (self.x + 1) % self.side
+
+    @action
+    def up(self) -> None:
+        self.y = (self.y + 1) % self.side
+
+    @action
+    def rare(self) -> None:
+        self.x = (self.x - 1) % self.side
+
+
+def test_native_code_with_a_wrong_successor_that_other_states_have_too():
+    """``right`` does what ``rare`` does, which changes no count."""
+    model = replace(grid(3), protocol=Torus)
+    assert natively(model).states == 9
+    with rewritten(
+        builder._ProgramBuilder,
+        "add_action_dispatch",
+        "return {a.name}(st, s, out, o, tmp)",
+        "return {acts[i or 2].name}(st, s, out, o, tmp)",
+    ):
+        with pytest.raises(Disagreement, match="right leads to is missing"):
+            natively(model)
+        with pytest.raises(Disagreement, match="right leads to is missing"):
+            simulate(model, SimulationSettings(seed=1, number=5), engine=Engine.NATIVE, cache=False)
+
+
 def test_native_code_that_ignores_invariants():
     model = replace(grid(60), protocol=Overflowing)
     assert not natively(model)
