@@ -33,6 +33,7 @@ if TYPE_CHECKING:
         CELL_LANES,
         CELLS,
         CHECKS_STEPS,
+        CHECKS_STUTTERING,
         CODE,
         CUT_WALKS,
         DEADLOCK,
@@ -65,6 +66,8 @@ if TYPE_CHECKING:
         apply_action,
         check_invariants,
         check_step,
+        check_step_fully,
+        check_stuttering_step,
         is_terminal,
     )
     from .hashing import mix_bits
@@ -269,19 +272,22 @@ def step_to_random_successor(
     the constraint."""
     at = ld(walk, AT)
     sto(trail, at * (W + 1) + W, a)
+    fully = check_stuttering_step(tmp, OLD, tmp) != 1 if CHECKS_STUTTERING else 0
     while left > 0:
         x = random_below(walk, left) * W
         left = left - 1
         copy_state(out, x, tmp, NEW)
         copy_state(out, left * W, out, x)
-        if words_equal(tmp, OLD, tmp, NEW, W) or states_differ_under_mask(
-            tmp, OLD, tmp, NEW, masks, W
-        ):
+        is_idle = fully == 0 and words_equal(tmp, OLD, tmp, NEW, W)
+        if is_idle or states_differ_under_mask(tmp, OLD, tmp, NEW, masks, W):
             continue
         copy_state(tmp, NEW, trail, (at + 1) * (W + 1))
         sto(meta, TARGET, 1)
         if CHECKS_STEPS:
-            r = check_step(tmp, OLD, tmp, NEW, a, tmp)
+            if CHECKS_STUTTERING and fully:
+                r = check_step_fully(tmp, OLD, tmp, NEW, tmp)
+            else:
+                r = check_step(tmp, OLD, tmp, NEW, a, tmp)
             if r != 1:
                 return check_result_to_status(meta, r, IS_BROKEN_STEP)
         r = check_invariants(tmp, NEW, a, tmp)

@@ -154,7 +154,8 @@ def start_walk(
     trail: Memory,
     tmp: Memory,
 ) -> int:
-    """Go to the initial state of the next walk, and return a status."""
+    """Go to the initial state of the next walk, and return a status. Python checks it first, even
+    if a step has led to it before; a stored state then gets the flag 4 in ``parents``."""
     if ld(walk, STATE_CHECKED) == 0:
         sto(walk, CHOSEN, seed_walk(walk))
     i = ld(walk, CHOSEN)
@@ -163,15 +164,18 @@ def start_walk(
     copy_state(initial, i * W, trail, 0)
     pack(tmp, NEW, key, 0)
     n = look_up_state(keys, table, meta, key)
+    if ld(walk, STATE_CHECKED) == 0 and (n < 0 or ld32(parents, max(n, 0)) & 4 == 0):
+        sto(walk, NOW, n)
+        return IS_ENTER
     if n >= 0:
         inside = 1 - (ld32(parents, n) & 1)
     else:
-        if ld(walk, STATE_CHECKED) == 0:
-            return IS_ENTER
         inside = new_state_within_constraint(tmp)
         n = store_visited(keys, parents, table, meta, key, inside)
         if ld(meta, INSIDE) > ld(meta, LIMIT):
             return IS_STATES
+    if n >= 0:
+        sto32(parents, n, ld32(parents, n) | 4)
     sto(walk, STATE_CHECKED, 0)
     sto(walk, NOW, n)
     sto(walk, AT, 0)

@@ -409,6 +409,17 @@ class BatchShard(BatchStore):
             if status is not Status.EDGE or self._reference.check_state(number):
                 return status
 
+    def uncount_last_state(self) -> None:
+        """Make the last state a candidate again, because a limit has cut its check short. A
+        checkpoint must not have it: the resumed search would never check it."""
+        meta = self.meta
+        if not self.is_outside_constraint(self.count - 1):
+            position = meta[Meta.SETTLED] - 1 + meta[Meta.BEFORE] - meta[Meta.FRESH]
+            with self.code.view(self.acts, self.ACTION_BYTES * position, self.ACTION_BYTES) as view:
+                self.counts[2 * self.source.action_count + view.cast("i")[0]] -= 1
+            meta[Meta.INSIDE] -= 1
+        meta[Meta.SETTLED] -= 1
+
 
 class _ParallelExpansionRound:
     """Threads expand consecutive batches of the frontier, and take turns to insert them in order.

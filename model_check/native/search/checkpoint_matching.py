@@ -133,8 +133,11 @@ def verify_loaded_states(
     """
     code, source = states.code, states.source
     initial: dict[tuple[int, ...], tuple[list[int], bool]] = {}
+    checker = claims.fresh_copy()
     try:
         for state in system.initial():
+            if checker.check_initial_state(state):
+                raise _checkpoint_mismatch_error(header, archive)
             words = states.representative(
                 source.layout.state_to_words(states.cells_to_field_values(state))
             )
@@ -148,9 +151,7 @@ def verify_loaded_states(
         if stored.checksums_match() and stored.step_counts_match()
         else None
     )
-    if compared is None or not _are_sampled_steps_valid(
-        max(1, compared), system, claims.fresh_copy(), states
-    ):
+    if compared is None or not _are_sampled_steps_valid(max(1, compared), system, checker, states):
         raise _checkpoint_mismatch_error(header, archive)
 
 

@@ -38,6 +38,7 @@ from .program_search import GeneratedProgramSearch
 from .ray_connection import ClusterOptions, WorkerLost, connect_to_ray, translate_ray_error
 from .ray_worker import ShardWorker, WorkerConfig, words_from_bytes
 from .repartitioning import repartition_shards
+from .rounds import choose_stopped_shard
 from .store import OUTSIDE, Shard
 
 __all__ = ["ClusterOptions", "DistributedSearch"]
@@ -399,9 +400,8 @@ class DistributedSearch(GeneratedProgramSearch):
         self.spread.on_round([s.actor for s in shards])
         said = self.await_results([x[0] for x in asked])
         statuses = [s.apply_worker_reply(x) for s, x in zip(shards, said, strict=True)]
-        for shard, status in zip(shards, statuses, strict=True):
-            if status not in (Status.EDGE, Status.GROW):
-                return shard, status
+        if (stopped := choose_stopped_shard(shards, statuses)) is not None:
+            return stopped
         if number > 1:
             took = [
                 s.actor.insert_received.remote(

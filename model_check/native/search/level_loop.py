@@ -39,6 +39,11 @@ SHED_BYTES = 16 << 20
 """When the states take this much memory, the compiler frees what it can."""
 
 
+class _DeferredInterrupt(KeyboardInterrupt):
+    """A Ctrl-C that has waited for a progress report. Any other may find the store half changed,
+    or with a violation that is not reported yet, so no checkpoint is saved for it."""
+
+
 class LevelSearch(Search, Generic[S]):
     """A breadth-first search over shards. A subclass calls :meth:`_set_up_storage_and_threads`
     before it runs."""
@@ -135,7 +140,7 @@ class LevelSearch(Search, Generic[S]):
                 self.checkpointer.mark_resume_point()
                 self._save_checkpoint()
                 self.report_progress()
-        except (LimitReached, KeyboardInterrupt) as stop:
+        except (LimitReached, _DeferredInterrupt) as stop:
             disk_full = isinstance(stop, LimitReached) and stop.why is StopReason.DISK
             if self.archive is not None and self.checkpointer.progress and not disk_full:
                 self._save_checkpoint()
@@ -215,8 +220,11 @@ class LevelSearch(Search, Generic[S]):
 
     def report_progress(self) -> None:
         if self._interrupted:
-            raise KeyboardInterrupt
-        super().report_progress()
+            raise _DeferredInterrupt
+        try:
+            super().report_progress()
+        except KeyboardInterrupt:
+            raise _DeferredInterrupt from None
 
     def finish(self) -> None:
         result, resources = self.result, self.resources
@@ -277,9 +285,8 @@ class LevelSearch(Search, Generic[S]):
             self.team.run_each(self.disk.drop_candidates_already_on_disk, shards)
         statuses = rounds.admit_candidates(shards, self.team, self.limits.states)
         self._after_round()
-        for shard, status in zip(shards, statuses, strict=False):
-            if status is not Status.EDGE:
-                self._end_search_for_status(shard, status)
+        if (stopped := rounds.choose_stopped_shard(shards, statuses)) is not None:
+            self._end_search_for_status(*stopped)
 
     # -------------------------------------------------------------------------- checkpoints
     def _save_checkpoint(self) -> None:

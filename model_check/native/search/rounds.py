@@ -16,6 +16,7 @@ from .thread_pool import ShardThreads
 __all__ = [
     "admit_candidates",
     "balance_next_round_size",
+    "choose_stopped_shard",
     "expand_round",
     "record_state_and_action_counts",
     "try_reserve_memory_for_batch",
@@ -70,15 +71,20 @@ def _expand_and_exchange(
     """Let all shards expand some states, and then insert the successors that they received."""
     for shard in shards:
         shard.meta[Meta.LIMIT] = NEVER
-    for shard, status in zip(shards, _expand_in_parallel(shards, team), strict=True):
-        if status not in (Status.EDGE, Status.GROW):
-            return shard, status
-    if len(shards) > 1:
-        took = team.run_each(Shard.drain_inboxes, shards)
-        for shard, status in zip(shards, took, strict=True):
-            if status is not Status.EDGE:
-                return shard, status
-    return None
+    stopped = choose_stopped_shard(shards, _expand_in_parallel(shards, team))
+    if stopped is None and len(shards) > 1:
+        return choose_stopped_shard(shards, team.run_each(Shard.drain_inboxes, shards))
+    return stopped
+
+
+def choose_stopped_shard(
+    shards: Sequence[Shard], statuses: Sequence[Status]
+) -> tuple[Shard, Status] | None:
+    """Return the first shard that has stopped, and why. A finding goes before a limit: its state is
+    stored, so a search that is resumed after the limit would not check it again."""
+    pairs = zip(shards, statuses, strict=False)
+    stopped = [pair for pair in pairs if pair[1] not in (Status.EDGE, Status.GROW)]
+    return min(stopped, key=lambda pair: pair[1] in (Status.STATES, Status.DEPTH), default=None)
 
 
 def _expand_in_parallel(shards: Sequence[Shard], team: ShardThreads) -> list[Status]:

@@ -339,10 +339,11 @@ class NativeWalks(SinglePathSearch):
     def _check_initial_state(self, state: State) -> None:
         """Check a chosen initial state with the interpreter."""
         self._path = Path(state)
-        if self.system.is_within_constraints(state):
-            self.result.states += 1
-        else:
-            self.result.outside += 1
+        if self.walk[Walk.NOW] < 0:  # it is not counted yet
+            if self.system.is_within_constraints(state):
+                self.result.states += 1
+            else:
+                self.result.outside += 1
         self.record_violations(self.claims.check_initial_state(state), lambda: Path(state))
         self._set_missing_witness_mask()
         self.walk[Walk.STATE_CHECKED] = 1

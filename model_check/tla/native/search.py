@@ -250,7 +250,13 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def check_state(self, number: int) -> bool:
         self._violating_parent = self.shard.parent(number) if len(self.starts) > 1 else None
-        violated = self.fallback.check_state(self.stored.state(number), self.lazy_path_to(number))
+        try:
+            state = self.stored.state(number)
+            violated = self.fallback.check_state(state, self.lazy_path_to(number))
+        except (DeadlineReached, LimitReached, KeyboardInterrupt):
+            self.shard.uncount_last_state()
+            self._violating_parent = None
+            raise
         self._violating_parent = None
         return violated
 

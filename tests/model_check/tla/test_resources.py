@@ -23,6 +23,7 @@ from ballotproof.model_check.explore.interruption import forward_interrupt_to_th
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.system_loading import Engine
+from ballotproof.model_check.tla.evaluate.work_budget import DeadlineReached
 from ballotproof.model_check.tla.native import checkpoint_tables, operators
 from ballotproof.model_check.tla.native.search import TlaSearch
 from ballotproof.model_check.tla_model import TlaModel
@@ -282,6 +283,21 @@ def test_ctrl_c_waits_for_a_checkpoint(tmp_path):
         assert natively(model, checkpoint=tmp_path / "run").why is StopReason.INTERRUPTED
     resumed = natively(model, checkpoint=tmp_path / "run", resume=True)
     assert answer(resumed) == answer(natively(model))
+
+
+@pytest.mark.parametrize("more", ["", "CONSTRAINT Small"])
+def test_a_time_limit_during_the_check_of_a_state_hides_no_violation(more, tmp_path):
+    module = """EXTENDS Naturals VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 9
+Small == x < 5
+Inv == x # 5"""
+    model = TlaModel(put(tmp_path, module, f"INIT Init NEXT Next INVARIANT Inv {more}"))
+    with patch.object(TlaSearch, "_report_violation", side_effect=DeadlineReached):
+        stopped = natively(model, checkpoint=tmp_path / "run")
+    assert (stopped.why, stopped.evidence.levels) == (StopReason.TIME, (1,) * 5)
+    resumed = natively(model, checkpoint=tmp_path / "run", resume=True)
+    assert answer(resumed) == answer(natively(model)) == {"Inv": 5}
 
 
 @pytest.mark.parametrize("stored", ["tla_checkpoint", "tla_checkpoint_2"])

@@ -58,6 +58,36 @@ def test_restarts_reach_a_depth_that_uniform_walks_do_not():
         assert runs[1].findings == runs[0].findings, "a seed repeats the search"
 
 
+STEPS = """
+from ballotproof import *
+
+class Steps(Protocol):
+    x: int
+    y: int
+
+    def init(self) -> None:
+        self.x = 0
+        self.y = 0
+
+    @action
+    def count(self) -> None:
+        self.x = min(self.x + 1, 3)
+
+    @step_invariant
+    def allowed(self, after: "Steps") -> bool:
+        return {}
+
+MODELS = [Model(name="steps", protocol=Steps)]
+"""
+
+
+@pytest.mark.parametrize("allowed", ["self.x != 2 or after.y == 1", "after.x != self.x"])
+def test_a_step_invariant_that_is_false_although_the_step_changes_nothing_that_it_reads(allowed):
+    with loaded(STEPS.format(allowed)) as (model,):
+        found = SwarmSearch(*load(model), 0, InterpretedProgram).run(300, 300)
+        assert [finding.name for finding in found.findings] == ["allowed"]
+
+
 @pytest.mark.parametrize("code", [InterpretedProgram, compile_swarm], ids=["CPython", "native"])
 def test_random_specifications_have_the_states_and_verdicts_of_exhaustive_search(code):
     compared = violated = 0

@@ -142,7 +142,7 @@ class Reference(RandomWalkSearch):
         self._start, self._taken = state, []
         if state not in self._seen:
             self._count_state_and_check_constraint(state)
-            self._report_violations(self.claims.check_initial_state(state))
+        self._report_violations(self.claims.check_initial_state(state))
         for _ in range(self.length if self._seen[state] else 0):
             steps = self.order.steps(state)
             if state not in self._expanded:
@@ -345,3 +345,42 @@ def test_the_command() -> None:
     assert " steps/s)" in told.output
     assert "--engine native takes it again" in told.output
     assert CliRunner().invoke(main, ["simulate", "voting", "--checked"]).exit_code == 64
+
+
+LATE_START = """
+from ballotproof import *
+
+class Abstract(Protocol):
+    on: bool
+
+    def init(self) -> None:
+        self.on = False
+
+    @action
+    def flip(self) -> None:
+        self.on = not self.on
+
+class Concrete(Protocol):
+    on: bool
+
+    def init(self, on: bool) -> None:
+        self.on = on
+
+    @action
+    def flip(self) -> None:
+        self.on = not self.on
+
+    @refines(Abstract)
+    def abstract(self) -> Abstract:
+        return Abstract(on=self.on)
+
+MODELS = [Model(name="late", protocol=Concrete)]
+"""
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_an_initial_state_is_checked_as_one_although_a_step_has_led_to_it(seed: int) -> None:
+    with loaded(LATE_START) as (model,):
+        found = compare(model, WalkPlan(seed=seed, walks=20, steps=2), code=InterpretedProgram)
+    assert found is not None
+    assert [finding.name for finding in found.findings] == ["abstract"]
