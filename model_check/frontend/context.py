@@ -197,6 +197,7 @@ class MethodContext:
         self.truth_only: dict[int | str, n.Expr] = {}  # expressions by identity, locals by name
         self.ends_in_bool: dict[int, n.Expr] = {}  # `and` and `or` whose last operand is a bool
         self.used_as_value: set[str] = set()  # IR locals not used only as conditions
+        self.returned_locals: set[str] = set()  # IR locals that may be returned as a bool
         self.returns_truth_only = False
         self.is_probe = False  # translated only to infer its result, see `signatures`
         self.whole_values: list[ast.expr] = []  # the only places where `Set(...)` is allowed

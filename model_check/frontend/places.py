@@ -16,7 +16,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import may_raise_error, statements_in
+from ..ir.walk import may_raise_error, statements_in, subexpressions
 from .builders import (
     fresh_variable,
     make_bool_literal,
@@ -40,11 +40,13 @@ from .scope import LocalBinding, Scope
 __all__ = [
     "ELEMENT",
     "PINNED",
+    "count_reads_of_root",
     "lower_in_place_change",
     "make_alias_to_place",
     "replace_record_field",
     "replace_sequence_element",
     "save_in_temporary",
+    "save_keys_of_place",
     "snapshot_invalidated_references",
     "split_place_into_root_and_path",
 ]
@@ -187,6 +189,28 @@ def save_in_temporary(
     kept = fresh_variable(scope, PINNED, e.sort, e.span)
     statements.append(n.Let(kept.name, e, span=e.span))
     return kept
+
+
+def count_reads_of_root(d: ProtocolContext, root: n.Expr, e: n.Expr) -> int:
+    """Count the parts of ``e`` that are the root of a place, or call a helper that reads it."""
+    field = root.name if isinstance(root, n.Field) else None
+    return sum(
+        x == root or (isinstance(x, n.Call) and field in d.functions[x.function].reads)
+        for x in subexpressions(e)
+    )
+
+
+def save_keys_of_place(
+    m: MethodContext, place: n.Expr, scope: Scope, statements: list[n.Stmt]
+) -> n.Expr:
+    """Return an expression that still selects this place after a change of the object there, which
+    its keys may read; add the statements it needs."""
+    root = split_place_into_root_and_path(m.declared, place)[0]
+    if not isinstance(root, n.Field | n.Var) or count_reads_of_root(m.declared, root, place) < 2:
+        return place
+    return _rebuild_place_with_saved_keys(
+        place, root, lambda e: save_in_temporary(m, e, scope, statements)
+    )
 
 
 def make_alias_to_place(

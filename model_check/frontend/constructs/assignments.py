@@ -393,6 +393,7 @@ def _track_alias_and_truthiness(
         ):
             raise m.make_error(Diagnostic.NOT_A_TRUTH_VALUE, target)
         m.truth_only[var.name] = var
+        m.returns_truth_only |= var.name in m.returned_locals  # in a later iteration
 
 
 def declare_local(m: MethodContext, name: str, sort: ir.Sort, scope: Scope, node: ast.AST) -> n.Var:

@@ -42,6 +42,7 @@ from ..narrowing import narrow_by_test
 from ..python_sorts import MutableSetSort
 from ..scope import Scope
 from ..signature_inference import RESULT, record_possible_sort
+from ..truthiness import possible_result_variables
 from .collections import bind_loop_target
 from .lists import unordered_combinations_error
 from .mutating_loops import refuse_changed_containers, translate_loop_iterable
@@ -296,7 +297,7 @@ def _translate_loop_body(
     before, gaps, unclear = scope.names.copy(), m.skipped_statements, set(m.unknown_names)
     errors, m.errors = m.errors, ErrorCollector()
     result = translate_body(known=True)
-    wrong = m.skipped_statements > gaps
+    wrong = bool(m.errors) or m.skipped_statements > gaps
     m.errors, m.skipped_statements, m.unknown_names = errors, gaps, unclear
     if wrong or any(result[2].narrowed.get(x) != sort for x, sort in about.items()):
         scope.names.restore(before)
@@ -386,4 +387,5 @@ def _translate_return_value(
     else:
         return translate_expression(m, node, scope, sort)
     m.returns_truth_only |= any(map(m.is_usable_only_as_condition, parts))
+    m.returned_locals.update(possible_result_variables(result))
     return result

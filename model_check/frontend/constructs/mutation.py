@@ -34,10 +34,12 @@ from ..dispatch import (
 from ..local_uses import METHODS
 from ..places import (
     ELEMENT,
+    count_reads_of_root,
     lower_in_place_change,
     replace_record_field,
     replace_sequence_element,
     save_in_temporary,
+    save_keys_of_place,
     split_place_into_root_and_path,
 )
 from ..python_sorts import (
@@ -125,8 +127,7 @@ class _MutationBuilder:
         if not isinstance(node, ast.GeneratorExp) and id(called) not in ITERATORS:
             return []
         root, parts = split_place_into_root_and_path(d, self.of)[0], list(subexpressions(items))
-        reads = {f for x in parts if isinstance(x, n.Call) for f in d.functions[x.function].reads}
-        if root in parts or (isinstance(root, n.Field) and root.name in reads):
+        if count_reads_of_root(d, root, items):
             advice = "write a `for` loop, or `list(...)` around it if it must not see the change"
             raise m.unsupported_error(node, "an iterator that reads what it changes", advice)
         bound = {g.name for x in parts if isinstance(x, n.Fold) for g in x.generators}
@@ -304,7 +305,7 @@ def _translate_dict_mutation(
         c.translate_stored_value(given[1], sort.value),
     )
     total = underlying_map(m.declared, of) or of
-    entry = make_dict_lookup(m, of, key, scope, at)
+    entry = make_dict_lookup(m, save_keys_of_place(m, of, scope, statements), key, scope, at)
     added = c.assign_new_value(make_dict_with_entry(total, key, value, scope, at), value)
     there = make_let_expression(scope, value, lambda _: make_has_key_test(m, of, key, scope, at))
     return [*statements, n.Branch(there, (), tuple(added), span=at)], entry
